@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// New returns a REST client that lets the typed client for the native group reach the same kinds in the served group. codecs must have
-// the kinds registered under the served name. The client has no rate limit.
+// New returns a REST client with which the typed client for the native group can access the same kinds in the served (renamed)
+// group. codecs must have the kinds registered under the served group. The client has no rate limit.
 func New(config *rest.Config, codecs serializer.CodecFactory, native, served schema.GroupVersion) (rest.Interface, error) {
 	if handler := config.WarningHandler; handler != nil {
 		config = rest.CopyConfig(config)
@@ -38,7 +38,7 @@ func New(config *rest.Config, codecs serializer.CodecFactory, native, served sch
 	}, nil, httpClient)
 }
 
-// warningTransport delivers the server's warnings, because rest.NewRESTClient takes no handler and would log them.
+// warningTransport passes the server's warnings to handler. rest.NewRESTClient accepts no warning handler and would log them.
 type warningTransport struct {
 	next    http.RoundTripper
 	handler rest.WarningHandler

@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-// ErrKeyMismatch means that no certificate has the public key of a private key.
+// ErrKeyMismatch means that none of the certificates matches the private key.
 var ErrKeyMismatch = errors.New("private key does not match any certificate")
 
 // Certificates returns the certificates of a PEM file in file order; there is at least one. The file may also hold the
@@ -24,8 +24,8 @@ func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
 	return parseCertificates(content, false)
 }
 
-// TrustBundle is Certificates for a set of independent CAs. Old system bundles hold intact roots that Go rejects, such as
-// those with a negative serial number. Each is skipped with a warning, which cannot break the others.
+// TrustBundle is like Certificates for a set of independent CAs. It skips, with a warning, well-formed roots that Go rejects,
+// such as roots with a negative serial number in old system bundles. Skipping a root does not affect the other roots.
 func TrustBundle(content []byte) ([]*x509.Certificate, Warnings, error) {
 	certificates, warnings, err := parseCertificates(content, true)
 	if err != nil {
@@ -153,7 +153,7 @@ func ReadBundle(path string) ([]byte, Warnings, error) {
 	return EncodeCertificates(certificates...), warnings, nil
 }
 
-// ReadCertificatesPEM is ReadBundle for a file whose warnings another reader logs.
+// ReadCertificatesPEM is like ReadBundle, but discards the warnings. Use it if other code already logs them for the same file.
 func ReadCertificatesPEM(path string) ([]byte, error) {
 	bundle, _, err := ReadBundle(path)
 	return bundle, err

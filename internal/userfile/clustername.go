@@ -16,9 +16,9 @@ var (
 	unsafeInClusterName  = regexp.MustCompile(`[^a-z0-9]+`)
 )
 
-// ClusterName returns the name of a server in a kubeconfig, such as pinnace-127-0-0-1-7443-3b9f6c. Kubeconfigs merge by name,
-// so the name differs between servers: by address, and by a digest of the CA for servers that each listen on their own
-// loopback address. The digest in a previous name is kept, so that a rotation does not rename the server.
+// ClusterName returns a kubeconfig cluster name, such as pinnace-127-0-0-1-7443-3b9f6c. Kubeconfigs are merged by name, so the
+// name includes the server's address and a digest of its CA, which distinguishes servers with the same loopback address. If the
+// previous name has a digest, it is reused, so that a CA rotation does not change the name.
 func ClusterName(server string, ca []byte, previous string) string {
 	if u, err := url.Parse(server); err == nil && u.Host != "" {
 		server = u.Host + u.Path
@@ -31,5 +31,5 @@ func ClusterName(server string, ca []byte, previous string) string {
 	return "pinnace-" + strings.Trim(unsafeInClusterName.ReplaceAllString(strings.ToLower(server), "-"), "-") + "-" + id
 }
 
-// IsGeneratedClusterName reports whether ClusterName can return name.
+// IsGeneratedClusterName reports whether name has the format that ClusterName generates.
 func IsGeneratedClusterName(name string) bool { return generatedClusterName.MatchString(name) }

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// ErrDuration describes the syntax of ParseDuration.
+// ErrDuration is the error for an invalid duration. Its message describes the syntax that ParseDuration accepts.
 var ErrDuration = errors.New("must be a duration such as 30d, 1y or 1h30m")
 
 var longUnit = regexp.MustCompile(`([0-9.]+)([dwy])`)

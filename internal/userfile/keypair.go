@@ -31,7 +31,7 @@ func ReadKeyPair(certFile, keyFile string) (KeyPair, error) {
 	return ParseKeyPair(certFile, cert, keyFile, key)
 }
 
-// ParseKeyPair parses a PEM certificate chain and private key. The names identify them in errors.
+// ParseKeyPair parses a PEM certificate chain and private key. certName and keyName identify the inputs in error messages.
 func ParseKeyPair(certName string, cert []byte, keyName string, key []byte) (KeyPair, error) {
 	certificates, warnings, err := Certificates(cert)
 	if err != nil {
@@ -44,7 +44,7 @@ func ParseKeyPair(certName string, cert []byte, keyName string, key []byte) (Key
 	for _, warning := range keyWarnings {
 		warnings = append(warnings, keyName+": "+warning)
 	}
-	// A chain that starts with the right certificate is sent as written: it may offer clients several paths.
+	// If the first certificate matches the key, keep the chain as written, because it may offer clients several paths to a root.
 	if !matches(signer, certificates[0].PublicKey) {
 		chain, others, err := OrderChain(certificates, signer)
 		if err != nil {

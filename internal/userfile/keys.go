@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// ecParameters is the block that openssl ecparam writes before a key. The key repeats its content.
+// ecParameters is the label of the PEM block that "openssl ecparam" writes before a key. The key contains the same parameters.
 const ecParameters = "EC PARAMETERS"
 
 // PrivateKey returns the first private key of a PEM file, as OpenSSL and crypto/tls do, in PKCS #8, PKCS #1 or SEC 1 form.
@@ -50,7 +50,7 @@ func (b block) key() (crypto.Signer, error) {
 	case b.label == "OPENSSH PRIVATE KEY":
 		return nil, errors.New("private key is in OpenSSH format; convert it with ssh-keygen -p -m PKCS8 -f FILE")
 	}
-	// Some tools write the wrong label, so every form is tried, as in crypto/tls.
+	// Some tools write the wrong PEM label, so try every key format, as crypto/tls does.
 	rsaKey, rsaErr := x509.ParsePKCS1PrivateKey(b.der)
 	ecKey, ecErr := x509.ParseECPrivateKey(b.der)
 	key, err := x509.ParsePKCS8PrivateKey(b.der)

@@ -16,8 +16,8 @@ var (
 	pemMarker = regexp.MustCompile(`-----(BEGIN|END) ([A-Za-z0-9 #.]+)-----`)
 	// pemFragment matches what is left of a block whose BEGIN line is damaged: part of a marker, or the start of base64 DER.
 	pemFragment = regexp.MustCompile(`^[> ]*(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
-	// pemComment matches a prefix of only comment characters. If words follow them, the marker is more likely joined to
-	// a comment that lost its newline than commented out.
+	// pemComment matches the text before a PEM marker if it consists only of comment characters. If the text also has words, the
+	// marker is probably not commented out; more likely, the preceding comment has lost its newline.
 	pemComment = regexp.MustCompile(`^(#|;|//)[#;/\s]*$`)
 	pemData    = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
 )
@@ -69,10 +69,10 @@ func isDER(content []byte) bool {
 type pemScanner struct {
 	line   int
 	blocks []block
-	// open is the block being read, and body its base64 text so far.
+	// open is the PEM block that is being read. body holds the base64 text that has been read from that block so far.
 	open *block
 	body strings.Builder
-	// disabled is set inside a block whose BEGIN line is commented out. Such a CA must stay untrusted.
+	// disabled is true inside a block whose BEGIN line is commented out. The block is skipped, so that its CA stays untrusted.
 	disabled bool
 }
 

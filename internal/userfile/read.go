@@ -19,14 +19,14 @@ import (
 )
 
 const (
-	// maxSize keeps a wrong path, such as that of a database, from exhausting memory.
+	// maxSize is the maximum file size. It prevents running out of memory if a flag mistakenly names a database or similar file.
 	maxSize = 256 << 20
 	// slowPipe is how long Read waits for a pipe before it logs what it is waiting for.
 	slowPipe = 3 * time.Second
 )
 
-// Read returns the raw content of a file. Unlike os.ReadFile it limits the size, and it returns the content of a pipe on
-// every call, so validation, startup and reloads can all read <(command). Callers must not modify the result.
+// Read returns the raw content of a file. Unlike os.ReadFile, it limits the size and caches the content of a pipe, so that
+// validation, startup and reloads can all read a process substitution such as <(command). Callers must not modify the result.
 // Errors are of type *fs.PathError.
 func Read(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err == nil && isPipe(info) {

@@ -39,7 +39,7 @@ func CertificateRequest(content []byte) (*x509.CertificateRequest, error) {
 	return request, nil
 }
 
-// CertificatesOrDER is Certificates for a file that may instead hold one certificate in DER form.
+// CertificatesOrDER is like Certificates, but also accepts a file that holds a single DER-encoded certificate.
 func CertificatesOrDER(content []byte) ([]*x509.Certificate, Warnings, error) {
 	der, ok := unarmored(content)
 	if !ok {

@@ -27,13 +27,13 @@ func Text(content []byte) (string, error) {
 			units[i] = order.Uint16(content[2*i:])
 		}
 		text = string(utf16.Decode(units))
-		// ASCII that was appended to UTF-16 decodes as valid CJK characters, which end in half a newline.
+		// Detect ASCII text that was appended to a UTF-16 file. It decodes as valid CJK characters, but ends in a one-byte newline.
 		if last := units[len(units)-1]; last > 0xff && content[len(content)-1] == '\n' {
 			return "", fmt.Errorf("line %d: UTF-16 text is mixed with another encoding; save the file as UTF-8", lineAt(text, len(text)))
 		}
 	}
 	text = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n").Replace(text)
-	// Concatenating files leaves a mark at the start of each part.
+	// Concatenated files can have a byte order mark at the start of each part.
 	text = strings.ReplaceAll(strings.TrimLeft(text, byteOrderMark), "\n"+byteOrderMark, "\n")
 	// The Windows copy command appends Ctrl-Z, and some C programs a NUL.
 	text = strings.TrimRight(text, "\x1a\x00")

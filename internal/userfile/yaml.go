@@ -18,9 +18,10 @@ import (
 
 var (
 	yamlErrorLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
-	// jsonOnlyEscape matches the escapes that the YAML parser lacks, and "\\" so that it is skipped as a whole.
+	// jsonOnlyEscape matches the JSON escapes that the YAML parser does not support. It also matches "\\", so that an escaped
+	// backslash is not mistaken for the start of an escape.
 	jsonOnlyEscape = regexp.MustCompile(`(?i)\\[\\/]|\\ud[89ab]..\\ud[c-f]..`)
-	// needsQuotes matches a line whose value starts with an indicator, continues after a closing quote, or contains ": ".
+	// needsQuotes matches a line whose value starts with a YAML indicator, continues after a closing quote, or contains ": ".
 	needsQuotes = regexp.MustCompile(`^[^#"']*(: |- |\[)\s*([!*&@%\x60]|('[^']*'|"[^"]*") *[^\s#,:\]}'])|^[\s\w-]+: +[^\s"'{\[#][^#]*:( |$)`)
 )
 
@@ -60,7 +61,7 @@ func YAML(content []byte) ([]byte, error) {
 		clear(lines[:documents[0].Line-1])
 		return []byte(strings.Join(lines, "\n")), nil
 	case text == strings.ReplaceAll(string(content), "\r\n", "\n"):
-		// Metrics report the hash of a configuration, which users compare with the hash of their file.
+		// Return the original bytes, so that the configuration hash in the metrics matches the hash of the user's file.
 		return content, nil
 	}
 	return []byte(text), nil
@@ -97,14 +98,14 @@ func parserLines(text string) []string {
 	return strings.Split(strings.NewReplacer("\u0085", "\n", "\u2028", "\n", "\u2029", "\n").Replace(text), "\n")
 }
 
-// explainSyntax adds the likely cause to a parser error, whose line is often missing or that of the enclosing block.
+// explainSyntax adds the likely cause to a parser error. The parser often reports no line number, or that of the enclosing block.
 func explainSyntax(err error, lines []string) error {
 	from := 0
 	if match := yamlErrorLine.FindStringSubmatch(err.Error()); match != nil {
 		from, _ = strconv.Atoi(match[1])
 	}
 	problem := yamlErrorLine.ReplaceAllString(err.Error(), "")
-	attempts := 20 // each one parses the file again
+	attempts := 20 // limited, because each attempt parses the file again
 	for i := max(from-3, 0); i < len(lines) && attempts > 0; i++ {
 		var advice string
 		switch line := lines[i]; {
@@ -132,7 +133,7 @@ func explainSyntax(err error, lines []string) error {
 	return fmt.Errorf("invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
-// ReadYAML reads a file and passes its content through YAML.
+// ReadYAML reads a file, and checks and converts its content with the YAML function.
 func ReadYAML(path string) ([]byte, error) {
 	content, err := Read(path)
 	if err != nil {

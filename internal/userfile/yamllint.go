@@ -18,7 +18,7 @@ const (
 )
 
 var (
-	// The parser drops the tag "!" of "! expression", so tags are matched in the source.
+	// anyTag matches a YAML tag in the source text, because the parser drops the "!" of "! expression" from the parsed node.
 	anyTag      = regexp.MustCompile(`^(&\S+\s+)?!`)
 	standardTag = regexp.MustCompile(`^!!(str|int|float|bool|null|binary|timestamp|map|seq|merge)$`)
 	octalNumber = regexp.MustCompile(`^[-+]?0+[1-7][0-7]+$`)
@@ -28,7 +28,8 @@ var (
 	hashWord    = regexp.MustCompile(`^ #[^\s#]+$`)
 )
 
-// yamlLinter finds valid YAML that does not mean what it appears to. Errors never quote a value, which may be a secret.
+// yamlLinter finds valid YAML that is likely to be parsed differently than its author intended. Its errors never quote a value,
+// because values can be secrets.
 type yamlLinter struct {
 	lines   [][]rune
 	aliased map[*yaml.Node]bool
@@ -56,7 +57,7 @@ func (l *yamlLinter) report(line int, problem string) {
 	l.errs = append(l.errs, fmt.Errorf("line %d: %s", line, problem))
 }
 
-// source returns the start of the text at a position, up to the end of the line.
+// source returns up to 256 characters of source text, from the given position to the end of the line.
 func (l *yamlLinter) source(line, column int) string {
 	if line > len(l.lines) || column > len(l.lines[line-1]) {
 		return ""
@@ -120,7 +121,7 @@ func (l *yamlLinter) checkKeys(mapping *yaml.Node) {
 		key, value := mapping.Content[i], mapping.Content[i+1]
 		switch previous := seen[key.Value]; {
 		case key.Tag == mergeTag:
-			// Contrary to the YAML specification, the Kubernetes decoder lets a merge override the keys before it.
+			// Contrary to the YAML specification, the Kubernetes decoder lets a "<<" merge key override the keys that precede it.
 			for _, name := range mergedKeys(value, map[*yaml.Node]bool{}) {
 				if seen[name] != nil {
 					l.report(key.Line, fmt.Sprintf(`"<<" overrides key %q; move "<<" to the top of the mapping`, name))

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// The longest time for a CA change to reach every replica and its serving certificate.
+// The maximum time for a CA change to reach every replica and its serving certificate, for each type of deployment.
 const (
 	singleReplicaPropagation = time.Second
 	replicaPropagation       = caPollPeriod * 3
@@ -27,10 +27,10 @@ const (
 
 // CAStore stores the key rings of generated CAs. Its methods are never called concurrently.
 type CAStore interface {
-	// Prepare is called before the signers load the named CA. Ring is called afterwards, and returns the CA's key ring.
+	// Prepare is called before the signers load the named CA. Ring is called after the load, and returns the CA's key ring.
 	Prepare(ctx context.Context, authority string) error
 	Ring(ctx context.Context, authority string) (keyring.Ring, error)
-	// Commit marks the key rings that Ring last returned for the named CAs as loaded.
+	// Commit records that the key rings most recently returned by Ring for the named CAs are now the loaded versions.
 	Commit(ctx context.Context, authorities []string)
 	// Sync reports whether the stored version of any loaded key ring has changed.
 	Sync(ctx context.Context) (changed bool, _ error)
@@ -57,8 +57,8 @@ type AuthoritiesConfig struct {
 	Client func(userAgent string) (pkiclient.Interface, error)
 }
 
-// addAuthorities adds the controller that publishes and rotates the CAs. The caller sets controller's mode-specific
-// fields.
+// addAuthorities adds the controller that publishes and rotates the CAs. The caller must set the fields of controller that differ
+// between standalone and aggregated mode.
 func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err

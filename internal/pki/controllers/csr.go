@@ -37,14 +37,14 @@ func csrControllerNames() []string {
 type Controllers struct {
 	signers  *signerLoader
 	informer cache.SharedIndexInformer
-	// ownsInformer is true if no informer factory starts the informer.
+	// ownsInformer is true if Controllers must start the informer itself, because it does not come from an informer factory.
 	ownsInformer bool
 	events       corev1client.EventsGetter
-	// controllers create and run one controller each. They are called once per leadership term.
+	// controllers holds one function per controller, which creates and runs it. Each is called once per leadership term.
 	controllers []func(context.Context, record.EventBroadcaster)
 }
 
-// csrConfig is the configuration that both modes share.
+// csrConfig holds the settings that are common to standalone and aggregated mode.
 type csrConfig struct {
 	signers  *signerLoader
 	informer cache.SharedIndexInformer
@@ -108,7 +108,7 @@ func (c *Controllers) add(name string, config csrConfig) error {
 	if err != nil {
 		return err
 	}
-	// Events must refer to the served group.
+	// Register CSRs under the API group in which they are served, so that Events refer to that group.
 	eventScheme := runtime.NewScheme()
 	eventScheme.AddKnownTypes(config.groupVersion, &certificatesv1.CertificateSigningRequest{})
 	changed := c.signers.subscribe()
@@ -133,8 +133,8 @@ func (c *Controllers) add(name string, config csrConfig) error {
 	return nil
 }
 
-// Run reloads the signers and exports their metrics on this replica until ctx is done. Meanwhile it calls elect, which
-// must call Lead whenever this replica is the leader and return when its context is done.
+// Run reloads the signers and exports their metrics on this replica until ctx is done. It also runs elect, which must call Lead
+// whenever this replica becomes the leader, and must return when its context is done.
 func (c *Controllers) Run(ctx context.Context, elect func(context.Context)) {
 	defer certificaterequests.GlobalMetrics().SetSource(c.informer, c.signers.current.Load)()
 	var wg sync.WaitGroup

@@ -28,7 +28,7 @@ const expiryCheckPeriod = 12 * time.Hour
 
 // signerLoader loads the --signers-config file and the CA files that it names, and reloads them when they change.
 type signerLoader struct {
-	// file is empty for the built-in configuration.
+	// file is the path of the --signers-config file, or empty if the built-in configuration is used.
 	file    string
 	options signing.Options
 	// validateMode rejects settings that the server's mode does not support.

@@ -159,7 +159,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 		host := fake.NewClientset(&certificatesv1.PodCertificateRequest{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
 		})
-		// After a takeover, the group has only one of the two kinds.
+		// When Pinnace serves certificates.k8s.io in place of kube-apiserver, the group has no PodCertificateRequests.
 		host.Resources = []*metav1.APIResourceList{{GroupVersion: "certificates.k8s.io/v1", APIResources: []metav1.APIResource{{Name: "clustertrustbundles"}}}}
 		var failing atomic.Value
 		failing.Store("APIs")

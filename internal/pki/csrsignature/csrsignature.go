@@ -18,7 +18,8 @@ const cacheSize = 10_000
 // valid holds the SHA-256 hashes of the DER encodings of correctly signed requests.
 var valid = lru.New(cacheSize) //nolint:gochecknoglobals // the result depends only on the bytes, so servers in one process can share it
 
-// Check is request.CheckSignature for an unmodified result of x509.ParseCertificateRequest. It always verifies.
+// Check calls request.CheckSignature and caches a success for Recheck. It never skips the verification. request must be an
+// unmodified result of x509.ParseCertificateRequest.
 func Check(request *x509.CertificateRequest) error {
 	if err := request.CheckSignature(); err != nil {
 		return err

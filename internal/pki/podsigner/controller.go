@@ -76,7 +76,8 @@ func (c Controller) serve(ctx context.Context, signer *signing.PodSigner) {
 	wg.Wait()
 }
 
-// prepare retries until the host has the APIs and the signer's bundle. It returns false if ctx is done first.
+// prepare retries until the host cluster serves the required APIs and the signer's ClusterTrustBundle is published. It returns
+// false if ctx is done first.
 func (c Controller) prepare(ctx context.Context, signer *signing.PodSigner) bool {
 	var logged string
 	for delay := minRetry; ; delay = min(2*delay, maxRetry) {

@@ -26,7 +26,7 @@ var attempts = sync.OnceValue(func() *metrics.CounterVec {
 	return counter
 })
 
-// initMetrics exports zeros, so that the first error shows as an increase.
+// initMetrics sets a signer's counters to zero, so that Prometheus sees the first error as an increase.
 func initMetrics(signer string) {
 	for _, result := range []string{resultIssued, resultDenied, resultError} {
 		attempts().WithLabelValues(signer, result)

@@ -98,7 +98,7 @@ func (s requestSigner) processNext(ctx context.Context) bool {
 	return true
 }
 
-// sync issues or denies a request. It never sets Failed, after which the kubelet would not ask again.
+// sync issues or denies a request. It never sets the Failed condition, because the kubelet does not retry a failed request.
 func (s requestSigner) sync(ctx context.Context, name cache.ObjectName) error {
 	request, err := s.lister.PodCertificateRequests(name.Namespace).Get(name.Name)
 	if err != nil || !isPending(request) {
@@ -125,7 +125,7 @@ func (s requestSigner) sync(ctx context.Context, name cache.ObjectName) error {
 	})
 }
 
-// complete writes the condition together with the rest of the status, which is immutable afterwards.
+// complete writes the final condition and the rest of the status in one update, because the status is immutable afterwards.
 func (s requestSigner) complete(ctx context.Context, request *certificatesv1.PodCertificateRequest, result string, condition metav1.Condition) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

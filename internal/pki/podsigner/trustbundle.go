@@ -21,7 +21,8 @@ import (
 // republishPeriod is the longest time until an edited or deleted ClusterTrustBundle is restored.
 const republishPeriod = time.Minute
 
-// bundleName includes the authority, so that a signer's previous CA stays trusted until its bundle is deleted.
+// bundleName returns the name of a signer's ClusterTrustBundle. The name includes the CA's name, so that a signer that switches
+// to another CA gets a new bundle. The previous CA stays trusted until its bundle is deleted.
 func bundleName(signer *signing.PodSigner) string {
 	return strings.ReplaceAll(signer.Name(), "/", ":") + ":" + signer.Authority()
 }

@@ -23,12 +23,12 @@ import (
 
 const (
 	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
-	// firstCleanupDelay is short, so that a server that restarts often still runs cleanups.
+	// firstCleanupDelay is the delay before the first cleanup. It is short, so that cleanups run even if the server restarts often.
 	firstCleanupDelay = time.Minute
-	// delayPerRecord lengthens the pause after a large scan. It limits cleanups to about 1% of a CPU.
+	// delayPerRecord is the minimum pause between cleanups for each scanned record. It limits cleanups to about 1% of a CPU.
 	delayPerRecord = 5 * time.Millisecond
-	// maxRevocationDelay caps the uptime that is required before revocations are deleted. That wait gives a clock that is
-	// wrong at startup time to be corrected.
+	// maxRevocationDelay is the upper limit on how long the server must have been running before it deletes revocations. The delay
+	// allows a system clock that is wrong at startup to be corrected first.
 	maxRevocationDelay = 24 * time.Hour
 )
 

@@ -22,8 +22,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
-// WithRecording makes the /status endpoint of CSRs record each certificate before it is stored, whichever signer sends it.
-// If the record cannot be written, the update fails. If the update fails afterwards, the record stays.
+// WithRecording wraps the CSR /status endpoint so that it creates an IssuedCertificate record before it stores a certificate from
+// any signer. If the record cannot be written, the update fails. If the update fails later, the record remains.
 //
 // checkKey can reject a certificate from one of the server's own signers. It runs after the record is written, so that a
 // concurrent revocation of the key either finds the record or is seen by checkKey.
@@ -62,7 +62,7 @@ func (e recordingEndpoint) Update(
 func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) error {
 	var certificates []*x509.Certificate
 	if block, _ := pem.Decode(csr.Status.Certificate); block != nil {
-		certificates, _ = x509.ParseCertificates(block.Bytes) // as validation does
+		certificates, _ = x509.ParseCertificates(block.Bytes) // parse it the same way as CSR validation
 	}
 	if len(certificates) == 0 {
 		return apierrors.NewBadRequest("status.certificate does not start with a certificate")

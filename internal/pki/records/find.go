@@ -24,7 +24,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// pageSize bounds the memory of a scan. Records have no watch cache, so each page is read from etcd.
+// pageSize is the number of records per list request, which limits memory use. Pages are read from etcd, not a watch cache.
 const pageSize = 500
 
 // Find returns the record of a certificate, or nil.
@@ -42,8 +42,8 @@ func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1
 	return nil, nil
 }
 
-// FindSerial returns the records with a serial number. For a number that is long enough to be random, it avoids a scan and
-// returns only the record that was created first.
+// FindSerial returns the records that have the given serial number. A long serial number is presumed to be unique, so it is
+// looked up by name without a scan, which returns only the first record that was created for it.
 func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.IssuedCertificate, error) {
 	if certid.IsRecordName(serial) {
 		record, err := c.API.Get(ctx, serial, metav1.GetOptions{})
@@ -74,7 +74,7 @@ func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1
 // FindSameKey returns the other recorded certificates that have the same public key as certificate and are unexpired at now.
 func (c Client) FindSameKey(ctx context.Context, certificate *x509.Certificate, now time.Time) (others []*x509.Certificate, _ error) {
 	key := certificate.RawSubjectPublicKeyInfo
-	// Searching the bytes first saves parsing every certificate.
+	// Search the raw DER for the key first, to avoid parsing every certificate.
 	candidates, err := c.search(ctx, fields.Everything(), 0, func(record *pkiv1alpha1.IssuedCertificate) bool {
 		return !now.After(record.Spec.NotAfter.Time) && bytes.Contains(record.Spec.Certificate, key)
 	})

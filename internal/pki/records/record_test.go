@@ -42,7 +42,7 @@ func newClient() (Client, *fake.Clientset) {
 	return Client{API: clientset.PKIV1alpha1().IssuedCertificates()}, clientset
 }
 
-// issue signs and records a certificate for the public key of keyOf.
+// issue signs a certificate with ca and creates its record. The certificate has the same public key as keyOf.
 func issue(t *testing.T, c Client, ca, keyOf certgen.CA, serial int64, lifetime time.Duration) *x509.Certificate {
 	t.Helper()
 	certificate, err := ca.Sign(&x509.Certificate{

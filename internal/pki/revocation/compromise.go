@@ -18,11 +18,11 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// revokeKey revokes the other unexpired certificates of a compromised key. The caller must have stored the first
-// revocation, so that a concurrently issued certificate is either found here or rejected by CheckKey.
+// revokeKey revokes all other unexpired certificates for a compromised key. The caller must already have stored the revocation of
+// first, so that a concurrently issued certificate is either found here or rejected by CheckKey.
 //
-// The user needs permission for the signer of each certificate. Holding one certificate for the key proves nothing,
-// because anyone who can read a CSR can resubmit it.
+// The user needs the revoke permission for the signer of each certificate. Having a certificate for the key does not prove
+// ownership of the key, because anyone who can read a CSR can resubmit it.
 func (c *creation) revokeKey(ctx context.Context, first target) error {
 	if first.chain == nil {
 		warning.AddWarning(ctx, "", "the key of this serial number is unknown, so its other certificates stay valid; revoke the certificate file instead")

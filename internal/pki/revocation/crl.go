@@ -37,7 +37,7 @@ type CRLs struct {
 	Clock   clock.PassiveClock
 
 	mu sync.Mutex
-	// cached holds CRLs by CA certificate. They are valid until changed is closed.
+	// cached holds the signed CRLs, keyed by CA certificate. changed is closed when the revocations change, which invalidates them.
 	cached  map[string]signedCRL
 	changed <-chan struct{}
 	// lastNumber is the last CRL number. It keeps numbers increasing if the clock stands still or goes back.
@@ -49,8 +49,8 @@ type signedCRL struct {
 	signedAt time.Time
 }
 
-// confirm returns a time at which the mirror matched etcd. CRL numbers are derived from that time, so that a replica
-// cannot publish a higher number with fewer revocations than another replica.
+// confirm returns a time at which the cached revocations were known to match etcd. CRL numbers are derived from that time, so
+// that a CRL with a higher number never lacks a revocation that is listed by another replica's earlier CRL.
 func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
 	for attempt := 1; ; attempt++ {
 		changed, now := c.Mirror.Changed(), c.Clock.Now()
@@ -88,7 +88,7 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
 }
 
 func crlEntries(revocations []*entry, issuer []byte) []x509.RevocationListEntry {
-	// A serial number can be revoked more than once. keyCompromise takes precedence, and then the first revocation.
+	// A serial number can have several revocations. Prefer one with the reason keyCompromise, and otherwise the oldest.
 	slices.SortFunc(revocations, func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(a.Status.SerialNumber, b.Status.SerialNumber), a.CreationTimestamp.Compare(b.CreationTimestamp.Time))
 	})

@@ -35,7 +35,8 @@ import (
 const (
 	// verbRevoke is the verb on signers that allows revoking their certificates.
 	verbRevoke = "revoke"
-	// auditAnnotation lists the revocations that a request created or found. A create request has no object name to audit.
+	// auditAnnotation is the audit annotation that lists the revocations that a request created or found. It is needed because the
+	// create request itself contains no object name.
 	auditAnnotation = "pki.pinnace.dev/revocations"
 	// compromiseSuffix is appended to the name of a second revocation, which adds keyCompromise to a certificate that was
 	// already revoked for another reason.
@@ -56,8 +57,8 @@ type Config struct {
 	Clock      clock.PassiveClock
 }
 
-// Endpoint wraps the generated endpoint, so that a create identifies the certificate and checks that the user may revoke
-// for its signer. This is not an admission plugin, because it must not be possible to disable it.
+// Endpoint wraps the generated storage, so that a create request looks up the certificate and checks that the user has the revoke
+// permission for its signer. This is not an admission plugin, because plugins can be disabled.
 func (c Config) Endpoint(generated *storage.REST) rest.Storage {
 	return &endpoint{REST: generated, config: c}
 }
@@ -105,7 +106,8 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	return created, err
 }
 
-// revoke stores a completed revocation, waits until this replica enforces it, and updates the certificate's record.
+// revoke stores a revocation whose name and status are set, waits until this replica enforces it, and updates the
+// IssuedCertificate.
 func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.CertificateRevocation, t target) (runtime.Object, error) {
 	mirror := c.config.Mirror
 	created, createErr := c.REST.Create(ctx, revocation.DeepCopy(), c.validate, c.options)
@@ -132,7 +134,7 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 	}
 	if t.record != nil && (t.record.Status.RevocationTime == nil || stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason) {
 		if err := c.config.Records.MarkRevoked(ctx, t.record.Name, stored.CertificateRevocation); err != nil && !apierrors.IsNotFound(err) {
-			// The record cleaner retries this update.
+			// A warning is enough, because the record cleaner retries the failed update of the IssuedCertificate.
 			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s is revoked, but its record does not show that yet: %v", stored.Status.SerialNumber, err))
 		}
 	}
@@ -151,7 +153,7 @@ func (c *creation) enforced(ctx context.Context, name string) (*entry, error) {
 	return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("revocation %s may not be in effect yet; repeat the request: %v", name, err))
 }
 
-// GetCorruptObjDeleter implements rest.CorruptObjectDeleterProvider. The resource's Delete hook honors the option.
+// GetCorruptObjDeleter implements rest.CorruptObjectDeleterProvider. The regular Delete also handles corrupt objects.
 func (e *endpoint) GetCorruptObjDeleter() rest.GracefulDeleter { return e.REST }
 
 // Update implements rest.Updater. Server-side apply must not create a revocation, because that would bypass Create.

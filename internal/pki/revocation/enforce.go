@@ -45,7 +45,7 @@ type openWatch struct {
 	end   context.CancelFunc
 }
 
-// NewEnforcer returns an Enforcer. It needs Authenticator, Filter and Run to take full effect.
+// NewEnforcer returns an Enforcer. The caller must install Authenticator and Filter, and start Run.
 func NewEnforcer(mirror *Mirror, clientCAs dynamiccertificates.CAContentProvider) *Enforcer {
 	e := &Enforcer{mirror: mirror, clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
 	clientCAs.AddListener(e)
@@ -161,7 +161,7 @@ func (e *Enforcer) trusted(chain []*x509.Certificate) bool {
 	return ok && verifiedIssuer(chain, options) != nil
 }
 
-// expiry returns when a chain expires. An intermediate that has already expired cannot have been used to verify it.
+// expiry returns the earliest expiry time in a chain. It ignores expired intermediates, which verification cannot have used.
 func expiry(chain []*x509.Certificate) time.Time {
 	first := chain[0].NotAfter
 	for _, intermediate := range chain[1:] {

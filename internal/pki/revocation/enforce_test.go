@@ -87,7 +87,7 @@ func TestFilterRejectsCertificatesWithoutConfirmation(t *testing.T) {
 		f.want(http.StatusServiceUnavailable, "/api", valid)
 		f.want(http.StatusOK, "/api")
 
-		// A process that resumes after a pause delays requests until the next confirmation.
+		// After the process was paused, a request waits until the revocations are confirmed to be current, instead of failing.
 		time.AfterFunc(time.Second, func() { f.mirror.confirmed(time.Now()) })
 		f.want(http.StatusOK, "/api", valid)
 	})
@@ -106,7 +106,7 @@ func TestFilterRejectsCARetiredWhileWaiting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFilterTest(t, false)
 		time.AfterFunc(time.Second, func() {
-			f.Enqueue() // no CA is left
+			f.Enqueue() // simulates a reload that removes all client CAs
 			f.mirror.confirmed(time.Now())
 		})
 		f.want(http.StatusUnauthorized, "/api", certificate("retired", time.Hour))

@@ -26,7 +26,7 @@ type fakeEtcd struct {
 	log []*clientv3.Event
 	// compacted is the oldest revision from which a watch can start.
 	compacted int64
-	// readErr fails all reads. stalled stops all watches without an error, as a partitioned etcd member does.
+	// readErr, if set, is returned by all reads. stalled makes all watches go silent, as they do on a partitioned etcd member.
 	readErr error
 	stalled bool
 }

@@ -20,13 +20,14 @@ import (
 )
 
 const (
-	// maxAge is how long a confirmation stays valid. It outlasts an etcd leader election, which takes 1 to 2 s by default.
+	// maxAge is how long the cached revocations count as current after they were last confirmed against etcd. It is longer than an
+	// etcd leader election, which takes 1 to 2 s by default.
 	maxAge = keyring.MaxStaleness
-	// confirmPeriod is the longest interval between background confirmations.
+	// confirmPeriod is the maximum interval between background checks that the cached revocations match etcd.
 	confirmPeriod = time.Second
-	// confirmTimeout is how long a request waits for a confirmation.
+	// confirmTimeout is how long a request waits for the check that the cached revocations match etcd.
 	confirmTimeout = 5 * time.Second
-	// retryPeriod is the pause after a failure, and logPeriod limits the errors that retries log.
+	// retryPeriod is the pause after a failure. logPeriod is the minimum interval between logged errors.
 	retryPeriod, logPeriod = 250 * time.Millisecond, 30 * time.Second
 )
 
@@ -37,9 +38,9 @@ const (
 type Mirror struct {
 	*Set
 	store store
-	// exclusive means that only this process writes to etcd, so a confirmation does not expire.
+	// exclusive is true if only this process writes to etcd. Once loaded, the Set then always counts as current.
 	exclusive bool
-	// wanted is signaled to request an immediate confirmation.
+	// wanted is signaled to request an immediate check that the Set matches etcd.
 	wanted chan struct{}
 
 	statusMu sync.RWMutex
@@ -49,14 +50,14 @@ type Mirror struct {
 type status struct {
 	// revision is the etcd revision that the set reflects, or 0 if a relist is needed.
 	revision int64
-	// confirmedAt is when the latest successful confirmation began, and failedAt when the latest attempt failed.
+	// confirmedAt is the start time of the last successful check against etcd. failedAt is the time at which the last check failed.
 	confirmedAt, failedAt time.Time
 	failure               error
 	// updated is closed when this status is replaced.
 	updated chan struct{}
 }
 
-// NewMirror returns a mirror with an empty set. exclusive must be true only for embedded etcd.
+// NewMirror returns a Mirror with an empty Set. Set exclusive only for embedded etcd, to which no other process writes.
 func NewMirror(exclusive bool) *Mirror {
 	return &Mirror{Set: newSet(), exclusive: exclusive, wanted: make(chan struct{}, 1), status: status{updated: make(chan struct{})}}
 }

@@ -59,7 +59,7 @@ type replica struct {
 	etcd             *fakeEtcd
 	endpoint         rest.Creater
 	own, web, client certgen.CA
-	// deniedSigner is the one signer for which the user may not revoke.
+	// deniedSigner is the only signer whose certificates the user is not authorized to revoke.
 	deniedSigner string
 }
 

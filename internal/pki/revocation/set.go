@@ -112,10 +112,11 @@ func (s *Set) get(name string) *entry {
 	return s.byName[name]
 }
 
-// Lookup returns the revocation that applies to a certificate, or nil. It matches issuer and serial number rather than
-// a fingerprint, which the holder can change by altering an ECDSA signature.
+// Lookup returns the revocation that applies to a certificate, or nil. It matches by issuer and serial number, not by
+// fingerprint, because the certificate's holder can change the fingerprint by altering an ECDSA signature.
 //
-// A compromised key matches only under the same issuer, because the revoker may have no rights to other CAs.
+// A revocation for a compromised key applies only to certificates from the same issuer, because the user who revoked the key may
+// have no permissions for other CAs.
 func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// pageSize bounds the memory of a list.
+// pageSize is the number of revocations that are read from etcd per request. Paging limits memory use.
 const pageSize = 500
 
 // Etcd gives access to etcd without a registry.
@@ -113,7 +113,7 @@ func (s store) replace(ctx context.Context, old *entry, revocation runtime.Objec
 		content, err = s.transformer.TransformToStorage(ctx, content, value.DefaultContext(key))
 	}
 	if err == nil {
-		// If the comparison fails, another request has repaired it.
+		// A failed comparison is not an error: it means that another request has already replaced the unreadable value.
 		_, err = s.KV().Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), "=", old.revision)).Then(clientv3.OpPut(key, string(content))).Commit()
 	}
 	if err != nil {

@@ -31,9 +31,9 @@ import (
 )
 
 const (
-	// adminLifetime exceeds the lifetime of the administrator's certificates.
+	// adminLifetime is an upper bound on the lifetime of the administrator's certificates.
 	adminLifetime = 366 * 24 * time.Hour
-	// maxSerialBits is the largest positive integer in the 20 octets that RFC 5280 allows.
+	// maxSerialBits is the bit length of the largest positive serial number that fits in the 20 octets allowed by RFC 5280.
 	maxSerialBits = 159
 	// minDecimalDigits is the length from which a serial number without letters is taken to be decimal. A random
 	// hexadecimal number of that length almost certainly contains a letter.
@@ -46,9 +46,9 @@ type target struct {
 	// has no record.
 	chain  []*x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
-	// nameSuffix follows the serial number in the revocation's name. It is the issuer's key ID if the certificate is known,
-	// and the CA's name otherwise. A revocation by serial number alone therefore does not prevent a later one with the
-	// certificate, which can also block an administrator's key.
+	// nameSuffix follows the serial number in the revocation's name. It is the issuer's key ID if the certificate is known, and the
+	// CA's name otherwise. The names differ so that a certificate revoked by serial number can be revoked again with the full
+	// certificate, which is needed to block an administrator's key.
 	nameSuffix string
 	// signers lists every signer that may have issued the certificate. The user needs the revoke verb on each.
 	signers []string
@@ -73,7 +73,7 @@ func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocat
 	return c.resolveSerial(ctx, spec, authority, path.Child("serialNumber"))
 }
 
-// resolveSerial finds the certificate with a serial number. authority is the zero value if the spec names none.
+// resolveSerial finds the certificate that has the spec's serial number. authority is the zero value if the spec names no CA.
 func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec, authority cacontroller.Authority, path *field.Path) (target, error) {
 	invalid := func(format string, args ...any) (target, error) {
 		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf(format, args...))
@@ -93,7 +93,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 		case spec.Authority == "" || issuerIn(authority, certificate) != nil:
 			found = append(found, certificate)
 		case record.Spec.IssuedBy == user.APIServerUser && !hasIssuer(c.unknownCertificate(authority, spec.SerialNumber).status, certificate.RawIssuer):
-			// A revocation for this CA's issuer names would not match the certificate.
+			// Another CA issued this certificate, so a revocation under the requested CA would have no effect on it.
 			return invalid("this certificate was issued by %q, which is not a key of authority %q", record.Spec.Issuer, spec.Authority)
 		}
 	}
@@ -105,7 +105,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 			return invalid("this is not a serial number, but the fingerprint of the certificate with serial number %s", record.Spec.SerialNumber)
 		}
 	}
-	number, _ := new(big.Int).SetString(spec.SerialNumber, 16) // validated
+	number, _ := new(big.Int).SetString(spec.SerialNumber, 16) // validation has checked the syntax
 	switch {
 	case len(found) == 1:
 		return c.resolveCertificate(ctx, found, spec.Reason, path)
@@ -121,8 +121,8 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	return c.unknownCertificate(authority, spec.SerialNumber), nil
 }
 
-// unknownCertificate returns the target for a serial number without a record. It covers every key of the CA that is not
-// Pending, until the last of those keys expires.
+// unknownCertificate returns the target for a serial number that has no IssuedCertificate record. The revocation applies to that
+// serial number under every CA key that is not Pending, until the last of those keys expires.
 func (c Config) unknownCertificate(authority cacontroller.Authority, serial string) target {
 	t := target{
 		nameSuffix: authority.Name,
@@ -136,7 +136,7 @@ func (c Config) unknownCertificate(authority cacontroller.Authority, serial stri
 			}
 		}
 	}
-	// A revocation matches by issuer name, so the user needs permission for every CA that has one of these names.
+	// Revocations match certificates by issuer name, so the user needs permission for every CA that uses one of these issuer names.
 	named := func(ca *x509.Certificate) bool { return hasIssuer(t.status, ca.RawSubject) }
 	for _, other := range c.Catalog.All() {
 		if slices.ContainsFunc(other.Ring.Keys, func(key keyring.Key) bool { return named(key.Certificate()) }) {
@@ -180,7 +180,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	}
 	now := c.Clock.Now()
 	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
-		// Even if this certificate has expired, a renewed one for its key may be valid.
+		// Revoke the administrator's key too. Even if this certificate has expired, a renewed certificate for the key may be valid.
 		t.status.AdminKeyID = certid.Key(certificate)
 		if last := now.Add(adminLifetime); last.After(certificate.NotAfter) {
 			t.status.NotAfter = metav1.NewTime(last)

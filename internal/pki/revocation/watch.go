@@ -39,15 +39,15 @@ func (m *Mirror) list(ctx context.Context) error {
 	return nil
 }
 
-// read is the result of a linearizable read of etcd's revision. It becomes a confirmation when the watch reaches that
-// revision.
+// read is the result of a linearizable read of etcd's revision. Once the watch reaches that revision, the Set is known to be
+// current.
 type read struct {
 	began, ended time.Time
 	revision     int64
 	err          error
 }
 
-// listAndWatch applies changes and makes confirmations until the watch fails or must be replaced.
+// listAndWatch applies changes from etcd and checks that the Set is current, until the watch fails or must be restarted.
 func (m *Mirror) listAndWatch(ctx context.Context) error {
 	if m.currentStatus().revision == 0 {
 		if err := m.list(ctx); err != nil {
@@ -64,8 +64,8 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
 	defer cancel()
 
-	// Calls to the watcher block while its etcd member is unresponsive, so they run outside the loop below, which detects
-	// that.
+	// Calls to the watcher block while its etcd member is unresponsive. Run them in goroutines, so that the loop below can detect
+	// the stall.
 	reads, watchEnded, progressWanted := make(chan read), make(chan error, 1), make(chan struct{}, 1)
 	wg.Go(func() { m.readRevisions(ctx, reads) })
 	wg.Go(func() { watchEnded <- m.watch(ctx, watcher) })
@@ -110,7 +110,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 				pending = append(pending, r)
 			}
 		case <-relist.C:
-			if len(m.unreadable()) > 0 { // the cause may have been a missing encryption key
+			if len(m.unreadable()) > 0 { // retry them, because a missing encryption key may have been added
 				return m.relistAfter(cancel, watchEnded, nil)
 			}
 		case err := <-watchEnded:

@@ -52,12 +52,12 @@ type Services struct {
 	revocations *revocation.Mirror
 	crls        *revocation.CRLs
 	cleaner     certrecords.Cleaner
-	// Enforce sets enforcer and clientCA in standalone mode. In aggregated mode, kube-apiserver authenticates clients.
+	// enforcer and clientCA are set by Enforce in standalone mode. In aggregated mode, kube-apiserver authenticates clients.
 	enforcer *revocation.Enforcer
 	clientCA dynamiccertificates.CAContentProvider
 }
 
-// New creates the services. They need ExtendEndpoints, PostStartHook and RunCleaner to take full effect.
+// New creates the services. The caller must also call ExtendEndpoints, register PostStartHook and start RunCleaner.
 func New(c Config) (*Services, error) {
 	s := &Services{config: c, catalog: &cacontroller.Catalog{}, revocations: revocation.NewMirror(c.EmbeddedEtcd)}
 	client, err := s.client("certificate-records")
@@ -112,8 +112,8 @@ func (s *Services) Filter(handler http.Handler, config *genericapiserver.Config)
 	return s.enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
 }
 
-// ExtendEndpoints adds recording, revocation and CRLs to the generated endpoints of a group, if it has any of them. These
-// features need I/O, which strategies must not do.
+// ExtendEndpoints adds certificate recording, revocation and CRLs to the matching endpoints in storage, if there are any. These
+// features cannot be part of a strategy, because they perform I/O.
 func (s *Services) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {
 	const status, revocations = "certificatesigningrequests/status", "certificaterevocations"
 	c := s.config

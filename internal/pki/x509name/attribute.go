@@ -120,7 +120,7 @@ func (a Attribute) encode() rawAttribute {
 	switch syntax := lookupAttribute(a.Type); {
 	case syntax.tag != 0:
 		tag = syntax.tag
-	case tag == asn1.TagIA5String && syntax.name != syntax.oid: // not a DirectoryString
+	case tag == asn1.TagIA5String && syntax.name != syntax.oid: // a DirectoryString cannot be an IA5String
 		tag = asn1.TagUTF8String
 	}
 	if !fits(a.Value, tag) {
@@ -147,7 +147,8 @@ func (a Attribute) validate() error {
 	return validateText(a.Value)
 }
 
-// validateText rejects control characters because policy and clients could read them differently: C code stops at a NUL.
+// validateText rejects blank text and control characters. The signer's policy and a TLS client could interpret a control
+// character differently. For example, C code stops reading at a NUL.
 func validateText(text string) error {
 	switch {
 	case strings.ContainsFunc(text, unicode.IsControl):

@@ -138,7 +138,7 @@ func matchHost(host, constraint string) bool {
 	return host == constraint || strings.HasPrefix(constraint, ".") && strings.HasSuffix(host, constraint)
 }
 
-// unambiguousHost returns the host of a URI if a client without a full URI parser finds the same one.
+// unambiguousHost returns the host of a URI, or false if a client with a simplistic URI parser could find a different host.
 func unambiguousHost(text string) (string, bool) {
 	_, rest, _ := strings.Cut(text, "://")
 	host, _, hasPort := strings.Cut(rest, ":")

@@ -14,7 +14,7 @@ import (
 // DN is a distinguished name, in encoding order.
 type DN []RDN
 
-// RDN is a relative distinguished name: a set of attributes, usually of one.
+// RDN is a relative distinguished name: a set of attributes, which usually has a single member.
 type RDN []Attribute
 
 // encoding/asn1 treats a slice type as a SET OF if its name ends in SET.

@@ -49,12 +49,12 @@ type SAN struct {
 	Value string
 
 	raw        asn1.RawValue
-	directory  DN            // of a directoryName
-	otherValue asn1.RawValue // of an otherName
+	directory  DN            // set only for a directoryName
+	otherValue asn1.RawValue // set only for an otherName
 }
 
-// ExtraSANType returns the SAN.Type for UPN, DirectoryName or RegisteredID in any case, or for the OID of an otherName. It returns false for
-// anything else.
+// ExtraSANType returns the SAN.Type for the case-insensitive name UPN, DirectoryName or RegisteredID, or for the OID of an
+// otherName. It returns false for any other input.
 func ExtraSANType(nameOrOID string) (string, bool) {
 	if nameOrOID == oidUPN {
 		return UPN, true
@@ -81,7 +81,7 @@ func ParseSANs(extensions []pkix.Extension) (sans []SAN, critical bool, err erro
 			continue
 		}
 		var names []asn1.RawValue
-		// Trailing data is ignored, as in crypto/x509: every name that it reads must be visible here.
+		// Ignore trailing data, as crypto/x509 does, so that this function returns every name that crypto/x509 finds.
 		if _, err := asn1.Unmarshal(extension.Value, &names); err != nil {
 			return nil, false, fmt.Errorf("malformed subjectAltName extension: %w", err)
 		}
@@ -180,7 +180,7 @@ func (s SAN) String() string {
 func (s SAN) Validate() error {
 	var err error
 	switch s.Type {
-	case IP, RegisteredID: // valid if parsed
+	case IP, RegisteredID: // parsing has already validated these types
 	case DNS:
 		err = validateDNSName(s.Value)
 	case Email:

@@ -129,7 +129,7 @@ func TestDocsLinks(t *testing.T) {
 	}
 }
 
-// Help, errors, comments, manifests and alerts refer to pages by their path from the root.
+// Checks that the documentation pages named in help, errors, comments, manifests and alerts exist.
 func TestDocsNamedInCode(t *testing.T) {
 	t.Parallel()
 	reference := regexp.MustCompile(`(?:[^\w/]|\.\./)(docs/[\w/-]+\.md(?:#[\w-]+)?)`)

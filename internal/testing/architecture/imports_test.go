@@ -17,7 +17,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// goPackage is a package in the output of "go list -json".
 type goPackage struct {
 	ImportPath string
 	Name       string

@@ -192,7 +192,7 @@ func randomCertificate(random *rand.Rand) []byte {
 		[]byte("-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n"))
 }
 
-// randomTime picks from only three timestamps, so that equal ones are common.
+// randomTime returns one of only three timestamps, so that generated objects often have equal timestamps.
 func randomTime(random *rand.Rand) metav1.Time {
 	return metav1.NewTime(time.Date(1999, time.April, 1+random.IntN(3), 12, 0, 0, 0, time.UTC))
 }

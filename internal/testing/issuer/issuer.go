@@ -61,7 +61,7 @@ func (i *Issuer) webKey() map[string]any {
 	if err != nil {
 		return nil
 	}
-	// An uncompressed point is a 4, then both coordinates (SEC 1, 2.3.3).
+	// An uncompressed point is the byte 0x04 followed by the X and Y coordinates (SEC 1, 2.3.3).
 	return map[string]any{"kty": "EC", "crv": "P-256", "alg": "ES256", "use": "sig", "kid": "1", "x": encode(point[1:33]), "y": encode(point[33:])}
 }
 

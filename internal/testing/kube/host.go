@@ -3,17 +3,17 @@
 
 package kube
 
-// TakeoverControllers is the kube-controller-manager flag that a takeover requires. The disabled controller makes the process
-// exit at startup while certificates.k8s.io/v1 is unavailable.
+// TakeoverControllers is the kube-controller-manager flag for a cluster in which Pinnace serves certificates.k8s.io/v1. It
+// disables a controller that would make the process exit at startup while that API is unavailable.
 const TakeoverControllers = "--controllers=*,bootstrapsigner,tokencleaner,-kube-apiserver-serving-clustertrustbundle-publisher-controller"
 
-// HostArgs returns extra, after the flags with which kubeadm configures authorization in kube-apiserver.
+// HostArgs returns the kube-apiserver authorization flags that kubeadm uses, followed by extra.
 func HostArgs(extra ...string) []string {
 	return withArgs(extra, "--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction")
 }
 
-// TakeoverArgs returns HostArgs for a kube-apiserver that leaves certificates.k8s.io/v1 to Pinnace. Unless the feature gate is
-// off, the Node authorizer waits for PodCertificateRequests and the server never becomes ready.
+// TakeoverArgs is like HostArgs, but lets Pinnace serve certificates.k8s.io/v1. It disables the PodCertificateRequest feature
+// gate. Otherwise the Node authorizer would wait for that API, and kube-apiserver would never become ready.
 func TakeoverArgs(extra ...string) []string {
 	return append(HostArgs(extra...), "--runtime-config=certificates.k8s.io/v1=false", "--feature-gates=PodCertificateRequest=false")
 }

@@ -88,7 +88,7 @@ type Cluster struct {
 	Durable bool
 	// EtcdMembers is the number of etcd processes to run. It defaults to 1.
 	EtcdMembers int
-	// EtcdServers, if set, is the EtcdEndpoint of another Cluster whose etcd to share. Etcd then returns nil.
+	// EtcdServers, if set, is the EtcdEndpoint of another Cluster. This Cluster then uses that etcd, and Etcd() returns nil.
 	EtcdServers string
 
 	temporary  bool
@@ -251,7 +251,7 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 	c.processes = append(c.processes, p)
 	go func() {
 		defer close(p.done)
-		// await reports an early exit, along with the end of the log.
+		// The error is ignored, because await reports an early exit together with the end of the process's log.
 		_ = p.cmd.Wait()
 	}()
 	return p, nil
@@ -278,7 +278,6 @@ func (p *process) await(ctx context.Context, check func(context.Context) error) 
 	}
 }
 
-// tail returns the last lines of the process's log.
 func (p *process) tail() string {
 	data, err := os.ReadFile(p.log)
 	if err != nil {

@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// skipWithoutBinaries skips the test if the Kubernetes binaries are not installed.
 func skipWithoutBinaries(t *testing.T) {
 	t.Helper()
 	require.Long(t)

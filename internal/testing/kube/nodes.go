@@ -20,7 +20,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// missingImage never starts on a simulated node. The upstream tests use it to stall a rollout.
+// missingImage is an image whose pods never start on a simulated node. The upstream tests use it to stall a rollout.
 const missingImage = "foo:non-existent"
 
 // SimulateNodes registers Ready nodes, and acts as scheduler and kubelet for daemon pods until stop is called: it binds
@@ -49,7 +49,7 @@ func (c *Cluster) SimulateNodes(ctx context.Context, count int) (stop func(), er
 	informer := coreinformers.NewPodInformer(client, metav1.NamespaceAll, 0, nil)
 	var wg sync.WaitGroup
 	wg.Go(func() { informer.RunWithContext(ctx) })
-	// Polling the cache retries failed writes, and builds no backlog of stale pods on a busy machine.
+	// Poll the informer cache instead of handling events. This retries failed writes and avoids a backlog on a busy machine.
 	wg.Go(func() {
 		wait.UntilWithContext(ctx, func(ctx context.Context) { advancePods(ctx, client, informer.GetStore()) }, 50*time.Millisecond)
 	})

@@ -27,7 +27,7 @@ type frontProxy struct {
 	caFile, certFile, clientKey string
 }
 
-// makeFrontProxy creates a dedicated CA, because its client certificates can assert any identity.
+// makeFrontProxy creates the front proxy's credentials. They get their own CA, because its certificates can assert any identity.
 func makeFrontProxy(dir string) (out frontProxy, err error) {
 	bundle, err := pki.Ensure(pki.Config{Dir: dir})
 	if err != nil {
@@ -120,7 +120,6 @@ func (c *Cluster) StartControllerManager(ctx context.Context, args ...string) er
 	return c.awaitHealthy(ctx, p, "https://127.0.0.1:"+port+"/healthz")
 }
 
-// awaitHealthy polls a health endpoint as an administrator until it returns 200.
 func (c *Cluster) awaitHealthy(ctx context.Context, p *process, url string) error {
 	config, err := c.User("admin", "system:masters")
 	if err != nil {

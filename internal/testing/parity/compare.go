@@ -38,12 +38,12 @@ type Explanation struct {
 	Ours   string `yaml:"ours"`
 	// Rewrite, if set, is applied to both values, which must then be equal.
 	Rewrite *Rewrite `yaml:"rewrite"`
-	// Reason gives the cause of the difference, and Better its effect on users.
+	// Reason explains the cause of the difference. Better describes its effect on users.
 	Reason string `yaml:"reason"`
 	Better string `yaml:"better"`
 }
 
-// Rewrite replaces what From matches by To, as regexp.ReplaceAllString does.
+// Rewrite replaces each match of the regular expression From with To, as regexp.ReplaceAllString does.
 type Rewrite struct {
 	From string `yaml:"from"`
 	To   string `yaml:"to"`
@@ -58,7 +58,7 @@ func (c *Corpus) loadExplained() error {
 		if e.ID == "" || e.Reason == "" || e.Better == "" || len(e.Paths) == 0 {
 			problems = append(problems, fmt.Errorf("explained.yaml: %q needs id, paths, reason and better", e.ID))
 		}
-		// An entry that does not constrain one server's value would hide any future change of that value.
+		// Require a constraint on both servers' values. Otherwise the entry would hide future changes to the unconstrained value.
 		if e.Rewrite == nil && (e.Theirs == "" || e.Ours == "") {
 			problems = append(problems, fmt.Errorf("explained.yaml: %s needs theirs and ours, or rewrite", e.ID))
 		}
@@ -154,7 +154,6 @@ func compareResponses(theirs, ours Response) []Difference {
 	return out
 }
 
-// compareHeaders compares the lines of each header.
 func compareHeaders(theirs, ours []string) []Difference {
 	var out []Difference
 	for _, name := range append(slices.Clone(comparedHeaders), "Etag") {
@@ -218,7 +217,7 @@ func compareObjects(path string, theirs, ours *Value) []Difference {
 			out = append(out, compareValues(path+"/"+escapeKey(m.Key), nil, m.Value)...)
 		}
 	}
-	// Compare the order of only the fields that both objects have.
+	// When comparing the field order, consider only the fields that both objects have.
 	if a, b := theirs.keysIn(ours), ours.keysIn(theirs); !slices.Equal(a, b) {
 		out = append(out, Difference{Path: path + " (order of fields)", Theirs: strings.Join(a, " "), Ours: strings.Join(b, " ")})
 	}

@@ -121,7 +121,7 @@ const (
 	CBORProfile     = "cbor"
 )
 
-// FeatureGates returns a profile's --feature-gates values for kube-apiserver and for Pinnace.
+// FeatureGates returns a profile's --feature-gates values for kube-apiserver (theirs) and for Pinnace (ours).
 func FeatureGates(profile string) (theirs, ours string) {
 	const shards = "ShardedListAndWatch="
 	switch profile {
@@ -202,7 +202,6 @@ func (c *Corpus) loadRows() error {
 	return nil
 }
 
-// read decodes a YAML file into out and rejects unknown fields.
 func (c *Corpus) read(file string, out any) error {
 	data, err := fs.ReadFile(c.files, file)
 	if err != nil {
@@ -286,7 +285,7 @@ func (s *Step) check() error {
 	case s.Do != "" && !request.MatchString(s.Do):
 		return fmt.Errorf("do: %q is not a method and a path", s.Do)
 	case slices.ContainsFunc(s.Only, func(pointer string) bool { return !strings.HasPrefix(pointer, "/") || strings.Contains(pointer, "{") }):
-		// It would match nothing in either response, so the responses would always be equal.
+		// Such a pointer would select nothing in either response, so the comparison would always pass.
 		return fmt.Errorf("only: %q must be JSON pointers without variables", s.Only)
 	case s.Watch != "" && s.Do == "":
 		return errors.New("watch needs do")
@@ -312,7 +311,6 @@ func (s *Step) check() error {
 	return nil
 }
 
-// hasResponse reports whether the step produces a response to compare.
 func (s *Step) hasResponse() bool {
 	return s.Do != "" || s.Events != "" || s.Run != "" || s.Etcd != nil && (s.Etcd.Get != "" || s.Etcd.List != "")
 }

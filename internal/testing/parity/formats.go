@@ -32,7 +32,6 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// encodeBody encodes a request body in the given media type.
 func encodeBody(body *Value, media string) ([]byte, error) {
 	switch {
 	case strings.HasSuffix(media, "protobuf"):
@@ -224,7 +223,6 @@ func parseYAML(data []byte) ([]*Value, error) {
 
 const scriptTimeout = time.Minute
 
-// run runs a script with kubectl.
 func (p *player) run(scope *scope, step *Step) error {
 	script, err := scope.expand(step.Run, true)
 	if err != nil {
@@ -280,7 +278,6 @@ func (p *player) script(namespace, script, input string) (Response, error) {
 	return out, nil
 }
 
-// writeKubeconfig writes a kubeconfig for the administrator.
 func (t *Target) writeKubeconfig(path, namespace string) error {
 	config, err := t.config(administrator)
 	if err != nil {
@@ -295,7 +292,6 @@ users: [{name: u, user: {client-certificate-data: %s, client-key-data: %s}}]}
 	return os.WriteFile(path, []byte(content), 0o600)
 }
 
-// etcd runs an EtcdStep.
 func (p *player) etcd(scope *scope, step *Step) error {
 	var expanded [4]string
 	for i, text := range []string{step.Etcd.Put, step.Etcd.Get, step.Etcd.List, step.Etcd.Delete} {

@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// normalization masks values that legitimately differ between servers, in all exchanges of a scenario.
-// testdata/corpus/README.md documents each name. "etag" and part of "address" are applied when a response is read.
+// normalization masks values that legitimately differ between servers, in all responses of a scenario. Each is documented by name
+// in testdata/corpus/README.md. The "etag" normalization and part of "address" run earlier, when a response is read.
 type normalization struct {
 	name  string
 	apply func(n *normalizer)
@@ -42,7 +42,6 @@ func normalizations() []normalization {
 	}
 }
 
-// normalizer holds the exchanges of one scenario.
 type normalizer struct {
 	exchanges []Exchange
 	// source is the scenario's text. Values that appear in it are not masked.
@@ -169,7 +168,7 @@ func (n *normalizer) rulesOrder() {
 	})
 }
 
-// ruleKey sorts the rules of pinnace:trust-viewer last, so that they do not shift the rules that both servers have.
+// ruleKey returns a rule's sort key. Pinnace's extra pinnace:trust-viewer rules sort last, so that the shared rules line up.
 func ruleKey(rule *Value) []byte {
 	text := rule.JSON()
 	if bytes.Contains(text, []byte(`"clustertrustbundles"`)) || bytes.Contains(text, []byte(`"certificateauthorities`)) {
@@ -247,7 +246,8 @@ var versionTexts = regexp.MustCompile(
 // writes of its own, so the current etcd revision differs between the servers.
 const versionOfList = "<rv of list>"
 
-// resourceVersions replaces each object's resource version with its rank, and masks those of lists and bookmarks.
+// resourceVersions replaces each object's resource version with its position in sorted order. The resource versions of lists and
+// bookmarks are masked.
 func (n *normalizer) resourceVersions() {
 	var versions []uint64
 	n.documents(func(document *Value) {
@@ -259,7 +259,7 @@ func (n *normalizer) resourceVersions() {
 	})
 	slices.Sort(versions)
 	versions = slices.Compact(versions)
-	newest := map[string]uint64{} // by watch
+	newest := map[string]uint64{} // the highest resource version of each watch
 	for i, e := range n.exchanges {
 		watch := cmp.Or(e.watch, strconv.Itoa(i))
 		for _, document := range e.Response.Documents {
@@ -287,8 +287,8 @@ func (n *normalizer) resourceVersions() {
 			return strings.TrimRight(match, "0123456789") + "<rv>"
 		})
 	})
-	// Requests are recorded but not compared. Mask versions copied from a response, which would change in every
-	// recording.
+	// Requests are recorded but not compared. Mask any resource version that a request copied from a response, because it would
+	// differ in every recording.
 	for i := range n.exchanges {
 		n.exchanges[i].Request = versionParameter.ReplaceAllStringFunc(n.exchanges[i].Request, func(match string) string {
 			if strings.Contains(n.source, match) {
@@ -324,7 +324,6 @@ func (v *Value) newest() uint64 {
 	return out
 }
 
-// isBookmark reports whether v is a BOOKMARK watch event.
 func (v *Value) isBookmark() bool { return v.Field("type").orEmpty() == "BOOKMARK" }
 
 func (v *Value) setField(key string, value *Value) {
@@ -358,7 +357,7 @@ func isLateBookmark(event *Value) bool {
 func (v *Value) bookmarked() *Value {
 	object := v.Field("object")
 	if inner := object.Field("object"); inner != nil {
-		return inner // in protobuf
+		return inner // a protobuf event wraps the object in an envelope
 	}
 	if rows := object.Field("rows").list(); len(rows) > 0 {
 		return rows[0].Field("object")

@@ -132,7 +132,7 @@ func TestNormalizations(t *testing.T) {
 	}
 }
 
-// A scenario can consume the events of one watch over several steps.
+// A bookmark must be compared with the earlier events of its watch, even if a previous step consumed them.
 func TestBookmarksAreComparedWithEventsOfTheirWatch(t *testing.T) {
 	t.Parallel()
 	const end = `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"6","annotations":{"k8s.io/initial-events-end":"true"}}}}`

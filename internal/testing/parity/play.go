@@ -31,11 +31,11 @@ type Exchange struct {
 	Response Response
 	// only holds JSON pointers to the parts of the body to compare. Empty means the whole body.
 	only []string
-	// recorded is true if the response was read from a recording, which is already reduced to those parts.
+	// recorded is true if the response was read from a recording, which contains only the parts listed in the "only" field.
 	recorded bool
 	// generateName is the metadata.generateName of the request body.
 	generateName string
-	// watch identifies the watch that the events came from. It is empty if the response is complete in itself.
+	// watch identifies the open watch that produced the events in Response. It is empty if Response is a complete HTTP response.
 	watch string
 	// bookmarks is true if the request set allowWatchBookmarks.
 	bookmarks bool
@@ -170,7 +170,7 @@ func (p *player) steps(scope *scope, steps []*Step) error {
 			if err := p.step(inner, step); err != nil {
 				return fmt.Errorf("%s: %w", cmp.Or(inner.display(step.Name), "step"), err)
 			}
-			// Saved variables stay visible to later steps, with the value from the last case.
+			// Variables saved inside the loop stay visible to later steps. Each has its value from the last iteration.
 			for name := range scope.saved {
 				if value, ok := inner.values[name]; ok {
 					scope.values[name] = value
@@ -334,7 +334,6 @@ var mediaTypes = map[string]string{ //nolint:gochecknoglobals // a constant tabl
 
 func mediaType(name string) string { return cmp.Or(mediaTypes[name], name) }
 
-// request builds the request for a step.
 func (p *player) request(scope *scope, step *Step) (*preparedRequest, error) {
 	expanded, err := scope.expand(step.Do, false)
 	if err != nil {
@@ -360,7 +359,7 @@ func (p *player) request(scope *scope, step *Step) (*preparedRequest, error) {
 	return r, r.setHeader(scope, step)
 }
 
-// join adds a query to a path that may have one.
+// join appends a query string to a path, which may already contain a query.
 func join(path, query string) string {
 	if query == "" {
 		return path
@@ -510,7 +509,6 @@ func (s *scope) content(node *yaml.Node) (string, error) {
 	return body.Format() + "\n", nil
 }
 
-// config returns the client configuration of a user.
 func (t *Target) config(user string) (*rest.Config, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

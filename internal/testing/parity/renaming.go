@@ -39,7 +39,7 @@ func NewRenaming() *Renaming {
 		"/registry/clustertrustbundles", "/registry/certificates" + renamedSuffix + "/clustertrustbundles",
 	}
 	for _, text := range pairs {
-		// One scenario sends UTF-16.
+		// Also translate the UTF-16 form, because one scenario sends a UTF-16 body.
 		pairs = append(pairs, strings.Join(strings.Split(text, ""), "\x00")+"\x00")
 	}
 	reverse := []string{
@@ -184,7 +184,7 @@ func groupName(group *Value) string {
 	return cmp.Or(group.Field("name"), group.At("metadata", "name")).orEmpty()
 }
 
-// nativeOrder returns a group's position in kube-apiserver's discovery, which lists renamed groups last.
+// nativeOrder returns a group's usual position in kube-apiserver's discovery. Renamed groups are listed last instead.
 func nativeOrder(group *Value) int {
 	return slices.Index([]string{
 		"apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "certificates.k8s.io", "rbac.authorization.k8s.io", "coordination.k8s.io",

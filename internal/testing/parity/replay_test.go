@@ -36,7 +36,7 @@ const (
 	workers = 12
 )
 
-// Loading validates every request, which takes seconds. The tests only read the result.
+// loadOnce loads the corpus once for all tests, which only read it. Loading takes seconds, because it validates every request.
 var loadOnce = sync.OnceValues(func() (*parity.Corpus, error) { return parity.Load(os.DirFS("testdata")) })
 
 func load(t *testing.T) *parity.Corpus {

@@ -100,7 +100,6 @@ func (r *Run) Play(ctx context.Context) ([]Result, error) {
 	return results, ctx.Err()
 }
 
-// scenario runs one scenario against both servers concurrently.
 func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 	out := Result{Scenario: s, Differences: map[int][]Difference{}}
 	var theirsErr, oursErr error
@@ -159,7 +158,6 @@ func (r *Run) on(ctx context.Context, servers Servers, s *Scenario) ([]Exchange,
 	return exchanges, nil
 }
 
-// explained reports whether every difference has an Explanation.
 func explained(differences []Difference) bool {
 	return !slices.ContainsFunc(differences, func(d Difference) bool { return d.Explanation == "" })
 }

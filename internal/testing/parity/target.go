@@ -45,7 +45,6 @@ var comparedHeaders = []string{ //nolint:gochecknoglobals // a constant list
 	"Content-Type", "Warning", "Retry-After", "Location", "Allow", "Www-Authenticate", "Content-Encoding", "Vary", "Cache-Control",
 }
 
-// send sends a request and reads the whole response.
 func (t *Target) send(ctx context.Context, r *preparedRequest) Response {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
@@ -97,7 +96,6 @@ func (t *Target) do(ctx context.Context, r *preparedRequest) (*http.Response, er
 	return noFollow.Do(request)
 }
 
-// parseResponse extracts the compared parts of an HTTP response.
 func (t *Target) parseResponse(response *http.Response, data []byte) Response {
 	out := Response{Code: response.StatusCode, Header: headerLines(response.Header)}
 	if response.Header.Get("Content-Encoding") == "gzip" {
@@ -134,7 +132,7 @@ func gunzip(data []byte) ([]byte, error) {
 	return io.ReadAll(reader)
 }
 
-// maskAddress applies the "address" normalization, which needs the server's address.
+// maskAddress restores the native API group names in a response, and masks the server's address.
 func (t *Target) maskAddress(a *Response) {
 	t.Renaming.restore(a)
 	mask := t.withoutAddress()
@@ -169,7 +167,6 @@ func (v *Value) walk(visit func(*Value)) {
 	}
 }
 
-// decode parses the body according to its content type.
 func (a *Response) decode(contentType string, data []byte) {
 	media, parameters, _ := mime.ParseMediaType(contentType)
 	if len(data) == 0 {
@@ -214,7 +211,6 @@ type stream struct {
 	err    error // why the stream ended; valid once events is closed
 }
 
-// open starts a watch.
 func (w *stream) open(ctx context.Context, target *Target, r *preparedRequest) Response {
 	ctx, cancel := context.WithCancel(ctx)
 	response, err := target.do(ctx, r)
@@ -331,8 +327,8 @@ func (w *stream) take(ctx context.Context, count int) Response {
 	return out
 }
 
-// close ends the selected watches. Each adds an exchange that fails if events are unconsumed. Scenarios consume all of
-// kube-apiserver's events, so this detects extra events from Pinnace.
+// close ends the selected watches, and records a failure for each watch that has unread events. Scenarios read all events that
+// kube-apiserver sends, so this detects extra events from Pinnace.
 func (p *player) close(wanted func(*stream) bool) error {
 	if !slices.ContainsFunc(p.watches, wanted) {
 		return nil
@@ -384,7 +380,6 @@ func (w *stream) unconsumed() string {
 	}
 }
 
-// makeNamespace creates a scenario's namespace unless it already exists.
 func (t *Target) makeNamespace(ctx context.Context, name string) error {
 	body := &Value{Kind: Object}
 	for pointer, text := range map[string]string{"/apiVersion": "v1", "/kind": "Namespace", "/metadata/name": name} {

@@ -25,7 +25,7 @@ func (w fakeWatch) RoundTrip(r *http.Request) (*http.Response, error) {
 	response := &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: http.NoBody, Request: r}
 	switch {
 	case r.Method == http.MethodPost:
-		response.StatusCode = http.StatusCreated // the namespace
+		response.StatusCode = http.StatusCreated // the response to creating the namespace
 	case len(w) > 0:
 		response.Body = io.NopCloser(io.MultiReader(strings.NewReader(strings.Join(w, "\n")), blockingReader{r.Context()}))
 	}

@@ -69,7 +69,7 @@ func (v *Value) plain() string {
 	return string(v.JSON())
 }
 
-// Field returns a field of an object, nil when there is none.
+// Field returns the value of an object's field, or nil if there is no such field.
 func (v *Value) Field(key string) *Value {
 	if v == nil || v.Kind != Object {
 		return nil
@@ -190,7 +190,6 @@ func unexpectedEnd(err error) error {
 	return err
 }
 
-// fromYAML turns a YAML node into a value.
 func fromYAML(node *yaml.Node) (*Value, error) {
 	switch node.Kind {
 	case yaml.DocumentNode:
@@ -335,7 +334,6 @@ func pointerKeys(pointer string) ([]string, error) {
 	return keys, nil
 }
 
-// escapeKey escapes a key for use in a JSON pointer.
 func escapeKey(key string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(key) }
 
 // Get returns the value at a JSON pointer, or nil if there is none.

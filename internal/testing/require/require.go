@@ -56,7 +56,7 @@ func Poll(t testing.TB, check func() string) {
 	})
 }
 
-// Until is like Eventually for a condition. what completes the message "timed out waiting for".
+// Until is like Eventually for a boolean condition. On timeout, the test fails with "timed out waiting for <what>".
 func Until(t testing.TB, what string, done func() bool) {
 	t.Helper()
 	Poll(t, func() string {

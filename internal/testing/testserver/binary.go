@@ -19,8 +19,8 @@ import (
 // BinaryEnv is the environment variable that holds the absolute path of a prebuilt pinnace binary.
 const BinaryEnv = "PINNACE_TEST_BINARY"
 
-// Binary returns the path of the pinnace binary. Unless BinaryEnv is set, it builds one: once in a package that uses
-// Main, otherwise on each call.
+// Binary returns the path of the pinnace binary. Unless BinaryEnv is set, it builds the binary. The build happens once per
+// package if the package uses Main, and otherwise on every call.
 func Binary(t *testing.T) string {
 	t.Helper()
 	SkipIfExternal(t, "the test runs the pinnace binary")

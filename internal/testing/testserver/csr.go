@@ -75,7 +75,7 @@ func Approve(t *testing.T, name string) Response {
 	return SetConditions(t, name, Condition("Approved"))
 }
 
-// SetConditions replaces a CSR's conditions through the approval subresource, which accepts every type.
+// SetConditions replaces a CSR's conditions through the approval subresource, which accepts conditions of any type.
 func SetConditions(t *testing.T, name string, list ...map[string]any) Response {
 	t.Helper()
 	return MustSend(t, Request{

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// StartWithMemoryLimit is StartProcess in a cgroup with a memory limit. Where it cannot create one, it sets GOMEMLIMIT to what
-// the server would derive. Either way, the test fails if the anonymous memory of the process exceeds the limit.
+// StartWithMemoryLimit is like StartProcess, but uses a cgroup with a memory limit. If it cannot create a cgroup, it sets
+// GOMEMLIMIT to 85% of the limit, as the server would. The test fails if the process's anonymous memory exceeds the limit.
 func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...string) *Process {
 	t.Helper()
 	SkipUnlessLinux(t, "/proc")
@@ -25,7 +25,7 @@ func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...st
 		setup = fmt.Sprintf("unset GOMEMLIMIT\necho $$ >%q", filepath.Join(cgroup, "cgroup.procs"))
 	}
 	script, content := filepath.Join(t.TempDir(), "pinnace"), fmt.Appendf(nil, "#!/bin/sh -e\n%s\nexec %q \"$@\"\n", setup, Binary(t))
-	// A child of a parallel test must not inherit the open file, or running it fails with ETXTBSY.
+	// Block forks during the write. If another test's child process inherited the open file, exec would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(script, content, 0o700)
 	syscall.ForkLock.RUnlock()
@@ -55,8 +55,8 @@ func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...st
 	return p
 }
 
-// newCgroup creates a child of this process's cgroup, or returns "". That takes cgroup v1, because in v2 a cgroup with
-// processes cannot have children with limits.
+// newCgroup creates a child of this process's cgroup and returns its path, or "" if it cannot. It requires cgroup v1, because in
+// v2 a cgroup that contains processes cannot have children with limits.
 func newCgroup(t *testing.T, limitMiB int) string {
 	t.Helper()
 	cgroups, _ := os.ReadFile("/proc/self/cgroup")

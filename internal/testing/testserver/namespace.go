@@ -51,7 +51,7 @@ func SpecFinalizers(list string) Mutation {
 	}
 }
 
-// Terminating marks an expected Namespace as deleted. Unlike other kinds, it gets no grace period.
+// Terminating marks an expected Namespace as being deleted. Unlike other kinds, a Namespace gets no deletionGracePeriodSeconds.
 func Terminating() Mutation {
 	return Merge("{metadata: {deletionTimestamp: TIME}, status: {phase: Terminating}}")
 }

@@ -49,7 +49,7 @@ func Patch(contentType, path string, body any) Request {
 	return Request{Method: http.MethodPatch, Path: path, ContentType: contentType, Body: body}
 }
 
-// Apply returns a server-side apply request. More query parameters may follow the manager's name.
+// Apply returns a server-side apply request. managerAndMore is the field manager, optionally followed by "&" and more parameters.
 func Apply(path, managerAndMore string, body any) Request {
 	return Patch(ApplyPatch, path+"?fieldManager="+managerAndMore, body)
 }
@@ -95,7 +95,7 @@ func Open(t *testing.T, req Request) *http.Response {
 	request, err := http.NewRequestWithContext(t.Context(), req.Method, config.Host+req.Path, req.reader(t))
 	require.NoError(t, err)
 	request.Header.Set("Accept", OrDefault(req.Accept, "application/json"))
-	// Without this the transport asks for gzip and hides that it did.
+	// Without this header, net/http would request gzip and transparently decompress the response.
 	request.Header.Set("Accept-Encoding", "identity")
 	if req.Body != nil {
 		request.Header.Set("Content-Type", OrDefault(req.ContentType, ContentJSON))

@@ -22,7 +22,7 @@ import (
 // KubeconfigEnv is the environment variable that selects an existing server, such as a kube-apiserver, to test.
 const KubeconfigEnv = "PINNACE_TEST_KUBECONFIG"
 
-// shared is written by Main before any test starts.
+// shared holds the state that all tests in a package use. Main sets it before any test starts.
 var shared struct { //nolint:gochecknoglobals // TestMain has no other way to pass state to tests
 	config *rest.Config
 	binary func() (string, error)

@@ -65,7 +65,7 @@ func StartWatch(t *testing.T, req Request) *Watcher {
 		raw, _ := io.ReadAll(response.Body)
 		t.Fatalf("watch %s: got %d: %s", req.Path, response.StatusCode, raw)
 	}
-	// The buffer keeps Took accurate when the test reads the events later.
+	// Buffer the events, so that w.Took measures the watch's duration correctly even if the test reads them later.
 	w := &Watcher{Response: response, Events: make(chan WatchEvent, 100)}
 	done := t.Context().Done()
 	go func() {
@@ -91,7 +91,7 @@ func StartWatch(t *testing.T, req Request) *Watcher {
 	return w
 }
 
-// Watch is StartWatch for a path on the shared server.
+// Watch calls StartWatch for a path on the shared server.
 func Watch(t *testing.T, path string) *Watcher {
 	t.Helper()
 	return WatchAs(t, path, "")
@@ -103,8 +103,8 @@ func WatchAs(t *testing.T, path, accept string) *Watcher {
 	return StartWatch(t, Request{Path: path, Accept: accept})
 }
 
-// PrimeSharedWatch opens a watch and ignores its events. The server shares a watch only from the second identical
-// request on, so this makes the caller's next watch take the path that most clients take.
+// PrimeSharedWatch opens a watch and ignores its events. The server starts sharing a watch between clients at the second
+// identical request, so the caller's next watch uses the shared code path, as most real clients do.
 func PrimeSharedWatch(t *testing.T, req Request) {
 	t.Helper()
 	first := Open(t, req)
@@ -157,7 +157,7 @@ func (w *Watcher) Drain(t *testing.T) []WatchEvent {
 	}
 }
 
-// Until returns the events up to and including the first one that found accepts.
+// Until reads events until found returns true, and returns all events that it read, including the last.
 func (w *Watcher) Until(t *testing.T, found func(WatchEvent) bool) []WatchEvent {
 	t.Helper()
 	var out []WatchEvent

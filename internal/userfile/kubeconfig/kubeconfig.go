@@ -24,10 +24,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// File is a kubeconfig with absolute paths, whose current context client-go reads correctly.
+// File is a loaded kubeconfig. Its paths are absolute, and the credentials of its current context are readable by client-go.
 //
-// A credential file stays a path if client-go can read it, because client-go then reloads it. Otherwise its content is
-// embedded.
+// A credential file that client-go can parse is still referenced by path, so that client-go reloads it. Any other credential file
+// is converted and embedded.
 type File struct {
 	Config   *clientcmdapi.Config
 	Warnings userfile.Warnings
@@ -40,7 +40,7 @@ func Load(paths ...string) (*File, error) {
 	return LoadWithOverrides(&clientcmd.ConfigOverrides{}, paths...)
 }
 
-// LoadWithOverrides is Load for a command with kubectl's connection flags.
+// LoadWithOverrides is like Load, but also applies overrides from kubectl-style connection flags.
 func LoadWithOverrides(overrides *clientcmd.ConfigOverrides, paths ...string) (*File, error) {
 	f := &File{Config: clientcmdapi.NewConfig(), overrides: overrides}
 	for _, path := range slices.Backward(paths) {
@@ -55,7 +55,8 @@ func LoadWithOverrides(overrides *clientcmd.ConfigOverrides, paths ...string) (*
 	if err := clientcmd.ResolveLocalPaths(f.Config); err != nil {
 		return nil, err
 	}
-	// Other contexts may name files that do not exist. Webhook kubeconfigs often have no context and unnamed entries.
+	// Load only the current context's files, because other contexts may name missing files. Webhook kubeconfigs often have no
+	// context, in which case the entries with an empty name are used.
 	current := f.Context()
 	if cluster := f.Config.Clusters[current.Cluster]; cluster != nil {
 		if err := f.loadCA(cluster); err != nil {
@@ -118,7 +119,7 @@ func (f *File) merge(path string, content []byte) error {
 	if err != nil {
 		return err
 	}
-	// client-go ignores unknown fields, such as a misspelled certificate-authority.
+	// Warn about unknown fields, such as a misspelled certificate-authority, because client-go silently ignores them.
 	if text, err := yaml.YAMLToJSON(content); err == nil {
 		unknown, _ := json.UnmarshalStrict(text, &clientcmdv1.Config{}, json.DisallowUnknownFields)
 		for _, field := range unknown {
@@ -136,7 +137,7 @@ func (f *File) merge(path string, content []byte) error {
 	return nil
 }
 
-// read returns the content of a field that has a path form and a "-data" form, and a name for it in messages.
+// read returns the content of a kubeconfig field that is set as either a path or inline "-data". name identifies it in messages.
 func read(field, path string, data []byte) (name string, content []byte, err error) {
 	switch {
 	case path == "":

@@ -37,8 +37,8 @@ var _ admission.ValidationInterface = &Plugin{}
 // New returns the plugin.
 func New() *Plugin { return &Plugin{Handler: admission.NewHandler(admission.Create, admission.Update)} }
 
-// Validate implements admission.ValidationInterface. It can rely on the new object's signer name, because validation
-// rejects a change to it.
+// Validate implements admission.ValidationInterface. It uses the new object's signer name, which is safe because that field is
+// immutable.
 func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	if a.GetResource().Resource != "clustertrustbundles" {
 		return nil

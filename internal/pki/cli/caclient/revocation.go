@@ -17,8 +17,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// Revoke creates a revocation. If the certificate is already revoked, it returns the existing revocation, or only its
-// name if the user may not read it.
+// Revoke creates a CertificateRevocation. If the certificate is already revoked, it returns the existing object. If the user may
+// not read that object, only its name is set.
 func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.CertificateRevocationSpec) (revocation *pkiv1alpha1.CertificateRevocation, created bool, err error) {
 	revocation, err = pki.CertificateRevocations().Create(ctx, &pkiv1alpha1.CertificateRevocation{Spec: spec}, metav1.CreateOptions{})
 	status, ok := errors.AsType[*apierrors.StatusError](err)

@@ -52,7 +52,7 @@ func TestRevokeReportsTheCause(t *testing.T) {
 	}
 }
 
-// A user who may read neither revocations nor records depends on the CRL.
+// A user who cannot read CertificateRevocations or IssuedCertificates must still detect a revocation, by using the CRL.
 func TestCheckRevocationWithCRL(t *testing.T) {
 	t.Parallel()
 	key, err := certgen.GenerateKey()

@@ -34,10 +34,10 @@ func (e *RevokedError) Error() string {
 // request is reported as a different error.
 var ErrRevocationUnknown = errors.New("it has no record that you may read, and no CRL")
 
-// CheckRevocation returns a *RevokedError if the first certificate of a chain is revoked. roots help to find its issuer.
+// CheckRevocation returns a *RevokedError if the first certificate in chain is revoked. roots is used to find its issuer.
 //
-// It checks the CertificateRevocation and the IssuedCertificate first, because they are small. If the user may not read them, it
-// downloads the CRL.
+// The CertificateRevocation and IssuedCertificate objects are checked first, because they are small. If the user may not read
+// them, the CRL is downloaded instead.
 func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certificate) error {
 	if g.pki == nil {
 		return nil // only Pinnace revokes certificates
@@ -63,7 +63,7 @@ func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certif
 	case noRevocation:
 		return nil
 	}
-	// The record is updated after the revocation is stored, so it can be stale.
+	// The IssuedCertificate is updated only after the revocation is stored, so it can be stale. Check the CRL too.
 	if err := g.checkCRL(ctx, chain); !errors.Is(err, ErrRevocationUnknown) {
 		return err
 	}
@@ -74,7 +74,8 @@ func checkFailed(err error) error {
 	return fmt.Errorf("cannot check whether the certificate is revoked: %w", err)
 }
 
-// checkCRL does not verify the CRL's signature: it comes from the server over TLS, and can only stop a renewal.
+// checkCRL looks up the certificate in its issuer's CRL. It does not verify the CRL's signature, because the CRL comes from the
+// server over TLS and can at worst stop a renewal.
 func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 	authorities := Authorities{pki: g.pki}
 	list, err := authorities.List(ctx)
@@ -105,7 +106,7 @@ func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 	return cmp.Or(failure, unknown)
 }
 
-// crlOfIssuer returns the PEM CRL that covers a certificate, or nil if all are from other issuers.
+// crlOfIssuer parses PEM-encoded CRLs and returns the CRL from the certificate's issuer, or nil if there is none.
 func crlOfIssuer(content []byte, certificate *x509.Certificate) (*x509.RevocationList, error) {
 	for {
 		block, rest := pem.Decode(content)

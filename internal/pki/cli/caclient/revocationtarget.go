@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	// "openssl x509 -text" prints a long serial number with colons and a short one as "4096 (0x1000)". Windows uses spaces,
-	// and Vault hyphens.
+	// serialSyntax matches serial numbers as tools print them. "openssl x509 -text" prints long numbers with colons and short ones
+	// as "4096 (0x1000)". Windows separates the bytes with spaces, and Vault with hyphens.
 	serialSyntax = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
 	// kubeconfigSyntax matches the key "users" in YAML or JSON.
 	kubeconfigSyntax = regexp.MustCompile(`(?m)^\s*users\s*:|"users"\s*:`)
@@ -74,8 +74,8 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 	return spec, nil
 }
 
-// clientCertificates returns the client certificate chain in a kubeconfig. It fails if several users have one: revocation is
-// irreversible, so it does not rely on the current context.
+// clientCertificates returns the client certificate chain in a kubeconfig. It fails if several users have a certificate. It does
+// not choose a user from the current context, because revoking the wrong certificate cannot be undone.
 func clientCertificates(path string) ([]*x509.Certificate, error) {
 	users, err := kubeconfig.Users(path)
 	if err != nil {
@@ -83,7 +83,7 @@ func clientCertificates(path string) ([]*x509.Certificate, error) {
 	}
 	var names []string
 	for name, user := range users {
-		// admin.kubeconfig has its user both as NAME and as NAME@SERVER.
+		// admin.kubeconfig lists the same user twice, as NAME and as NAME@SERVER. Count that user only once.
 		plain, _, qualified := strings.Cut(name, "@")
 		other, found := users[plain]
 		repeated := qualified && found && len(user.ClientCertificateData) > 0 && slices.Equal(other.ClientCertificateData, user.ClientCertificateData)

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// Rotate requests a new key and waits until its root is published. If a key is already pending, it only changes when that key starts
-// signing. A nil publishFor means the server's default, or no change.
+// Rotate requests a new CA key and waits until its root certificate is published. If a key is already pending, Rotate only
+// updates the time at which that key starts signing. A nil publishFor uses the server's default, or keeps the pending key's time.
 func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav1.Duration) (*pkiv1alpha1.CertificateAuthority, error) {
 	if _, err := a.Refresh(ctx, name); err != nil {
 		return nil, err
@@ -87,8 +87,8 @@ func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal,
 	return a.AwaitRemoval(ctx, removal)
 }
 
-// Replace asks the server to discard all keys of the given generated CAs, which must come from Refresh. That guarantees that every key
-// left after AwaitRemoval was generated afterwards.
+// Replace asks the server to discard all keys of the given generated CAs. The CA objects must come from Refresh, so that their
+// key lists are current. Every key that remains after AwaitRemoval is then newly generated.
 func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.CertificateAuthority) (removals []Removal, _ error) {
 	withOwn := slices.ContainsFunc(authorities, func(authority *pkiv1alpha1.CertificateAuthority) bool { return authority.Name == signers.OwnAuthority })
 	requests := map[string][]string{}

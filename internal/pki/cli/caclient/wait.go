@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// firstPoll is the first polling interval. No progress is printed before it, so automatic approval and signing are silent.
+	// firstPoll is the initial polling interval. Progress is not printed until it has passed, so fast issuance prints nothing.
 	firstPoll = time.Second
 	maxPoll   = 30 * time.Second
 )
@@ -33,7 +33,7 @@ var ErrDeleted = errors.New("was deleted before it got a certificate")
 
 // RefusedError means that a CSR was denied, or that its signer refused it.
 type RefusedError struct {
-	// KeyCompromised is set if the signer refuses every CSR for the key.
+	// KeyCompromised is true if the key is marked as compromised, so the signer refuses every CSR that uses it.
 	KeyCompromised bool
 
 	message string
@@ -63,8 +63,8 @@ func Refusal(csr *certificatesv1.CertificateSigningRequest) *RefusedError {
 func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, program string) ([]byte, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// client-go's watch returns as soon as the certificate is issued, but hides progress and errors such as Forbidden. Poll to report
-	// those.
+	// WaitForCertificate returns as soon as the certificate is issued, but does not report progress or errors such as Forbidden. The
+	// loop below polls the CSR to report them.
 	name, uid, finished := csr.Name, csr.UID, make(chan struct{}, 1)
 	go func() {
 		_, _ = csrutil.WaitForCertificate(klog.NewContext(ctx, logr.Discard()), g.clientset, name, uid)

@@ -37,7 +37,7 @@ type Set string
 // Key is the path of the private key.
 func (s Set) Key() string { return string(s) + ".key" }
 
-// NextKey is the path of a key that replaces Key once it has a certificate.
+// NextKey is the path of a new private key, which replaces Key once a certificate has been issued for the new key.
 func (s Set) NextKey() string { return string(s) + ".key.new" }
 
 // Certificate is the path of the certificate and its intermediate CAs.
@@ -50,7 +50,7 @@ func (s Set) hidden(ending string) string {
 	return filepath.Join(filepath.Dir(string(s)), "."+filepath.Base(string(s))+ending)
 }
 
-// Prepare finishes an interrupted replacement, and fails if writing the files would be impossible or destroy something.
+// Prepare finishes any interrupted file replacement. It fails if the files cannot be written, or if writing would destroy data.
 func (s Set) Prepare(ctx context.Context) error {
 	dir := filepath.Dir(string(s))
 	const writable = 2 // W_OK
@@ -151,9 +151,9 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 	})
 }
 
-// WriteRoots replaces the roots, and reports whether they differ from those in the file. beforeChange may be nil.
+// WriteRoots writes the root certificates and reports whether they changed. beforeChange, if not nil, is called before a change.
 func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
-	// Ignore the order, so that certificates that share this file do not keep triggering each other's reload commands.
+	// Ignore the order of the roots. Otherwise renewals that share this file would keep triggering each other's reload commands.
 	stored, _ := ReadCertificates(s.Roots())
 	if len(roots) == len(stored) && !hasNew(roots, stored) {
 		return false, nil
@@ -175,7 +175,7 @@ func (s Set) RemoveNextKey(ctx context.Context) error {
 	return s.locked(ctx, func() error { return os.RemoveAll(s.NextKey()) })
 }
 
-// WriteCertificate replaces the certificate. If it is for NextKey, Key is replaced in the same atomic step.
+// WriteCertificate replaces the certificate file. If the certificate is for NextKey, Key is replaced in the same atomic step.
 func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
 	content := encodeLike(s.Certificate(), chain)
 	return s.locked(ctx, func() error {

@@ -25,7 +25,7 @@ func isDER(content []byte) bool {
 	return err == nil && pemErr != nil
 }
 
-// HoldsChain is false if the certificate file is in DER form, so that WriteCertificate omits intermediate CAs.
+// HoldsChain reports whether the certificate file can hold intermediate CAs. A DER file cannot, so WriteCertificate omits them.
 func (s Set) HoldsChain() bool {
 	content, _ := os.ReadFile(s.Certificate())
 	return !isDER(content)
@@ -43,7 +43,7 @@ func encodeLike(path string, certificates []*x509.Certificate) []byte {
 	return append(base64.StdEncoding.AppendEncode(nil, certificates[0].Raw), '\n')
 }
 
-// checkRootsFit fails if the roots file is DER and there are several roots, rather than drop a root or change the format.
+// checkRootsFit fails if several roots must be written to a DER file, which can hold only one certificate.
 func (s Set) checkRootsFit(count int) error {
 	if old, _ := os.ReadFile(s.Roots()); count > 1 && isDER(old) {
 		return fmt.Errorf("%s is in DER form, which cannot hold %d roots: remove it to have it written as PEM", s.Roots(), count)
@@ -51,7 +51,7 @@ func (s Set) checkRootsFit(count int) error {
 	return nil
 }
 
-// parseDERKey returns nil if der is not an unencrypted key.
+// parseDERKey parses a DER-encoded private key. It returns nil if der is invalid or encrypted.
 func parseDERKey(der []byte) crypto.Signer {
 	key, _, _ := userfile.PrivateKey(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
 	return key

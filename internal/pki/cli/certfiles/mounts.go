@@ -31,7 +31,7 @@ func isMounted(path string) bool {
 	}
 	tables, _ := filepath.Glob("/proc/[0-9]*/mountinfo")
 	for _, table := range tables {
-		// After a swap has moved the source, the kernel marks it as deleted, even though the inode is back at the same path.
+		// After a key swap has moved the source file, the kernel appends "//deleted" to its path, even once the file is moved back.
 		if hasMount(table, mountSource, func(source string) bool { return strings.HasSuffix(path, strings.TrimSuffix(source, "//deleted")) }) {
 			return true
 		}
@@ -40,7 +40,7 @@ func isMounted(path string) bool {
 }
 
 func hasMount(table string, field int, matches func(path string) bool) bool {
-	content, _ := os.ReadFile(table) // only Linux has it
+	content, _ := os.ReadFile(table) // mountinfo exists only on Linux
 	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 	for line := range strings.Lines(string(content)) {
 		if fields := strings.SplitN(line, " ", field+2); len(fields) > field && matches(unescape.Replace(fields[field])) {

@@ -34,7 +34,7 @@ func resolve(path string) string {
 		path = dir + "/" + path
 	}
 	for range maxLinks {
-		// Cleaning the path first would misplace a ".." that follows a link.
+		// Do not clean the path first, because that gives the wrong result for a ".." that follows a symbolic link.
 		dir, name := filepath.Split(path)
 		if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 			path = filepath.Join(resolved, name)
@@ -51,7 +51,7 @@ func resolve(path string) string {
 	return path
 }
 
-// canReplace returns the reason why replace would fail.
+// canReplace returns an error if replace would be unable to write path.
 func canReplace(path string) error {
 	needed := resolve(path)
 	if !isMounted(needed) {
@@ -63,12 +63,12 @@ func canReplace(path string) error {
 	return nil
 }
 
-// replace writes a public file. It keeps the permissions of an existing one, and follows a symbolic link.
+// replace writes a file that holds no secrets. It keeps the permissions of an existing file, and follows symbolic links.
 func replace(path string, content []byte) error {
 	return replaceWithMode(path, content, certificateMode)
 }
 
-// replaceWithMode is replace with the mode for a file that does not exist.
+// replaceWithMode is like replace, but uses the given mode if the file does not exist yet.
 func replaceWithMode(path string, content []byte, mode fs.FileMode) error {
 	if path = resolve(path); isMounted(path) {
 		return overwrite(path, content)
@@ -94,8 +94,8 @@ func overwrite(path string, content []byte) error {
 	return errors.Join(err, file.Sync(), file.Close())
 }
 
-// writeLike writes a file with the owner, mode and ACL of model, so that the service that reads it keeps its access.
-// mode applies if there is no model.
+// writeLike writes path with the owner, mode and ACL of the file named by model, so that the service that reads the file keeps
+// its access. If model does not exist, the given mode is used.
 func writeLike(path string, content []byte, model string, mode fs.FileMode) error {
 	info, err := os.Stat(model)
 	if err != nil {
@@ -108,7 +108,7 @@ func writeLike(path string, content []byte, model string, mode fs.FileMode) erro
 			_ = file.Chown(-1, int(owner.Gid))
 			defer func() { _ = file.Chown(int(owner.Uid), -1) }()
 		}
-		// An ACL includes the mode. Without it, the mode's group bits would grant the ACL's mask to the file's group.
+		// Copy the ACL, which also sets the mode. Copying only the mode would grant the ACL mask's permissions to the file's group.
 		acl := make([]byte, maxAttributeSize)
 		if size, err := unix.Getxattr(model, aclAttribute, acl); err == nil {
 			return unix.Fsetxattr(int(file.Fd()), aclAttribute, acl[:size], 0)

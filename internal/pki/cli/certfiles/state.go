@@ -21,13 +21,13 @@ type State struct {
 	// Request is a hash of the request that the certificate was issued for.
 	Request        string    `json:"request,omitempty"`
 	RevocationTime time.Time `json:"revocationTime,omitzero"`
-	// NextKeyIsFresh is true once any NextKey from before the revocation has been removed.
+	// NextKeyIsFresh is true once any NAME.key.new file that predates the certificate's revocation has been removed.
 	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
 }
 
 // Pending identifies a CSR whose certificate is not installed yet.
 type Pending struct {
-	// Order is a name derived from a hash of the CSR's content.
+	// Order identifies the request across runs. It is a CSR name that is derived from a hash of the CSR's content.
 	Order string `json:"order"`
 	Name  string `json:"name"`
 	UID   string `json:"uid"`
@@ -38,7 +38,7 @@ type stateFile struct {
 	State
 	// Certificate is the hash of the certificate that State describes. State is ignored if the certificate file has been replaced.
 	Certificate string `json:"certificate,omitempty"`
-	// Roots are hashes of all roots that came from a trust bundle.
+	// Roots holds the hash of each root certificate that came from a trust bundle, as opposed to being added by the user.
 	Roots   []string `json:"roots,omitempty"`
 	Pending Pending  `json:"pending,omitzero"`
 }
@@ -50,7 +50,7 @@ func (f stateFile) stateOf(certificate *x509.Certificate) State {
 	return f.State
 }
 
-// readState treats a missing or invalid file as empty.
+// readState reads the state file. It returns an empty state if the file is missing or invalid.
 func (s Set) readState() (file stateFile, content []byte) {
 	content, err := os.ReadFile(s.hidden(".state"))
 	if err != nil || json.Unmarshal(content, &file) != nil {
@@ -71,13 +71,13 @@ func (s Set) updateState(ctx context.Context, change func(*stateFile)) error {
 	})
 }
 
-// State returns what was saved for a certificate.
+// State returns the saved state of a certificate, or the zero value if there is none.
 func (s Set) State(certificate *x509.Certificate) State {
 	file, _ := s.readState()
 	return file.stateOf(certificate)
 }
 
-// UpdateState changes the state of a certificate, and drops that of any other.
+// UpdateState applies change to the saved state of a certificate. State that was saved for a different certificate is discarded.
 func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, change func(*State)) error {
 	return s.updateState(ctx, func(file *stateFile) {
 		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
@@ -85,7 +85,7 @@ func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, cha
 	})
 }
 
-// Pending returns what was passed to SetPending last.
+// Pending returns the CSR that was most recently saved with SetPending.
 func (s Set) Pending() Pending {
 	file, _ := s.readState()
 	return file.Pending

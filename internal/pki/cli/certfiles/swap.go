@@ -27,7 +27,7 @@ import (
 
 func (s Set) swapDir() string { return s.hidden(".swap") }
 
-// inSwap returns the path of a file's entry in a directory of the swap.
+// inSwap returns the path at which a file is staged in dir, a subdirectory of .NAME.swap.
 func (s Set) inSwap(dir, path string) string {
 	return filepath.Join(s.swapDir(), dir, filepath.Base(path))
 }
@@ -48,7 +48,7 @@ func (s Set) CanSwap() error {
 	return s.refuseSharedKey()
 }
 
-// refuseSharedKey fails if another certificate shares the key through a symbolic link, because it would not match a new key.
+// refuseSharedKey fails if another certificate uses the same key through a symbolic link. A new key would break that certificate.
 func (s Set) refuseSharedKey() error {
 	key, dir := resolve(s.Key()), filepath.Dir(string(s))
 	paths := []string{key}
@@ -70,7 +70,7 @@ func isLink(path string) bool {
 	return err == nil
 }
 
-// swap replaces the key with NextKey, and the certificate with content.
+// swap atomically replaces the key file with NextKey and the certificate file with the given certificate.
 func (s Set) swap(certificate []byte) error {
 	for _, step := range s.swapSteps(certificate) {
 		if err := step(); err != nil {
@@ -95,7 +95,7 @@ func (s Set) swapSteps(certificate []byte) []func() error {
 	}
 }
 
-// stage fills the directories old, new and keep.
+// stage prepares a swap by filling the old, new and keep subdirectories of .NAME.swap.
 func (s Set) stage(certificate []byte) error {
 	next, err := ReadKey(s.NextKey())
 	if err != nil {
@@ -141,7 +141,7 @@ func (s Set) stageOld(path string) error {
 	return os.Link(path, old)
 }
 
-// throughCurrent returns the target of the link at path. It is relative, so it also works in a container's mount.
+// throughCurrent returns the link target for path in .NAME.swap/current. It is relative, so it also resolves inside a container.
 func (s Set) throughCurrent(path string) string {
 	return filepath.Join(filepath.Base(s.swapDir()), "current", filepath.Base(path))
 }
@@ -197,7 +197,8 @@ func (s Set) isSwitched() bool {
 	return current == "new"
 }
 
-// finishSwap completes or rolls back a swap, keeping whichever pair is current, and removes its temporary files.
+// finishSwap completes a swap if the "current" link already points to the new files, and otherwise rolls it back. It then removes
+// the temporary files.
 func (s Set) finishSwap() error {
 	if !datadir.Exists(s.swapDir()) {
 		return nil

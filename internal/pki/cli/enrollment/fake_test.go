@@ -91,7 +91,7 @@ func (s *fakeServer) connect(ctx context.Context) (*caclient.Client, error) {
 }
 
 func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
-	// Block the informer for CSRs, so that the client polls.
+	// Block list and watch requests for CSRs, so that the client has to poll.
 	if r.Method == http.MethodGet && path.Base(r.URL.Path) == "certificatesigningrequests" {
 		<-r.Context().Done()
 	}
@@ -176,7 +176,7 @@ func (s *fakeServer) handle(r *http.Request) any {
 	return nil
 }
 
-// check is for goroutines that must not stop the test.
+// check reports an error without stopping the test, so it is safe to call from any goroutine.
 func (s *fakeServer) check(err error) {
 	if err != nil {
 		s.t.Error(err)
@@ -212,7 +212,7 @@ func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certif
 	return csr
 }
 
-// update changes the server while a command may be running.
+// update runs change under the server's lock, so it is safe to call while a command is running.
 func (s *fakeServer) update(change func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

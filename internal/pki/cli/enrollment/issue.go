@@ -51,7 +51,7 @@ type Options struct {
 
 // order describes one CSR to submit.
 type order struct {
-	// name is the base of the CSR's name: the file name or the user name.
+	// name is the file name or user name from which the CSR's name is derived.
 	name    string
 	request *x509.CertificateRequest
 	usages  []certificatesv1.KeyUsage
@@ -73,7 +73,7 @@ func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.Ce
 	return x509.ParseCertificateRequest(der)
 }
 
-// issued is the result of an order.
+// issued holds the name of a CSR and the certificate chain that was issued for it.
 type issued struct {
 	csr   string
 	chain []*x509.Certificate
@@ -110,7 +110,7 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	}
 	o.savePending(ctx, order, csr)
 	got, err = o.await(ctx, group, csr)
-	// By default a pending CSR is deleted after 24 hours, so a daily job can resume one just before it is deleted.
+	// By default the server deletes a pending CSR after 24 hours, so a daily job may resume a CSR just before its deletion.
 	if resumed && errors.Is(err, caclient.ErrDeleted) {
 		o.Report("Submitting a new CSR, because %v", err)
 		return o.obtain(ctx, group, order)
@@ -141,8 +141,8 @@ func (o Options) await(ctx context.Context, group *caclient.Group, csr *certific
 	return got, nil
 }
 
-// submit resumes the matching CSR of an earlier run, or creates one. Requesters may not delete CSRs, so if a name belongs to an
-// unusable CSR, it tries the next name.
+// submit resumes the matching CSR from an earlier run, or creates a new CSR. If a name is taken by an unusable CSR, submit tries
+// the next name, because requesters are not allowed to delete CSRs.
 func (o Options) submit(ctx context.Context, group *caclient.Group, order order, awaited bool) (_ *certificatesv1.CertificateSigningRequest, resumed bool, _ error) {
 	want := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
 		Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),

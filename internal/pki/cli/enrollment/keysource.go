@@ -17,17 +17,17 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// KeySource selects the key to certify. The default is NAME.key, which is generated if it does not exist.
+// KeySource selects the key for which a certificate is requested. The default is NAME.key, which is generated if it is missing.
 type KeySource struct {
 	// RequestFile is a PKCS #10 request to submit unchanged. KeyFile is a private key. At most one is set.
 	RequestFile, KeyFile string
 	// Type is the type of a generated key.
 	Type KeyType
-	// New replaces NAME.key once the certificate for a new key is issued.
+	// New generates a new key, which replaces NAME.key once its certificate is issued.
 	New bool
 }
 
-// loadedKey is the key to certify: either a private key or an already signed request.
+// loadedKey holds the key for which a certificate is requested, as either a private key or a signed PKCS #10 request.
 type loadedKey struct {
 	path    string
 	private crypto.Signer

@@ -36,7 +36,8 @@ type User struct {
 	KeyType KeyType
 }
 
-// Run passes the kubeconfig to write. Until that succeeds, the key is kept in the user's cache directory.
+// Run requests the client certificate, builds the kubeconfig and calls write with both. The private key is kept in the user's
+// cache directory until write succeeds, so that a later run can resume.
 func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clientcmdapi.Config, *x509.Certificate) error) error {
 	cluster, err := u.clusterOf(client.Config)
 	if err != nil {
@@ -126,7 +127,7 @@ func (u User) abandon(ctx context.Context, err error, keyPath string) error {
 	return err
 }
 
-// clusterOf copies only what identifies the server. A proxy URL is left out, because it can hold a password.
+// clusterOf builds a kubeconfig cluster entry from config. It omits the proxy URL, which can contain a password.
 func (u User) clusterOf(config *rest.Config) (*clientcmdapi.Cluster, error) {
 	cluster := &clientcmdapi.Cluster{Server: config.Host, TLSServerName: config.ServerName, InsecureSkipTLSVerify: config.Insecure}
 	if config.Insecure {

@@ -47,7 +47,7 @@ func TestUser(t *testing.T) {
 	var config *clientcmdapi.Config
 	write := func(c *clientcmdapi.Config, _ *x509.Certificate) error { config = c; return nil }
 
-	// A failed login or write keeps the key, so that all three runs share one CSR.
+	// The key is kept after a failed login check or kubeconfig write, so all three runs below use the same CSR.
 	s.update(func() { s.loginAs = "system:anonymous" })
 	wantError(t, user.Run(t.Context(), client, write), "cannot log in")
 	s.update(func() { s.loginAs = "" })

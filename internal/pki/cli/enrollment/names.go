@@ -21,10 +21,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
-// maxCommonName is the limit of RFC 5280.
+// maxCommonName is the maximum length of a common name in RFC 5280.
 const maxCommonName = 64
 
-// Extensions of RFC 5280, section 4.2.
+// The OIDs of the certificate extensions in RFC 5280, section 4.2.
 const (
 	oidSubjectKeyID        = "2.5.29.14"
 	oidKeyUsage            = "2.5.29.15"

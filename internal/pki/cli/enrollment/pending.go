@@ -47,7 +47,7 @@ func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order or
 		return issued{}, err
 	}
 	got := issued{csr: pending.Name, chain: []*x509.Certificate{leaf}, earlier: true}
-	// A record has no intermediate CAs.
+	// An IssuedCertificate does not include intermediate CAs, so reuse those of the previous certificate if they match.
 	if caclient.RootOf(got.chain, order.intermediates) != nil {
 		got.chain = append(got.chain, order.intermediates...)
 	}

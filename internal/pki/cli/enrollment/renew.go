@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// Kubernetes signers backdate a certificate, and add that time to a lifetime that is shorter than shortLifetime.
+	// Kubernetes signers set NotBefore earlier by backdate. For lifetimes below shortLifetime, this extends the total validity.
 	backdate      = 5 * time.Minute
 	shortLifetime = 8 * time.Hour
 	// MinDuration is the shortest lifetime that a CSR can ask for.
@@ -37,20 +37,20 @@ type Renewal struct {
 	Options
 	Files certfiles.Set
 	Key   KeySource
-	// Before is how long before its expiry the certificate is due. Zero means a third of its lifetime.
+	// Before is how long before expiry the certificate is renewed. Zero means a third of the certificate's lifetime.
 	Before time.Duration
 	// Force renews a certificate that is not due.
 	Force bool
 	// Reload is called after any file has changed. It may be nil.
 	Reload func() error
 
-	// holdUntil postpones renewal.
+	// holdUntil is the earliest time for the next renewal attempt.
 	holdUntil time.Time
 	// warned lists the warnings already reported, so that Watch does not repeat them.
 	warned []string
 }
 
-// renewalState is what one pass has read from the files and the server.
+// renewalState holds the data that one renewal attempt has read from the files and the server.
 type renewalState struct {
 	chain   []*x509.Certificate
 	key     *loadedKey
@@ -119,7 +119,7 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	return nil
 }
 
-// update refreshes the roots and renews the certificate if it is due. Canceling waiting interrupts only the renewal.
+// update refreshes the roots and renews the certificate if it is due. Canceling the waiting context stops only the renewal.
 func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (result Result, err error) {
 	defer func() { r.warnAboutLogin(state, result) }()
 	result.SignerName = r.Signer
@@ -156,7 +156,7 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (resu
 	}
 	var reloadErr error
 	if !r.Approve {
-		// Approval can take days, so reload for any new roots first.
+		// Approval can take days, so run the reload command for any new roots before requesting the certificate.
 		reloadErr = r.reload()
 	}
 	if err := r.renew(waiting, state, &result); err != nil {

@@ -27,14 +27,15 @@ type Request struct {
 	Key   KeySource
 	// Template holds the names to request. It is ignored if Key has a RequestFile.
 	Template *x509.CertificateRequest
-	// Usages default to those in the request file, those of the existing certificate, or those of a TLS server or client.
+	// Usages are the key usages to request. They default to those in the request file, then those of the existing certificate, and
+	// then those of a TLS server or client.
 	Usages []certificatesv1.KeyUsage
 
 	// issuer is the signer of the existing certificate, if that is known.
 	issuer string
 }
 
-// Run makes the request. It calls connect once the files are checked.
+// Run checks the local files, calls connect, requests the certificate and writes it.
 func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	key, previous, err := r.readFiles(ctx)
 	if err != nil {
@@ -94,9 +95,9 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	return result, r.Key.advise(ctx, err, r.Files)
 }
 
-// chooseSigner sets Signer and issuer.
+// chooseSigner determines which signer to use (r.Signer) and which signer issued the previous certificate (r.issuer).
 func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, previous []*x509.Certificate) error {
-	// A self-signed certificate is a placeholder, which has no signer to keep.
+	// A self-signed certificate is treated as a placeholder. It has no signer to reuse.
 	if previous == nil || caclient.RootOf(previous[:1], previous[:1]) != nil {
 		r.Signer = cmp.Or(r.Signer, DefaultSigner)
 		return nil
@@ -112,8 +113,8 @@ func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, pre
 	return nil
 }
 
-// chooseUsages returns the usages to request. It tells the user if they are kept from, or differ from, the previous certificate, which
-// may be nil.
+// chooseUsages returns the key usages to request. It tells the user if they were copied from the previous certificate or differ
+// from its usages. previous may be nil.
 func (r Request) chooseUsages(request *x509.CertificateRequest, previous *x509.Certificate) []certificatesv1.KeyUsage {
 	if len(r.Usages) > 0 {
 		return r.Usages
@@ -159,7 +160,7 @@ func (r Request) readFiles(ctx context.Context) (*loadedKey, []*x509.Certificate
 	return key, previous, nil
 }
 
-// checkPrevious refuses to certify the key of a revoked certificate again. It returns the key to use, or nil for a new one.
+// checkPrevious prevents reusing the key of a revoked certificate. It returns the key to use, or nil if one must be generated.
 func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *loadedKey, previous, roots []*x509.Certificate) (*loadedKey, error) {
 	err := r.checkInstalled(ctx, group, r.Files, previous, roots)
 	switch {

@@ -50,7 +50,7 @@ func TestRequest(t *testing.T) {
 		wantEqual(t, "same key", certfiles.SameKey(old.PublicKey, s.installed().PublicKey), false)
 	})
 	withServer(t, "submits a request file", func(t *testing.T, s *fakeServer) {
-		// This asks for server auth and client auth, and the default signer allows only the first.
+		// This extension requests server auth and client auth, but the default signer allows only server auth.
 		purposes := pkix.Extension{Id: []int{2, 5, 29, 37}, Value: []byte("\x30\x14\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x01\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x02")}
 		file, err := signRequest(&x509.CertificateRequest{
 			Subject: pkix.Name{CommonName: "web.test"}, DNSNames: []string{"10.0.0.1"}, ExtraExtensions: []pkix.Extension{purposes},

@@ -27,7 +27,7 @@ func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, file
 	return err
 }
 
-// refuseRevokedMeanwhile checks the installed certificate again after a wait, which may have taken days.
+// refuseRevokedMeanwhile fails if the installed certificate was revoked during the wait for approval, which can take days.
 func (o Options) refuseRevokedMeanwhile(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
 	switch err := o.checkInstalled(ctx, group, files, installed, roots); {
 	case isRevoked(err):

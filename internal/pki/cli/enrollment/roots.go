@@ -40,8 +40,8 @@ func isForeign(files certfiles.Set, root *x509.Certificate, bundle []*x509.Certi
 	return !slices.ContainsFunc(bundle, root.Equal) && !files.IsManaged(root) && !isOtherGeneration(root, bundle)
 }
 
-// isOtherGeneration reports whether a root's name marks it as another key of a generated CA in bundle. For example, CN=web-ca is an
-// earlier key of CN=web-ca-2.
+// isOtherGeneration reports whether root appears, by its name, to be an earlier or later root of a generated CA in bundle. For
+// example, CN=web-ca is an earlier root of the same CA as CN=web-ca-2.
 func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool {
 	authority := strings.TrimSuffix(strings.TrimRight(root.Subject.CommonName, "-0123456789"), "-ca")
 	isGenerated := func(c *x509.Certificate) bool { return keyring.IsGeneratedName(c.Subject, authority) }

@@ -25,8 +25,8 @@ func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
 	return false
 }
 
-// renewBefore returns Before, or zero (the default) if Before would make the certificate due as soon as it is issued. That is only a
-// warning, because a signer can shorten the lifetime of an unattended renewal.
+// renewBefore returns r.Before. If that value would make a new certificate due immediately, it warns and returns zero (the
+// default). It does not fail, because a signer can shorten the lifetime while renewals run unattended.
 func (r *Renewal) renewBefore(certificate *x509.Certificate) time.Duration {
 	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
 	if r.Before == 0 || r.Before < lifetime-backdate {
@@ -43,7 +43,7 @@ func (r *Renewal) warnAboutLogin(state renewalState, result Result) {
 	if expiry.IsZero() || result.RenewAfter.IsZero() || state.chain[0].Equal(state.client.LoginCertificate()) {
 		return
 	}
-	// A daily job renews up to a day after the certificate is due.
+	// Add a margin, because a daily job may run up to a day after the certificate is due for renewal.
 	if margin := min(24*time.Hour, result.NotAfter.Sub(result.RenewAfter)/2); expiry.Before(result.RenewAfter.Add(margin)) {
 		r.warnOnce("your login expires at %s, too early for the renewal that is due at %s: replace the credentials in your kubeconfig before then",
 			expiry.UTC().Format(time.RFC3339), result.RenewAfter.UTC().Format(time.RFC3339))

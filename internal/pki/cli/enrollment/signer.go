@@ -22,7 +22,7 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 	if saved := files.State(chain[0]).SignerName; saved != "" {
 		return saved, nil
 	}
-	// If the certificate's root has been retired, NAME-ca.crt may still hold both it and its successor, which identifies the signer.
+	// If the certificate's root was retired, NAME-ca.crt may hold both the old root and the new one, which identifies the signer.
 	stored, _ := certfiles.ReadCertificates(files.Roots())
 	former := caclient.RootOf(chain, stored)
 	var signers []string

@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// writeCertificate installs a chain.
+// writeCertificate writes a certificate chain to NAME.crt. It warns if the file's format cannot hold intermediate CAs.
 func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chain []*x509.Certificate) error {
 	if len(chain) > 1 && !files.HoldsChain() {
 		o.Report("Warning: %s is in DER form, which cannot hold the intermediate CA %s", files.Certificate(), chain[1].Subject)

@@ -33,8 +33,8 @@ func extendedUsages() []certificatesv1.KeyUsage {
 	}
 }
 
-// ParseUsages accepts "server auth", and also "server-auth" and OpenSSL's "serverAuth". Without a key usage, it adds
-// "digital signature".
+// ParseUsages parses key usage names, written as "server auth", "server-auth" or OpenSSL's "serverAuth". If the list has only
+// extended key usages, it adds "digital signature".
 func ParseUsages(texts []string) ([]certificatesv1.KeyUsage, error) {
 	fold := func(text string) string {
 		return strings.NewReplacer(" ", "", "-", "", "_", "").Replace(strings.ToLower(text))
@@ -100,10 +100,10 @@ func purposesIn(usages []certificatesv1.KeyUsage) (purposes []certificatesv1.Key
 	return purposes, len(purposes) > 0 && !slices.ContainsFunc(purposes, isOther) && !slices.Contains(usages, certificatesv1.UsageCertSign)
 }
 
-// requestedUsages derives the CSR's usages from a request's extensions. It returns nil if they have no extended key usage.
+// requestedUsages derives spec.usages from the extensions of a PKCS #10 request. It returns nil if no extended key usage is set.
 //
-// Common tools ask for more than TLS needs, such as "data encipherment" or both server and client auth. A signer would refuse the
-// whole CSR for those, so they are omitted, and reported after issuance.
+// Common tools request more usages than TLS needs, such as "data encipherment" or both server and client auth. A signer would
+// refuse such a CSR, so the extra usages are omitted, and the user is warned after issuance.
 func requestedUsages(signer string, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
 	usages, _ := usagesIn(request.Extensions)
 	switch purposes, onlyTLS := purposesIn(usages); {
@@ -126,8 +126,8 @@ func keptUsages(previous *x509.Certificate, request *x509.CertificateRequest) []
 	return usages
 }
 
-// usagesIn reads the usage extensions, which crypto/x509 does not parse in a request. unknown has the OIDs that a CSR
-// cannot ask for.
+// usagesIn parses the key usage extensions, which crypto/x509 ignores in a request. unknown lists the OIDs of usages that a CSR's
+// spec.usages cannot express.
 func usagesIn(extensions []pkix.Extension) (known, unknown []certificatesv1.KeyUsage) {
 	for _, extension := range extensions {
 		switch extension.Id.String() {

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// recheckPeriod bounds how late a revocation, or a clock that jumped during a suspend, is noticed.
+	// recheckPeriod is the maximum time until Watch notices a revocation, or a clock jump after the machine was suspended.
 	recheckPeriod = 5 * time.Minute
 	// minPause prevents a busy loop if the trust bundle watch closes immediately.
 	minPause = 200 * time.Millisecond
 	// maxRetry is the longest backoff after an error. It is short, because trust bundle changes go unnoticed during the backoff.
 	maxRetry = 30 * time.Second
-	// maxRejections is the number of consecutive 401 responses after which Watch fails. They span 15 seconds, enough for a token
-	// rotation.
+	// maxRejections is the number of consecutive 401 responses after which Watch fails. These attempts take 15 seconds in total,
+	// which leaves time for a token to be rotated.
 	maxRejections = 5
 )
 
@@ -68,8 +68,8 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Res
 	return nil
 }
 
-// pass updates the files, and then sleeps until there may be more to do. It reconnects, so that it picks up changes
-// to the kubeconfig.
+// pass runs one iteration of Watch: it updates the files and then sleeps until the next check. Each call reconnects to the
+// server, so that changes to the kubeconfig take effect.
 func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)) error {
 	state, err := r.readFiles(ctx)
 	if err != nil {
@@ -97,7 +97,7 @@ func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)
 	if result.CertificateFile != "" {
 		done(result)
 	}
-	// Postpone the next attempt if the CSR was refused or the new certificate is already due. Either would otherwise loop.
+	// Postpone the next attempt if the CSR was refused or the new certificate is already due. Otherwise Watch would retry in a loop.
 	_, refused := errors.AsType[*caclient.RefusedError](err)
 	switch {
 	case needsNewKey(err):

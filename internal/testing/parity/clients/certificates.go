@@ -34,7 +34,6 @@ func subject() pkix.Name {
 	return pkix.Name{Organization: []string{"dev-team"}, CommonName: "robot-17"}
 }
 
-// newRequest returns a CSR for a new key.
 func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequest, error) {
 	key, err := certgen.GenerateKey()
 	if err != nil {
@@ -124,7 +123,7 @@ func (s *script) certificateManager(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	// After the second certificate, the manager is idle until Stop.
+	// The second certificate is not due for rotation, so the manager sends no further requests before Stop.
 	manager.Start()
 	defer manager.Stop()
 	if err := s.issueForManager(ctx, client, ca, 10*time.Hour); err != nil {
@@ -168,7 +167,6 @@ func (s *script) issueForManager(ctx context.Context, client kubernetes.Interfac
 	return err
 }
 
-// awaitRequest waits for a pending CSR.
 func (s *script) awaitRequest(ctx context.Context, client kubernetes.Interface) (*certificatesv1.CertificateSigningRequest, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -189,7 +187,6 @@ func (s *script) awaitRequest(ctx context.Context, client kubernetes.Interface) 
 	return nil, errors.New("the watch ended without a pending CSR")
 }
 
-// awaitSerial waits until the manager has the certificate with the given serial number.
 func awaitSerial(ctx context.Context, manager certificate.Manager, serial int64) (*tls.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()

@@ -26,7 +26,6 @@ import (
 // waitTimeout bounds each wait for a watch event.
 const waitTimeout = 20 * time.Second
 
-// script holds the state of one run.
 type script struct {
 	config    *rest.Config
 	namespace string
@@ -71,7 +70,6 @@ func Run(ctx context.Context, config *rest.Config, namespace string) (transcript
 	return s.out.String(), nil
 }
 
-// logf appends a line to the transcript.
 func (s *script) logf(format string, args ...any) {
 	s.out.WriteString(s.masked(fmt.Sprintf(format, args...)) + "\n")
 }
@@ -158,7 +156,6 @@ func normalize(object map[string]any) {
 	slices.SortStableFunc(entries, func(a, b any) int { return strings.Compare(entryKey(a), entryKey(b)) })
 }
 
-// entryKey identifies a managedFields entry.
 func entryKey(entry any) string {
 	fields, _ := entry.(map[string]any)
 	return fmt.Sprint(fields["operation"], fields["manager"], fields["subresource"])

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// play runs the script in a new namespace.
 func play(t *testing.T, config *rest.Config, namespace string) string {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(config)
@@ -38,8 +37,7 @@ func play(t *testing.T, config *rest.Config, namespace string) string {
 	return transcript
 }
 
-// startPinnace disables the controllers, which kube-apiserver does not have either. Their writes would race with the
-// script's.
+// startPinnace starts a server without controllers, to match kube-apiserver. Their writes would race with the script's writes.
 func startPinnace(t *testing.T) *rest.Config {
 	t.Helper()
 	environment := &envtest.Environment{Args: []string{"--controllers="}}

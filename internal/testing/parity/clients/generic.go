@@ -17,7 +17,6 @@ import (
 	"k8s.io/client-go/metadata/metadatainformer"
 )
 
-// unstructuredSet returns a DaemonSet for the dynamic client.
 func unstructuredSet(name string) (*unstructured.Unstructured, error) {
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(newDaemonSet(name))
 	if err != nil {
@@ -28,7 +27,6 @@ func unstructuredSet(name string) (*unstructured.Unstructured, error) {
 	return out, nil
 }
 
-// dynamic exercises the dynamic client and its informer.
 func (s *script) dynamic(ctx context.Context) error {
 	client, err := dynamic.NewForConfig(s.config)
 	if err != nil {
@@ -107,7 +105,6 @@ func (s *script) dynamicWrites(ctx context.Context, sets dynamic.ResourceInterfa
 	return nil
 }
 
-// metadata exercises the metadata-only client and its informer.
 func (s *script) metadata(ctx context.Context) error {
 	typed, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {

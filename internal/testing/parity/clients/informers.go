@@ -27,7 +27,6 @@ import (
 	watchtools "k8s.io/client-go/tools/watch"
 )
 
-// informerEvent is one call of an informer's event handler.
 type informerEvent struct {
 	what string
 	// initial is true if the object was in the informer's initial list.
@@ -61,7 +60,6 @@ func collectEvents(informer cache.SharedIndexInformer) (<-chan informerEvent, er
 	return out, err
 }
 
-// next waits for the next informer event.
 func next(ctx context.Context, events <-chan informerEvent) (informerEvent, error) {
 	select {
 	case e := <-events:
@@ -73,7 +71,6 @@ func next(ctx context.Context, events <-chan informerEvent) (informerEvent, erro
 	}
 }
 
-// logNextEvent appends the next informer event to the transcript.
 func (s *script) logNextEvent(ctx context.Context, events <-chan informerEvent, after string) error {
 	e, err := next(ctx, events)
 	if err != nil {
@@ -106,7 +103,6 @@ func (s *script) initial(ctx context.Context, informer cache.SharedIndexInformer
 	return nil
 }
 
-// daemonSetInformer exercises a DaemonSet informer.
 func (s *script) daemonSetInformer(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeProtobuf)
 	if err != nil {

@@ -89,7 +89,6 @@ func (s *script) clientset(contentType string) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(config)
 }
 
-// typed exercises the typed clients.
 func (s *script) typed(ctx context.Context, contentType string) error {
 	client, err := s.clientset(contentType)
 	if err != nil {
@@ -257,7 +256,7 @@ func (s *script) retries(ctx context.Context) error {
 	if _, err := sets.Create(ctx, newDaemonSet("count"), metav1.CreateOptions{}); err != nil {
 		return err
 	}
-	// Every conflict means that another writer succeeded, so this many attempts is enough.
+	// Each conflict means that another writer has finished, so 50 attempts are enough for 5 writers.
 	backoff := wait.Backoff{Steps: 50, Duration: 5 * time.Millisecond, Jitter: 1}
 	errs := make([]error, 5)
 	var writers sync.WaitGroup

@@ -48,7 +48,6 @@ type Finding struct {
 	Ours, Theirs string // status, warnings and body
 }
 
-// run is one run of the fuzzer.
 type run struct {
 	Config
 	ours, theirs *server
@@ -207,7 +206,6 @@ func (r *run) compare(ctx context.Context, object map[string]any) (ours, theirs 
 	return ours, theirs, true, nil
 }
 
-// send sends an object to both servers concurrently.
 func (r *run) send(ctx context.Context, object map[string]any) (ours, theirs reply, err error) {
 	var oursErr, theirsErr error
 	var wait sync.WaitGroup

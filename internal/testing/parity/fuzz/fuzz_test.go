@@ -214,7 +214,7 @@ func TestGenerateUsesEveryField(t *testing.T) {
 	}
 }
 
-// This checks only that objects decode. Whether they pass validation can only be measured against a server.
+// This test checks only that generated objects decode. Checking that they pass validation would require a server.
 func TestMostGeneratedObjectsDecode(t *testing.T) {
 	fits := 0
 	const all = 2000

@@ -15,7 +15,7 @@ import (
 const (
 	// maxItems is the maximum length of a generated list or map.
 	maxItems = 3
-	// In an object that may be invalid, one in malformedOneIn values has the wrong type or an unknown field.
+	// malformedOneIn means that 1 in 400 values has a wrong type or an unknown field, in objects that are allowed to be invalid.
 	malformedOneIn = 400
 )
 
@@ -72,7 +72,6 @@ type place struct {
 	field string // the enclosing struct and field, such as Container.image
 }
 
-// fill generates a value for a field.
 func (g *generator) fill(at place) any {
 	if at.typ.Kind() == reflect.Pointer {
 		at.typ = at.typ.Elem()

@@ -46,7 +46,6 @@ type reply struct {
 	body     string // with UIDs and timestamps masked
 }
 
-// create sends a dry-run create request.
 func (s *server) create(ctx context.Context, object map[string]any) (reply, error) {
 	data, err := json.Marshal(object)
 	if err != nil {
@@ -74,7 +73,6 @@ func (s *server) create(ctx context.Context, object map[string]any) (reply, erro
 	}, nil
 }
 
-// text formats the reply for display, with one field per line.
 func (a reply) text() string {
 	var body bytes.Buffer
 	if err := json.Indent(&body, []byte(a.body), "", "  "); err != nil {

@@ -28,7 +28,7 @@ func shrink(object map[string]any, tries int, interesting func(map[string]any) b
 				i++
 				continue
 			}
-			// Later edits have shifted, so keep i. Earlier edits are retried in the next round.
+			// Do not advance i, because it now refers to the next edit in the rebuilt list. Earlier edits are retried in the next round.
 			object, changed = candidate, true
 			edits = editsOf(object)
 		}
@@ -95,13 +95,13 @@ func firstHalf(s string) string { return strings.ToValidUTF8(s[:len(s)/2], "") }
 
 func abs(n int64) int64 { return max(n, -n) }
 
-// apply returns a changed copy.
+// apply returns a copy of object with the edit applied.
 func (e edit) apply(object map[string]any) map[string]any {
 	changed, _ := e.rebuild(object, e.path).(map[string]any)
 	return changed
 }
 
-// rebuild copies a value along a path; the rest is shared.
+// rebuild applies the edit at path. It copies only the maps and lists along the path, and shares the rest with value.
 func (e edit) rebuild(value any, path []any) any {
 	if len(path) == 0 {
 		return e.value
@@ -128,7 +128,6 @@ func (e edit) rebuild(value any, path []any) any {
 	return value
 }
 
-// at returns the value at a path.
 func at(value any, path []any) any {
 	for _, step := range path {
 		switch of := value.(type) {

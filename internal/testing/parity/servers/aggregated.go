@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// aggregatedStartTimeout is long because scenarios run against other servers during startup.
+// aggregatedStartTimeout is the time limit for starting a server. It is long because other scenarios run at the same time.
 const aggregatedStartTimeout = 2 * time.Minute
 
 // Aggregated starts one kube-apiserver per profile, with Pinnace in aggregated mode. Requests go to kube-apiserver.
@@ -38,8 +38,8 @@ func (b *Aggregated) Target(ctx context.Context, requirements parity.Requirement
 		theirs, ours := parity.FeatureGates(requirements.Profile)
 		clusterArgs, args := kube.HostArgs("--feature-gates="+theirs), []string{}
 		if !b.Renamed {
-			// Not kube.TakeoverArgs: its feature gate makes the host drop podCertificate volumes from its own DaemonSets,
-			// and the recordings have them. test/integration/aggregated tests that configuration.
+			// Do not use kube.TakeoverArgs. Its feature gate makes kube-apiserver drop podCertificate volumes from DaemonSets, but the
+			// recorded responses contain them. test/integration/aggregated covers that configuration.
 			clusterArgs = []string{"--feature-gates=" + theirs, "--runtime-config=certificates.k8s.io/v1=false"}
 			args = append(args, "--api-group-suffix=")
 		}

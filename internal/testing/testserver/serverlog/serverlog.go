@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package serverlog filters a server's log for tests. Unlike testserver, the command's own tests can import it.
+// Package serverlog filters a server's log for tests. It is separate because cmd/pinnace/app's tests cannot import testserver.
 package serverlog
 
 import "regexp"
