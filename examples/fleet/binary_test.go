@@ -82,7 +82,7 @@ func TestServerOptions(t *testing.T) {
 	s.apply(t, "v1", "vega", "Atlantis")
 	s.waitForReconcile(t, "vega")
 
-	// Ships have no protobuf encoding.
+	// Use the loopback config with a generated client. This must work although Ships have no protobuf encoding.
 	ships := versioned.NewForConfigOrDie(plugin.config).FleetV1().Ships("default")
 	ship, err := ships.Get(t.Context(), "vega", metav1.GetOptions{})
 	noError(t, err)

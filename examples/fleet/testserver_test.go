@@ -26,7 +26,7 @@ import (
 
 const fleetGroup = "fleet.example.com"
 
-// portField is the one field whose name depends on the version.
+// portField maps each version to its name for the port field, the only field that differs between versions.
 var portField = map[string]string{"v1": "port", "v1alpha1": "destination"}
 
 // testServer has untyped clients, which show exactly what the server sent.
@@ -80,7 +80,7 @@ func untypedShip(version, name, port string) *unstructured.Unstructured {
 	}}
 }
 
-// tryApply applies a Ship with the version as the name of the field manager.
+// tryApply applies a Ship with server-side apply. It uses the API version as the field manager name.
 func (s *testServer) tryApply(t *testing.T, version, name, port string) (*unstructured.Unstructured, error) {
 	return s.ships(version).Apply(t.Context(), name, untypedShip(version, name, port), metav1.ApplyOptions{FieldManager: version})
 }

@@ -35,7 +35,7 @@ func release(storage string, versions ...resource.Version) app.Options {
 	return o
 }
 
-// TestVersionLifecycle follows docs/development/api-versions.md. Each step starts on the data of the previous one.
+// TestVersionLifecycle follows docs/development/api-versions.md. Each step restarts the server with the previous step's data.
 func TestVersionLifecycle(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -102,7 +102,7 @@ func TestVersionLifecycle(t *testing.T) {
 
 func TestStoredAsV1alpha1(t *testing.T) {
 	t.Parallel()
-	// Without deprecation, the watches of both versions take the optimized path.
+	// Neither version is deprecated here, so watches of both versions use the optimized watch handler.
 	s := newTestServer(t, &envtest.Environment{Extension: release("v1alpha1", resource.Version{Name: "v1"}, resource.Version{Name: "v1alpha1"})})
 	t.Run("list and watch", s.testListAndWatch)
 	t.Run("writes", s.testWrites)
@@ -130,7 +130,7 @@ func nextShip(t *testing.T, w watch.Interface) *unstructured.Unstructured {
 	return ship
 }
 
-// testListAndWatch alternates between the versions, because the server caches encoded objects and shares equal watches.
+// testListAndWatch alternates API versions, to check that the encoding cache and shared watches never mix the versions.
 func (s *testServer) testListAndWatch(t *testing.T) {
 	created := s.apply(t, "v1", "watched", "Oslo")
 	versions := []string{"v1", "v1alpha1", "v1", "v1alpha1", "v1"}
@@ -202,7 +202,7 @@ func (s *testServer) testOpenAPI(t *testing.T) {
 	}
 }
 
-// testGarbageCollection refers to owners in the version that the garbage collector does not watch.
+// testGarbageCollection uses owner references to v1alpha1, a version that the garbage collector does not watch.
 func (s *testServer) testGarbageCollection(t *testing.T) {
 	gone := func(name string) bool {
 		_, err := s.ships("v1").Get(t.Context(), name, metav1.GetOptions{})

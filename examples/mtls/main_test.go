@@ -36,7 +36,7 @@ func selfSigned(t *testing.T, name string) (certificate, key string) {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})), string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}))
 }
 
-// The cases share one server, so they also show that it reloads its files.
+// All test cases share one server, so they also check that the server reloads its certificate files.
 func TestCall(t *testing.T) {
 	greeter, greeterKey := selfSigned(t, "greeter")
 	other, otherKey := selfSigned(t, "other")

@@ -54,7 +54,7 @@ func incompatibleChanges(released, current []*types.Package) []string {
 func writeBaseline(path string, pkgs []*types.Package) error {
 	var data bytes.Buffer
 	compressor := gzip.NewWriter(&data)
-	// A nil file set omits source positions, and with them the paths on this machine.
+	// Pass a nil file set to omit source positions, which would contain paths from this machine.
 	if err := errors.Join(gcexportdata.WriteBundle(compressor, nil, pkgs), compressor.Close()); err != nil {
 		return err
 	}

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	// tolerance is the fraction by which a count may differ from the baseline. Identical runs differ by up to 3%.
+	// tolerance is the fraction by which an allocation count may differ from the baseline. Identical runs differ by up to 3%.
 	tolerance = 0.05
-	// allocsShare scales the request counts down. The result is still precise enough for tolerance.
+	// allocsShare is the fraction of the usual number of requests to send. It is enough to measure within tolerance.
 	allocsShare = 0.3
 )
 
@@ -70,7 +70,7 @@ func verifyAllocs(ctx context.Context, args []string) error {
 	return err
 }
 
-// countAllocs measures API requests on a server without controllers, and issuance on a server with them.
+// countAllocs counts allocations for API requests with controllers disabled, and for certificate issuance with them enabled.
 func countAllocs(ctx context.Context) (*allocs, error) {
 	found := &allocs{built: runtime.Version() + " " + runtime.GOARCH}
 	if err := found.add(ctx, pinnace("Pinnace", program), all()); err != nil {
@@ -107,7 +107,7 @@ func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err 
 	return nil
 }
 
-// mean averages the counts of two runs. Taking the minimum instead could hide a regression.
+// mean averages the allocation counts of two runs. Taking the minimum instead could hide a regression.
 func (a *allocs) mean(other *allocs) *allocs {
 	out := &allocs{built: a.built}
 	for i, row := range a.rows {

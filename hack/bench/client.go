@@ -24,7 +24,7 @@ type request struct {
 	contentType  string
 	accept       string // defaults to JSON
 	body         []byte
-	// until, if set, stops reading a streaming response at the first line that contains it.
+	// until, if set, makes the client stop reading a streaming response at the first line that contains this text.
 	until string
 }
 

@@ -41,8 +41,8 @@ func kubernetesStack(assets string) contender {
 	}}
 }
 
-// nodeSigners has the same approval rule as kube-controller-manager: a new node's client CSR is approved after a
-// SubjectAccessReview.
+// nodeSigners is a signers configuration with the same approval rule as kube-controller-manager: a new node's client CSR is
+// approved after a SubjectAccessReview.
 const nodeSigners = `apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 signers:
@@ -117,7 +117,7 @@ func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byt
 	if err := runtime.DecodeInto(i.codec, body, &csr); err != nil {
 		return nil, err
 	}
-	// A server may end a watch at any time. The next one continues from the last event.
+	// A server may end a watch at any time, so reopen the watch from the last event's resourceVersion.
 	for len(csr.Status.Certificate) == 0 {
 		events, err := openWithRetry(ctx, c, request{method: http.MethodGet, accept: protobufType,
 			path: create.path + "?watch=true&fieldSelector=metadata.name%3D" + csr.Name + "&resourceVersion=" + csr.ResourceVersion})

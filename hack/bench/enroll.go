@@ -16,23 +16,23 @@ import (
 type issuer interface {
 	// connect returns a client that has its own open connection.
 	connect(ctx context.Context) (*client, error)
-	// encode builds the request for a certificate. That is the client's work, so it is done before the measurement.
+	// encode builds the request for a certificate. It runs before the measurement, because this is client-side work.
 	encode(a nodeRequest) (request, error)
 	// obtain sends the request and waits for the certificate chain, in PEM.
 	obtain(ctx context.Context, c *client, r request) ([]byte, error)
 }
 
-// maxConnections keeps 5,000 clients below 100 streams per connection, the lowest limit of the servers.
+// maxConnections lets 5,000 clients share connections with under 100 streams each, the lowest limit among the measured servers.
 const maxConnections = 64
 
-// enrollment is a load in which clients obtain certificates, each client one at a time.
+// enrollment is a workload in which concurrent clients obtain count certificates. Each client requests one at a time.
 type enrollment struct {
 	nodeRequests   *nodeRequests
 	clients, count int
 }
 
-// scaled multiplies the number of certificates by share. It caps the clients at that number, so a burst still has one certificate
-// per client.
+// scaled multiplies the number of certificates by share. It limits the number of clients to the result, so that every client
+// still requests at least one certificate.
 func (e enrollment) scaled(share float64) enrollment {
 	e.count = max(1, int(float64(e.count)*share))
 	e.clients = min(e.clients, e.count)
@@ -66,8 +66,8 @@ func (e enrollment) warmUp(ctx context.Context, s *session) error {
 	})
 }
 
-// run prepares the requests and connections, calls around, which must call send once, and checks the certificates.
-// send returns how long each certificate took.
+// run prepares the requests and connections, calls around, and then checks the issued certificates. around must call send exactly
+// once. send returns the latency of each certificate.
 func (e enrollment) run(ctx context.Context, s *session, around func(send func() ([]time.Duration, error)) error) error {
 	issuer := s.server.issuer
 	nodes, err := e.nodeRequests.get(s.issued, e.count)

@@ -16,7 +16,7 @@ import (
 
 const (
 	issuanceCommand = "make bench-issuance"
-	// warmUpCount certificates fill caches and use up Pinnace's initial burst of Events.
+	// warmUpCount is the number of certificates issued before measuring, to fill caches and use up the Event rate limiter's burst.
 	warmUpCount = 300
 
 	// headlineIssuance is the workload that the README quotes.
@@ -36,8 +36,8 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 	}
 }
 
-// measureIssuance compares the cost of a certificate with the Kubernetes stack's and step-ca's, and then with
-// Pinnace's own when it stores many certificates.
+// measureIssuance compares the cost of issuing a certificate in Pinnace, Kubernetes and step-ca. It then measures how Pinnace's
+// cost changes when it already stores many certificates.
 func measureIssuance(ctx context.Context, args []string) (err error) {
 	set, f := newFlags("bench issuance", run{rounds: 3, minRounds: 3, limit: 15 * time.Minute, allowNoisy: true, extraTimeout: 2 * time.Minute})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
@@ -121,7 +121,7 @@ func (out *result) issuanceRatios(contenders []contender) string {
 	return markdown(rows)
 }
 
-// medianAndRange describes samples that are too few for a confidence interval.
+// medianAndRange formats the median, minimum and maximum. Use it when there are too few samples for a confidence interval.
 func medianAndRange(values []float64, scale float64) string {
 	if len(values) == 1 {
 		return digits(values[0] * scale)
@@ -130,8 +130,8 @@ func medianAndRange(values []float64, scale float64) string {
 	return fmt.Sprintf("%s (%s to %s)", digits(median(values)*scale), digits(low*scale), digits(high*scale))
 }
 
-// The server rate-limits Events, so the number written per certificate would depend on the machine's speed. These counts stay
-// within the limiter's initial burst, so every certificate gets exactly two Events.
+// allocsWarmUp and allocsCount are the numbers of certificates issued before and while counting allocations. They stay within the
+// Event rate limiter's burst, so every certificate gets exactly two Events regardless of the machine's speed.
 const allocsWarmUp, allocsCount = 20, 170
 
 // allocsIssuance is the issuance workload of "make verify-allocs".

@@ -28,9 +28,9 @@ import (
 type flags struct {
 	run
 	before, document string
-	// formatSummary, if set, returns the text for the document in place of the full report.
+	// formatSummary, if set, returns a summary to write to the Markdown document instead of the full report.
 	formatSummary func(*result) (string, error)
-	// headline returns the text for readme, if that is set.
+	// readme is the path of the README to update, if any. headline returns the text to write there.
 	readme   string
 	headline func(*result) string
 	// peerVersions are lines for the report's header, about programs other than kube-apiserver and etcd.
@@ -56,7 +56,7 @@ func main() {
 	}
 }
 
-// commands returns the subcommands by name. Without one, the program runs compare.
+// commands returns the subcommands by name. If no subcommand is given, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"allocs":      verifyAllocs,
@@ -67,7 +67,6 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 	}
 }
 
-// defaultRun returns the default settings of a comparison.
 func defaultRun() run { return run{rounds: 6, minRounds: 5, limit: 25 * time.Minute} }
 
 // newFlags defines the flags that all comparisons share.
@@ -112,7 +111,7 @@ func compare(ctx context.Context, args []string) error {
 	return f.publish(ctx, "make bench-full")
 }
 
-// selectWorkloads returns the workloads whose names match, without the parts that become empty.
+// selectWorkloads returns the workloads whose names match, grouped as in all(). Empty groups are dropped.
 func selectWorkloads(match func(name string) bool) (parts [][]workload) {
 	for _, part := range all() {
 		if part = slices.DeleteFunc(part, func(w workload) bool { return !match(w.name) }); len(part) > 0 {

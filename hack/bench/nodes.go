@@ -14,7 +14,7 @@ import (
 	"fmt"
 )
 
-// nodeRequest is a node that requests a client certificate. kube-controller-manager approves only node CSRs automatically.
+// nodeRequest is one node's request for a client certificate. kube-controller-manager auto-approves only node CSRs.
 type nodeRequest struct {
 	// name has the same length for all nodes.
 	name, commonName string

@@ -11,7 +11,7 @@ import (
 
 const (
 	userName = "bench"
-	// No controller signs for these signers. Every hundredth CSR uses rareSigner.
+	// No controller issues certificates for these signer names. Every hundredth CSR uses rareSigner.
 	signer     = "bench.example/signer"
 	rareSigner = "bench.example/rare"
 
@@ -22,7 +22,7 @@ const (
 // collection describes objects of one resource that are named <prefix>-<number>.
 type collection struct {
 	path, prefix string
-	// body returns the JSON of an object. turn is a value that makes each write differ from the previous one.
+	// body returns the JSON of an object. turn is embedded in the object, so that each write changes it.
 	body func(name string, number int, turn string) []byte
 }
 

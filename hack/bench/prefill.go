@@ -27,7 +27,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Key prefixes in etcd.
 const (
 	csrKeys    = "/registry/certificatesigningrequests/"
 	recordKeys = "/registry/pki.pinnace.dev/issuedcertificates/"

@@ -103,7 +103,6 @@ type heap struct{ bytes, objects float64 }
 
 func (h heap) minus(other heap) heap { return heap{h.bytes - other.bytes, h.objects - other.objects} }
 
-// The metrics that parseHeap needs.
 const (
 	allocatedBytes   = "go_memstats_alloc_bytes_total"
 	allocatedObjects = "go_memstats_mallocs_total"

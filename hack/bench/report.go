@@ -49,8 +49,8 @@ func (out *result) table(contenders []contender, workloads []workload) string {
 	return markdown(rows)
 }
 
-// confidence is the minimum confidence level of an interval. With five rounds, the range of the samples is a 94% interval; fewer
-// rounds give none.
+// confidence is the minimum confidence level of a reported interval. Five rounds give 94% confidence (minimum to maximum). Fewer
+// rounds cannot reach 90%.
 const confidence = 0.9
 
 func sample(values []float64) *benchmath.Sample {
@@ -80,7 +80,7 @@ func ratio(base, values []float64) string {
 	return text
 }
 
-// digits formats a number with no decimals from 100, one decimal from 10, and otherwise two.
+// digits formats a number with no decimals if it is at least 100, one decimal if it is at least 10, and two otherwise.
 func digits(value float64) string {
 	for decimals, bound := range []float64{100, 10, 0} {
 		if math.Abs(value) >= bound {

@@ -16,7 +16,7 @@ import (
 // run configures a comparison. Each round measures every contender on all workloads, one server at a time.
 type run struct {
 	contenders []contender
-	// parts groups the workloads. Those of one part run in order on the same server.
+	// parts splits the workloads into groups. The workloads in one group run in order on the same server process.
 	parts  [][]workload
 	rounds int
 	// minRounds is the number of rounds below which the report is marked as low confidence.
@@ -50,9 +50,9 @@ type result struct {
 	notes []string
 	// syncs holds the fsync latency during each measurement.
 	syncs []time.Duration
-	// failed is the contender whose measurement just failed, or empty after a success.
+	// failed is the name of the server whose last measurement failed. The next successful measurement clears it.
 	failed string
-	// began is the start of the run. longest is the longest duration so far, by part and contender.
+	// began is the start time of the run. longest is the longest measurement time so far, by workload group and server name.
 	began   time.Time
 	longest []map[string]time.Duration
 	// backgroundCores is the average number of cores that unrelated processes used.
@@ -123,7 +123,7 @@ func (out *result) add(measured map[string]measurement) {
 	}
 }
 
-// measurement is one contender's result for one part of a round, with the median fsync latency during it.
+// measurement holds one server's results for one workload group in one round, and the median fsync latency at that time.
 type measurement struct {
 	points map[point]float64
 	sync   time.Duration
@@ -131,8 +131,8 @@ type measurement struct {
 
 var errTimeLimit = errors.New("the next measurement would exceed --limit")
 
-// measurePart measures every contender on one part. If a contender's fsync latency differs from that of an earlier one, the earlier one
-// is measured again.
+// measurePart runs one workload group on every server. If the fsync latency changes between two servers' measurements, it
+// discards and repeats the earlier measurement.
 func (r *run) measurePart(ctx context.Context, out *result, part int) (map[string]measurement, error) {
 	measured, places, first := map[string]measurement{}, order(out.rounds, len(r.contenders)), r.parts[part][0].name
 	for len(measured) < len(places) {

@@ -70,7 +70,7 @@ func TestRunRounds(t *testing.T) {
 	skipUnlessLinux(t)
 	const steady = 100
 	for name, test := range map[string]struct {
-		syncs      []time.Duration // results of the first probes; later probes return steady
+		syncs      []time.Duration // results of the first fsync probes; later probes return a constant
 		fails      int             // the workload call that fails, counted from 1
 		allowNoisy bool
 		late       bool // the time limit has already passed

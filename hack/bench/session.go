@@ -15,7 +15,7 @@ import (
 // figure is a measured quantity, such as CPU time per request.
 type figure int
 
-// Figures are reported in this order, starting with those that background load affects least.
+// The measured quantities, in report order. Those least affected by background load come first.
 const (
 	cpuPerRequest figure = iota
 	bytesPerRequest
@@ -69,7 +69,7 @@ func (f figure) heading() (title, unit string) {
 	return fmt.Sprint(int(f)), "?"
 }
 
-// point identifies one figure of one workload.
+// point identifies one measured quantity of one workload.
 type point struct {
 	workload string
 	figure   figure
@@ -80,7 +80,7 @@ type session struct {
 	server *server
 	// took and cpu are the wall-clock time and the CPU time of startup.
 	took, cpu time.Duration
-	// share scales the request counts.
+	// share is the factor by which each workload's request count is multiplied.
 	share float64
 	// allocsOnly skips latency measurements and sends one request at a time. Allocations depend on how many requests overlap in the
 	// server, which would vary between machines.
@@ -133,7 +133,7 @@ func (s *session) prepare(ctx context.Context) error {
 		return err
 	}
 	for _, r := range grants() {
-		// A prefilled server has them already.
+		// Ignore conflicts, because a prefilled server already has these namespaces and RBAC objects.
 		if err := s.admin.do(ctx, r); err != nil && !errors.Is(err, errConflict) {
 			return err
 		}
@@ -208,7 +208,7 @@ func (s *session) cost(ctx context.Context, n int, send func() error) error {
 	return nil
 }
 
-// cpuCost is cost without the allocations, so it needs no metrics from the server.
+// cpuCost is like cost, but does not record allocations, so it does not need the server's /metrics endpoint.
 func (s *session) cpuCost(n int, send func() error) error {
 	before, err := cpuTime(s.server.processes)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// storedCount is the number of certificates that are issued to measure a server that already stores many. They must span
-// several garbage collections of the largest heap.
+// storedCount is the number of certificates to issue when measuring a server that already stores many. It must be large enough to
+// span several garbage collections, even with the largest heap.
 const storedCount = 5000
 
 // storedSize is a number of stored certificates.
@@ -38,7 +38,7 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, err
 	sizes, load := storedSizes(r.share), enrollment{nodes, 16, storedCount}
 	r.contenders = nil
 	for _, size := range sizes {
-		// The size is reached at the end, because the cleaner starts to delete CSRs above 100,000.
+		// Prefill fewer CSRs, so the total reaches size.count only when the run ends. The cleaner deletes CSRs beyond 100,000.
 		before := max(0, size.count-seedCount-int(float64(warmUpCount+storedCount)*r.share))
 		r.contenders = append(r.contenders, prefilledPinnace(size.name+" stored", program, seed, before))
 	}
@@ -63,10 +63,10 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, err
 	return markdown(rows) + "\n" + records, err
 }
 
-// seedCount is the number of real certificates of which the stored ones are copies.
+// seedCount is the number of certificates that are really issued. All prefilled objects are copies of these.
 const seedCount = 50
 
-// issueSeed leaves the data of a stopped server that has issued seedCount certificates in dir.
+// issueSeed starts a server in dir, issues seedCount certificates, and stops the server. Its data stays in dir.
 func issueSeed(ctx context.Context, dir string, nodes *nodeRequests) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
@@ -78,7 +78,7 @@ func issueSeed(ctx context.Context, dir string, nodes *nodeRequests) error {
 	return errors.Join(enrollment{nodes, 1, seedCount}.warmUp(ctx, s), s.close(ctx))
 }
 
-// prefilledPinnace is issuingPinnace with the data of seed, and n more CSRs with their records.
+// prefilledPinnace is like issuingPinnace, but starts with the data in seed plus n more CSRs and IssuedCertificates.
 func prefilledPinnace(name, program, seed string, n int) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		if err := prefill(ctx, seed, dir, n, recordKeys, csrKeys); err != nil {
@@ -117,7 +117,7 @@ func (s *session) settle(ctx context.Context) error {
 // footprint is the memory and database size of an idle server, in bytes.
 type footprint struct{ anonymous, live, database float64 }
 
-// measureRecords returns a Markdown table of what records cost after their CSRs have been deleted.
+// measureRecords returns a Markdown table of the memory and disk that IssuedCertificates use after their CSRs are deleted.
 func measureRecords(ctx context.Context, r run, seed string) (string, error) {
 	const quota = 8 << 30 // the default of --etcd-quota-bytes
 	rows := [][]string{{"Stored records, no CSRs", "Memory (MiB)", "Live heap per record (bytes)", "Database per record (bytes)",

@@ -19,13 +19,13 @@ import (
 // chartFile is written next to the performance page.
 const chartFile = "performance.svg"
 
-// comparableGC adds the size of the live heap to the heap goal of kube-apiserver and etcd. Pinnace adds 96 MiB to its own.
+// comparableGC gives kube-apiserver and etcd extra heap equal to their live heap, because Pinnace allows itself 96 MiB extra.
 const comparableGC = "GOGC=200"
 
-// summaryNames are the contenders of the summary. tuned is baseline with comparableGC.
+// summaryNames are the names of the servers in the summary. tuned is the baseline server with comparableGC set.
 type summaryNames struct{ baseline, tuned, server string }
 
-// summaryRow is a row of the performance page. Lower is better for all of them.
+// summaryRow is a table row on the performance page. In every row, a lower value is better.
 type summaryRow struct {
 	point
 	label, unit string
@@ -53,7 +53,7 @@ func summaryRows() (rows []summaryRow) {
 
 // summarize runs only the workloads of the performance page.
 func summarize(ctx context.Context, args []string) error {
-	// The page has neither latency nor throughput, so a change in fsync latency is no reason to repeat a measurement.
+	// The performance page shows no latency or throughput, so keep measurements even if fsync latency changes.
 	set, f := newFlags("bench summary", run{rounds: 5, minRounds: 5, limit: 18 * time.Minute, allowNoisy: true, skipLatency: true})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	_ = set.Parse(args) // exits on error

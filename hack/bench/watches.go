@@ -20,7 +20,6 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// watchesPerConnection is the number of watches that share one connection.
 const watchesPerConnection = 100
 
 // watch opens n watches on a collection, starting at its current resource version. The caller must call release, even after an

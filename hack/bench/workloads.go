@@ -24,10 +24,10 @@ type workload struct {
 	run         func(ctx context.Context, s *session) error
 }
 
-// all returns the workloads in order, grouped into parts. Every server runs a part, from an empty data directory, before the next
-// part starts. Parts are short so that disk latency is less likely to change between servers.
+// all returns the workloads in order, split into groups called parts. Every server runs one part, from an empty data directory,
+// before the next part starts. Parts are short so that disk latency is less likely to change between servers.
 //
-// Most workloads are a load. A workload that creates objects must come after those that list them.
+// Most workloads use the load type. A workload that creates objects must come after the workloads that list them.
 func all() [][]workload { return [][]workload{idling(), reading(), changing(), creating()} }
 
 // idling returns the idle workloads. They get their own server, because thousands of watches would change the heap for later
@@ -123,7 +123,7 @@ const manyWorkers = 64
 // latencySeconds is the duration of the fixed-rate phase.
 const latencySeconds = 2
 
-// minAllocsRequests is the minimum number of requests for a stable allocation count, given the varying overhead of reading metrics.
+// minAllocsRequests is the minimum number of requests for a stable allocation count. Reading /metrics adds variable overhead.
 const minAllocsRequests = 80
 
 func (l load) run(ctx context.Context, s *session) error {
@@ -223,7 +223,7 @@ type change struct {
 	method      string // defaults to PATCH
 	contentType string
 	suffix      string // appended to the object's path
-	// body returns the request body that sets the value turn.
+	// body returns a request body that writes the value turn to the named DaemonSet.
 	body func(name, turn string) []byte
 	rate float64
 }

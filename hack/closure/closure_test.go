@@ -178,7 +178,7 @@ func TestPruneDefaults(t *testing.T) {
 	}
 }
 
-// Only defaults files that closure generated, in packages that no longer enable defaulting, are removed.
+// A defaults file is removed only if this tool generated it and its package no longer enables defaulting.
 func TestRemoveObsolete(t *testing.T) {
 	t.Parallel()
 	apis := filepath.Join(t.TempDir(), "apis[1]") // must not be read as a glob pattern

@@ -34,7 +34,6 @@ func newSource(text []byte) (*source, error) {
 	return s, nil
 }
 
-// functions returns the file's functions by name.
 func (s *source) functions() map[string]*ast.FuncDecl {
 	functions := map[string]*ast.FuncDecl{}
 	for _, decl := range s.file.Decls {

@@ -34,7 +34,6 @@ func main() {
 	}
 }
 
-// options are the flags of both commands.
 type options struct {
 	apis, headerFile, outputDir string
 	header                      []byte

@@ -34,7 +34,7 @@ func serverTypes() []goType {
 	types := []goType{{"k8s.io/apimachinery/pkg/version", "Info"}}
 	for _, name := range []string{
 		"APIGroup", "APIGroupList", "APIResourceList", "APIVersions", // discovery
-		"DeleteOptions", "Patch", "Status", "WatchEvent", // the verbs
+		"DeleteOptions", "Patch", "Status", "WatchEvent", // bodies of requests and responses
 	} {
 		types = append(types, goType{metaPackage, name})
 	}
@@ -99,7 +99,7 @@ func (m missingPackages) Error() string {
 	return fmt.Sprintf("no definitions of packages %q", []string(m))
 }
 
-// addTo appends the missing packages to described. It fails if one is already there, because retrying would loop forever.
+// addTo appends the missing packages to described. It fails if a package is already listed, because retries would never end.
 func (m missingPackages) addTo(described []string) ([]string, error) {
 	for _, pkg := range m {
 		if slices.Contains(described, pkg) {

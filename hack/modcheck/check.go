@@ -24,10 +24,9 @@ type module struct {
 	Replace              *module
 }
 
-// problem is something wrong with go.mod.
 type problem struct {
 	text string
-	// edit is the flag of "go mod edit" that fixes it, or "" if there is none.
+	// edit is the "go mod edit" flag that fixes the problem, or "" if there is none.
 	edit string
 }
 
@@ -76,7 +75,7 @@ func checkInstallable(ours *modfile.File) []problem {
 	return problems
 }
 
-// requires reports whether file itself lists the module. An importer's pruned module graph may omit any other.
+// requires reports whether go.mod lists the module directly. Module graph pruning can hide unlisted modules from importers.
 func requires(file *modfile.File, path string) bool {
 	return slices.ContainsFunc(file.Require, func(r *modfile.Require) bool { return r.Mod.Path == path })
 }

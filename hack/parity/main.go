@@ -212,8 +212,8 @@ func record(dir string, results []parity.Result) error {
 	return errors.Join(errs...)
 }
 
-// maxShown limits how many failing scenarios a full run prints. Their differences are printed because a flaky one may
-// not recur in the next run.
+// maxShown is the maximum number of failing scenarios whose differences a full run prints. It prints them because a flaky failure
+// may not recur in the next run.
 const maxShown = 10
 
 func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.Time) error {

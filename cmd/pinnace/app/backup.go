@@ -87,7 +87,7 @@ func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 	cmd.PrintErrf("  created   %s\n  database  %s\n  PKI       %s\n", contents.CreatedAt.Format(time.RFC3339), database, pki)
 }
 
-// progressOf prints progress on standard error, because standard output may carry the archive.
+// progressOf returns a function that prints progress to standard error, because standard output may carry the archive.
 func progressOf(cmd *cobra.Command) backup.Progress {
 	return func(line string) { cmd.PrintErrln(line) }
 }

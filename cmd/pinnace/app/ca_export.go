@@ -92,13 +92,13 @@ also need the CRL of each CA above it.` + perKeyHelp,
 	}))
 }
 
-// keyPEM is the root or the CRL of one key.
+// keyPEM is the PEM-encoded root certificate or CRL for one CA key.
 type keyPEM struct {
 	ID  string `json:"id"`
 	PEM string `json:"pem"`
 }
 
-// keyOutput prints roots or CRLs, or keeps a file for each key in a directory.
+// keyOutput prints root certificates or CRLs, or writes them to a directory with one file per CA key.
 type keyOutput struct{ dir, extension string }
 
 func (o *keyOutput) addFlag(command *cobra.Command) *cobra.Command {
@@ -138,7 +138,7 @@ func (o *keyOutput) writeFiles(c *clientCommand, name string, keys []keyPEM) err
 	var written []string
 	for _, key := range keys {
 		file := prefix + key.ID + o.extension
-		// Two roots can have the same key.
+		// Two root certificates can have the same key ID, so add a number to keep the file names unique.
 		for n := 2; slices.Contains(written, file); n++ {
 			file = fmt.Sprintf("%s%s.%d%s", prefix, key.ID, n, o.extension)
 		}

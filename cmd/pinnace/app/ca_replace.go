@@ -64,8 +64,8 @@ be reissued. It fails if something that it cannot change still trusts them.`,
 func authorityNames(ctx context.Context, authorities *caclient.Authorities) (names []string, _ error) {
 	list, err := authorities.List(ctx)
 	if err == nil && len(list.Items) > 0 {
-		// Wait until every CA has an object. The server creates missing ones in each reconcile pass, and the second Refresh proves
-		// that the first pass has finished.
+		// Wait until every CA has a CertificateAuthority object. The server creates missing objects in each reconcile pass. Refresh
+		// twice, because only the second response proves that the first pass has finished.
 		for range 2 {
 			if _, err := authorities.Refresh(ctx, list.Items[0].Name); err != nil {
 				return nil, err
@@ -170,7 +170,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	for _, authority := range replaced {
 		if authority.Name == signers.OwnAuthority {
 			write(`- Replace all copies of admin.kubeconfig, and reissue every other kubeconfig with "pinnace kubeconfig create".`)
-			// The API does not show whether the server uses embedded etcd, which has no other replicas.
+			// These steps apply only to external etcd. Always print them, because the API does not show which kind of etcd is used.
 			write("- Only with external etcd and several replicas:")
 			write("  - Copy ca.crt, ca.key and rotation.json in <data-dir>/pki to any replica that is not running.")
 			write("  - Stop any replica of a release without this command now: it still trusts the discarded keys. Upgrade it, and copy those files to it.")

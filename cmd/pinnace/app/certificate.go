@@ -17,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
 
-// approvalTimeout leaves a person time to approve a CSR.
+// approvalTimeout is the default time to wait for a CSR, long enough for a person to approve it.
 const approvalTimeout = 15 * time.Minute
 
 func newCertificate(o Options) *cobra.Command {

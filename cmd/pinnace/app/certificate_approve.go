@@ -38,7 +38,7 @@ func newCertificateDeny(o Options) *cobra.Command {
 	})
 }
 
-// decidedCSR is an item of the JSON output.
+// decidedCSR describes an approved or denied CSR in the JSON output.
 type decidedCSR struct {
 	Name       string                              `json:"name"`
 	APIGroup   string                              `json:"apiGroup"`

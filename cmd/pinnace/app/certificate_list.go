@@ -21,14 +21,14 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// maxListedNames keeps one certificate with many names from widening the whole table.
+// maxListedNames is the maximum number of names shown per certificate, so that one row cannot widen the whole table.
 const maxListedNames = 3
 
 type listFlags struct {
 	filter     caclient.Filter
 	state      string
 	notRenewed bool
-	// renewals is nil unless the flags ask for them, because finding them reads all records once more.
+	// renewals is nil unless a flag needs renewal information, because computing it lists all IssuedCertificates a second time.
 	renewals map[string]caclient.Renewal
 }
 
@@ -64,7 +64,7 @@ records, in the order of their names, each with an added field "state".`,
 	return command
 }
 
-// eachRecord calls its argument for each record to print.
+// eachRecord is an iterator that calls visit for each IssuedCertificate to print.
 type eachRecord func(visit func(*pkiv1alpha1.IssuedCertificate) error) error
 
 func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error {

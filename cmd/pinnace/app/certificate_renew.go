@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
 
-// reloadTimeout keeps a reload command that hangs from stopping all later renewals.
+// reloadTimeout limits how long the reload command may run, so that a hung command cannot block later renewals.
 const reloadTimeout = 5 * time.Minute
 
 type renewFlags struct {
@@ -88,7 +88,7 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 	return err
 }
 
-// runReload runs the reload command. An interrupt cancels it, but --timeout does not: that limits only the wait for the server.
+// runReload runs the reload command. An interrupt cancels the command. --timeout applies only to waiting for the server.
 func runReload(c *clientCommand, command string) error {
 	ctx, cancel := context.WithTimeoutCause(c.Context(), reloadTimeout, fmt.Errorf("timed out after %s", formatDuration(reloadTimeout)))
 	defer cancel()

@@ -29,11 +29,11 @@ type clientCommand struct {
 	connection caclient.Connection
 	json       bool
 	timeout    time.Duration
-	// group is the API group that the arguments name, if any.
+	// group is the API group given in a resource prefix of the arguments, or empty.
 	group string
 }
 
-// newClientCommand adds the connection flags and --output to cmd. A positive timeout is the default of --timeout.
+// newClientCommand adds the connection flags and --output to cmd. If timeout is positive, it is the default for --timeout.
 func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run func(ctx context.Context, c *clientCommand, args []string) error) *cobra.Command {
 	c := &clientCommand{Command: cmd}
 	connection := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -129,7 +129,6 @@ func printable(text string) string {
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// newCommandGroup returns a command that only has subcommands.
 func newCommandGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
 	group := &cobra.Command{
 		Use:                        name,
@@ -142,7 +141,7 @@ func newCommandGroup(name, short string, commands ...*cobra.Command) *cobra.Comm
 	return group
 }
 
-// oneArg requires exactly one argument, which the command's Use names.
+// oneArg requires exactly one argument. Error messages take the argument's name from cmd.Use.
 func oneArg(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return usageError{fmt.Errorf("expected one %s, but got %q", strings.Fields(cmd.Use)[1], args)}
@@ -150,7 +149,6 @@ func oneArg(cmd *cobra.Command, args []string) error {
 	return someArgs(cmd, args)
 }
 
-// someArgs requires at least one argument.
 func someArgs(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 || args[0] == "" {
 		return usageError{fmt.Errorf("%s is required", strings.TrimSuffix(strings.Fields(cmd.Use)[1], "..."))}

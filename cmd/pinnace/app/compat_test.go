@@ -21,8 +21,8 @@ import (
 // hack/update-compat.sh sets this flag in the released source tree.
 var recordFlags = flag.String("record-flags", "", "write the commands and flags to this file, and use it as the baseline")
 
-// describeCLI returns one line for each command, alias, flag and shorthand. Hidden and deprecated ones still work, so
-// they are included. A compatible change only adds lines.
+// describeCLI returns one line for each command, alias, flag and shorthand. Hidden and deprecated commands and flags still work,
+// so they are included. A backward-compatible CLI change only adds lines.
 func describeCLI(parent string, cmd *cobra.Command) []string {
 	var lines []string
 	for _, name := range append([]string{cmd.Name()}, cmd.Aliases...) {
@@ -44,14 +44,14 @@ func describeCLI(parent string, cmd *cobra.Command) []string {
 	return lines
 }
 
-// brokenCLI returns the released lines that no longer describe root.
+// brokenCLI returns the lines of the released CLI description that are missing from the current description of root.
 func brokenCLI(released []string, root *cobra.Command) []string {
 	current := describeCLI("", root)
 	return slices.DeleteFunc(slices.Clone(released), func(line string) bool { return slices.Contains(current, line) })
 }
 
 func TestReleasedFlags(t *testing.T) {
-	// The default data directory depends on these.
+	// Set the environment variables that determine the default data directory.
 	t.Setenv("HOME", "/home/user")
 	t.Setenv("XDG_DATA_HOME", "")
 	root := newRoot(nil)

@@ -48,7 +48,7 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		return nil, err
 	}
 	root := newCommands(o)
-	// The first two pairs keep the domain and the default CA's name from being replaced.
+	// Replace the program name in help texts, but keep the pinnace.dev domain and the CA name pinnace-serving.
 	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace-serving", "pinnace-serving",
 		"pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {
@@ -64,7 +64,7 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 	return root, nil
 }
 
-// extended returns the default options of a mode for the server that o describes.
+// extended returns the default options from preset, adjusted for the custom server that o describes.
 func extended(preset func() (*options.Options, error), o Options) (*options.Options, error) {
 	defaults, err := preset()
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// dataDirEnv is set in the image and the manifests, so that commands run with "kubectl exec" need no --data-dir.
+// dataDirEnv sets the default for --data-dir. The image and manifests set it, so "kubectl exec" commands can omit the flag.
 const dataDirEnv = "PINNACE_DATA_DIR"
 
 // localDataDirFlag adds --data-dir to a command that works on a server's data directory.

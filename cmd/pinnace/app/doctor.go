@@ -24,7 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// minWrapWidth is the narrowest terminal in which findings are wrapped into columns.
+// minWrapWidth is the minimum terminal width at which doctor wraps its findings into columns.
 const minWrapWidth = 80
 
 type doctorFlags struct {

@@ -14,7 +14,7 @@ import (
 
 const day = 24 * time.Hour
 
-// dayDuration is a flag for a non-negative duration in the syntax of userfile.ParseDuration.
+// dayDuration is a flag value for a non-negative duration. It accepts the syntax of userfile.ParseDuration.
 type dayDuration time.Duration
 
 func durationFlag(flags *pflag.FlagSet, target *time.Duration, name string, value time.Duration, usage string) {

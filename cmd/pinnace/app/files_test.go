@@ -51,7 +51,7 @@ func withClientOf(t *testing.T, admin *rest.Config, ca pki.KeyPair) *rest.Config
 	return config
 }
 
-// checkUser checks the user name that config authenticates as. An empty name means 401.
+// checkUser checks that config authenticates as the user want. If want is empty, it expects a 401 response.
 func checkUser(t *testing.T, config *rest.Config, want string) {
 	t.Helper()
 	review, err := kubernetes.NewForConfigOrDie(config).AuthenticationV1().SelfSubjectReviews().
@@ -109,7 +109,7 @@ func TestFilesFromPipes(t *testing.T) {
 func TestRootOfOwnCADoesNotAuthenticateClients(t *testing.T) {
 	t.Parallel()
 	dir, root, own := t.TempDir(), newTestCA(t, "root"), newTestCA(t, "intermediate")
-	// The root must allow an intermediate.
+	// Set the root CA's path length to 1, so that it can sign an intermediate CA.
 	root.Certificate.MaxPathLen, root.Certificate.MaxPathLenZero = 1, false
 	var chain []byte
 	for _, ca := range []pki.KeyPair{root, own} {

@@ -55,7 +55,7 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 			errs = append(errs, fmt.Errorf("unknown flag --%s%s", name, suggestFlag(flags, name)))
 			unknown[name] = true
 			flags.Bool(name, false, "")
-			flags.Lookup(name).Hidden = true // never suggested
+			flags.Lookup(name).Hidden = true // hidden flags are never suggested
 			continue
 		}
 		// The only remaining case is a final flag without a value.
@@ -76,7 +76,7 @@ func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (value
 		previous := flag.Value.String()
 		if err := flags.Set(flag.Name, value); err != nil {
 			values = append(values, err)
-			// pflag overwrites a number that fails to parse, and validation would report the result as a second error.
+			// Restore the previous value. pflag overwrites a numeric flag even if parsing fails, which would cause a second error.
 			if flag.Value.String() != previous {
 				_ = flag.Value.Set(previous) // the command fails in any case
 			}

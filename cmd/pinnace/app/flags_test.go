@@ -12,7 +12,6 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 )
 
-// parsed holds the values of the test flags.
 type parsed struct {
 	Name   string
 	Number int
@@ -21,7 +20,6 @@ type parsed struct {
 	Level  int
 }
 
-// testFlagSets returns two sections of flags.
 func testFlagSets(values *parsed) cliflag.NamedFlagSets {
 	var sets cliflag.NamedFlagSets
 	first := sets.FlagSet("first")

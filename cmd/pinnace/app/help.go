@@ -21,7 +21,7 @@ const (
 // printServerHelp prints the help of a server command: the common flags, or with --help-all every flag by section.
 func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []string) {
 	cmd.Printf("%s\n\nUsage:\n  %s\n\nExamples:\n%s\n", cmd.Long, cmd.UseLine(), cmd.Example)
-	columns, _, _ := term.TerminalSize(cmd.OutOrStdout()) // 0, which turns wrapping off, if it is not a terminal
+	columns, _, _ := term.TerminalSize(cmd.OutOrStdout()) // 0 (no wrapping) if the output is not a terminal
 	if wantsAllFlags(cmd) {
 		cliflag.PrintSections(cmd.OutOrStdout(), sets, columns)
 		return

@@ -3,7 +3,7 @@
 
 package app
 
-// These packages register themselves when imported. kube-apiserver imports the same ones.
+// These packages register a log format and metrics when imported. kube-apiserver imports the same packages.
 import (
 	_ "k8s.io/component-base/logs/json/register"          // --logging-format=json
 	_ "k8s.io/component-base/metrics/prometheus/clientgo" // rest_client_* metrics

@@ -53,7 +53,7 @@ It contains a private key that grants full access. Do not share it.`,
 	return command
 }
 
-// readAdminKubeconfig returns the kubeconfig that the server maintains. A non-empty server replaces its URL.
+// readAdminKubeconfig returns the admin kubeconfig in dataDir. If the server argument is set, it replaces the server URL.
 func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
 	path := filepath.Join(dataDir, "admin.kubeconfig")
 	config, err := clientcmd.LoadFromFile(path)

@@ -76,7 +76,7 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 	return command
 }
 
-// restrictOutput keeps other users from reading a file that the shell has created with the default umask.
+// restrictOutput makes redirected output unreadable to other users, because the shell creates files with the default umask.
 func restrictOutput(out io.Writer) error {
 	file, ok := out.(*os.File)
 	if !ok {

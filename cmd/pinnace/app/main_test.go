@@ -29,7 +29,7 @@ const childMode = "PINNACE_APP_TEST_CHILD"
 const (
 	// modeExecute passes the child's arguments to Execute.
 	modeExecute = "execute"
-	// modeLogs configures logging with the verbosity in the child's argument, and logs one entry of each severity.
+	// modeLogs configures logging with the verbosity given as the argument, and logs one entry of each severity.
 	modeLogs = "logs"
 	// modeWatchError configures logging and calls failWatch with the child's argument.
 	modeWatchError = "watch-error"
@@ -57,7 +57,6 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// logEverything logs one entry of each severity.
 func logEverything(verbosity string) error {
 	level, err := strconv.ParseUint(verbosity, 10, 31)
 	if err != nil {

@@ -27,7 +27,7 @@ const (
 var updateReference = flag.Bool("update-reference", false, "rewrite docs/reference/cli.md")
 
 func TestCLIReference(t *testing.T) {
-	// These determine the default of --data-dir.
+	// Set the environment variables that determine the default for --data-dir.
 	t.Setenv("XDG_DATA_HOME", "")
 	t.Setenv("HOME", "~")
 	want := renderReference(newRoot(nil))
@@ -92,7 +92,7 @@ func renderReference(root *cobra.Command) string {
 	return out.String()
 }
 
-// renderFlags writes a table for each section that place assigns flags to.
+// renderFlags writes one Markdown table of flags per section. The place function selects each flag's section.
 func renderFlags(out *strings.Builder, cmd *cobra.Command, place func(*pflag.Flag) (section string, include bool)) {
 	rows := map[string]string{}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {

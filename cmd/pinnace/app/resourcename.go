@@ -13,14 +13,14 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// resourceAnnotation holds a pattern for the prefix that a command's arguments may have, as in "csr/web" or the output
-// of "kubectl get -o name". Its first group is the API group.
+// resourceAnnotation holds a regular expression for the optional resource prefix of a command's arguments, such as "csr" in
+// "csr/web", which "kubectl get -o name" also prints. The first capture group is the API group.
 const resourceAnnotation = "pinnace.dev/resource"
 
 const (
 	csrPrefix         = `(?:csrs?|certificatesigningrequests?)(?:(?:\.v1)?\.(certificates\.[^/]+))?`
 	certificatePrefix = `issuedcertificates?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
-	// The short name "ca" takes no group, because ca.pki.example.com/name is a valid signer name.
+	// The short name "ca" cannot be followed by an API group, because ca.pki.example.com/name is a valid signer name.
 	caPrefix = `(?:ca|certificateauthorit(?:y|ies)(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?)`
 )
 
@@ -33,7 +33,7 @@ func withResourcePrefix(prefix string, command *cobra.Command) *cobra.Command {
 	return command
 }
 
-// trimResourcePrefixes returns args without their prefixes, and the API group that those name, if any.
+// trimResourcePrefixes returns args without their resource prefixes, and the API group in those prefixes, if any.
 func trimResourcePrefixes(command *cobra.Command, args []string) (names []string, group string, _ error) {
 	prefix := command.Annotations[resourceAnnotation]
 	if prefix == "" {
@@ -42,7 +42,7 @@ func trimResourcePrefixes(command *cobra.Command, args []string) (names []string
 	pattern := regexp.MustCompile(`(?i)^` + prefix + `/([^/]+)$`)
 	for _, arg := range args {
 		match := pattern.FindStringSubmatch(arg)
-		// "certificate revoke" also takes files.
+		// Leave the path of an existing file unchanged, because "certificate revoke" also accepts files.
 		if match == nil || prefix == certificatePrefix && datadir.Exists(arg) {
 			names = append(names, arg)
 			continue

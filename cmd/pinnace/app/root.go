@@ -32,7 +32,7 @@ const (
 	exitUsage   = 2
 )
 
-// usageError is an error in the command line. It is printed with a pointer to --help.
+// usageError is an error in the command line. It is printed with a hint to run --help.
 type usageError struct {
 	err error
 }
@@ -97,7 +97,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 			return nil
 		},
 	}
-	// cobra's own flag would take -v, which is the log verbosity in the server commands.
+	// Define --version without a shorthand. cobra's default adds -v, which the server commands use for log verbosity.
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))

@@ -64,7 +64,7 @@ func TestExecute(t *testing.T) {
 		code int
 		// stdout and stderr are regular expressions. An empty one means no output.
 		stdout, stderr string
-		// process runs the command in a child process, because it configures logging.
+		// process is true if the command configures logging and must therefore run in a child process.
 		process bool
 	}{
 		"no command: help": {stdout: `(?s)^Pinnace serves .*\n\nUsage:\n  pinnace.*\n  standalone +Run a standalone.*\n  version +Print the versions`},
@@ -256,7 +256,7 @@ Try it, in another terminal:
 $`)
 }
 
-// Shutdown is not an error, even at any point during startup.
+// Canceling the context at any point during startup must stop the server without an error.
 func TestRunStandaloneCanceledDuringStartup(t *testing.T) {
 	t.Parallel()
 	for after := range 12 {

@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// waitPeriod is how often a slow startup logs what it is waiting for.
+// waitPeriod is the interval between log messages that say what a slow startup is waiting for.
 const waitPeriod = 10 * time.Second
 
 // mode is a command that runs a server.
@@ -92,7 +92,7 @@ func (m mode) command() *cobra.Command {
 	command := &cobra.Command{
 		Use: m.use, Short: m.short, Long: m.long, Example: m.example,
 		SuggestFor: []string{"serve", "server", "run", "start"},
-		// parse reports every invalid flag; cobra stops at the first.
+		// The parse function handles the flags instead, because it reports every invalid flag and cobra stops at the first.
 		DisableFlagParsing: true,
 	}
 	o, err := extended(m.preset, m.extension)
@@ -133,7 +133,7 @@ func (m mode) command() *cobra.Command {
 	return command
 }
 
-// validate returns early when ctx is done, because reading a pipe that has no writer cannot be interrupted.
+// validate validates the options, but returns early if ctx is done. Validation can block forever on a pipe without a writer.
 func validate(ctx context.Context, o options.CompletedOptions) error {
 	result := make(chan error, 1)
 	go func() { result <- o.Validate() }()
@@ -199,7 +199,6 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 	return s.Run(ctx)
 }
 
-// startingServer is a server that may not be ready yet.
 type startingServer interface {
 	WaitReady(ctx context.Context) error
 }
@@ -243,7 +242,7 @@ Try it, in another terminal:
 `, name, took.Seconds(), s.StorageName(), s.URL(), kubeconfig, kubeconfig, m.exampleResource())
 }
 
-// exampleResource returns an argument for "kubectl get".
+// exampleResource returns a resource name for the example "kubectl get" command.
 func (m mode) exampleResource() string {
 	for _, group := range m.extension.Groups {
 		for _, resource := range group.Resources {

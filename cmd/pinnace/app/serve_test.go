@@ -53,7 +53,7 @@ func TestAwaitReady(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var logged []string
 				logger := funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{})
-				// Long enough to show that awaitReady has no timeout of its own.
+				// The delay is long enough to show that awaitReady has no timeout of its own.
 				s := slow{ready: time.After(10*time.Minute + time.Second), waiting: test.waiting}
 				if err := awaitReady(klog.NewContext(t.Context(), logger), s); err != nil {
 					t.Errorf("error is %v", err)

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// maxSuggestions limits the list for a prefix that many flags share.
+// maxSuggestions is the maximum number of suggested names, because a typed prefix can match many flags.
 const maxSuggestions = 3
 
 // suggestFlag returns a suffix for the error about an unknown flag, or "" if no flag has a similar name.
@@ -19,14 +19,14 @@ func suggestFlag(flags *pflag.FlagSet, typed string) string {
 	if hint := configFileHint(flags, typed); hint != "" {
 		return hint
 	}
-	// cobra exposes its matching only for commands.
+	// cobra suggests similar names only for commands, so register each flag as a dummy command.
 	names := &cobra.Command{SuggestionsMinimumDistance: min(len(typed)/3, 2)}
 	flags.VisitAll(func(flag *pflag.Flag) {
 		if !flag.Hidden {
 			words := strings.Split(flag.Name, "-")
 			names.AddCommand(&cobra.Command{
 				Use: "--" + flag.Name, Run: func(*cobra.Command, []string) {},
-				// --port for --secure-port, and --token-file for --token-auth-file.
+				// Also suggest --secure-port for --port, and --token-auth-file for --token-file.
 				SuggestFor: []string{"--" + words[len(words)-1], "--" + words[0] + "-" + words[len(words)-1]},
 			})
 		}
@@ -34,7 +34,7 @@ func suggestFlag(flags *pflag.FlagSet, typed string) string {
 	return didYouMean(names.SuggestionsFor("--" + typed))
 }
 
-// configFileHint covers the kube-apiserver flags that a configuration file replaces.
+// configFileHint returns a hint if typed is a kube-apiserver flag that Pinnace replaces with a configuration file, or "".
 func configFileHint(flags *pflag.FlagSet, typed string) string {
 	var replacement, hint string
 	switch {

@@ -27,7 +27,7 @@ func newVersion(o Options) *cobra.Command {
 	return command
 }
 
-// versions has Name and Version only for a custom server.
+// versions is the output of the version command. Name and Version are set only for a custom server.
 type versions struct {
 	Name    string `json:"name,omitempty"`
 	Version string `json:"version,omitempty"`

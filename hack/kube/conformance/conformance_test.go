@@ -17,8 +17,8 @@ import (
 	_ "k8s.io/kubernetes/test/e2e/auth" // the tests
 	"k8s.io/kubernetes/test/e2e/framework"
 	"k8s.io/kubernetes/test/e2e/framework/config"
-	_ "k8s.io/kubernetes/test/e2e/framework/debug/init"   // what is told of a failure
-	_ "k8s.io/kubernetes/test/e2e/framework/metrics/init" // the same
+	_ "k8s.io/kubernetes/test/e2e/framework/debug/init"   // dumps debug information when a test fails
+	_ "k8s.io/kubernetes/test/e2e/framework/metrics/init" // gathers metrics for the test framework
 	_ "k8s.io/kubernetes/test/e2e/framework/node/init"    // waits for nodes
 )
 

@@ -198,7 +198,7 @@ func TestAuthorizer(t *testing.T) {
 	}
 }
 
-// Readiness requires exactly the CAs that the cluster publishes.
+// The readiness check must wait for each CA that the cluster publishes, and for no other CA.
 func TestCALoadedCheck(t *testing.T) {
 	t.Parallel()
 	loaded, err := dynamiccertificates.NewStaticCAContent("loaded", caPEM(t))
@@ -234,7 +234,7 @@ func TestFrontProxyGuard(t *testing.T) {
 		names []string
 		tls   *tls.ConnectionState
 		user  string
-		// delegateErr is returned by the wrapped authenticator. want is the user header that it receives.
+		// delegateErr is the error that the wrapped authenticator returns. want is the user header that it should receive.
 		delegateErr, wantErr error
 		want                 string
 	}{

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-// TrustedCAs returns a function that lists the CAs with which the cluster authenticates clients and front proxies.
-// current is the server's client CA provider. It loads asynchronously, so the CAs at startup are always included.
+// TrustedCAs returns a function that lists the CAs that the cluster uses to authenticate clients and front proxies. current is
+// the server's client CA provider. It loads asynchronously, so the list always includes the CAs read at startup.
 func (c Config) TrustedCAs(ctx context.Context, current dynamiccertificates.CAContentProvider) (func() []*x509.Certificate, error) {
 	client, err := kubernetes.NewForConfig(c.ClientConfig)
 	if err != nil {

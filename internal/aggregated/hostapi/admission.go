@@ -20,8 +20,8 @@ import (
 
 const recheckInterval = 30 * time.Second
 
-// RegisterAdmissionInformers gives the MutatingAdmissionPolicy plugin, if it is enabled, informers that also sync on
-// hosts before Kubernetes 1.36. Call it before the plugins are initialized: a factory keeps its first informer for a type.
+// RegisterAdmissionInformers registers informers for the MutatingAdmissionPolicy plugin, if enabled, that also sync on host
+// clusters before Kubernetes 1.36. Call it before plugins are initialized, because a factory keeps the first informer per type.
 func RegisterAdmissionInformers(factory informers.SharedInformerFactory, o *genericoptions.AdmissionOptions) {
 	if !slices.Contains(o.RecommendedPluginOrder, mutating.PluginName) || slices.Contains(o.DisablePlugins, mutating.PluginName) ||
 		!utilfeature.DefaultFeatureGate.Enabled(features.MutatingAdmissionPolicy) {

@@ -24,11 +24,11 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// optionalResource lists and watches a resource that the host may not serve. While it does not, the list is empty, so
-// the informer syncs. After a host upgrade the informer fills without a restart.
+// optionalResource lists and watches a resource that the host cluster may not serve. If the resource is absent, lists are empty,
+// so the informer still syncs. After a host upgrade, the informer picks up the objects without a restart.
 //
-// Only a discovery document that omits the resource counts as absence. Every error is returned, which leaves the
-// informer unsynced or keeps its contents.
+// The resource counts as absent only if discovery succeeds and omits it. All errors are returned to the informer, which then
+// stays unsynced or keeps its cached objects.
 type optionalResource struct {
 	client   rest.Interface
 	resource schema.GroupVersionResource
@@ -37,7 +37,8 @@ type optionalResource struct {
 	// recheck is how long to wait before checking again for an absent resource.
 	recheck time.Duration
 
-	// served never reverts: during an upgrade, an older kube-apiserver replica must not empty the informer.
+	// served is set once the host serves the resource. It is never cleared, so that an older kube-apiserver replica cannot empty the
+	// informer during an upgrade.
 	served atomic.Bool
 	warn   sync.Once
 }

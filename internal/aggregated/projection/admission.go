@@ -16,8 +16,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// permissionCheck admits a write to a source only if the user could make it to the copy. As validating admission, it
-// sees the object after all mutation, and each object of a deletecollection.
+// permissionCheck admits a write to a source DaemonSet only if the user may make the same write to its native copy. It runs as
+// validating admission, so it sees the object after all mutation, and each object of a deletecollection request.
 type permissionCheck struct {
 	*Projector
 	authorizer authorizer.UnconditionalAuthorizer
@@ -78,14 +78,14 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 		}
 		required = append(required, permission{"create", ""}, permission{"update", source.Name})
 	}
-	// An owner reference makes the garbage collector delete the source with its own permissions.
+	// Setting an owner reference requires delete permission, because it can make the garbage collector delete the DaemonSet.
 	if len(source.OwnerReferences) > 0 && (adopting || old != nil && !apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)) {
 		required = append(required, permission{"delete", source.Name})
 	}
 	if a.GetSubresource() == "" || adopting {
 		return required, nil
 	}
-	// Status does not reach the copy, but a write to /status can also change metadata.
+	// Status is not copied to the native DaemonSet, so a /status write needs permission only if it changes signed metadata.
 	before, errBefore := c.key.digest(old)
 	after, errAfter := c.key.digest(source)
 	if err := errors.Join(errBefore, errAfter); err != nil || before == after {
@@ -94,8 +94,8 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 	return required, nil
 }
 
-// requestsAdoption reports whether this write adds the adopt annotation. One that is already stored was never
-// authorized, and must not take effect with the next writer's permissions. old is nil on creation.
+// requestsAdoption reports whether this write adds the adopt annotation. An annotation that is already stored is ignored: it was
+// never authorized, and must not take effect with the next writer's permissions. old is nil on creation.
 func requestsAdoption(source, old *appsv1.DaemonSet) bool {
 	return hasAdoptAnnotation(source) && (old == nil || !hasAdoptAnnotation(old))
 }

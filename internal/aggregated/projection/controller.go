@@ -25,8 +25,8 @@ type controller struct {
 	*Projector
 	queue  *queue
 	events eventrecord.EventRecorder
-	// confirmed maps a name to the UID of its copy, once this term has seen that the source owns it. Only such a copy
-	// is recreated: any other may have been deleted together with its source, before a backup was restored.
+	// confirmed maps each source DaemonSet to the UID of the native copy that this leader has seen it own. Only these copies are
+	// recreated. Any other copy may have been deleted along with its source, before the source was restored from a backup.
 	confirmed sync.Map
 }
 
@@ -52,14 +52,14 @@ func (p *Projector) Run(ctx context.Context) {
 func (c *controller) enqueue(object metav1.Object) {
 	name := cache.MetaObjectToName(object)
 	if c.queue.NumRequeues(name) > 0 {
-		// Reporting a failure changes the source. If the message varies, an immediate sync would be a busy loop.
+		// Delay the sync. Reporting a failure updates the source DaemonSet, so a changing error message would cause a busy loop.
 		c.queue.AddAfter(name, time.Second)
 	} else {
 		c.queue.Add(name)
 	}
 }
 
-// warn emits a warning Event. Sources and copies have the same Go type, so gv distinguishes them.
+// warn emits a warning Event for ds. gv says whether ds is a source or a native DaemonSet, because both have the same Go type.
 func (c *controller) warn(gv schema.GroupVersion, ds *appsv1.DaemonSet, reason, message string) {
 	reference := &corev1.ObjectReference{APIVersion: gv.String(), Kind: "DaemonSet", Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
 	c.events.Event(reference, corev1.EventTypeWarning, reason, message)

@@ -17,14 +17,14 @@ import (
 // changeCauseAnnotation is the only annotation that is copied. "kubectl rollout history" shows it.
 const changeCauseAnnotation = "kubernetes.io/change-cause"
 
-// desiredCopy returns native with the content of source. native is nil if there is no copy yet. Otherwise its UID and
-// resourceVersion are kept, as the preconditions of the update.
+// desiredCopy returns the native DaemonSet to write for source. native is the existing copy, or nil. Its UID and resourceVersion
+// are kept as preconditions for the update.
 func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) *appsv1.DaemonSet {
 	desired := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: source.Name}, Spec: source.Spec}
 	if native != nil {
 		desired.ObjectMeta = *native.ObjectMeta.DeepCopy()
 	}
-	// Only the source decides when the copy is deleted. The garbage collector would delete it with a former owner.
+	// Clear the owner references, or the garbage collector would delete an adopted DaemonSet along with its former owner.
 	desired.OwnerReferences = nil
 	desired.Labels = projectedLabels(source)
 	desired.Labels[sourceUIDLabel] = string(source.UID)
@@ -37,10 +37,10 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 	return desired
 }
 
-// keepHostChanges keeps the spec or the pod template of native in desired, if neither the source nor a user has changed it
-// since it was written. Writing it again would undo the host's mutations on creation, and so restart the pods.
+// keepHostChanges copies the spec or pod template from native to desired if nobody has changed it, on the source or the copy,
+// since the last sync. Overwriting it would undo the host cluster's mutations on creation, which would restart the pods.
 func keepHostChanges(desired, source, native *appsv1.DaemonSet, r record, template string) {
-	// The record of a new copy is stored after its creation, and that write can fail.
+	// A new copy's UID is saved in the source's record only after the copy is created, and that second write can fail.
 	unrecorded := r.CopyUID == "" && native.Generation == 1 &&
 		native.Annotations[sourceGenerationAnnotation] == desired.Annotations[sourceGenerationAnnotation]
 	switch {
@@ -51,7 +51,7 @@ func keepHostChanges(desired, source, native *appsv1.DaemonSet, r record, templa
 	}
 }
 
-// detach turns a copy into an ordinary DaemonSet.
+// detach removes the projection label and annotations, which turns a native copy into an ordinary DaemonSet.
 func detach(native *appsv1.DaemonSet) {
 	delete(native.Labels, sourceUIDLabel)
 	maps.DeleteFunc(native.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })

@@ -16,12 +16,12 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// cleanupDelay lets a replica that does project act first during a rolling update, and limits how often the two
-// overwrite each other's condition.
+// cleanupDelay is how long the cleanup controller waits before a sync. During a rolling update, this lets a replica with
+// projection enabled act first, and limits how often the two replicas overwrite each other's Projected condition.
 const cleanupDelay = 5 * time.Second
 
-// NewCleanup returns the controller for a server without projection. It keeps formerly projected DaemonSets, and
-// thus their namespaces, deletable. It touches no other object, and needs no permissions in the host.
+// NewCleanup returns the controller for a server with projection disabled. It removes the finalizer from formerly projected
+// DaemonSets on deletion, so they cannot block namespace deletion. It changes nothing else and needs no host permissions.
 func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
 	sources, err := newSourceClient(loopback, gv)
 	if err != nil {
@@ -49,7 +49,7 @@ func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context
 	}, nil
 }
 
-// syncDisabled handles a source outside the enabled namespaces. Its copy, if any, keeps running.
+// syncDisabled handles a source DaemonSet outside the enabled namespaces. Its native copy, if any, keeps running.
 func syncDisabled(ctx context.Context, sources *sourceClient, source *appsv1.DaemonSet) error {
 	if source.DeletionTimestamp != nil {
 		return sources.release(ctx, source)

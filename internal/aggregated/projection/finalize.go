@@ -13,25 +13,25 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// finalize passes the deletion of source on to its copy, and then removes the finalizer.
+// finalize propagates the deletion of source to its native copy, and then removes the finalizer from source.
 func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) error {
 	if !slices.Contains(source.Finalizers, finalizer) {
 		return nil
 	}
 	done, err := c.deleteCopy(ctx, source)
-	// The namespace controller deletes the copy itself, and may already have deleted Pinnace's RoleBinding.
+	// Do not wait in a terminating namespace: the namespace controller deletes the copy, and Pinnace's RoleBinding may be gone.
 	if done || c.isTerminating(ctx, source.Namespace) {
 		return c.sources.release(ctx, source)
 	}
 	if err != nil {
 		return c.reportFailure(ctx, source, source.DeepCopy(), err)
 	}
-	c.queue.AddAfter(cache.MetaObjectToName(source), maxRetryDelay) // the watch may lose its permission
+	c.queue.AddAfter(cache.MetaObjectToName(source), maxRetryDelay) // also poll, in case the watch loses its RBAC permission
 	return nil
 }
 
-// deleteCopy reports whether source has no copy left to wait for. It leaves the copy alone unless the deletion was
-// authorized and source owns the copy.
+// deleteCopy deletes or orphans the native copy, but only if the deletion was authorized and source owns the copy. done is true
+// once there is no copy left to wait for.
 func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
 	r, valid := c.key.verify(source)
 	if !valid || r.Applied == "" && r.Pending == "" {

@@ -22,7 +22,7 @@ const (
 	keySize  = 32
 )
 
-// signingKey is the HMAC key that the replicas share. The host stores it, so it is independent of Pinnace's etcd.
+// signingKey is the HMAC key that all replicas share. It is stored in the host cluster, independent of Pinnace's etcd.
 type signingKey []byte
 
 // loadKey reads the key from its Secret, which it creates if necessary.
@@ -32,7 +32,7 @@ func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace s
 	if apierrors.IsNotFound(err) {
 		key := make([]byte, keySize)
 		_, _ = rand.Read(key) // never fails
-		// RBAC can limit an apply to one name. The Secret is immutable, so the first of several replicas wins.
+		// Use apply, because RBAC can restrict it to one name, unlike create. The Secret is immutable, so the first replica wins.
 		desired := applycorev1.Secret(Name, namespace).WithImmutable(true).WithData(map[string][]byte{keyField: key})
 		secret, err = secrets.Apply(ctx, desired, metav1.ApplyOptions{FieldManager: Name})
 		if apierrors.IsInvalid(err) || apierrors.IsConflict(err) {
@@ -48,7 +48,7 @@ func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace s
 	return secret.Data[keyField], nil
 }
 
-// mac authenticates a sequence of strings.
+// mac returns the HMAC of a sequence of strings.
 func (k signingKey) mac(parts ...string) string {
 	hash := hmac.New(sha256.New, k)
 	for _, part := range parts {

@@ -25,18 +25,18 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Name is the name of the key Secret, the field manager and the Event source.
+// Name is the name of the signing key's Secret, the field manager and the Event source.
 const Name = "pinnace-projection"
 
 const (
 	prefix = "projection.pinnace.dev/"
 
-	// Metadata of a source.
+	// The finalizer and annotations on a source DaemonSet.
 	finalizer        = prefix + "native-daemonset"
 	recordAnnotation = prefix + "record"
 	adoptAnnotation  = prefix + "adopt"
 
-	// Metadata of a copy.
+	// The label and annotations on the native copy of a DaemonSet.
 	sourceUIDLabel             = prefix + "source-uid"
 	sourceAnnotation           = prefix + "source"
 	sourceGenerationAnnotation = prefix + "source-generation"
@@ -44,7 +44,7 @@ const (
 
 	daemonSets = "daemonsets"
 
-	// syncTimeout keeps an unresponsive server from blocking a worker or startup.
+	// syncTimeout is the time limit that prevents an unresponsive API server from blocking a worker or startup.
 	syncTimeout = time.Minute
 	hostQPS     = 50
 	hostBurst   = 100

@@ -22,12 +22,12 @@ const (
 	workers       = 4
 	minRetryDelay = 20 * time.Millisecond
 	maxRetryDelay = 30 * time.Second
-	// resyncPeriod repeats SourceMissing Events before they expire.
+	// resyncPeriod is how often all objects are synced again, so that SourceMissing Events are re-emitted before they expire.
 	resyncPeriod = 30 * time.Minute
 )
 
-// queue is a work queue with the informers that feed it. The informers only trigger syncs, which read the live
-// objects: a stale source would be indistinguishable from a restored one.
+// queue is a work queue and the informers that feed it. The informers only trigger syncs. Each sync reads the live objects,
+// because a stale cached DaemonSet would look like one that was restored from a backup.
 type queue struct {
 	workqueue.TypedRateLimitingInterface[cache.ObjectName]
 	informers []cache.SharedIndexInformer

@@ -17,26 +17,26 @@ import (
 // maxRecordSize bounds the size of the record annotation, including its key.
 const maxRecordSize = 512
 
-// templateIDLength keeps a record within maxRecordSize.
+// templateIDLength is the length of the pod template hash. It is truncated so that a record fits in maxRecordSize.
 const templateIDLength = 22
 
-// record is the projection state of a source. It is stored in an annotation, and signed together with every field of
-// the source that affects the copy. A valid record proves that all writes to those fields were authorized.
+// record is the projection state of a source DaemonSet. It is stored in an annotation, and signed together with every source
+// field that affects the native copy. A valid signature proves that all writes to those fields were authorized.
 type record struct {
-	// Applied is the revision that the copy was last seen with. Pending is stored before the copy is written. A copy
-	// with any other revision was not written from this source's history, as after a restore from a backup.
+	// Applied is the revision last seen on the native copy. Pending is the next revision, saved before the copy is written. A copy
+	// with any other revision does not belong to this version of the source, for example after a restore from a backup.
 	Applied string `json:"applied,omitempty"`
 	Pending string `json:"pending,omitempty"`
 
-	// CopyUID and CopyGeneration describe the copy after the controller's last write. They cannot be stored on the
-	// copy: a mutating webhook could change the generation again with that very write.
+	// CopyUID and CopyGeneration are the native copy's UID and generation after the controller's last write. They cannot be stored
+	// on the copy, because a mutating webhook could change the generation during the write that stores them.
 	CopyUID        types.UID `json:"copyUID,omitempty"`
 	CopyGeneration int64     `json:"copyGeneration,omitempty"`
-	// SourceGeneration and Template identify the spec and the pod template that were written then.
+	// SourceGeneration and Template are the source's generation and pod template hash at the controller's last write.
 	SourceGeneration int64  `json:"sourceGeneration,omitempty"`
 	Template         string `json:"template,omitempty"`
-	// Adopting means that CopyUID and CopyGeneration instead describe an existing native DaemonSet, which a user has
-	// asked to overwrite.
+	// Adopting is true if a user has asked to adopt an existing native DaemonSet. CopyUID and CopyGeneration then identify that
+	// DaemonSet.
 	Adopting bool `json:"adopting,omitempty"`
 
 	// Deletion is the propagation policy that the source was deleted with. It is recorded here because the garbage
@@ -44,7 +44,7 @@ type record struct {
 	Deletion metav1.DeletionPropagation `json:"deletion,omitempty"`
 }
 
-// owns reports whether native was last written from source, whose record is r.
+// owns reports whether the native DaemonSet was last written from source. r must be the record of source.
 func (r record) owns(source, native *appsv1.DaemonSet) bool {
 	revision := native.Annotations[revisionAnnotation]
 	return native.Labels[sourceUIDLabel] == string(source.UID) && revision != "" && (revision == r.Applied || revision == r.Pending)
@@ -55,16 +55,16 @@ func (r record) describes(native *appsv1.DaemonSet) bool {
 	return native.UID == r.CopyUID && native.Generation == r.CopyGeneration
 }
 
-// templateID identifies the pod template of a stored source.
+// templateID returns a keyed hash of the pod template of a stored source DaemonSet.
 func (k signingKey) templateID(source *appsv1.DaemonSet) (string, error) {
 	encoded, err := json.Marshal(source.Spec.Template)
 	return k.mac("template", string(encoded))[:templateIDLength], err
 }
 
-// revision identifies the content that source gives its copy. It cannot be predicted without the key.
+// revision returns a keyed hash of the content that is copied to the native DaemonSet. It cannot be predicted without the key.
 func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
-	// The round trip erases what storage erases, such as the difference between nil and empty. JSON, unlike
-	// protobuf, stays the same when Kubernetes adds an optional field.
+	// Round-trip the spec through protobuf, as storage does, to remove differences such as nil versus empty. Then hash the JSON,
+	// which unlike protobuf stays the same when Kubernetes adds an optional field.
 	stored, err := source.Spec.Marshal()
 	if err != nil {
 		return "", err
@@ -73,7 +73,7 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 		Labels      map[string]string    `json:"labels,omitempty"`
 		ChangeCause string               `json:"changeCause"`
 		Spec        appsv1.DaemonSetSpec `json:"spec"`
-		// Owners are not copied, but a source that is restored with a former owner may be garbage collected.
+		// Owners are hashed but not copied, because restoring a source with a deleted owner triggers garbage collection.
 		Owners []metav1.OwnerReference `json:"owners,omitempty"`
 	}{Labels: source.Labels, Owners: source.OwnerReferences, ChangeCause: source.Annotations[changeCauseAnnotation]}
 	if err := content.Spec.Unmarshal(stored); err != nil {
@@ -86,7 +86,7 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 	return k.mac("revision", source.Namespace, source.Name, string(source.UID), strconv.FormatInt(source.Generation, 10), string(encoded)), nil
 }
 
-// digest covers the revision, and the fields that decide when and how the copy is deleted.
+// digest returns a keyed hash of the revision and of the fields that decide when and how the native copy is deleted.
 func (k signingKey) digest(source *appsv1.DaemonSet) (string, error) {
 	revision, err := k.revision(source)
 	if err != nil {
@@ -102,7 +102,7 @@ func (k signingKey) digest(source *appsv1.DaemonSet) (string, error) {
 	return k.mac("digest", revision, string(lifecycle)), nil
 }
 
-// sign stores r in source, as "<signature> <JSON>".
+// sign stores r and its signature in the record annotation of source, as "<signature> <JSON>".
 func (k signingKey) sign(source *appsv1.DaemonSet, r record) error {
 	digest, err := k.digest(source)
 	if err != nil {

@@ -50,7 +50,7 @@ spec:
 	return source
 }
 
-// If this test fails, an upgrade would turn every projected DaemonSet into NotAuthorized. Do not update the value.
+// If this test fails, an upgrade would mark every projected DaemonSet as NotAuthorized. Do not update the expected value.
 func TestStoredRecordStaysValid(t *testing.T) {
 	const want = `YtFCKuco5O3oaZWLmgb57FkASHCPvN7JDMNbUCQMhc4 {"applied":"a","pending":"p","copyUID":"copy","copyGeneration":2,"adopting":true,"deletion":"Orphan"}`
 	source := signedSource(t, record{Applied: "a", Pending: "p", CopyUID: "copy", CopyGeneration: 2, Adopting: true, Deletion: "Orphan"})
@@ -104,8 +104,8 @@ func TestLargestRecordFits(t *testing.T) {
 	}
 }
 
-// A backup can bring back a reference to an owner that is gone. The garbage collector then deletes the source, which
-// must not own the copy.
+// Restoring a backup can bring back a reference to a deleted owner, so the garbage collector deletes the source DaemonSet. The
+// revision must differ in that case, so that the native copy is not deleted too.
 func TestOwnersChangeRevision(t *testing.T) {
 	source := signedSource(t, record{})
 	current, err := testKey.revision(source)

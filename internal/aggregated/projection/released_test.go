@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestReleasedRecord requires a source that a release has signed to stay valid, and to keep its copy unchanged.
+// TestReleasedRecord checks that a DaemonSet signed by an earlier release still verifies, and that its copy is not rewritten.
 func TestReleasedRecord(t *testing.T) {
 	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/09c8497/secrets.zip")
 	require.NoError(t, err)

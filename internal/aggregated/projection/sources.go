@@ -44,7 +44,7 @@ func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClie
 	return &sourceClient{resource: gv.WithResource(daemonSets), client: client, metadata: metadataClient}, nil
 }
 
-// qualifiedName returns the name by which kubectl finds a source.
+// qualifiedName returns the kubectl name of a source DaemonSet, in the form daemonsets.<group>/<name>.
 func (c *sourceClient) qualifiedName(name string) string {
 	return c.resource.GroupResource().String() + "/" + name
 }
@@ -74,7 +74,7 @@ func (c *sourceClient) update(ctx context.Context, source, desired *appsv1.Daemo
 	return err
 }
 
-// release lets the deletion of source complete.
+// release removes the finalizer and the record annotation, so that the deletion of source can complete.
 func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) error {
 	desired := source.DeepCopy()
 	removeFinalizer(desired)

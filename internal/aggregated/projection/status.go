@@ -38,7 +38,7 @@ func copyFailed(err error) outcome {
 	return outcome{reasonCopyFailed, fmt.Sprintf("%.1024s", err.Error())}
 }
 
-// needsAdoption appends the command that resolves a problem to its explanation.
+// needsAdoption returns a condition whose message is explanation followed by the kubectl command that requests adoption.
 func (p *Projector) needsAdoption(source *appsv1.DaemonSet, reason, explanation string) outcome {
 	return outcome{reason, fmt.Sprintf("%s: kubectl annotate -n %s %s %s=true",
 		explanation, source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)}
@@ -70,16 +70,16 @@ func setCondition(status *appsv1.DaemonSetStatus, o outcome) bool {
 	return old != condition
 }
 
-// mirrorStatus copies the counters of native to source. upToDate means that native has the spec of source.
+// mirrorStatus copies the pod counts in the status of native to source. upToDate is true if native has the spec of source.
 func mirrorStatus(source, native *appsv1.DaemonSet, upToDate bool) {
 	status := native.Status
-	// collisionCount may never decrease, but a recreated copy starts again.
+	// Keep the source's collisionCount. It must never decrease, but it restarts from zero when the copy is recreated.
 	status.Conditions, status.CollisionCount = source.Status.Conditions, source.Status.CollisionCount
 	status.ObservedGeneration = source.Status.ObservedGeneration
 	if upToDate && native.Status.ObservedGeneration >= native.Generation {
 		status.ObservedGeneration = source.Generation
 	} else if status.ObservedGeneration >= source.Generation {
-		// Do not let the counters of a recreated or reverted copy look like a completed rollout.
+		// Lower observedGeneration, so that a recreated or reverted copy does not look like a completed rollout.
 		status.ObservedGeneration = source.Generation - 1
 	}
 	source.Status = status

@@ -41,8 +41,9 @@ func (g signingOptionsGetter) GetRESTOptions(resource schema.GroupResource, exam
 	return options, err
 }
 
-// signingStorage maintains the record and the finalizer of a source. Mutating admission cannot: it runs before the UID
-// and generation are assigned, cannot change an object on deletion, and would hand out signatures in dry runs.
+// signingStorage maintains the signed record annotation and the finalizer on a source DaemonSet. Mutating admission cannot do
+// this: it runs before the UID and generation are assigned, cannot change an object on deletion, and would return valid
+// signatures in dry runs.
 type signingStorage struct {
 	storage.Interface
 	*Projector
@@ -89,8 +90,8 @@ func isController(ctx context.Context) bool {
 		u.GetName() == user.APIServerUser && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup)
 }
 
-// controllerWrite applies to old only what the controller changes, so that mutating admission cannot act with the
-// controller's permissions. The controller signs its records itself.
+// controllerWrite copies only the fields that the controller manages from source to old, so that mutating admission cannot change
+// other fields with the controller's permissions. The controller has already signed the record.
 func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	old.Status, old.ManagedFields = source.Status, source.ManagedFields
 	copyAnnotation(old, source, recordAnnotation)
@@ -100,7 +101,7 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return old
 }
 
-// prepareUserWrite signs a write that permissionCheck has admitted. old is empty on creation.
+// prepareUserWrite signs the source DaemonSet after permissionCheck has admitted a user's write. old is empty on creation.
 func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old) && !deleting
@@ -114,13 +115,13 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 			return err
 		}
 	case !valid && old.UID != "":
-		// Changing one field does not authorize the others, so the source stays unsigned.
+		// The stored object has no valid signature. Leave it unsigned, because this write does not authorize its other fields.
 		if !deleting {
 			warning.AddWarning(ctx, "", "not projected: "+s.notAuthorized(source).message)
 		}
 		return nil
 	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):
-		// A repeated deletion may change the policy. The garbage collector's removal of its finalizer must not.
+		// A second DELETE may change the propagation policy, but the garbage collector removing its finalizer must not.
 		r.Deletion = propagationPolicy(source)
 	}
 	if !deleting && !slices.Contains(source.Finalizers, finalizer) {
@@ -132,15 +133,15 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 	return s.key.sign(source, r)
 }
 
-// adoptionRecord permits overwriting only the current UID and generation of the native DaemonSet, so the permission is
-// harmless if it is restored from a backup. previous is the source's record, or empty.
+// adoptionRecord returns a record that permits overwriting the native DaemonSet only at its current UID and generation, so that
+// the record is harmless if it is later restored from a backup. previous is the source's current record, or empty.
 func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.DaemonSet, previous record) (record, error) {
 	native, err := s.getNative(ctx, source.Namespace, source.Name)
 	if err != nil {
 		return record{}, apierrors.NewServiceUnavailable(fmt.Sprintf("reading the native DaemonSet to adopt: %v", err))
 	}
 	if native == nil {
-		return record{Pending: previous.Pending}, nil // the controller may be creating it
+		return record{Pending: previous.Pending}, nil // the controller may be creating the native DaemonSet
 	}
 	if previous.owns(source, native) {
 		return previous, nil
@@ -154,7 +155,7 @@ func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.Daemo
 	return record{Adopting: true, CopyUID: native.UID, CopyGeneration: native.Generation}, nil
 }
 
-// checkAnnotationsSize reserves space for the record. An object over the limit could not be updated again.
+// checkAnnotationsSize rejects annotations that leave no space for the record. An oversized object could not be updated again.
 func (s signingStorage) checkAnnotationsSize(source *appsv1.DaemonSet) error {
 	const limit = validation.TotalAnnotationSizeLimitB - maxRecordSize
 	size := 0

@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// sync reconciles the source and the native DaemonSet of one name.
+// sync reconciles the source DaemonSet and the native DaemonSet with the given name.
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	source, err := c.sources.get(ctx, name)
 	switch {
@@ -84,9 +84,9 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	}
 	owned := native != nil && r.owns(source, native)
 	applied := r.Applied == revision && r.Pending == ""
-	// Specs are never compared: the host's defaults and webhooks can make them differ permanently.
+	// Do not compare the specs, because the host cluster's defaults and webhooks can make them differ permanently.
 	if !owned || !applied || !r.describes(native) || len(native.OwnerReferences) > 0 {
-		// Reverting needs no pending revision, because the copy keeps the one that is recorded.
+		// Save a new revision as pending before writing the copy. Reverting a direct change reuses the recorded revision.
 		if !applied {
 			if owned {
 				r.Applied = native.Annotations[revisionAnnotation]
@@ -166,7 +166,7 @@ func (c *controller) report(ctx context.Context, source, desired *appsv1.DaemonS
 	return nil
 }
 
-// reportFailure reports an error of the host, and returns it so that the sync is retried.
+// reportFailure records an error from the host cluster in the Projected condition, and returns it so that the sync is retried.
 func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.DaemonSet, err error) error {
 	if isRace(err) {
 		return err
@@ -174,7 +174,8 @@ func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.
 	return errors.Join(err, c.report(ctx, source, desired, copyFailed(err)))
 }
 
-// reportMissingSource reports a copy without a source. It is never deleted: Pinnace's etcd may be empty or restored.
+// reportMissingSource emits an Event for a native copy whose source DaemonSet does not exist. The copy is never deleted, because
+// Pinnace's etcd may have been emptied or restored from a backup.
 func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectName) error {
 	if !c.namespaces.Has(name.Namespace) {
 		return nil

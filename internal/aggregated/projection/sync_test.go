@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// These states last only for a moment, so test/integration/aggregated cannot produce them reliably.
+// These tests cover short-lived states that test/integration/aggregated cannot produce reliably.
 
 func TestOwnershipAfterInterruptedSync(t *testing.T) {
 	source := signedSource(t, record{})
@@ -46,7 +46,7 @@ func TestOwnershipAfterInterruptedSync(t *testing.T) {
 func TestDeletionWithOtherFinalizer(t *testing.T) {
 	const hold = "example.com/hold"
 	for name, test := range map[string]struct {
-		// writes has the other finalizers after the deletion, and after each later write.
+		// writes lists the finalizers other than Pinnace's: first after the DELETE, then after each later update.
 		writes   [][]string
 		wantCopy bool
 	}{

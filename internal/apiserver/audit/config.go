@@ -25,7 +25,7 @@ import (
 type Config struct {
 	// Options.PolicyFile is read twice, so it must not be a pipe. options.OpenFiles ensures that.
 	Options genericoptions.AuditOptions
-	// StayReady keeps a blocked sink out of /readyz. An unready extension server breaks its host's discovery.
+	// StayReady omits the audit sink checks from /readyz, because an unready extension server breaks the cluster's discovery.
 	StayReady bool
 }
 
@@ -39,7 +39,7 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 	if err != nil {
 		return fmt.Errorf("--audit-policy-file: %w", err)
 	}
-	if o.PolicyFile == "" { // AuditOptions creates no backend without one
+	if o.PolicyFile == "" { // AuditOptions creates no backend without a policy file
 		var copies configfiles.Copies
 		defer copies.Close()
 		if o.PolicyFile, err = copies.BuiltIn("the default audit policy", []byte(defaultPolicy)); err != nil {
@@ -55,7 +55,7 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 	return applyRedaction(config, p)
 }
 
-// newBackend builds what AuditOptions.ApplyTo does, but with a monitoredSink directly around each sink, below its buffer.
+// newBackend builds the same backend as AuditOptions.ApplyTo, but inserts a monitoredSink between each sink and its buffer.
 func (c Config) newBackend(ctx context.Context, o genericoptions.AuditOptions, config *genericapiserver.Config) (audit.Backend, error) {
 	log, webhook := o, o
 	log.WebhookOptions.ConfigFile, webhook.LogOptions.Path = "", ""
@@ -82,7 +82,7 @@ func (c Config) newBackend(ctx context.Context, o genericoptions.AuditOptions, c
 		}
 		sink := &monitoredSink{Backend: config.AuditBackend, mode: mode}
 		config.HealthzChecks = append(config.HealthzChecks, sink)
-		// All replicas share a webhook, and batch mode exists to keep serving while it is down.
+		// A webhook in batch mode does not affect readiness: all replicas share it, and batch mode must tolerate its outages.
 		if !c.StayReady && (one.options == &log || mode != genericoptions.ModeBatch) {
 			config.AddReadyzChecks(sink)
 		}

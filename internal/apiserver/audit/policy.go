@@ -20,10 +20,10 @@ var defaultPolicy string
 // DefaultPolicy returns the YAML policy that applies when a backend is configured without --audit-policy-file.
 func DefaultPolicy() string { return defaultPolicy }
 
-// loadPolicy returns the user's policy, or the default one.
+// loadPolicy returns the user's audit policy, or the default policy.
 //
-// A blocking-strict backend can reject a request only in the RequestReceived stage, so with such a backend the
-// default policy logs that stage. Reads keep working, because redactingBackend drops their events.
+// A blocking-strict backend can reject a request only in the RequestReceived stage, so with such a backend the default policy
+// logs that stage. Read requests still succeed if the backend fails, because redactingBackend drops their events.
 func (c Config) loadPolicy(ctx context.Context) (*auditinternal.Policy, error) {
 	if c.Options.PolicyFile == "" {
 		p, err := policy.LoadPolicyFromBytes([]byte(defaultPolicy))

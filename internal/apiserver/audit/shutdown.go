@@ -10,7 +10,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// flushTimeout is four times as long as a webhook takes to drain a full buffer at the default rate limit.
+// flushTimeout limits the audit flush at shutdown. It is four times what a full webhook buffer needs at the default rate limit.
 const flushTimeout = 10 * time.Second
 
 // boundedShutdownBackend stops waiting for a blocked sink at shutdown, so that etcd can still stop cleanly.

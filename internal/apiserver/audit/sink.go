@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// sinkTimeout is how long a request waits for a sink, and how long a sink may accept nothing before it counts as blocked.
+	// sinkTimeout is how long a request waits for an audit sink. A sink that completes no write for this long counts as blocked.
 	sinkTimeout = 5 * time.Second
 	// maxPendingWrites bounds the goroutines and events that wait for a blocked sink.
 	maxPendingWrites = 100
@@ -30,11 +30,11 @@ type monitoredSink struct {
 
 	mu      sync.Mutex
 	pending int
-	// progress is when a write last succeeded, or began while none was pending.
+	// progress is the time of the last successful write. It is also reset when a write starts on an idle sink.
 	progress time.Time
 }
 
-// ProcessEvents implements audit.Sink. It reports a failure only in blocking-strict mode, where that rejects the request.
+// ProcessEvents implements audit.Sink. A failed write rejects the request only in blocking-strict mode.
 func (s *monitoredSink) ProcessEvents(events ...*auditinternal.Event) bool {
 	if s.mode == genericoptions.ModeBatch { // the caller is the buffer, not a request
 		s.begin()
@@ -49,7 +49,7 @@ func (s *monitoredSink) writeWithTimeout(events []*auditinternal.Event) bool {
 		audit.HandlePluginError(s.String(), blocked, events...)
 		return false
 	}
-	// The write may outlast this call, after which the request modifies its event.
+	// Copy the events, because the write may continue after this call returns and the request goes on to modify them.
 	copies := make([]*auditinternal.Event, len(events))
 	for i, event := range events {
 		copies[i] = event.DeepCopy()

@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
-// deprecations holds the warning for each resource of a deprecated version. The upstream mechanism names Kubernetes
-// releases, which do not apply to an out-of-tree API, so this follows CustomResourceDefinitions instead.
+// deprecations holds the warning for each resource of a deprecated version. It works like CustomResourceDefinition deprecation,
+// because the k8s.io/apiserver mechanism refers to Kubernetes releases, which do not apply to an out-of-tree API.
 type deprecations map[schema.GroupVersionResource]string
 
 func newDeprecations(s *scheme.Scheme, apis []API) deprecations {
@@ -42,7 +42,7 @@ func newDeprecations(s *scheme.Scheme, apis []API) deprecations {
 	return warnings
 }
 
-// defaultWarning recommends a version only if it is newer or more stable, and is not deprecated itself.
+// defaultWarning returns the deprecation warning for kind. It suggests a newer or more stable version that is not deprecated.
 func defaultWarning(s *scheme.Scheme, a API, kind schema.GroupVersionKind) string {
 	text := fmt.Sprintf("%s %s is deprecated", kind.GroupVersion(), kind.Kind)
 	for _, v := range a.ServedVersions() {

@@ -41,7 +41,7 @@ type discoveryHandler struct {
 	groups metav1.APIGroupList
 	// apis serves /apis, including aggregated discovery.
 	apis http.Handler
-	// list serves /openapi/v3, and document the paths below it.
+	// list serves the index at /openapi/v3. document serves the paths below it.
 	list, document http.Handler
 	// proxied is true in aggregated mode.
 	proxied bool
@@ -63,7 +63,7 @@ type DiscoveryConfig struct {
 	Proxied bool
 }
 
-// WithDiscovery serves /apis and /openapi/v3 as kube-aggregator does. all serves the aggregated discovery document.
+// WithDiscovery serves /apis and /openapi/v3 as kube-aggregator does. The handler "all" serves aggregated discovery.
 func WithDiscovery(next http.Handler, c DiscoveryConfig, all http.Handler) http.Handler {
 	h := &discoveryHandler{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discoveryGroups(c.Served)}, proxied: c.Proxied}
 	h.list, h.document = instrument("openapi/v3", h.serveDocuments), instrument("openapi/v3/", h.serveDocument)

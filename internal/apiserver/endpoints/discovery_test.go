@@ -90,7 +90,7 @@ func TestDiscovery(t *testing.T) {
 	}
 }
 
-// Every OpenAPI v3 request needs the index, and fails without it.
+// Every OpenAPI v3 request must fail if the /openapi/v3 index cannot be read.
 func TestOpenAPIIndexErrors(t *testing.T) {
 	t.Parallel()
 	s, err := scheme.New(native(), scheme.Options{})

@@ -20,21 +20,21 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// These tests send the same requests to a server with and without the mechanisms that bypass k8s.io/apiserver (ADR 0018).
+// These tests check that Pinnace's optimized handlers respond exactly like the plain k8s.io/apiserver handlers (ADR 0018).
 
 const (
 	daemonSets = "/apis/apps/v1/namespaces/ns/daemonsets"
 	asMetadata = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
 )
 
-// daemonSet returns a manifest that is too large for the patch cost check to skip.
+// daemonSet returns a manifest that is large enough to trigger the patch cost check.
 func daemonSet(name, image string) string {
 	return fmt.Sprintf(`{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":%q,"labels":{"tier":"a"},"annotations":{"note":%q}},
 		"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":%q}]}}}}`,
 		name, "<é>"+strings.Repeat("x", 13_000), image)
 }
 
-// Covers listcache: the first list fills the cache, the second hits it, and the third has one stale entry.
+// This test covers listcache: the first list fills the cache, the second hits it, and the third finds one stale entry.
 func TestListsMatchUpstream(t *testing.T) {
 	s := newServerPair(t)
 	s.apply(t, "a", "one")
@@ -52,7 +52,7 @@ func TestListsMatchUpstream(t *testing.T) {
 	}
 }
 
-// Covers the patch cost limit, for patches below it, and the non-validating type converter.
+// This test covers patches that stay below the cost limit, and the type converter that skips validation.
 func TestPatchesMatchUpstream(t *testing.T) {
 	s := newServerPair(t)
 	s.apply(t, "a", "one")
@@ -104,7 +104,7 @@ func TestWatchesMatchUpstream(t *testing.T) {
 				optimized := []testResponse{r.open(t, s.optimized), r.open(t, s.optimized), r.open(t, s.optimized)}
 				wantWatches := int32(4)
 				if !initialEvents && accept != asMetadata {
-					wantWatches = 3 // the last two requests share one
+					wantWatches = 3 // the last two requests share one storage watch
 				}
 				if got := s.storageWatches.Load(); got != wantWatches {
 					t.Errorf("got %d storage watches, want %d", got, wantWatches)

@@ -40,8 +40,8 @@ import (
 type API struct {
 	scheme.Served
 	Storage map[string]rest.Storage
-	// ServedAsStored promises that lists and watches return stored objects unmodified to every user. Only then may one
-	// request be served the bytes that were encoded for another.
+	// ServedAsStored is true if lists and watches return stored objects unmodified to every user. Only then can requests share
+	// encoded objects.
 	ServedAsStored bool
 }
 
@@ -163,11 +163,11 @@ func (i installer) installGroup(a API, converter managedfields.TypeConverter) er
 
 // installVersion installs one group version. Its value receiver keeps changes to the codecs local to that version.
 func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
-	// The cache holds one encoding per hub object, so only the hub version can use it.
+	// The list cache stores each object's encoding in the hub version only, so disable it for other versions.
 	if gv != a.As || !a.ServedAsStored {
 		i.codecs = listcache.New(i.scheme.Requests, nil, 0)
 	}
-	// Media types are configured per group version, not per resource.
+	// Media types are configured per group version, so offer protobuf only if every resource in the version supports it.
 	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
 		kind := gv.WithKind(r.Kind)
 		return i.scheme.Recognizes(kind) && !i.scheme.SupportsProtobuf(kind)
@@ -180,7 +180,7 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 		return nil, err
 	}
 	codecs := watchhandler.Codecs(i.codecs)
-	// The optimized watch routes add no deprecation warnings.
+	// The optimized watch routes cannot add deprecation warnings, so do not use them for a version that needs such warnings.
 	optimizeWatches := !hasDeprecations(i.scheme, a, gv)
 	for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
 		if optimizeWatches {

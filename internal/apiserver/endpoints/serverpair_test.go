@@ -45,8 +45,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// serverPair serves apps/v1 twice from the same storage: through Install, and through the plain k8s.io/apiserver routes. The
-// storage decorators do nothing for the latter, whose request contexts have no recorded patch and no shared watch request.
+// serverPair runs two apps/v1 servers on the same storage: one with the routes from Install, and one with the plain
+// k8s.io/apiserver routes. The plain routes bypass the storage decorators, because they put no patch or shared watch in the
+// context.
 type serverPair struct {
 	optimized, upstream *httptest.Server
 	storageWatches      atomic.Int32

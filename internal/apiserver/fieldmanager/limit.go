@@ -15,15 +15,15 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// dropOversizedManagedFields clears client-supplied managedFields that are too expensive to decode. The field manager then uses
-// the stored ones. It runs before admission, so this cannot be an admission plugin.
+// dropOversizedManagedFields clears client-supplied managedFields that are too expensive to decode, so that the field manager
+// uses the stored managedFields. This cannot be an admission plugin, because the field manager runs before admission.
 func dropOversizedManagedFields(object runtime.Object) {
 	if o, ok := object.(metav1.ObjectMetaAccessor); ok && patchcost.TooManyOwned(o.GetObjectMeta().GetManagedFields()) {
 		o.GetObjectMeta().SetManagedFields(nil)
 	}
 }
 
-// limitedSerializer covers request bodies and the results of JSON patches and merge patches.
+// limitedSerializer drops oversized managedFields from request bodies and from the results of JSON patches and merge patches.
 type limitedSerializer struct{ runtime.NegotiatedSerializer }
 
 // DecoderToVersion implements runtime.NegotiatedSerializer.
@@ -40,7 +40,7 @@ func (d limitedDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, i
 	return object, kind, err
 }
 
-// limitedConvertor covers the results of strategic merge patches.
+// limitedConvertor drops oversized managedFields from the results of strategic merge patches.
 type limitedConvertor struct{ runtime.ObjectConvertor }
 
 // ConvertToVersion implements runtime.ObjectConvertor.

@@ -27,7 +27,7 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 	for _, group := range groups {
 		kinds = append(kinds, trackedKinds(s, group)...)
 	}
-	// A subresource named scale can also serve the whole object, in which case there is no definition of Scale.
+	// Add the Scale kind only if it has an OpenAPI definition. A subresource named "scale" may serve the whole object instead.
 	scale := autoscalingv1.SchemeGroupVersion.WithKind("Scale")
 	if _, defined := config.Definitions[autoscalingv1.Scale{}.OpenAPIModelName()]; defined && s.Recognizes(scale) {
 		kinds = append(kinds, scale)
@@ -35,7 +35,7 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 	var names []string
 	objects := map[schema.GroupVersionKind]runtime.Object{}
 	for _, kind := range kinds {
-		served, err := s.New(kind) // the hub may have another type
+		served, err := s.New(kind) // the served Go type, which may differ from the hub type
 		if err != nil {
 			return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
 		}

@@ -115,7 +115,6 @@ func fieldManager(t testing.TB, s *scheme.Scheme, converter managedfields.TypeCo
 	return manager
 }
 
-// writeRequest is a write to an object.
 type writeRequest struct {
 	live, next runtime.Object
 	// operation is 0 for an update, 1 for a no-op update, 2 for an update with managedFields, and 3 for an apply.
@@ -201,7 +200,7 @@ func TestConflictWithDuplicateKeys(t *testing.T) {
 func TestBuiltInKindsSkipValidation(t *testing.T) {
 	t.Parallel()
 	s, ours, _ := converters(t)
-	// The deduced converter has a different schema, which shows whether an object was passed on to it.
+	// Wrap a deduced converter. Its schema differs from the real one, which reveals when the wrapped converter handles an object.
 	fallback := managedfields.NewDeducedTypeConverter()
 	ours.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter = fallback
 	for _, group := range native() {

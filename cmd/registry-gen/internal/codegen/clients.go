@@ -78,8 +78,8 @@ func clientGroups(versions []apiVersion) []clienttypes.GroupVersions {
 	return groups
 }
 
-// addClientGoConfigurations maps the types of k8s.io/api to their apply configurations. With the plain types, an apply would also
-// take ownership of the fields that it leaves empty.
+// addClientGoConfigurations maps the k8s.io/api types to their client-go apply configurations. If generated clients used the
+// plain types instead, server-side apply would also take ownership of the fields that the caller left empty.
 func (g *Generator) addClientGoConfigurations(external map[types.Name]string) error {
 	const configurations = "k8s.io/client-go/applyconfigurations"
 	out, err := g.goCommand("list", "-find", "-f={{.Dir}}", configurations+"/meta/v1")
@@ -96,8 +96,8 @@ func (g *Generator) addClientGoConfigurations(external map[types.Name]string) er
 	return nil
 }
 
-// modelNameReplacers translate between the types' model names, which the fake clientset looks up, and the names that
-// applyconfiguration-gen derives from import paths.
+// modelNameReplacers returns replacers that convert between two forms of OpenAPI model names: the types' own names, which the
+// fake clientset looks up, and the names that applyconfiguration-gen derives from import paths.
 func (g *Generator) modelNameReplacers() (toPathNames, toModelNames *strings.Replacer) {
 	var forward, backward []string
 	for _, v := range g.versions {

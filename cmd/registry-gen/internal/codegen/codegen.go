@@ -58,9 +58,9 @@ type Generator struct {
 	base     string
 	context  *generator.Context
 	versions []apiVersion
-	// reachable are the kinds and the named types of their fields, recursively.
+	// reachable is the set of declared kinds and all named types that their fields use, directly or indirectly.
 	reachable map[*types.Type]bool
-	// local are the module's packages that have reachable types, by import path.
+	// local holds this module's packages that define a type in reachable, by import path.
 	local map[string]*source.Package
 	// scratch is a temporary directory in the module, relative to Root.
 	scratch string
@@ -76,7 +76,7 @@ type apiVersion struct {
 
 func (v apiVersion) isSpoke() bool { return v.Name != v.group.Version }
 
-// Load loads the types of the groups in base/apis, and adds the unsupported ones to problems.
+// Load loads the Go types of the groups in base/apis, and adds an error to problems for each unsupported type.
 func Load(config Config, base string, groups []*declaration.Group, problems *problem.List) (*Generator, error) {
 	g := &Generator{Config: config, base: base, reachable: map[*types.Type]bool{}, local: map[string]*source.Package{}, files: map[string][]byte{}}
 	roots, err := g.findRoots(groups)
@@ -190,7 +190,7 @@ func (g *Generator) Run() (_ map[string][]byte, err error) {
 	g.scratch = path.Join(g.base, filepath.Base(scratch))
 
 	g.addTags()
-	// These steps are independent, so one run reports the problems of all.
+	// These steps are independent, so run them all and report their errors together.
 	if err := errors.Join(g.deepCopy(), g.register(), g.defaults(), g.conversions(), g.checkValidationTags(), g.validations()); err != nil {
 		return nil, err
 	}

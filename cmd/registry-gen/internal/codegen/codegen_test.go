@@ -44,7 +44,7 @@ func goCommand(t *testing.T, dir string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// generate uses a subprocess, because the race detector makes loading types ten times slower.
+// generate runs registry-gen in a subprocess, because the race detector makes loading types ten times slower.
 func generate(t *testing.T, dir string) (string, error) {
 	return goCommand(t, dir, "tool", "registry-gen", "--all", "./pkg/apis/...")
 }

@@ -60,7 +60,7 @@ func (g *Generator) execute(t tool, packages []string) error {
 	return nil
 }
 
-// redirected replaces a target's directory, so that gengo does not create the real one.
+// redirected overrides a gengo target's output directory, so that gengo does not create the original directory.
 type redirected struct {
 	generator.Target
 	dir string
@@ -122,7 +122,7 @@ var (
 	typeReference = regexp.MustCompile(`([\w.~/-]+/\w+)\.([A-Z]\w*)(?:(?:\.|: )(\w+))?`)
 )
 
-// locate adds the position of the innermost local type or field that a generator's error names.
+// locate returns a generator's error message with the source position of the innermost local type or field that it mentions.
 func (g *Generator) locate(tool, message string) error {
 	message = strings.Join(strings.Fields(klogHeader.ReplaceAllString(message, "")), " ")
 	for _, match := range slices.Backward(typeReference.FindAllStringSubmatch(message, -1)) {

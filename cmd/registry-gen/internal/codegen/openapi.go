@@ -42,7 +42,7 @@ func (g *Generator) openAPI() error {
 	return g.execute(tool{"openapi-gen", openapi.NameSystems(), openapi.DefaultNameSystem(), targets}, g.context.Inputs)
 }
 
-// onlyTypes limits a target to a set of types. The target's own filter selects whole packages.
+// onlyTypes limits a gengo target to the given types. The target's own filter can only select whole packages.
 type onlyTypes struct {
 	generator.Target
 	types map[*types.Type]bool

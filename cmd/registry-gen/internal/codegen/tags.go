@@ -44,7 +44,7 @@ func (g *Generator) addTags() {
 	}
 	for importPath := range g.local {
 		for _, t := range g.context.Universe.Package(importPath).Types {
-			// A package of shared types may also contain types that cannot be copied.
+			// Enable deepcopy-gen per type, because a package of shared types may also contain types that cannot be copied.
 			if g.reachable[t] && underlying(t).Kind != types.Builtin {
 				addMissingToType(t, "k8s:deepcopy-gen=true")
 			}

@@ -73,8 +73,8 @@ var (
 	inconvertible  = regexp.MustCompile(`// FIXME: (.*)`)
 )
 
-// nestedTypeMeta returns the TypeMeta fields of a type inside an object. conversion-gen drops every TypeMeta without a comment,
-// and the server restores only that of the object itself.
+// nestedTypeMeta returns the names of t's TypeMeta fields if t is nested inside an API object. conversion-gen silently drops all
+// TypeMeta fields, and the server restores only the top-level TypeMeta.
 func (g *Generator) nestedTypeMeta(v apiVersion, t *types.Type) []string {
 	if !g.reachable[t] {
 		return nil
@@ -93,7 +93,7 @@ func (g *Generator) nestedTypeMeta(v apiVersion, t *types.Type) []string {
 	return names
 }
 
-// checkConversions reports the conversions that must be written by hand. conversion-gen only leaves comments about them.
+// checkConversions reports the conversions that must be written by hand. conversion-gen only notes them in code comments.
 func (g *Generator) checkConversions(spoke apiVersion, problems *problem.List) {
 	pkg := g.local[spoke.path]
 	for _, match := range autoConversion.FindAllStringSubmatch(string(g.files[path.Join(pkg.Dir, ConversionFile)]), -1) {

@@ -21,7 +21,7 @@ import (
 
 const validationGen = "k8s.io/code-generator/cmd/validation-gen"
 
-// validations runs validation-gen. It is only available as a command, so it gets its tags from annotated copies of the packages.
+// validations runs validation-gen. It cannot be used as a library, so it runs on copies of the packages with the tags added.
 func (g *Generator) validations() error {
 	if len(g.local) == 0 {
 		return nil
@@ -179,8 +179,8 @@ func (g *Generator) opaqueTags(t *types.Type) []string {
 	return tags
 }
 
-// needsPlaceholder reports whether a field has nothing to validate and a nested type that validation-gen would reject anyway, such
-// as a map of maps.
+// needsPlaceholder reports whether a field has no validation rules but has a type that validation-gen would still reject, such as
+// a map of maps.
 func (g *Generator) needsPlaceholder(member types.Member) bool {
 	t := member.Type
 	if t.Elem == nil || underlying(t.Elem).Elem == nil || member.Embedded {

@@ -63,7 +63,7 @@ func (g *Generator) checkValidationTags() error {
 }
 
 func (g *Generator) checkValidationTag(pos token.Position, line string, known []string, problems *problem.List) {
-	// Only a warning: the types may also be the source of a CustomResourceDefinition.
+	// This is only a warning, because the same types may also be used to generate a CustomResourceDefinition.
 	if strings.HasPrefix(line, "+kubebuilder:validation:") || strings.HasPrefix(line, "+kubebuilder:default") {
 		g.report("warning: %s:%d: +kubebuilder markers have no effect; use +k8s: validation tags and +default", pos.Filename, pos.Line)
 	}

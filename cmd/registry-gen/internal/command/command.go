@@ -238,7 +238,7 @@ func compare(root string, output *generate.Output) ([]change, error) {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
-		// The client generators use ordinary file names, such as doc.go.
+		// Never overwrite a hand-written file. Names can collide, because the client generators use ordinary names such as doc.go.
 		if len(current) > 0 && !strings.HasPrefix(filepath.Base(file), source.GeneratedPrefix) && !bytes.Contains(current, []byte("DO NOT EDIT.")) {
 			return nil, fmt.Errorf("%s is not a generated file and would be overwritten; rename or delete it", file)
 		}

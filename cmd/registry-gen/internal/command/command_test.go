@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// toys is the pattern of the test declarations, and prefix is their base directory in the module.
+// toys is the package pattern of the test declarations, and prefix is their base directory in the module.
 const (
 	toys   = "../generate/testdata/minimal/apis/..."
 	prefix = "cmd/registry-gen/internal/generate/testdata/minimal"

@@ -76,8 +76,8 @@ func (c command) initModule(args []string) error {
 	return nil
 }
 
-// create writes new files to the working directory. It writes nothing if one of them exists, except for the README of a new
-// repository, which it keeps.
+// create writes new files to the working directory. If any of them already exists, it writes nothing. An existing README is the
+// exception: create keeps it and writes the other files.
 func (c command) create(files map[string][]byte) error {
 	var changes []change
 	for _, file := range slices.Sorted(maps.Keys(files)) {

@@ -16,7 +16,7 @@ import (
 type Scale struct {
 	// Spec, Status and Selector are JSON paths in the hub version. Selector is optional.
 	Spec, Status, Selector []string
-	// SpecByVersion replaces Spec in the spoke versions that have the field elsewhere.
+	// SpecByVersion overrides Spec for the spoke versions in which the replica count has a different path.
 	SpecByVersion map[string][]string
 	Marker        marker.Marker
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// OneHub is the advice for a second hub version or declarations package.
+// OneHub is the hint added to errors about a second hub version or a second declarations package.
 const OneHub = "a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion"
 
 // Group is an API group, parsed from its declarations package.
@@ -32,7 +32,7 @@ type Group struct {
 	// Resources are in source order.
 	Resources []Resource
 
-	// GroupMarker is +pinnace:group. The others are set only if Conversions, Defaults or Validations is true.
+	// GroupMarker is the +pinnace:group marker. Each other marker is set only if its boolean field, such as Defaults, is true.
 	GroupMarker, ConversionsMarker, DefaultsMarker, ValidationsMarker marker.Marker
 }
 
@@ -53,7 +53,7 @@ type Resource struct {
 	Verbs []string
 	// Review is set for a create-only resource that is not stored, like TokenReview.
 	Review bool
-	// ResetFields are the paths that the main endpoint resets.
+	// ResetFields are the fields that clients cannot change through the main endpoint.
 	ResetFields []FieldPath
 	// SelectableFields are the field selectors in addition to metadata.name and metadata.namespace.
 	SelectableFields []SelectableField
@@ -71,7 +71,7 @@ type Resource struct {
 	Columns bool
 	// PrintColumns are in the order of their markers.
 	PrintColumns []PrintColumn
-	// Generation and Status are set by the markers of those names.
+	// Generation and Status are set by +pinnace:generation and +pinnace:status.
 	Generation, Status bool
 	// Scale is nil without a scale subresource.
 	Scale *Scale
@@ -80,8 +80,8 @@ type Resource struct {
 	// Subresources are in the order of their markers.
 	Subresources []Subresource
 
-	// ResourceMarker is +pinnace:resource, or the first marker if that is missing. The others are zero if the declaration omits
-	// them. ShortNameMarkers is parallel to ShortNames.
+	// ResourceMarker is the +pinnace:resource marker or, if that is missing, the type's first marker. The other markers are zero if
+	// the declaration omits them. ShortNameMarkers has one entry for each entry of ShortNames.
 	ResourceMarker, NormalizeMarker, NewMarker, MetadataViewMarker, FieldLabelMarker, ClientTypeMarker, ColumnsMarker marker.Marker
 	ShortNameMarkers, DecodedVersionMarkers                                                                           []marker.Marker
 	StoredAsMarker                                                                                                    marker.Marker
@@ -107,11 +107,11 @@ func (r Resource) Package() string {
 type Subresource struct {
 	// Name is the last element of the URL.
 	Name string
-	// ResetFields are the paths that the endpoint resets.
+	// ResetFields are the fields that clients cannot change through this subresource.
 	ResetFields []FieldPath
 	// Get enables GET and PATCH. Table enables table output.
 	Get, Table bool
-	// OnlyStatus marks the subresource of +pinnace:status, for which generated code resets the other fields.
+	// OnlyStatus is true for the subresource that +pinnace:status declares. Generated code resets all fields except status.
 	OnlyStatus bool
 
 	Marker marker.Marker

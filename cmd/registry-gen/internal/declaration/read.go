@@ -34,7 +34,7 @@ func Read(pkg *source.Package, problems *problem.List) *Group {
 type reader struct {
 	pkg      *source.Package
 	problems *problem.List
-	// read records the comments that have been scanned. A marker in any other comment is not attached to a declaration.
+	// read is the set of comments already scanned for markers. A marker in any other comment is not attached to a declaration.
 	read map[*ast.CommentGroup]bool
 }
 
@@ -126,7 +126,7 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	if name != spec.Name.Name {
 		r.problems.Add(pos, markers[0].String(), "the alias %s must have the same name as its type %s, which is the API kind", spec.Name.Name, name)
 	}
-	// Group and Install are generated in the alias's package, and the generated package rest is next to the strategy packages.
+	// Reject names that collide with generated code: Group and Install in this package, and the package "rest" in the registry.
 	if slices.Contains([]string{"Group", "Install"}, name) || strings.EqualFold(name, "rest") {
 		r.problems.Add(pos, markers[0].String(), "generated code reserves the name %s; rename the type", name)
 	}

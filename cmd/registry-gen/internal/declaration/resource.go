@@ -81,7 +81,7 @@ func (r *resourceReader) verbs(m marker.Marker) {
 
 func (r *resourceReader) review(marker.Marker) { r.resource.Review = true }
 
-// checkReview limits a review to the create verb, and reports markers that apply only to stored resources.
+// checkReview limits a review resource, such as TokenReview, to the create verb. It reports markers that require storage.
 func (r *resourceReader) checkReview(given map[string]marker.Marker) {
 	if !r.resource.Review {
 		return

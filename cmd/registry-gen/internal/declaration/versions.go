@@ -60,7 +60,7 @@ type versionReader struct {
 	group *Group
 }
 
-// readVersions adds the spokes to the hub version. markers are the package's well-formed markers by key.
+// readVersions adds the spoke versions to group. markers holds the package's well-formed markers by key.
 func readVersions(group *Group, markers map[string][]marker.Marker, problems *problem.List) {
 	r := versionReader{valueChecker{problems}, group}
 	for _, m := range markers["spokeVersion"] {
@@ -78,7 +78,7 @@ func readVersions(group *Group, markers map[string][]marker.Marker, problems *pr
 			group.StorageVersion = m.Value
 		}
 	}
-	// There is no default: changing the hub version would then also change the stored format, which prevents a rollback.
+	// The storage version must be explicit. If it defaulted to the hub version, changing the hub would prevent a rollback.
 	if spokes := group.Spokes(); len(spokes) > 0 && len(markers["storageVersion"]) == 0 {
 		problems.Add(spokes[0].Marker.Pos, marker.Prefix+"storageVersion", "is missing; a group with several versions must name the one to store")
 	}

@@ -79,7 +79,7 @@ func (g *generator) addRegistrations(group *render.Group) {
 	for _, version := range group.Versions {
 		for _, generated := range []struct {
 			file, function string
-			// handWritten is the marker, if any, for a hand-written function that would replace the generated one in the scheme.
+			// handWritten is the marker, if any, that registers a hand-written function in place of the generated function.
 			handWritten marker.Marker
 		}{
 			{codegen.DefaultsFile, "RegisterDefaults", group.DefaultsMarker},

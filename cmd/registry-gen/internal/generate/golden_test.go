@@ -108,7 +108,6 @@ func TestGoldenCompiles(t *testing.T) {
 	}
 }
 
-// rewrite updates the golden files.
 func rewrite(t *testing.T, output *generate.Output) {
 	t.Helper()
 	for file, content := range output.Files {

@@ -93,7 +93,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	if r.Review {
 		allowed = append(allowed, rulesType, requestType, audiencesType)
 	}
-	// Without +pinnace:status, only a hand-written strategy resets the declared fields.
+	// Only a hand-written strategy can reset the declared fields, except for status fields if +pinnace:status is set.
 	resets := slices.ContainsFunc(r.ResetFields, func(p declaration.FieldPath) bool { return !r.Status || p.Elements[0] != "status" })
 	result.DefaultStrategy = !r.Review && !resets && !c.defines("Strategy")
 	if !result.DefaultStrategy {
@@ -114,7 +114,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	return result
 }
 
-// defines reports whether the package has a type, exported or not, or its constructor.
+// defines reports whether the package declares the type name (exported or not) or the constructor "New" + name.
 func (c checker) defines(name string) bool {
 	_, ok := c.pkg.Func("New" + name)
 	return ok || c.pkg.Type(name) != nil || c.pkg.Type(strings.ToLower(name[:1])+name[1:]) != nil
@@ -236,7 +236,7 @@ func (c checker) registration(m marker.Marker, group *declaration.Group, r regis
 	}
 }
 
-// exported is like function, but also requires an exported name, because the generated storage package calls it.
+// exported runs the checks of c.function, and also requires an exported name so that the generated storage can call it.
 func (c checker) exported(m marker.Marker, want signature) {
 	if !token.IsExported(want.name) {
 		c.problems.Add(m.Pos, m.String(), "another package calls %s, so it must be exported", want.name)
@@ -284,8 +284,8 @@ func (c checker) unused(r declaration.Resource) {
 	}
 }
 
-// neverCalled reports that the marker missing is required if the package defines function. where and declared give the location
-// at which to add the marker.
+// neverCalled reports an error if the package defines function, which is never called without the marker named by missing. The
+// where and declared parameters tell the user where to add that marker.
 func (c checker) neverCalled(function, missing, where string, declared marker.Marker) {
 	if f, ok := c.pkg.Func(function); ok {
 		c.problems.Add(f.Pos, marker.Prefix+missing, "is missing, so %s is never called; add it to %s (%s:%d)",
@@ -336,7 +336,7 @@ func checkParam(param source.Param, allowed []string, seen map[string]bool) erro
 	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s", param.Source, list(allowed))
 }
 
-// list joins types, shortened to package and name, with commas.
+// list returns a comma-separated list of the types, each shortened to package.Name.
 func list(types []string) string {
 	short := make([]string, 0, len(types))
 	for _, t := range types {

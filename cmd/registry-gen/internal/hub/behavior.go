@@ -65,7 +65,7 @@ func underlying(t *types.Type) *types.Type {
 func (t *Types) CheckBehavior(group *declaration.Group, r declaration.Resource, problems *problem.List) Behavior {
 	object := t.lookup(r.TypePackage, r.Kind)
 	if object == nil {
-		return Behavior{} // Check reports it
+		return Behavior{} // Check reports the missing type
 	}
 	b := Behavior{Versions: []string{group.Version}}
 	b.status(object, r, problems)
@@ -96,7 +96,7 @@ func (t *Types) CheckBehavior(group *declaration.Group, r declaration.Resource, 
 	return b
 }
 
-// checkSpoke checks the paths that the field manager needs in every version.
+// checkSpoke checks that the declared field paths also exist in a spoke version, because the field manager needs them there.
 func (t *Types) checkSpoke(spoke *types.Type, version declaration.Version, r declaration.Resource, problems *problem.List) {
 	var found problem.List
 	r.TypePackage, r.SelectableFields = spoke.Name.Package, nil

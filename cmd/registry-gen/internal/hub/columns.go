@@ -19,7 +19,7 @@ type Column struct {
 	Field, ListField, KeyField *Access
 	// Type is the column's OpenAPI type.
 	Type string
-	// Format turns a Go expression for the field into one for the cell.
+	// Format is a format string that converts a Go expression for the field into an expression for the table cell.
 	Format      string
 	Description string
 }

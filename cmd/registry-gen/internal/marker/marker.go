@@ -64,7 +64,7 @@ func misspelled(line string) bool {
 	word, plus := strings.CutPrefix(line, "+")
 	word = strings.TrimSpace(word)
 	if end := strings.IndexAny(word, ":.= "); end >= 0 {
-		// Without the plus, only a colon distinguishes a marker from a sentence that starts with "Pinnace".
+		// A line without a leading "+" counts as a marker only if a colon follows. Otherwise it may be a sentence about Pinnace.
 		if !plus && word[end] != ':' {
 			return false
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 )
 
-// SetBehavior stores the resolved markers, and adds the reset fields that +pinnace:status implies.
+// SetBehavior stores the resolved status, scale and printColumn markers, and adds the reset fields that +pinnace:status implies.
 func (r *Resource) SetBehavior(b hub.Behavior) {
 	r.Behavior = b
 	for i, sub := range r.Subresources {
@@ -28,7 +28,7 @@ func (r *Resource) SetBehavior(b hub.Behavior) {
 	}
 }
 
-// Decorated reports whether markers supply some or all of the main strategy.
+// Decorated reports whether generated code wraps or replaces the hand-written strategy of the main endpoint.
 func (r Resource) Decorated() bool { return r.Generation || r.Status || r.Package.DefaultStrategy }
 
 // HandWritten reports whether the resource's package has a strategy for a subresource.
@@ -36,7 +36,7 @@ func (r Resource) HandWritten(s declaration.Subresource) bool {
 	return !s.OnlyStatus || !r.Package.DefaultStatusStrategy
 }
 
-// MainStrategy is an expression for the main endpoint's strategy.
+// MainStrategy returns a Go expression for the main endpoint's strategy.
 func (r Resource) MainStrategy() string {
 	expr := "c.Strategy"
 	if r.Package.DefaultStrategy {
@@ -48,7 +48,7 @@ func (r Resource) MainStrategy() string {
 	return r.withGeneration(expr)
 }
 
-// SubresourceStrategy is an expression for a subresource's strategy.
+// SubresourceStrategy returns a Go expression for a subresource's strategy.
 func (r Resource) SubresourceStrategy(s declaration.Subresource) string {
 	expr := "c." + s.Title()
 	if !s.OnlyStatus {
@@ -80,7 +80,7 @@ func (r Resource) ValidationType() string {
 	return "strategy.DeclarativeValidation"
 }
 
-// ValidationField initializes an embedded ValidationType in a struct literal.
+// ValidationField returns the Go code that initializes an embedded ValidationType in a struct literal.
 func (r Resource) ValidationField() string {
 	if r.GeneratedValidation {
 		return "GeneratedValidation: strategy.NewGeneratedValidation(c.Scheme, c.GroupVersion.Version)"
@@ -88,7 +88,7 @@ func (r Resource) ValidationField() string {
 	return "DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme)"
 }
 
-// nilGuard is a statement that returns nil if a field is unreachable from a variable.
+// nilGuard returns a Go statement that returns nil if any pointer on the path from variable to the field is nil.
 func nilGuard(variable string, a *hub.Access) string {
 	if len(a.Pointers) == 0 {
 		return ""
@@ -100,7 +100,7 @@ func nilGuard(variable string, a *hub.Access) string {
 	return "if " + strings.Join(checks, " || ") + " {\nreturn nil\n}\n"
 }
 
-// fieldValue is an expression for a field that nilGuard has checked.
+// fieldValue returns a Go expression for a field's value. The generated code must run nilGuard's statement first.
 func fieldValue(variable string, a *hub.Access) string {
 	if a.Pointer() {
 		return "*" + variable + "." + a.Selector
@@ -108,7 +108,7 @@ func fieldValue(variable string, a *hub.Access) string {
 	return variable + "." + a.Selector
 }
 
-// fieldOrZero is an expression for a field of obj, or for zero if the field is nil.
+// fieldOrZero returns a Go expression that yields a field of obj, or the zero argument if the field is nil.
 func fieldOrZero(a *hub.Access, zero string) string {
 	if a.Pointer() {
 		return fmt.Sprintf("ptr.Deref(obj.%s, %s)", a.Selector, zero)

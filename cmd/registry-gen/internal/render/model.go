@@ -72,7 +72,7 @@ type Resource struct {
 	Behavior hub.Behavior
 	// Declarative is set if the group has declarative validation, hand-written or generated.
 	Declarative bool
-	// GeneratedValidation is set if the rules are generated, or if there are several versions to apply them to.
+	// GeneratedValidation is set if the declarative validation rules are generated, or if they apply to several API versions.
 	GeneratedValidation bool
 	// Package is the resource's hand-written package. It is zero with --install-only.
 	Package handwritten.Package

@@ -13,7 +13,7 @@ type Registration struct{ Package, Function string }
 // String returns the qualified name of the function.
 func (r Registration) String() string { return typeAlias(r.Package) + "." + r.Function }
 
-// ListsVersions reports whether the hub version's name is not enough to describe the group's versions.
+// ListsVersions reports whether generated code must list the group's versions, because there are several or one is deprecated.
 func (g Group) ListsVersions() bool {
 	return len(g.Versions) > 1 || len(g.Versions) == 1 && g.Versions[0].Deprecated
 }

@@ -26,7 +26,7 @@ import (
 type Project struct {
 	// Module is the module path.
 	Module string
-	// Name is the name of the command. It, Group and Plural have defaults.
+	// Name is the name of the server binary. Complete sets defaults for Name, Group and Plural.
 	Name                         string
 	Group, Version, Kind, Plural string
 	ClusterScoped                bool
@@ -39,7 +39,7 @@ var (
 	pluralName = regexp.MustCompile(`^[a-z][a-z0-9]*$`)
 )
 
-// maxNameLength leaves room for the suffix in a StatefulSet's revision label.
+// maxNameLength ensures that a StatefulSet's revision label, <name>-<hash>, fits in 63 characters.
 const maxNameLength = 52
 
 // Complete applies the defaults and validates the result.
@@ -92,10 +92,10 @@ func (p *Project) DataDirEnv() string {
 	return strings.ToUpper(strings.ReplaceAll(p.Name, "-", "_")) + "_DATA_DIR"
 }
 
-// Client is the clientset's method for the group version.
+// Client returns the name of the clientset method for the group version, such as FleetV1.
 func (p *Project) Client() string { return namer.IC(p.Package()) + namer.IC(p.Version) }
 
-// PluralKind is the client's method for the kind.
+// PluralKind returns the name of the typed client's method for the kind, such as Ships.
 func (p *Project) PluralKind() string {
 	return namer.NewPublicPluralNamer(nil).Name(&types.Type{Name: types.Name{Name: p.Kind}})
 }

@@ -22,7 +22,7 @@ const pinnaceModule = "github.com/pinnace-io/pinnace"
 //go:embed templates
 var templates embed.FS
 
-// Files returns the module's files by their paths. The project must be complete.
+// Files returns the module's files by path. Call Complete first.
 func (p *Project) Files() (map[string][]byte, error) {
 	files, err := p.moduleFiles()
 	if err != nil {
@@ -57,8 +57,8 @@ func (p *Project) Files() (map[string][]byte, error) {
 	return files, nil
 }
 
-// moduleFiles starts go.mod and go.sum from Pinnace's, so that the generators can run before "go mod tidy" does. Tidying needs the
-// generated packages.
+// moduleFiles creates go.mod and go.sum from Pinnace's own, so that the generators can run before "go mod tidy". That command
+// fails until the generated packages exist.
 func (p *Project) moduleFiles() (map[string][]byte, error) {
 	name := filepath.Join(p.Pinnace, "go.mod")
 	text, err := os.ReadFile(name)

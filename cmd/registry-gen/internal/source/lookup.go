@@ -18,8 +18,8 @@ func (t *Tree) Dir(importPath string) (string, bool) {
 	return strings.CutPrefix(importPath, t.Module+"/")
 }
 
-// HasFunc reports whether a file of the package that matches a pattern declares a function. It is for the generated files and
-// tests that Files leaves out.
+// HasFunc reports whether any file in the package that matches pattern declares the function name. Unlike Files, it also covers
+// generated files and tests.
 func (p *Package) HasFunc(pattern, name string) bool {
 	files, _ := fs.Glob(p.files, path.Join(p.Dir, pattern))
 	for _, file := range files {

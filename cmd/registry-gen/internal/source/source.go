@@ -222,8 +222,8 @@ func expression(expr ast.Expr) string {
 	return "another type"
 }
 
-// importPath returns the path that file imports as name, or "". Without type information, it assumes that an unnamed import is
-// called after its last path element, or after the previous one if the last is a version.
+// importPath returns the path that file imports as name, or "". It has no type information, so it assumes that an import without
+// an alias is named after its last path element, or the second to last if the last is a version.
 func importPath(file *ast.File, name string) string {
 	for _, spec := range file.Imports {
 		imported, err := strconv.Unquote(spec.Path.Value)

@@ -37,7 +37,7 @@ const (
 // versions that are only decoded.
 type definitionNamer struct {
 	*openapinamer.DefinitionNamer
-	// served maps each group to its declared versions. The field manager also needs those that have no endpoints.
+	// served maps each group to its declared versions. It includes versions without endpoints, which the field manager needs.
 	served map[string][]string
 	// renamed maps native definition name prefixes to those of renamed groups. The names must differ from the host cluster's,
 	// because kube-aggregator merges definitions by name.
@@ -69,8 +69,8 @@ func (n definitionNamer) GetDefinitionName(name string) (string, spec.Extensions
 	return definition, extensions
 }
 
-// isServed reports whether an entry of the extension names a version that clients can use. External versions of other groups,
-// such as meta.k8s.io, are kept.
+// isServed reports whether an x-kubernetes-group-version-kind entry names a version that clients can use. It also returns true
+// for the external versions of other groups, such as meta.k8s.io.
 func (n definitionNamer) isServed(kind any) bool {
 	gvk, ok := kind.(map[string]any)
 	if !ok {
@@ -118,7 +118,7 @@ func definitionName(name string) string {
 	return name
 }
 
-// Apply sets the OpenAPI v2 and v3 configuration. Field management depends on the latter.
+// Apply sets the OpenAPI v2 and v3 configuration. Tracking managedFields requires the v3 configuration.
 func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Served, all common.GetOpenAPIDefinitions) {
 	upstream := openapinamer.NewDefinitionNamer(s.Scheme)
 	namer := definitionNamer{DefinitionNamer: upstream, served: map[string][]string{}, renamed: map[string]string{}}
@@ -135,7 +135,7 @@ func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Se
 			namer.renamed[native+"."+group.Version+"."] = reverseDomain(group.As.Group) + "." + group.As.Version + "."
 		}
 	}
-	// Omit what depends on a disabled feature gate, such as enums.
+	// Omit the schema features whose feature gate is disabled, such as enums.
 	definitions := utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(all)
 
 	config.OpenAPIConfig = genericapiserver.DefaultOpenAPIConfig(definitions, upstream)

@@ -52,7 +52,6 @@ func kindsOf(t *testing.T, extensions spec.Extensions) []string {
 	return out
 }
 
-// definitionNames returns the sorted names of all generated definitions.
 func definitionNames() []string {
 	var names []string
 	for name := range openapi.GetOpenAPIDefinitions(func(path string) spec.Ref { return spec.Ref{} }) {
@@ -112,7 +111,7 @@ func TestDefinitionNamer(t *testing.T) {
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("kinds (-want +got):\n%s", diff)
 			}
-			// The result is a subset of upstream's.
+			// Every returned kind must also be known to the upstream namer.
 			_, all := upstream.GetDefinitionName(test.definition)
 			for _, kind := range got {
 				if !slices.Contains(kindsOf(t, all), kind) {
@@ -138,7 +137,7 @@ func TestDefinitionNamerOfARenamedGroup(t *testing.T) {
 	}
 }
 
-// Entries in an unexpected format are kept.
+// isServed must return true for entries in an unexpected format.
 func TestIsServed(t *testing.T) {
 	t.Parallel()
 	n := definitionNamer{served: map[string][]string{"apps": {"v1"}}}

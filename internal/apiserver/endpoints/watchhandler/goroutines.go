@@ -24,7 +24,7 @@ func runAndWait(f func(), start func(task func())) {
 	}
 }
 
-// withStack adds the stack trace to a recovered value, so that it survives a panic on another goroutine.
+// withStack adds the current stack trace to a recovered panic value, so that the trace is kept when another goroutine re-panics.
 func withStack(reason any) any {
 	if reason == nil || reason == http.ErrAbortHandler { //nolint:errorlint // net/http also compares by identity
 		return reason

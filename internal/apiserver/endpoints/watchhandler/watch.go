@@ -146,8 +146,8 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 	return nil
 }
 
-// instrument is metrics.InstrumentHandlerFunc for a handler that also writes to the underlying ResponseWriter, and returns the
-// size of those writes.
+// instrument is like metrics.InstrumentHandlerFunc, for a handler that may bypass the counting ResponseWriter. The handler
+// returns the number of bytes that it wrote directly.
 func instrument(gvr schema.GroupVersionResource, scope string, handler func(http.ResponseWriter, *http.Request) int) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		received, ok := request.ReceivedTimestampFrom(r.Context())
@@ -185,8 +185,8 @@ func sendsInitialEvents(query url.Values) bool {
 	return value != "0" && !strings.EqualFold(value, "false")
 }
 
-// withSetupGoroutine runs handler on a temporary goroutine, and then the event loop that it deferred on the request's
-// goroutine.
+// withSetupGoroutine runs handler on a temporary goroutine. If handler defers a watch event loop, that loop then runs on the
+// request's goroutine.
 func withSetupGoroutine(handler http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var deferred routine.Task
