@@ -25,7 +25,7 @@ const (
 	checksumsName = "SHA256SUMS"
 
 	formatVersion = 1
-	// maxFileBytes limits every entry but the snapshot.
+	// maxFileBytes is the maximum size of each archive entry other than the snapshot.
 	maxFileBytes = 16 << 20
 	bufferBytes  = 256 << 10
 )
@@ -50,7 +50,6 @@ type Contents struct {
 	Authorities []string
 }
 
-// checksums accumulates the content of SHA256SUMS.
 type checksums struct {
 	names  []string
 	hashes []hash.Hash

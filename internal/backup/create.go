@@ -97,7 +97,7 @@ func copyVerified(ctx context.Context, w io.Writer, progress Progress, produce f
 	return contents, err
 }
 
-// hasData reports whether dataDir has a database or a CA, or will have once an interrupted swap is finished.
+// hasData reports whether dataDir has a database, a CA, or an interrupted restore that will provide them.
 func hasData(dataDir string) bool {
 	return datadir.HasDatabase(dataDir) || datadir.HasCA(dataDir) || datadir.Exists(filepath.Join(dataDir, swappingDir))
 }

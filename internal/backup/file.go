@@ -20,7 +20,7 @@ import (
 
 const (
 	tempPrefix = ".pinnace-backup-"
-	// reserveBytes is left free on the database's file system, because etcd exits if it cannot allocate a WAL segment.
+	// reserveBytes is the space that must stay free on the database's disk. etcd exits if it cannot allocate a WAL segment.
 	reserveBytes = 80 << 20
 )
 
@@ -44,7 +44,7 @@ func (f File) Write(ctx context.Context, write func(io.Writer) error) error {
 		return fmt.Errorf("creating a file in %s: %w", dir, datadir.StripPath(err))
 	}
 	defer func() { _, _ = os.Remove(temp.Name()), temp.Close() }() // Sync has reported any write error
-	// If the file system has no locks, removeAbandoned cannot take one either.
+	// Ignore the error: on a file system without locks, removeAbandoned cannot lock the file either, so it skips it.
 	_ = datadir.Flock(ctx, temp, time.Second, nil)
 	var w io.Writer = temp
 	if sameDevice(dir, filepath.Join(f.DataDir, datadir.EtcdDir)) {
@@ -134,7 +134,7 @@ func sameDevice(a, b string) bool {
 	return syscall.Stat(a, &statA) == nil && syscall.Stat(b, &statB) == nil && statA.Dev == statB.Dev
 }
 
-// reservingWriter fails instead of leaving less than reserve bytes free in dir.
+// reservingWriter fails a write that would leave fewer than reserve bytes free in dir.
 type reservingWriter struct {
 	w       io.Writer
 	dir     string

@@ -37,7 +37,7 @@ func (files tree) writeTo(t *testing.T, dir string) string {
 	return dir
 }
 
-// wantTree compares the files below dir, apart from lock files. It shortens replaced-<time> to replaced.
+// wantTree checks that the files below dir, except lock files, match want. A replaced-<time> directory is compared as "replaced".
 func wantTree(t *testing.T, dir string, want tree) {
 	t.Helper()
 	got := tree{}

@@ -14,9 +14,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Kept reports which revocations, records and keys a restore carried over from the replaced data.
+// Kept reports which revocations, certificate records and CA keys a restore carried over from the data that it replaced.
 type Kept struct {
-	// Notes describe what was carried over. Warnings describe what could not be.
+	// Notes describe what was carried over. Warnings describe what could not be carried over.
 	Notes, Warnings []string
 }
 
@@ -60,7 +60,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 		if err != nil {
 			return Kept{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
 		}
-		// Warn even if data from an earlier restore follows, because that data may be outdated.
+		// Warn even if the loop goes on to find keys that an earlier restore moved aside, because they may be outdated.
 		if source == dataDir && needKeys {
 			k.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
 				`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)

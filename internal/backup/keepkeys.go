@@ -21,8 +21,8 @@ import (
 
 // comparison describes how the CAs in the replaced data relate to those in the restored data.
 type comparison struct {
-	// related is true if the server's own CA shares a key in both, and unrelated if it does not. Neither is set if that CA
-	// cannot be read.
+	// related is true if both copies of the server's own CA have a key in common, and unrelated is true if they have
+	// none. Both are false if that CA cannot be read.
 	related, unrelated bool
 	// current lists the CAs that are at least as new in the replaced data as in the backup, and outdated lists the others.
 	current, outdated []string

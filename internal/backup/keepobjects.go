@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 )
 
-// The resources that a restore keeps.
+// The resources that a restore carries over from the replaced database.
 const (
 	revocations  = etcdkeys.Revocations
 	records      = etcdkeys.Records
@@ -40,9 +40,8 @@ func resourceOf(key string) string {
 	return etcdkeys.Resource(key)
 }
 
-// publishes reports whether kv is a CertificateAuthority or server-managed ClusterTrustBundle of a CA that is at least as
-// new in the replaced data. CAs outside the data directory cannot be compared, so their bundles count if sameDatabase is
-// true.
+// publishes reports whether kv is the CertificateAuthority or a server-managed ClusterTrustBundle of a CA in c.current.
+// CAs that are stored outside the data directory cannot be compared, so their bundles match if sameDatabase is true.
 func (c comparison) publishes(kv *mvccpb.KeyValue, sameDatabase bool) bool {
 	name := path.Base(string(kv.Key))
 	switch resourceOf(string(kv.Key)) {
@@ -72,10 +71,10 @@ func isObject(kv *mvccpb.KeyValue) bool {
 func isSameDatabase(restored, replaced string) (same bool) {
 	isSystem := func(key string) bool { return strings.Contains(key, "/namespaces/kube-") }
 	namespaces := map[string]bool{}
-	// keepObjects reads the same files, and reports any error.
+	// Ignore read errors here: keepObjects reads the same files and reports them.
 	_ = dbfile.Read(restored, isSystem, func(kv *mvccpb.KeyValue) { namespaces[string(kv.Value)] = true })
 	_ = dbfile.Read(replaced, isSystem, func(kv *mvccpb.KeyValue) { same = same || namespaces[string(kv.Value)] })
-	return same || len(namespaces) == 0 // aggregated mode stores none
+	return same || len(namespaces) == 0 // aggregated mode stores no namespaces
 }
 
 // keepObjects copies revocations, records, and the CertificateAuthorities and ClusterTrustBundles of current CAs from the
@@ -111,12 +110,12 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 			}
 		case kv.ModRevision <= previous.GetModRevision():
 			return
-		// An unrelated server may have used the same CA files, so its revocations are kept unless they are encrypted with
-		// its keys. Its records are skipped.
+		// An unrelated server may have used the same CA files, so keep its revocations, unless they are encrypted with
+		// that server's encryption keys. Skip its IssuedCertificates.
 		case cas.unrelated && !sameDatabase && (resource == records || encryptionKey != ""):
 			return
 		}
-		// A damaged revocation still revokes the serial number in its name.
+		// Copy a damaged revocation if the backup lacks it, because its name alone revokes the serial number.
 		if !isObject(kv) && (previous != nil || resource != revocations) {
 			return
 		}

@@ -27,7 +27,7 @@ func RecordSuccess(dataDir string) error {
 	if err := os.MkdirAll(runDir(dataDir), datadir.DirMode); err != nil {
 		return err
 	}
-	// Replace the file: root may own the previous one.
+	// Replace the file instead of updating it, because root may own the existing file.
 	temp, err := os.CreateTemp(runDir(dataDir), tempPrefix)
 	if err != nil {
 		return err

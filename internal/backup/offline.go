@@ -17,13 +17,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// offlineQuota is the largest quota that etcd accepts without a warning. Its value does not matter, because a backup only
-// reads.
+// offlineQuota is the etcd quota during an offline backup, which only reads. It is the largest that etcd accepts
+// without a warning.
 const offlineQuota = 8 << 30
 
 // offlineEtcd starts the etcd of a stopped server, because after a crash the latest writes are only in the WAL.
 type offlineEtcd struct {
-	// scratchDirs can hold a copy of the database if its own disk is full.
+	// scratchDirs are directories to which the database can be copied if its own disk is full.
 	scratchDirs []string
 	freeBytes   func(dir string) (uint64, error)
 	progress    Progress
@@ -68,7 +68,7 @@ func (o offlineEtcd) copyElsewhere(ctx context.Context, dir string) (*os.File, e
 		o.progress.printf("The database's disk is full; opening a temporary copy in %s", copied)
 		lock, err := os.Open(copied)
 		if err == nil {
-			_ = datadir.Flock(ctx, lock, time.Second, nil) // as in File.Write
+			_ = datadir.Flock(ctx, lock, time.Second, nil) // the error is ignored for the same reason as in File.Write
 			// etcd logs an error about directories that are not private.
 			err = errors.Join(os.MkdirAll(etcddatadir.ToSnapDir(copied), datadir.DirMode), os.Mkdir(etcddatadir.ToWALDir(copied), datadir.DirMode),
 				os.CopyFS(etcddatadir.ToMemberDir(copied), os.DirFS(etcddatadir.ToMemberDir(dir))))

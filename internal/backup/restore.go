@@ -27,7 +27,7 @@ type Restorer struct {
 	DataDir string
 	// Overwrite allows replacing existing data, which is moved aside and never deleted.
 	Overwrite bool
-	// OnRestart leaves the last step to the server's next startup, so the server may be running.
+	// OnRestart stages the restore and lets the server apply it at its next startup, so the server may be running now.
 	OnRestart bool
 	Progress  Progress
 }
@@ -35,7 +35,7 @@ type Restorer struct {
 // Result describes a restore.
 type Result struct {
 	Contents
-	// Revision is the revision after the bump, or 0 if no database was restored.
+	// Revision is the etcd revision of the restored database after the revision bump, or 0 if no database was restored.
 	Revision int64
 	// Replaced is the directory that holds the previous data, if any was moved aside.
 	Replaced string
@@ -66,7 +66,7 @@ func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, erro
 		return Result{}, fmt.Errorf("%s is a tar file: omit --from-db for a backup archive", file.Name())
 	}
 	return r.restore(ctx, func() (Contents, error) {
-		// bbolt locks a database that is open for writing, and a copy of that would be inconsistent.
+		// bbolt locks a database that is open for writing. Reject such a file, because a copy of it would be inconsistent.
 		if err := datadir.Flock(ctx, file, 0, nil); errors.Is(err, datadir.ErrLocked) {
 			return Contents{}, fmt.Errorf("%s is in use: stop its server first", file.Name())
 		}
@@ -155,7 +155,7 @@ func (r Restorer) staged(name string) string { return filepath.Join(r.DataDir, s
 // stageFile is an entryFunc that writes to the staging directory.
 func (r Restorer) stageFile(name string, size int64, content io.Reader) error {
 	if name == snapshotName {
-		// Each step of buildDatabase makes a copy and then removes its input.
+		// Twice the size is enough, because each step of buildDatabase makes one copy and then removes its input.
 		if err := checkFreeSpace(r.DataDir, 2*uint64(size)+datadir.WALBytes+preflight.MinFreeBytes); err != nil {
 			return err
 		}

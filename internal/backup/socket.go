@@ -24,9 +24,9 @@ import (
 const (
 	socketName  = "backup.sock"
 	archivePath = "/archive"
-	// errorTrailer reports a failure after the response has begun.
+	// errorTrailer is the HTTP trailer that reports a failure after the response has begun.
 	errorTrailer = "Backup-Error"
-	// stallTimeout disconnects a client that stops reading. etcd cannot reuse freed pages while a snapshot is open.
+	// stallTimeout is how long a client may stop reading. It is limited because etcd cannot reuse pages while a snapshot is open.
 	stallTimeout = time.Minute
 )
 
@@ -50,9 +50,9 @@ func (s Source) serve(ctx context.Context, writeTimeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = dir.Close() }() // after the listener, which unlinks the socket through it
+	defer func() { _ = dir.Close() }() // close dir last, because the listener removes the socket through it
 	address := socketAddress(dir)
-	_ = os.Remove(address) // left by a crash; Listen reports a failure
+	_ = os.Remove(address) // remove a socket left by a crash; if this fails, Listen reports it
 	listener, err := net.Listen("unix", address)
 	if err != nil {
 		return err
@@ -76,7 +76,8 @@ func (s Source) serve(ctx context.Context, writeTimeout time.Duration) error {
 
 func runDir(dataDir string) string { return filepath.Join(dataDir, datadir.RunDir) }
 
-// socketAddress returns an address that is valid while dir is open. Addresses are limited to about 100 bytes.
+// socketAddress returns the socket's path. Socket paths are limited to about 100 bytes, so on Linux a longer path is
+// replaced with a /proc/self/fd path, which is valid only while dir is open.
 func socketAddress(dir *os.File) string {
 	address := filepath.Join(dir.Name(), socketName)
 	if len(address) >= len(syscall.RawSockaddrUnix{}.Path) && runtime.GOOS == "linux" {

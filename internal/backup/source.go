@@ -28,7 +28,7 @@ type Source struct {
 	DataDir string
 	// Etcd is nil with external etcd.
 	Etcd *etcd.Embedded
-	// RequireCA fails a backup if the CA's files were removed while the server runs. Aggregated mode has none.
+	// RequireCA makes a backup fail if the CA's files are missing. It is false in aggregated mode, which has no such CA.
 	RequireCA bool
 
 	// etcdDir is set if Etcd runs on a copy of its directory.

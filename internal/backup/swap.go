@@ -19,14 +19,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// A restore replaces two directories, which one rename cannot do. The name of the directory with the new data records the
-// progress, so that after a crash the server sees either all of the old data or all of the new.
+// A restore replaces two directories, which one rename cannot do. It records its progress by renaming the directory
+// that holds the new data, so that after a crash the server sees either all of the old data or all of the new.
 const (
 	// stagingDir holds incomplete data, which is discarded after a crash.
 	stagingDir = "restore.tmp"
-	// pendingDir is complete and verified. The old data is untouched, and may still be in use.
+	// pendingDir holds complete and verified data. The old data is untouched, and may still be in use.
 	pendingDir = "restore.pending"
-	// swappingDir is partly moved into place. The next process that locks the data directory finishes the swap.
+	// swappingDir holds data that is partly moved into place. The next process that locks the data directory finishes the swap.
 	swappingDir = "restore.swapping"
 	// replacedPrefix, followed by a timestamp, names the directory that holds the old data.
 	replacedPrefix = "replaced-"
@@ -39,7 +39,7 @@ func dataDirs() []string { return []string{datadir.EtcdDir, datadir.PKIDir} }
 // and not yet opened its contents.
 func ApplyPending(ctx context.Context, dataDir string) (err error) {
 	if staging := filepath.Join(dataDir, stagingDir); datadir.Exists(staging) {
-		// If the lock is taken, a restore is still writing there.
+		// If another process holds the lock, a restore is still writing to the staging directory.
 		if lock, err := datadir.Acquire(ctx, runDir(dataDir), 0); err == nil {
 			if err := errors.Join(os.RemoveAll(staging), lock.Release()); err != nil {
 				return fmt.Errorf("removing an incomplete restore: %w", err)
@@ -57,7 +57,7 @@ func ApplyPending(ctx context.Context, dataDir string) (err error) {
 	if !datadir.Exists(filepath.Join(dataDir, pendingDir)) {
 		return nil
 	}
-	lock, err := lockStaging(ctx, dataDir) // excludes CancelPending
+	lock, err := lockStaging(ctx, dataDir) // prevents a concurrent CancelPending
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func CancelPending(ctx context.Context, dataDir string) error {
 	if err != nil {
 		return err
 	}
-	// Rename first: a partly removed pendingDir would be applied.
+	// Rename pendingDir before removing it. Otherwise a crash could leave partial data that the next startup would apply.
 	staging := filepath.Join(dataDir, stagingDir)
 	if err := rename(filepath.Join(dataDir, pendingDir), staging); err != nil {
 		return errors.Join(err, lock.Release())
@@ -130,8 +130,8 @@ func checkSwappable(dataDir string, contents Contents) error {
 	return nil
 }
 
-// commit moves the restored data in the named subdirectory into place. It copies the revocations only now, because the
-// server could create more of them until it stopped.
+// commit moves the restored data in the named subdirectory into place. It copies the revocations only at this point,
+// because the server could keep creating revocations until it stopped.
 func commit(ctx context.Context, dataDir, name string) (kept Kept, replaced string, err error) {
 	restored := filepath.Join(dataDir, name)
 	if kept, err = keepTrust(ctx, dataDir, restored); err != nil {
@@ -165,7 +165,7 @@ func finishSwap(dataDir string) (replaced string, err error) {
 	return replaced, nil
 }
 
-// swapStep makes the next atomic change. It depends only on what is on disk, so a crash may follow any step.
+// swapStep performs the next atomic step of the swap. It depends only on what is on disk, so the swap can resume after a crash.
 func swapStep(dataDir, replaced string) error {
 	swapping := filepath.Join(dataDir, swappingDir)
 	old := filepath.Join(swapping, "replaced")

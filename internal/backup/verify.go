@@ -80,7 +80,7 @@ type archiveReader struct {
 	manifest Manifest
 }
 
-// tarHeadBytes reaches the end of the magic number in a tar header.
+// tarHeadBytes is the number of bytes in a tar header up to the end of its magic number.
 const tarHeadBytes = 262
 
 func isTar(head []byte) bool {

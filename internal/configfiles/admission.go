@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// AdmissionConfig returns a path for an AdmissionConfiguration and the plugin configuration files that it names.
+// AdmissionConfig returns the path of a normalized AdmissionConfiguration. It also normalizes the plugin configuration files.
 func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, error) {
 	content, err := userfile.ReadYAML(path)
 	if err != nil {
@@ -38,7 +38,7 @@ func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, erro
 			plugin.Path = filepath.Join(dir, plugin.Path)
 		}
 		if _, err := os.Stat(plugin.Path); err != nil {
-			continue // an error only if the plugin is enabled
+			continue // an unreadable file is an error only if its plugin is enabled
 		}
 		if plugin.Path, err = c.YAML(ctx, plugin.Path); err != nil {
 			return "", fmt.Errorf("plugins[%d].path: %w", i, err)

@@ -3,7 +3,7 @@
 
 package configfiles
 
-// BuiltIn returns a path for content that is compiled into the binary. name describes it in errors.
+// BuiltIn writes content that is compiled into the binary to a private file, and returns its path. name is used in errors.
 func (c *Copies) BuiltIn(name string, content []byte) (string, error) {
 	file, err := c.create(name)
 	if err != nil {

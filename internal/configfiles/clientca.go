@@ -69,7 +69,7 @@ func RequestHeader(ctx context.Context, o genericoptions.RequestHeaderAuthentica
 	}, nil
 }
 
-// caProvider provides the last valid content of a CA bundle. The generic server runs its reloader.
+// caProvider provides the last valid content of a CA bundle. GenericAPIServer runs its reloader.
 type caProvider struct {
 	reloader
 	current atomic.Pointer[dynamiccertificates.CAContentProvider]

@@ -24,7 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// writeWithBOM replaces a file with one that k8s.io/apiserver cannot read correctly.
+// writeWithBOM replaces a file with content that starts with a byte order mark, which k8s.io/apiserver cannot read correctly.
 func writeWithBOM(t *testing.T, path, content string) {
 	t.Helper()
 	require.NoError(t, errors.Join(os.WriteFile(path+".new", []byte("\ufeff"+content), 0o600), os.Rename(path+".new", path)))

@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
 )
 
-// Copies holds normalized copies of files. Each method returns the path to use instead of the original, which can be
+// Copies holds normalized copies of files. Each method returns a path to use instead of the original. That path can be
 // read any number of times until Close. The zero value is ready to use; methods must not be called concurrently.
 type Copies struct {
 	files    []privateFile
@@ -29,7 +29,7 @@ type Copies struct {
 	watchers sync.WaitGroup
 }
 
-// YAML returns a path for a YAML file that is read at startup.
+// YAML returns the path of a normalized copy of a YAML file that is read only at startup.
 func (c *Copies) YAML(_ context.Context, path string) (string, error) {
 	content, err := userfile.ReadYAML(path)
 	if err != nil {
@@ -38,8 +38,8 @@ func (c *Copies) YAML(_ context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// ReloadedYAML returns a path for a YAML file that its reader polls. While the file is invalid the copy is empty, so
-// that the reader counts a failed reload in its metrics and keeps its previous configuration.
+// ReloadedYAML returns the path of a normalized copy of a YAML file that k8s.io/apiserver polls. While the original is invalid
+// the copy is empty, so that the reader counts a failed reload in its metrics and keeps its previous configuration.
 func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
 	return c.watched(ctx, func(_ context.Context, file privateFile) error {
 		content, err := userfile.ReadYAML(path)
@@ -47,7 +47,7 @@ func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) 
 	}, path)
 }
 
-// Kubeconfig returns a path for a kubeconfig.
+// Kubeconfig returns the path of a normalized copy of a kubeconfig.
 func (c *Copies) Kubeconfig(ctx context.Context, path string) (string, error) {
 	file, err := kubeconfig.Load(path)
 	if err != nil {
@@ -64,7 +64,7 @@ func (c *Copies) Kubeconfig(ctx context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// CABundle returns a path for a CA bundle that is read at startup.
+// CABundle returns the path of a normalized copy of a CA bundle that is read only at startup.
 func (c *Copies) CABundle(ctx context.Context, path string) (string, error) {
 	content, warnings, err := userfile.ReadBundle(path)
 	if err != nil {
@@ -74,8 +74,8 @@ func (c *Copies) CABundle(ctx context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// KeyPair returns one path for both a certificate file and its key file. The copy is updated whenever they hold a new
-// matching pair.
+// KeyPair returns the path of one file that combines a certificate and its key. That file is updated whenever the
+// originals hold a new matching pair.
 func (c *Copies) KeyPair(ctx context.Context, certFile, keyFile string) (string, error) {
 	return c.watched(ctx, func(ctx context.Context, file privateFile) error {
 		pair, err := userfile.ReadKeyPair(certFile, keyFile)
@@ -101,8 +101,8 @@ func (c *Copies) Close() error {
 	return errors.Join(errs...)
 }
 
-// static returns a path for content. It reuses the original path if the file is unchanged, so that the reader's errors
-// name the user's file.
+// static returns the path of a file that holds content. If the original file already has that content, static returns
+// the original path, so that errors name the user's file.
 func (c *Copies) static(path string, content []byte) (string, error) {
 	if original, err := userfile.Read(path); err == nil && bytes.Equal(original, content) && !userfile.IsPipe(path) {
 		return path, nil

@@ -13,7 +13,7 @@ import (
 // memoryFile is a privateFile that keeps keys off the disk and works on a read-only file system.
 type memoryFile struct{ file *os.File }
 
-// newPrivateFile falls back to a temporary directory in a sandbox without memfd_create or /proc.
+// newPrivateFile returns a memoryFile, or a tempFile in a sandbox that lacks memfd_create or /proc.
 func newPrivateFile() (privateFile, error) {
 	f, err := newMemoryFile()
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
-// reloader calls a function and notifies listeners whenever one of some files changes.
+// reloader calls load and notifies its listeners whenever one of the watched files changes.
 type reloader struct {
 	logger klog.Logger
 	files  []follow.File
@@ -33,7 +33,7 @@ var _ dynamiccertificates.ControllerRunner = (*reloader)(nil)
 // init calls load for the first time.
 func (r *reloader) init(ctx context.Context, load func(context.Context) error, paths ...string) error {
 	r.logger, r.load = klog.FromContext(ctx), load
-	// The files are read before load reads them, so a change in between causes a reload.
+	// Record each file's content before calling load, so that a change in between triggers a reload.
 	for _, path := range slices.Compact(paths) {
 		content, err := userfile.Read(path)
 		if err != nil {

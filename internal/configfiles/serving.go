@@ -41,7 +41,7 @@ func ApplyServing(ctx context.Context, o genericoptions.SecureServingOptions, co
 	return nil
 }
 
-// keyPairProvider provides the last matching certificate and key of two files. The generic server runs its reloader.
+// keyPairProvider provides the last matching certificate and key that it read from disk. GenericAPIServer runs its reloader.
 type keyPairProvider struct {
 	reloader
 	name     string

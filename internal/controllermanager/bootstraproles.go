@@ -25,7 +25,7 @@ import (
 
 const (
 	bootstrapSelector = "kubernetes.io/bootstrapping=rbac-defaults"
-	// aggregationTimeout keeps a role that cannot be aggregated from blocking readiness forever.
+	// aggregationTimeout limits the wait for ClusterRole aggregation, so that a broken role cannot block readiness forever.
 	aggregationTimeout = 30 * time.Second
 )
 
@@ -35,7 +35,7 @@ type BootstrapRoles struct {
 	Client rbacclient.RbacV1Interface
 	// Informers must be the informers that the RBAC authorizer uses.
 	Informers rbacinformers.Interface
-	// WaitForAggregation also waits for the rules of admin, edit and view. Set it if the aggregation controller runs.
+	// WaitForAggregation makes Ensure wait until admin, edit and view are aggregated. Set it if the aggregation controller runs.
 	WaitForAggregation bool
 }
 
@@ -50,7 +50,7 @@ func (b BootstrapRoles) Ensure(ctx context.Context) {
 	}
 	logger, start := klog.FromContext(ctx), time.Now()
 	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 1.5, Steps: math.MaxInt, Cap: time.Second}
-	// The only possible error is that of ctx.
+	// Until fails only when ctx is done.
 	_ = backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
 		roles, err := b.observedRoles(ctx)
 		if err != nil {
@@ -111,7 +111,7 @@ func isAggregated(roles []rbacv1.ClusterRole) bool {
 		for _, labelSelector := range role.AggregationRule.ClusterRoleSelectors {
 			selector, err := metav1.LabelSelectorAsSelector(&labelSelector)
 			if err != nil {
-				continue // the controller reports it
+				continue // the aggregation controller reports the invalid selector
 			}
 			for _, source := range roles {
 				if selector.Matches(labels.Set(source.Labels)) && !ruleSet(role).IsSuperset(ruleSet(source)) {

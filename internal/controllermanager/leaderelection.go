@@ -43,14 +43,15 @@ type LeaderElectionConfig struct {
 	ClientConfig *rest.Config
 	// Namespace and Name identify the Lease.
 	Namespace, Name string
-	// CAFingerprint, if set, is compared with the leader's, to detect misconfigured replicas. It must be a valid label value.
+	// CAFingerprint, if set, is compared with the leader's fingerprint to detect misconfigured replicas. It must be a
+	// valid label value.
 	CAFingerprint string
 	// StorageChecks make the leader step down while any of them fails. They are needed for failures that would not also
 	// prevent renewing the Lease, such as an etcd outage when the Lease is in the host cluster.
 	StorageChecks []healthz.HealthChecker
 }
 
-// candidate runs a function on one replica at a time.
+// candidate takes part in a leader election, so that its lead function runs on only one replica at a time.
 type candidate struct {
 	leases    coordinationclient.LeasesGetter
 	namespace string

@@ -34,13 +34,12 @@ type Config struct {
 
 	// CSR, if set, is the set of certificate controllers.
 	CSR *pkicontrollers.Controllers
-	// LeaderElection, if set, runs the CSR controllers on one replica at a time. The others run on every replica.
+	// LeaderElection, if set, runs the CSR controllers on one replica at a time. Other controllers run on every replica.
 	LeaderElection *LeaderElectionConfig
-	// WaitForWrites, if set, blocks until all in-flight writes have completed. Only a single replica can provide it.
+	// WaitForWrites, if set, blocks until all in-flight writes have completed. Set it only if the server has a single replica.
 	WaitForWrites func(context.Context)
 }
 
-// runFunc runs a controller until its context is done.
 type runFunc func(context.Context)
 
 // Manager runs the enabled controllers.

@@ -14,8 +14,8 @@ import (
 const (
 	// storageGrace is how long a leader's storage checks may fail before it steps down.
 	storageGrace = 5 * time.Second
-	// stepDownPause is how long a leader waits after stepping down. It exceeds the other candidates' polling interval. If
-	// none takes over, this replica leads again, because signing pod certificates needs no etcd.
+	// stepDownPause is how long a leader waits after stepping down. It exceeds the other candidates' polling interval.
+	// If no other candidate takes over, this replica leads again, because it can sign pod certificates without etcd.
 	stepDownPause = 3 * retryPeriod
 )
 

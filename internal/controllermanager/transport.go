@@ -26,7 +26,7 @@ func (t gracefulTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Query().Has("watch") {
 		response, err := t.RoundTripper.RoundTrip(r)
 		if err != nil && caller.Err() != nil {
-			// Canceled before the watch started. client-go logs an error for that, but not for an empty watch.
+			// The watch was canceled before it started. Return an empty watch, because client-go would log the cancellation.
 			return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: http.NoBody, Request: r}, nil
 		}
 		if err == nil && response.StatusCode == http.StatusTooManyRequests {

@@ -28,7 +28,7 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 		method, url string
 		// canceledEarly cancels the context before the request is sent.
 		canceledEarly bool
-		// takes is the time from cancellation to the response.
+		// takes is the delay between the cancellation and the response.
 		takes time.Duration
 		want  bool
 	}{
@@ -94,7 +94,7 @@ func TestWatchCanceledBeforeStart(t *testing.T) {
 	}
 }
 
-// The 429 must reach the reflector, which backs off without logging on cancellation.
+// A 429 response to a watch must reach the reflector, because only its backoff can be canceled without logging an error.
 func TestThrottledWatchIsNotRetried(t *testing.T) {
 	t.Parallel()
 	config := &rest.Config{Host: "https://server", WrapTransport: GracefulTransport}

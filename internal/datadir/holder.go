@@ -60,7 +60,7 @@ func lockHolder(dir string, file *os.File) *InUseError {
 		}
 	}
 	if pid := flockHolder(file.Name()); pid != 0 && pid != held.PID {
-		*held = InUseError{Dir: dir, PID: pid} // a previous holder wrote the file
+		*held = InUseError{Dir: dir, PID: pid} // the lock file describes a previous holder
 	}
 	if command := commandLine(held.PID); command != "" {
 		held.Command = command

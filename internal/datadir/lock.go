@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// LockName is the lock file in a data directory. It is never removed, because two processes could then lock different
-// files of the same name.
+// LockName is the name of the lock file in a data directory. The file is never removed, because two processes could
+// then lock different files of the same name.
 const LockName = "LOCK"
 
 // Lock is this process's lock on a data directory.
@@ -28,7 +28,7 @@ type Lock struct {
 // Acquire locks an existing directory. It returns an *InUseError if the lock is still held after timeout.
 func Acquire(ctx context.Context, dir string, timeout time.Duration) (*Lock, error) {
 	path := filepath.Join(dir, LockName)
-	// O_NOFOLLOW: the file is truncated, so a symlink must not redirect it.
+	// Use O_NOFOLLOW, because the file is truncated later and a symlink could point to another file.
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|syscall.O_NOFOLLOW, FileMode)
 	if err != nil {
 		return nil, fmt.Errorf("data directory %s cannot be written: %s: %w", dir, LockName, StripPath(err))

@@ -20,7 +20,7 @@ func TestRemoveLeftoversTreatsPathLiterally(t *testing.T) {
 			filepath.Join(dir, "member/snap/db"):                true,
 			filepath.Join(dir, "member/snap/db.tmp.1"):          false,
 			filepath.Join(StagingDir(dir), "db"):                false,
-			filepath.Join(parent, "data1/member/snap/db.tmp.1"): true, // another server's
+			filepath.Join(parent, "data1/member/snap/db.tmp.1"): true, // belongs to another server
 		}
 		for path := range wantKept {
 			require.NoError(t, os.MkdirAll(filepath.Dir(path), DirMode))

@@ -76,14 +76,14 @@ func PrepareShared(logger klog.Logger, dir string) error {
 		return fmt.Errorf("data directory %s is world-writable (mode %04o): use a dedicated directory such as %s, or run chmod 700 on it",
 			dir, mode, filepath.Join(dir, "pinnace"))
 	case mode&0o020 != 0 && ok && !inGroup(int(stat.Gid)):
-		// Write access for one of our groups is normal: user private groups and fsGroup volumes have it.
+		// Allow write access only for groups of this process, which is normal with user private groups and fsGroup volumes.
 		return fmt.Errorf("data directory %s is writable by group %d, which this process is not a member of (mode %04o): use a dedicated directory such as %s, or run chmod 700 on it",
 			dir, stat.Gid, mode, filepath.Join(dir, "pinnace"))
 	}
 	return nil
 }
 
-// checkSymlink rejects a symlink owned by anyone but the current user or root, who could redirect it.
+// checkSymlink rejects a symlink that neither the current user nor root owns, because its owner could redirect it.
 func checkSymlink(dir string) error {
 	info, err := os.Lstat(dir)
 	if err != nil {

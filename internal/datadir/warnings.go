@@ -46,14 +46,14 @@ func WarnIfDatabaseMissing(logger klog.Logger, dataDir string) {
 	}
 }
 
-// WarnIfDiskTooSmall logs if the disk would fill before the database reaches its quota. At the quota etcd only rejects
-// writes, and an alert fires earlier; on a full disk it exits.
+// WarnIfDiskTooSmall logs a warning if the disk would fill before the database reaches its quota. A full disk makes
+// etcd exit, whereas reaching the quota only rejects writes and is preceded by an alert.
 func WarnIfDiskTooSmall(logger klog.Logger, dataDir string, quota int64, freeBytes func(dir string) (uint64, error)) {
 	dir := filepath.Join(dataDir, EtcdDir) // may be a volume of its own
 	free, err := freeBytes(dir)
 	if err != nil {
 		if free, err = freeBytes(dataDir); err != nil {
-			return // etcd's startup checks report it
+			return // etcd's startup checks report the error
 		}
 	}
 	if available, needed := int64(free)+UsedBytes(dir), quota+WALBytes; available < needed {

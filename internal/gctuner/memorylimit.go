@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// cgroupShare leaves headroom for memory that the runtime does not count: socket buffers, the executable and etcd's
-	// mapped database.
+	// cgroupShare is the fraction of the cgroup memory limit that becomes the Go memory limit. The rest is for memory
+	// that the runtime does not count: socket buffers, the executable and etcd's mapped database.
 	cgroupShare = 0.85
 	// cgroupPeriod is how often the limit is read again, because a Pod can be resized in place.
 	cgroupPeriod = 30 * time.Second
 )
 
-// FollowCgroup derives the Go memory limit from the cgroup's, now and until ctx is done, unless GOMEMLIMIT is set.
-// It also declares that the process is a server; see EnforcesLimit.
+// FollowCgroup keeps the Go memory limit in line with the cgroup memory limit until ctx is done, unless GOMEMLIMIT is
+// set. It also marks the process as a dedicated server; see EnforcesLimit.
 func FollowCgroup(ctx context.Context) {
 	isServer.Store(true)
 	follow(ctx, memlimit.FromCgroup)
@@ -69,13 +69,13 @@ func DescribeLimit() string {
 
 // Memory describes the memory use of the process.
 type Memory struct {
-	// Live is the heap that was live at the last collection, and the goroutine stacks. Limit is the Go memory limit.
+	// Live is the size of the live heap at the last collection plus the goroutine stacks. Limit is the Go memory limit.
 	Live, Limit int64
 	// Collections counts the completed garbage collections.
 	Collections uint64
 }
 
-// ReadMemory returns the current state.
+// ReadMemory returns the current memory use of the process.
 func ReadMemory() Memory {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}, {Name: "/gc/cycles/total:gc-cycles"}}
 	metrics.Read(samples)

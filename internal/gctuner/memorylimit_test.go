@@ -29,7 +29,7 @@ func TestFollow(t *testing.T) {
 	for name, test := range map[string]struct {
 		env string
 		err error
-		// The Go memory limit at first, with a cgroup limit of 1000 MiB, and after a resize to 2000 MiB.
+		// initial is the Go memory limit at the start. want and resized are the expected limits for cgroups of 1000 and 2000 MiB.
 		initial, want, resized int64
 	}{
 		"cgroup limit":       {"", nil, none, 850 << 20, 1700 << 20},

@@ -19,7 +19,7 @@ import (
 // many times a second under load.
 const headroom = 96 << 20
 
-// Start releases the garbage of startup, and adjusts GOGC after every collection from now on.
+// Start frees the garbage left by startup, and then adjusts GOGC after every collection.
 func Start() {
 	debug.FreeOSMemory()
 	if os.Getenv("GOGC") == "" {
@@ -27,7 +27,6 @@ func Start() {
 	}
 }
 
-// gcState is the state after a garbage collection.
 type gcState struct {
 	usage
 	percent int // the current GOGC
@@ -35,7 +34,8 @@ type gcState struct {
 
 // tuneAfterGC adjusts GOGC after the next collection, and then schedules itself again.
 func tuneAfterGC(last gcState) {
-	// The next collection frees this object. Its pointer keeps it out of the tiny allocator's shared blocks.
+	// The cleanup runs when the next collection frees this object. The pointer field keeps the runtime's tiny allocator
+	// from batching the object with others, which could keep it alive.
 	runtime.AddCleanup(&struct{ _ *byte }{}, func(last gcState) {
 		samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/globals:bytes"}}
 		metrics.Read(samples)
@@ -109,11 +109,11 @@ func readUsage() usage {
 }
 
 const (
-	// idleAllocation is the most that an idle server allocates between two samples.
+	// idleAllocation is the number of bytes allocated between two samples below which the server counts as idle.
 	idleAllocation = 8 << 20
-	// releaseAllocation is how many allocated bytes justify a forced collection.
+	// releaseAllocation is how many bytes must be allocated since the last release to justify a forced collection.
 	releaseAllocation = 64 << 20
-	// releaseGoroutines is how many finished goroutines justify one. Closing idle watches allocates little.
+	// releaseGoroutines is how many goroutines must exit to justify a forced collection. Closing idle watches allocates little.
 	releaseGoroutines = 1000
 )
 

@@ -26,7 +26,8 @@ func WithProxyDetection(next http.Handler) http.Handler {
 func WithoutDuplicateCacheControl(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Context().Value(proxiedKey{}) != nil {
-			// Deleting the key has no effect, because the timeout filter merges this map into the original header.
+			// Set the header to nil. Deleting it would have no effect, because the timeout filter merges this map into
+			// the original.
 			w.Header()["Cache-Control"] = nil
 		}
 		next.ServeHTTP(w, r)

@@ -42,7 +42,6 @@ func TestInFlightWritesWait(t *testing.T) {
 				if took := time.Since(start); took != test.want {
 					t.Errorf("Wait took %s, want %s", took, test.want)
 				}
-				// Completed writes are no longer tracked.
 				time.Sleep(time.Minute)
 				writes.Wait(ctx)
 				writes.writes.Range(func(any, any) bool { t.Error("a completed write is still tracked"); return false })

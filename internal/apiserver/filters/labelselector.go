@@ -17,7 +17,7 @@ import (
 
 const (
 	labelSelectorParameter = "labelSelector"
-	// shortQuery is the length up to which a query cannot contain an expensive selector.
+	// shortQuery is the longest query string, in bytes, that is too short to contain an expensive selector.
 	shortQuery = 200
 	// truncatedSelector is how many bytes of an expensive selector the other filters and the audit log see.
 	truncatedSelector = 512

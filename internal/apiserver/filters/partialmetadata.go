@@ -19,7 +19,7 @@ import (
 // WithPartialMetadata marks requests that negotiate a PartialObjectMetadata response. Registries need to know this in
 // advance, but k8s.io/apiserver converts the response only after they return.
 func WithPartialMetadata(next http.Handler, codecs runtime.NegotiatedSerializer) http.Handler {
-	// The conversions that every endpoint supports.
+	// This scope allows the response conversions that every endpoint supports.
 	endpoint := &handlers.RequestScope{MetaGroupVersion: metav1.SchemeGroupVersion, TableConvertor: rest.NewDefaultTableConvertor(schema.GroupResource{})}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if metadataview.MayBeRequested(r.Header.Get("Accept")) && metadataOnly(r, codecs, endpoint) {

@@ -15,7 +15,8 @@ import (
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 )
 
-// Handle implements utilflowcontrol.Interface. It adjusts the classification and the seats of LISTs, and counts queued ones.
+// Handle implements utilflowcontrol.Interface. It treats a LIST of one name as a GET, adjusts the seats of other LISTs,
+// and counts the LISTs that are queued.
 func (c *controller) Handle(
 	ctx context.Context, digest utilflowcontrol.RequestDigest,
 	note func(*flowcontrolv1.FlowSchema, *flowcontrolv1.PriorityLevelConfiguration, string),
@@ -49,8 +50,9 @@ func (c *controller) Handle(
 	c.Interface.Handle(ctx, digest, noteLevel, scaled, countQueued, execute)
 }
 
-// scaleByMemory gives a LIST more seats as memory fills, so that by default three run at once, and then one, instead of six.
-// Upstream estimates at most 1 MB for a LIST from the watch cache, but one of 100,000 CSRs holds 50 MB.
+// scaleByMemory multiplies the seats of a LIST as memory fills. By default six large LISTs run at once; this drops to
+// three at 25% of the memory limit and to one at 50%. Upstream estimates at most 1 MB for a LIST from the watch cache,
+// but a LIST of 100,000 CSRs uses 50 MB.
 func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcontrolrequest.WorkEstimate {
 	if c.memoryUsage == nil {
 		return work
@@ -68,7 +70,7 @@ func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcon
 // would admit too many LISTs just after a restart, when all clients relist.
 type conservativeTracker struct {
 	flowcontrolrequest.StorageObjectCountTracker
-	// alwaysLarge ignores known sizes too, because they can be two minutes old.
+	// alwaysLarge treats a collection as large even if its size is known, because that size can be two minutes old.
 	alwaysLarge bool
 }
 

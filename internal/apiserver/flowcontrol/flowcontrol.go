@@ -19,8 +19,8 @@ import (
 
 // Config configures API Priority and Fairness.
 type Config struct {
-	// MemoryUsage returns the fraction of the memory limit that is in use, and is nil without a limit. With one, every LIST
-	// counts as large, and those of system:masters, which is otherwise exempt, queue in a priority level of their own.
+	// MemoryUsage returns the fraction of the memory limit in use. It is nil if there is no limit. If it is set, every
+	// LIST counts as large, and LISTs by system:masters, normally exempt, queue in a separate priority level.
 	MemoryUsage func() float64
 }
 
@@ -60,9 +60,9 @@ func (c *controller) Run(stop <-chan struct{}) error {
 }
 
 func (c *controller) waitForPolicy(ctx genericapiserver.PostStartHookContext) error {
-	// The only error is a shutdown during startup, and a hook that fails would crash the process.
+	// The poll fails only on shutdown. Ignore the error, because a failing post-start hook would crash the process.
 	_ = wait.PollUntilContextCancel(ctx, 5*time.Millisecond, true, func(context.Context) (bool, error) {
-		// Only levels with queues have this limit, and the controller's initial catch-all level has none.
+		// The limit is positive once the built-in policy applies, because the initial catch-all level has no queues.
 		return c.GetMaxSeats(flowcontrolv1.PriorityLevelConfigurationNameCatchAll) > 0, nil
 	})
 	return nil

@@ -43,7 +43,7 @@ func newFilter(t *testing.T, c Config, reads, writes int, next http.HandlerFunc)
 	return genericfilters.WithPriorityAndFairness(WithWatchSeatTimeout(next), nil, controller, estimator, time.Minute)
 }
 
-// send sends a request for a resource, by default Leases, or for a path that starts with a slash.
+// send sends a request to handler. path is a resource name (leases if empty) or a non-resource URL that starts with a slash.
 func send(ctx context.Context, handler http.Handler, u user.Info, verb, path string) *httptest.ResponseRecorder {
 	info := &request.RequestInfo{IsResourceRequest: !strings.HasPrefix(path, "/"), Path: path, Verb: verb, Resource: cmp.Or(path, "leases")}
 	ctx = request.WithRequestInfo(request.WithUser(ctx, u), info)
@@ -64,7 +64,7 @@ func TestConcurrency(t *testing.T) {
 		reads, writes int
 		user          *user.DefaultInfo
 		verb, path    string
-		// after is when the running requests are counted.
+		// after is how long the test waits before it counts the running requests.
 		after   time.Duration
 		level   string
 		running int32

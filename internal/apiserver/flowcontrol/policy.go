@@ -21,23 +21,23 @@ const (
 
 	// unlimited is the number of seats that selects the exempt priority level.
 	unlimited = 0
-	// maxSeats keeps the shares of a priority level within an int32.
+	// maxSeats caps the seats of a priority level, so that its concurrency shares fit in an int32.
 	maxSeats = 1 << 24
 )
 
-// policy is a complete configuration. One concurrency share is one seat.
+// policy is a complete API Priority and Fairness configuration, in which one concurrency share equals one seat.
 type policy struct {
 	schemas flowcontrolv1.FlowSchemaList
 	levels  flowcontrolv1.PriorityLevelConfigurationList
-	// seats is the sum over all levels.
+	// seats is the total number of seats in all priority levels.
 	seats int
 }
 
-// newPolicy returns the built-in configuration. The first matching schema applies.
+// newPolicy returns the built-in configuration. The first matching flow schema applies.
 //
-// kube-apiserver divides its seats among cluster components, which a standalone server does not have. These levels
-// divide them by verb, so that each in-flight flag limits what its name says, and so that few large LISTs, which hold a
-// copy of their collection, run at once.
+// kube-apiserver divides its seats among cluster components, which a standalone server does not have. This policy
+// divides the seats by verb, so that --max-requests-inflight limits reads and --max-mutating-requests-inflight limits
+// writes. It also lets only a few large LISTs run at once, because each holds a copy of its collection in memory.
 func newPolicy(reads, writes int, limitAdminLists bool) *policy {
 	lists, watches := unlimited, unlimited
 	if reads != unlimited {
@@ -59,7 +59,7 @@ func newPolicy(reads, writes int, limitAdminLists bool) *policy {
 	p.add("watches", watches, requests(everyone, "watch"))
 	p.add("reads", reads, requests(everyone, "get"))
 	p.add("writes", writes, requests(everyone, flowcontrolv1.VerbAll))
-	// No request gets this far, but the controller requires the level.
+	// The schemas above match every request, but the upstream controller requires a catch-all level.
 	p.add(flowcontrolv1.PriorityLevelConfigurationNameCatchAll, 1)
 	return p
 }
@@ -99,7 +99,7 @@ func (p *policy) addLevel(name string, spec flowcontrolv1.PriorityLevelConfigura
 	}
 }
 
-// objectMeta uses the name as the UID: response headers carry only the UID, and there is no API to look it up in.
+// objectMeta uses the name as the UID, because response headers carry only the UID and no API maps it to a name.
 func objectMeta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: name, UID: types.UID(name)}
 }
@@ -108,7 +108,7 @@ func group(name string) flowcontrolv1.Subject {
 	return flowcontrolv1.Subject{Kind: flowcontrolv1.SubjectKindGroup, Group: &flowcontrolv1.GroupSubject{Name: name}}
 }
 
-// requests matches a subject's requests with a verb, for all resources and paths.
+// requests returns a rule that matches the given subject and verb, for all resources and non-resource URLs.
 func requests(subject flowcontrolv1.Subject, verb string) flowcontrolv1.PolicyRulesWithSubjects {
 	verbs, all := []string{verb}, []string{"*"}
 	return flowcontrolv1.PolicyRulesWithSubjects{

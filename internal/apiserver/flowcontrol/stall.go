@@ -41,7 +41,7 @@ func WithStalledListAbort(next http.Handler, flowControl utilflowcontrol.Interfa
 	})
 }
 
-// stallWriter interrupts a Write that is stalled while queued is positive.
+// stallWriter aborts a stalled Write if other LISTs are queued in the same priority level.
 type stallWriter struct {
 	http.ResponseWriter
 	queued          *atomic.Int32
@@ -49,7 +49,7 @@ type stallWriter struct {
 
 	mu    sync.Mutex
 	timer *time.Timer
-	// writing keeps the timer from using the response after the handler has returned.
+	// writing is true during a Write. The timer checks it to avoid using the response after the handler has returned.
 	writing, aborted bool
 }
 

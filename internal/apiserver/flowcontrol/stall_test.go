@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// slowClient accepts a chunk per delay, and ignores write deadlines like a stalled HTTP/2 connection.
+// slowClient takes delay to accept each stallChunk bytes, and ignores write deadlines like a stalled HTTP/2 connection.
 type slowClient struct {
 	http.ResponseWriter
 	delay  time.Duration

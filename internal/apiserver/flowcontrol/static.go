@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// addStaticInformer makes the factory's informer for the type of example serve list, without an API server.
+// addStaticInformer registers an informer for the type of example that serves a fixed list instead of calling an API server.
 func addStaticInformer(factory informers.SharedInformerFactory, example, list runtime.Object) {
 	factory.InformerFor(example, func(kubernetes.Interface, time.Duration) cache.SharedIndexInformer {
 		return cache.NewSharedIndexInformer(staticList{list}, example, 0, cache.Indexers{})
@@ -41,7 +41,7 @@ func (staticList) Watch(metav1.ListOptions) (watch.Interface, error) {
 // IsWatchListSemanticsUnSupported makes the reflector call List instead of waiting for initial events.
 func (staticList) IsWatchListSemanticsUnSupported() bool { return true }
 
-// statusDiscardingClient accepts the controller's only write, the Dangling condition of each FlowSchema.
+// statusDiscardingClient discards the flow controller's only write, which sets the Dangling condition of each FlowSchema.
 type statusDiscardingClient struct {
 	flowcontrolclient.FlowcontrolV1Interface
 	flowcontrolclient.FlowSchemaInterface

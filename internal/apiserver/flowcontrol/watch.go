@@ -11,11 +11,11 @@ import (
 	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
 )
 
-// watchSeatTimeout is well below the 15 s that a request waits in a queue by default.
+// watchSeatTimeout is how long an initializing watch may hold its seats. It is well below the default queue timeout of 15 s.
 const watchSeatTimeout = 5 * time.Second
 
-// WithWatchSeatTimeout releases the seats of a watch that is slow to initialize, and lets it continue. The request timeout
-// does not apply to watches, and out-of-tree storage may never report that one is initialized.
+// WithWatchSeatTimeout releases the seats of a watch that is slow to initialize, without ending the watch. The request
+// timeout does not apply to watches, and out-of-tree storage may never report that a watch is initialized.
 func WithWatchSeatTimeout(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx := r.Context()

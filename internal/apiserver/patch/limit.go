@@ -44,9 +44,9 @@ type patch struct {
 // check returns an API error for a patch that would cost too much.
 func (p *patch) check(object runtime.Object) error {
 	p.checked = true
-	// The patch applies to the requested version, whose fields can differ from the hub's.
+	// The patch applies to the requested API version, whose fields can differ from those of the internal (hub) version.
 	if p.scheme.AllKnownTypes()[p.target] != reflect.TypeOf(object).Elem() {
-		// There is no conversion to a Scale, which is smaller than its parent. The handler reports other failures.
+		// Ignore errors. An object cannot be converted to a Scale, but is larger than it. The handler reports other failures.
 		if converted, err := p.scheme.Convertor.ConvertToVersion(object, p.target.GroupVersion()); err == nil {
 			object = converted
 		}
@@ -54,7 +54,6 @@ func (p *patch) check(object runtime.Object) error {
 	return p.costs.Check(p.kind, p.body.Bytes(), object)
 }
 
-// patchKey is the key of the patch in the context of a request.
 type patchKey struct{}
 
 // Limiter records patches for WithCostLimit.

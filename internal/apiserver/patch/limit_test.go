@@ -23,7 +23,7 @@ import (
 func TestCostDependsOnRequestedVersion(t *testing.T) {
 	t.Parallel()
 	kind := schema.GroupKind{Group: "example.com", Kind: "Thing"}
-	// A number in v1 is a map of that size in v2.
+	// The conversion turns a v1 object with Revision n into a v2 object with n map entries.
 	s := runtime.NewScheme()
 	s.AddKnownTypeWithName(kind.WithVersion("v1"), &appsv1.ControllerRevision{})
 	s.AddKnownTypeWithName(kind.WithVersion("v2"), &corev1.ConfigMap{})

@@ -16,7 +16,7 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 )
 
-// keepAlive is the TCP keep-alive period of k8s.io/apiserver, which cannot set it on a wrapped connection. Go's
+// keepAlive is the TCP keep-alive period that k8s.io/apiserver uses but cannot set on a wrapped connection. Go's
 // default of 15 s would end watches during a short network outage.
 const keepAlive = 3 * time.Minute
 

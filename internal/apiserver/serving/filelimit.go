@@ -20,14 +20,15 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// maxReserve caps each of the two file descriptor reserves. Below the cap, each is an eighth of the open file limit.
+// maxReserve is the maximum number of file descriptors in each of the two reserves of fileLimitListener. Each reserve
+// is an eighth of the open file limit, up to this number.
 const maxReserve = 512
 
 // fileLimitListener keeps connections from using up the file descriptors: etcd exits if it cannot open a file.
 //
-// The highest descriptors are reserved for files, and a connection that gets one is closed. Those just below are reserved
-// for probes and controllers; see WithConnectionLimit. The kernel assigns the lowest free number, so a connection's number
-// accounts for everything that the process has open.
+// The highest descriptor numbers are reserved for files, and a connection that gets such a number is closed. The range
+// below them is reserved for probes and controllers; see WithConnectionLimit. The kernel assigns the lowest free
+// number, so a high number shows that the process has that many descriptors open.
 type fileLimitListener struct {
 	net.Listener
 	logger   klog.Logger
@@ -57,7 +58,7 @@ func (l *fileLimitListener) Accept() (net.Conn, error) {
 	}
 }
 
-// openFileLimit is not cached, because prlimit can change it while the server runs.
+// openFileLimit reads RLIMIT_NOFILE on every call, because prlimit can change it while the server runs.
 func openFileLimit() uint64 {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {

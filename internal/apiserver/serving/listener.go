@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// maxSilent limits the connections that have never sent a request and have been silent for silentAfter. Each uses
-	// about 40 KiB, needs no credentials, and would otherwise stay open for half a minute.
+	// maxSilent is the maximum number of connections that have never sent a request and have been idle for silentAfter.
+	// Each uses about 40 KiB, needs no credentials, and would otherwise stay open for half a minute.
 	maxSilent   = 1000
 	silentAfter = time.Second
 )
@@ -40,9 +40,9 @@ func newTrackingListener(listener net.Listener) *trackingListener {
 type trackedConn struct {
 	net.Conn
 	listener *trackingListener
-	// used is set by the first request.
+	// used is true once the connection has carried a request.
 	used atomic.Bool
-	// waitingSince is the start of the pending Read in Unix nanoseconds, or 0. It is maintained until used is set.
+	// waitingSince is when the pending Read began, in Unix nanoseconds, or 0. It is updated only while used is false.
 	waitingSince atomic.Int64
 }
 
@@ -63,8 +63,8 @@ func (l *trackingListener) Accept() (net.Conn, error) {
 	return c, nil
 }
 
-// closeSilent closes the longest-silent connections beyond maxSilent, and reschedules itself while many are open.
-// Connections that have been used are left to the HTTP server, which closes them gracefully.
+// closeSilent closes the connections that have been silent longest, until maxSilent remain. It reschedules itself while
+// more than maxSilent connections are open. Used connections are left to the HTTP server, which closes them gracefully.
 func (l *trackingListener) closeSilent() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,7 +106,7 @@ func (c *trackedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// LocalAddr implements net.Conn. The address is the only link from a request to its connection.
+// LocalAddr implements net.Conn. The address refers back to c, because a handler has no other way to reach its connection.
 func (c *trackedConn) LocalAddr() net.Addr { return trackedAddr{c.Conn.LocalAddr(), c} }
 
 type trackedAddr struct {
@@ -128,15 +128,15 @@ func WithConnectionTracking(next http.Handler) http.Handler {
 	})
 }
 
-// CloseConnection closes the connection of a request below TLS, which interrupts blocked writes.
+// CloseConnection closes the TCP connection of a request without a TLS shutdown, which interrupts blocked writes.
 func CloseConnection(r *http.Request) {
 	if address, ok := r.Context().Value(http.LocalAddrContextKey).(trackedAddr); ok {
 		_ = address.conn.Close()
 	}
 }
 
-// closeAfter closes all connections when limit has passed since ctx was done, unless stopped is closed first.
-// k8s.io/apiserver waits indefinitely for a response to a client that does not read.
+// closeAfter waits until ctx is done and then for limit, and closes all connections. It returns early if stopped is
+// closed. Without it, k8s.io/apiserver would wait indefinitely to finish a response to a client that does not read.
 func (l *trackingListener) closeAfter(ctx context.Context, limit time.Duration, stopped <-chan struct{}) {
 	select {
 	case <-ctx.Done():
@@ -152,7 +152,7 @@ func (l *trackingListener) closeAfter(ctx context.Context, limit time.Duration, 
 	defer l.mu.Unlock()
 	klog.FromContext(ctx).Error(nil, "Closing connections that are blocking shutdown", "count", len(l.open), "after", limit)
 	for c := range l.open {
-		// Close below TLS, whose close_notify alert would block as well.
+		// Close the TCP connection directly, because sending the TLS close_notify alert would also block.
 		_ = c.Conn.Close()
 	}
 }

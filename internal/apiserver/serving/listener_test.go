@@ -15,7 +15,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// fakeConn records whether it was closed.
 type fakeConn struct {
 	net.Conn
 	closed bool

@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 )
 
-// flushTimeout bounds the final flush. It is enough for a full write buffer at 0.3 Mbit/s.
+// flushTimeout limits the wait for buffered responses at shutdown. It is enough for a full write buffer at 0.3 Mbit/s.
 const flushTimeout = 5 * time.Second
 
 // Config configures Run.
@@ -37,7 +37,7 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 	stopped := make(chan struct{})
 	defer close(stopped)
 	defer buffered.Flush(flushTimeout)
-	// By this time even the last accepted request has timed out.
+	// limit is how long after the start of shutdown even the last accepted request has timed out.
 	limit := max(server.ShutdownDelayDuration, c.PreShutdownTimeout) + server.ShutdownTimeout
 	go listener.closeAfter(ctx, limit, stopped)
 

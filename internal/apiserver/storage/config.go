@@ -34,7 +34,7 @@ type Config struct {
 	Embedded bool
 	// QuotaBytes is the quota for ordinary writes to embedded etcd, whose own quota includes a reserve.
 	QuotaBytes int64
-	// Cached creates storage with a watch cache. Uncached is used for Events and certificate records.
+	// Cached creates storage with a watch cache. Uncached creates storage without one, for Events and IssuedCertificates.
 	Cached, Uncached generic.StorageDecorator
 }
 
@@ -88,8 +88,8 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	return nil
 }
 
-// withoutCache returns the resources that get no watch cache. Those with a TTL and certificate records are too numerous
-// to keep in memory. Revocations have their own mirror, which unlike a watch cache tolerates an unreadable object.
+// withoutCache returns the resources that get no watch cache. Objects with a TTL and IssuedCertificates are too numerous to keep
+// in memory. Revocations have their own in-memory copy, which unlike a watch cache tolerates an unreadable object.
 func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
@@ -102,8 +102,8 @@ func (c Config) withoutCache() map[schema.GroupResource]bool {
 	return resources
 }
 
-// shareStorage gives Kubernetes resources with the same Go type, such as the Events of both groups, the same keys. The first
-// group determines the storage version.
+// shareStorage stores Kubernetes resources with the same Go type, such as core and events.k8s.io Events, under the same
+// etcd keys. The first group determines the storage version.
 func (c Config) shareStorage(factory *serverstorage.DefaultStorageFactory) {
 	first := map[reflect.Type]schema.GroupResource{}
 	for _, group := range c.Served {

@@ -19,7 +19,7 @@ import (
 type restOptionsGetter struct {
 	generic.RESTOptionsGetter
 	cached, uncached generic.StorageDecorator
-	// withoutCache are the resources that have no watch cache.
+	// withoutCache is the set of resources that have no watch cache.
 	withoutCache map[schema.GroupResource]bool
 }
 

@@ -14,8 +14,8 @@ import (
 	encryptionmetrics "k8s.io/apiserver/pkg/server/options/encryptionconfig/metrics"
 )
 
-// applyEncryption loads a static encryption configuration itself, because that is the only way to get its KMS health
-// checks. With automatic reload, k8s.io/apiserver loads the file and its transformers implement the check.
+// applyEncryption loads the encryption configuration here, because that is the only way to get its KMS health checks.
+// With automatic reload it does nothing: k8s.io/apiserver loads the file, and the transformers implement the check.
 func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
 	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
 		return nil
@@ -37,7 +37,7 @@ func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Conf
 	return nil
 }
 
-// addEncryptionChecks skips /livez, because restarting the server does not fix a KMS plugin.
+// addEncryptionChecks adds checks to /healthz and /readyz but not /livez, because a restart does not fix a KMS plugin.
 func addEncryptionChecks(config *genericapiserver.Config, checks ...healthz.HealthChecker) {
 	config.HealthzChecks = append(config.HealthzChecks, checks...)
 	config.ReadyzChecks = append(config.ReadyzChecks, checks...)

@@ -24,7 +24,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// slowStorage takes 30 seconds to respond.
 type slowStorage struct{ storage.Interface }
 
 func (slowStorage) Get(ctx context.Context, _ string, _ storage.GetOptions, _ runtime.Object) error {
@@ -44,7 +43,7 @@ func (s slowStorage) Watch(ctx context.Context, key string, _ storage.ListOption
 	return w, nil
 }
 
-// newFailFast returns a slow storage whose health check gets the time since this call.
+// newFailFast returns a failFastStorage over a slowStorage. Its health check calls check with the time elapsed since this call.
 func newFailFast(check func(elapsed time.Duration) error) failFastStorage {
 	began := time.Now()
 	named := healthz.NamedCheck("etcd", func(*http.Request) error { return check(time.Since(began)) })
@@ -71,7 +70,7 @@ func TestFailFast(t *testing.T) {
 	const s = time.Second
 	for name, test := range map[string]struct {
 		check func(time.Duration) error
-		// took has the durations of consecutive requests.
+		// took is the expected duration of each consecutive request.
 		took        []time.Duration
 		unavailable bool
 	}{
@@ -122,7 +121,7 @@ func TestEtcdTimeoutIs503OnlyDuringAnOutage(t *testing.T) {
 	}
 }
 
-// unreadyCache responds as a watch cache that has lost its watch.
+// unreadyCache responds like a watch cache that has lost its etcd watch.
 type unreadyCache struct{ storage.Interface }
 
 func (unreadyCache) GetList(context.Context, string, storage.ListOptions, runtime.Object) error {

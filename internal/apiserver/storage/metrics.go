@@ -31,7 +31,7 @@ var registeredQuota = sync.OnceValue(func() *quotaCollector {
 	q := &quotaCollector{desc: metrics.NewDesc("pinnace_storage_quota_bytes", "Database size in bytes at which etcd rejects writes. "+
 		"Compare with apiserver_storage_size_bytes.", []string{"storage_cluster_id"}, nil, metrics.ALPHA, "")}
 	legacyregistry.CustomMustRegister(q)
-	prometheus.Unregister(q) // it was also added to the default registry, which etcd.Metrics exports
+	prometheus.Unregister(q) // remove the duplicate in the default registry, which etcd.Metrics exports
 	return q
 })
 

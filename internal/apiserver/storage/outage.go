@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// probeInterval is how long a request is pending before it checks etcd's health.
+	// probeInterval is how long a request may be pending before it triggers an etcd health check.
 	probeInterval = 2 * time.Second
-	// retryInterval is the pause between later checks. It equals the time for which the backend caches a result.
+	// retryInterval is the pause between repeated health checks. It equals the time for which the backend caches a result.
 	retryInterval = time.Second
 	// electionGrace is how long health checks may fail before etcd counts as down. An election takes 1 to 2 s by default.
 	electionGrace = 4 * time.Second
 )
 
-// outageDetector distinguishes an etcd outage from a leader election. All requests share it, so only the first ones in
-// an outage wait for electionGrace.
+// outageDetector distinguishes an etcd outage from a leader election. All requests share one detector, so only the
+// first requests during an outage wait for electionGrace.
 type outageDetector struct {
 	checks []healthz.HealthChecker
 

@@ -27,7 +27,6 @@ import (
 // ShardSelectorParameter is the name of the query parameter.
 const ShardSelectorParameter = "shardSelector"
 
-// selectorErrorKey is the context key of the parse error.
 type selectorErrorKey struct{}
 
 // ShardSelectorFilter moves a malformed shardSelector from the query to an error in the context. All storage must be decorated

@@ -21,7 +21,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// emptyStorage accepts every list and watch.
 type emptyStorage struct{ storage.Interface }
 
 func (emptyStorage) GetList(context.Context, string, storage.ListOptions, runtime.Object) error {

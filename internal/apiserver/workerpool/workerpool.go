@@ -6,7 +6,6 @@ package workerpool
 
 import "time"
 
-// idleTimeout is the time after which an idle worker exits.
 const idleTimeout = time.Second
 
 // Pool is a set of idle workers. Create it with make(Pool): the channel must be unbuffered, so that a send succeeds only

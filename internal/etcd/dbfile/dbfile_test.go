@@ -45,7 +45,7 @@ func newDatabase(t *testing.T) string {
 
 func TestScrubberKeepsOnlyCurrentValues(t *testing.T) {
 	t.Parallel()
-	for _, count := range []int{1, 200} { // an inline bucket; branch and overflow pages
+	for _, count := range []int{1, 200} { // 1 key gives an inline bucket; 200 give branch and overflow pages
 		dir, want := newDatabase(t), map[string]string{}
 		writer, err := NewWriter(dir)
 		require.NoError(t, err)

@@ -30,9 +30,9 @@ import (
 
 const lockTimeout = 5 * time.Second
 
-// Read passes the current value of each matching key in a stopped etcd to visit. A write that is only in the
-// write-ahead log has the highest possible ModRevision. If the files are damaged, Read visits what it can and returns
-// an error. It changes nothing.
+// Read calls visit with the current value of each matching key in a stopped etcd. A write that is only in the
+// write-ahead log is given the highest possible ModRevision. If the files are damaged, Read visits the readable keys
+// and returns an error. It does not modify the files.
 func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue)) error {
 	path := etcddatadir.ToBackendFileName(dir)
 	var applied uint64
@@ -121,7 +121,7 @@ func readLatest(tx *bbolt.Tx, match func(string) bool, visit func(string, *mvccp
 	return nil
 }
 
-// view runs a read-only transaction. bbolt panics on a damaged file; that becomes an error.
+// view runs a read-only transaction. If bbolt panics on a damaged file, view returns an error.
 func view(path string, read func(*bbolt.Tx) error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {

@@ -27,10 +27,10 @@ const (
 	keyField, valueField                             = 1, 5
 )
 
-// Scrubber copies a snapshot of a running etcd, and replaces free pages and the values of superseded revisions with
-// zeros. Both hold deleted objects, and the plaintext of objects that have since been encrypted.
+// Scrubber copies a snapshot of a running etcd. It zeroes free pages and the values of superseded revisions, because
+// both can hold deleted objects, and the plaintext of objects that have since been encrypted.
 //
-// It reads the database file, in which the snapshot's transaction keeps its pages unchanged, so it needs no disk space.
+// It needs no disk space: it inspects the live database file, where the snapshot's transaction keeps the pages unchanged.
 type Scrubber struct {
 	w    io.Writer
 	file *os.File
@@ -40,9 +40,9 @@ type Scrubber struct {
 
 	pageSize int64
 	used     []bool
-	// superseded is ordered by offset.
+	// superseded holds the byte ranges of superseded values, ordered by offset.
 	superseded []span
-	// seen has a digest of each key.
+	// seen holds a digest of each etcd key that the scan has visited.
 	seen map[[16]byte]struct{}
 }
 
@@ -57,7 +57,7 @@ func NewScrubber(w io.Writer, dir string, size int64) (*Scrubber, error) {
 // Close closes the database file.
 func (s *Scrubber) Close() error { return s.file.Close() }
 
-// Write implements io.Writer. The first call must have the first meta page.
+// Write implements io.Writer. The first call must include bbolt's first meta page.
 func (s *Scrubber) Write(p []byte) (int, error) {
 	if s.position == 0 {
 		if err := s.scan(p); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// batchBytes bounds the memory of a transaction.
+// batchBytes is the amount of pending data at which Writer commits a transaction. It bounds memory use.
 const batchBytes = 4 << 20
 
 // Writer appends revisions to a database that has just been restored, and so has nothing in its write-ahead log. It
@@ -35,7 +35,7 @@ func NewWriter(dir string) (*Writer, error) {
 	return &Writer{db: db}, err
 }
 
-// Put stores a value, or deletes the key if it is nil. previous is the key's current revision, or nil if it has none.
+// Put stores value, or deletes the key if value is nil. previous is the key's current revision, or nil if the key is new.
 func (w *Writer) Put(key string, value []byte, previous *mvccpb.KeyValue) {
 	w.batch = append(w.batch, &mvccpb.KeyValue{Key: []byte(key), Value: value, CreateRevision: previous.GetCreateRevision(), Version: previous.GetVersion() + 1})
 	if w.size += len(key) + len(value); w.size >= batchBytes {

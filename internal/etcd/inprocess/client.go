@@ -24,7 +24,7 @@ import (
 // Gate tracks the clients of a server and their calls in flight. It does the draining that a gRPC server would do at
 // shutdown: a call that reaches a closed database panics.
 type Gate struct {
-	// BufferBytes, if positive, bounds the memory of a response. Set it and EntryBytes before the first NewClient.
+	// BufferBytes, if positive, limits the size of a range response. Set it and EntryBytes before the first NewClient.
 	BufferBytes int64
 	// EntryBytes, if positive, bounds the average size of a Raft entry.
 	EntryBytes int64
@@ -60,7 +60,7 @@ func (g *Gate) Close() {
 	g.clients = nil
 	g.mu.Unlock()
 	for client := range clients {
-		_ = client.Close() // only ever context.Canceled
+		_ = client.Close() // the only possible error is context.Canceled
 	}
 	g.calls.Wait()
 }
@@ -91,7 +91,7 @@ func (g *Gate) CloseClient(client *clientv3.Client) {
 	delete(g.clients, client)
 	g.mu.Unlock()
 	if open {
-		_ = client.Close() // only ever context.Canceled
+		_ = client.Close() // the only possible error is context.Canceled
 	}
 }
 
@@ -102,8 +102,8 @@ func (g *Gate) OpenClients() int {
 	return len(g.clients)
 }
 
-// gatedKV passes KV calls through a Gate. Lease and alarm calls need none: they go through Raft, which a stopped server
-// rejects.
+// gatedKV passes KV calls through a Gate. Lease and alarm calls need no gate, because a stopped server rejects their
+// Raft proposals.
 type gatedKV struct {
 	pb.UnimplementedKVServer
 	server pb.KVServer
@@ -120,7 +120,7 @@ func admit[Request, Response any](ctx context.Context, g *Gate, call func(contex
 		return zero, err
 	}
 	defer g.Leave()
-	// Match gRPC: the server itself might serve a read whose context is done.
+	// Fail if the context is done, as gRPC does. The etcd server itself might still serve the read.
 	if err := ctx.Err(); err != nil {
 		var zero Response
 		return zero, err

@@ -13,10 +13,10 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// rangeStep is how many values are read at once. Their sizes are not known beforehand.
+// rangeStep is how many values boundedRange reads at a time. It is small because their sizes are not known beforehand.
 const rangeStep = 8
 
-// paddingKey is never stored.
+// paddingKey is the key that paddedTxn deletes to create no-op Raft entries. It is never stored.
 const paddingKey = "\x01padding"
 
 // boundedRange reads a range, but stops after about Gate.BufferBytes and sets More, so that the caller fetches the rest

@@ -26,7 +26,7 @@ import (
 const (
 	// maxValueBytes is the size limit of an interned value. Larger values rarely repeat.
 	maxValueBytes = 256
-	// maxFieldsBytes is the limit for a managedFields field set, which repeats across a controller's objects.
+	// maxFieldsBytes is the size limit of an interned managedFields field set. Such sets repeat across a controller's objects.
 	maxFieldsBytes = 4 << 10
 	// generationBytes is the size limit of one generation of the pool.
 	generationBytes = 1 << 20
@@ -34,8 +34,8 @@ const (
 	entryOverhead = 300
 )
 
-// Pool holds interned values in two generations. When the young one is full it replaces the old one, which evicts the
-// values that were not used in the meantime. The zero value is ready to use.
+// Pool holds interned values in two generations. When the young generation is full, it replaces the old generation,
+// which evicts the values that were not used in the meantime. The zero value is ready to use.
 type Pool struct {
 	mu         sync.Mutex
 	young, old map[poolKey]reflect.Value // guarded by mu
@@ -43,7 +43,7 @@ type Pool struct {
 	scratch    []byte                    // guarded by mu
 }
 
-// poolKey is the same for two values only if they are equal.
+// poolKey identifies a pooled value. Two values have the same key only if they are equal.
 type poolKey struct {
 	typ   reflect.Type
 	bytes string
@@ -210,7 +210,7 @@ func (p *Pool) Wrap(codec runtime.Codec, decoder etcd3.Decoder) (runtime.Codec, 
 	return watchCodec{codec, p}, listDecoder{decoder, p}
 }
 
-// watchCodec interns watch events, the only thing that the etcd3 store decodes with its codec.
+// watchCodec interns the objects of watch events. The etcd3 store uses its codec to decode nothing else.
 type watchCodec struct {
 	runtime.Codec
 	pool *Pool

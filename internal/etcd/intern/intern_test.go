@@ -135,7 +135,7 @@ func TestOnlyEqualValuesAreShared(t *testing.T) {
 	}
 }
 
-// Out-of-tree kinds may have fields of any type.
+// TestKeysDoNotCollide checks that different values get different pool keys, because out-of-tree kinds may have any field type.
 func TestKeysDoNotCollide(t *testing.T) {
 	parts := []string{"", "a", "b", "c", "\x00", "\x01", "\x01a", strings.Repeat("x", 127), strings.Repeat("x", 128), strings.Repeat("x", maxValueBytes+1)}
 	random := rand.New(rand.NewSource(1))

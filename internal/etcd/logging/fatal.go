@@ -27,7 +27,7 @@ type FatalHook struct {
 	started bool  // guarded by mu
 	err     error // guarded by mu
 
-	// exitOnce blocks later entries until the process exits: a full disk fails several goroutines at once.
+	// exitOnce blocks later fatal log calls until the process exits. A full disk fails several goroutines at once.
 	exitOnce sync.Once
 }
 

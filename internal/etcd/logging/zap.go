@@ -15,7 +15,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// klog verbosities of etcd's levels. Warnings and errors are always logged.
+// The klog verbosity of etcd's info and debug logs. Warnings and errors are always logged.
 const (
 	verbosityInfo  = 4
 	verbosityDebug = 6
@@ -67,7 +67,7 @@ func (c *klogCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
 	case entry.Level > zapcore.ErrorLevel:
 	case entry.Level == zapcore.ErrorLevel && !isFirstStartError(entry.Message, err) && entry.LoggerName != boltLogger,
 		entry.Level == zapcore.WarnLevel && !isExpectedWarning(entry.Message, err):
-		// logr has no warning level, and the command hides Info at the default verbosity.
+		// Log warnings as errors: logr has no warning level, and Info is hidden at the default verbosity.
 		c.logger.Error(err, entry.Message, pairs...)
 	default:
 		if err != nil {
@@ -106,11 +106,11 @@ func isExpectedWarning(message string, err error) bool {
 		"Failed to detect schema version",
 		"Failed to detect storage schema version. Please wait till wal snapshot before upgrading cluster.",
 		"ignored file in WAL directory", // the backup of a torn segment
-		// A client closed.
+		// Logged when a client closes its watch stream.
 		"failed to receive watch request from gRPC stream",
 		"failed to send watch response to gRPC stream",
 		"failed to send watch control response to gRPC stream",
-		// Graceful shutdown.
+		// Logged during a graceful shutdown.
 		"server has stopped; skipping GoAttach",
 		"stopped publish because server is stopping":
 		return true

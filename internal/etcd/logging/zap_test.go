@@ -124,7 +124,7 @@ func TestFatalAfterStartup(t *testing.T) {
 	}
 }
 
-// A full disk fails the WAL and the database at the same time.
+// The hook must exit only once, even though a full disk makes the WAL and the database log fatal errors at the same time.
 func TestConcurrentFatalsExitOnce(t *testing.T) {
 	t.Parallel()
 	ctx, buffer := captureLogs(t, 0)

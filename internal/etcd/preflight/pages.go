@@ -39,8 +39,8 @@ func CheckSnapshot(path string) error {
 	return checkPages(bolt)
 }
 
-// checkPages visits every page that is in use. When etcd opens the database, bbolt does the same in a goroutine whose
-// panic cannot be recovered; so does Tx.Check. Data pages have no checksums, so damage inside an object goes unnoticed.
+// checkPages visits every page that is in use, to find damage before etcd opens the database. bbolt's own scan and Tx.Check run
+// in a goroutine whose panic cannot be recovered. Data pages have no checksums, so damage inside an object goes unnoticed.
 func checkPages(bolt *bbolt.DB) (err error) {
 	if err := readAhead(bolt.Path()); err != nil {
 		return datadir.StripPath(err)
@@ -72,7 +72,7 @@ func checkBucket(name []byte, bucket *bbolt.Bucket) error {
 	lookup := bucket.Cursor()
 	var previous []byte
 	return bucket.ForEach(func(key, value []byte) error {
-		// Iteration ignores the keys in branch pages; the lookup checks those.
+		// Iteration does not read the keys in branch pages, so also look up each key to verify those pages.
 		if found, _ := lookup.Seek(key); bytes.Compare(previous, key) >= 0 || !bytes.Equal(found, key) {
 			return fmt.Errorf("the keys of bucket %.32q are out of order", name)
 		}

@@ -29,12 +29,12 @@ import (
 )
 
 const (
-	// minFreeBytesFirstStart covers two preallocated WAL segments and a database.
+	// minFreeBytesFirstStart is the free space required for the first startup: two preallocated WAL segments and a database.
 	minFreeBytesFirstStart = 2*64_000_000 + 16<<20
 	// MinFreeBytes is the free space required for a restart: etcd exits at the first failed write.
 	MinFreeBytes = 16 << 20
 
-	// boltInitialPages is the size of a new database.
+	// boltInitialPages is the number of pages in a new bbolt database.
 	boltInitialPages = 4
 )
 
@@ -137,7 +137,7 @@ func (c *Checker) checkFreeSpace(need uint64) error {
 	return nil
 }
 
-// discardUnfinished removes a member directory in which nothing was ever acknowledged.
+// discardUnfinished removes the member directory of an etcd that never acknowledged a write.
 func (c *Checker) discardUnfinished() error {
 	if _, err := os.Stat(etcddatadir.ToMemberDir(c.Dir)); errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -188,7 +188,7 @@ func (c *Checker) readDatabase() (database, error) {
 	return db, nil
 }
 
-// readMeta reads etcd's meta bucket. bbolt panics on a corrupt file; that becomes an error.
+// readMeta reads etcd's meta bucket. If bbolt panics on a corrupt file, readMeta returns an error.
 func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {

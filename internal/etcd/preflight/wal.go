@@ -41,7 +41,7 @@ type walState struct {
 	// visit, if set, receives each entry.
 	visit func(*raftpb.Entry)
 
-	// emptySegment is a segment without records. No crash leaves one: etcd syncs the header before it names the file.
+	// emptySegment names a segment without records. A crash cannot cause this: etcd syncs the header before it names the file.
 	emptySegment string
 	// damage is nil if the WAL is intact.
 	damage *walDamage
@@ -75,7 +75,7 @@ func readWAL(dir string, names []string, detectLegacy bool) (*walState, error) {
 	return (&walState{detectLegacy: detectLegacy}).read(dir, names)
 }
 
-// ReadLog calls visit for each request in the WAL after index applied. It returns an error if any may be missing.
+// ReadLog calls visit for each request in the WAL after index applied. It returns an error if requests may be missing.
 func ReadLog(dir string, applied uint64, visit func(*etcdserverpb.InternalRaftRequest)) error {
 	names, err := walNames(dir)
 	if err != nil {
@@ -119,7 +119,7 @@ func (s *walState) read(dir string, names []string) (*walState, error) {
 	return s, nil
 }
 
-// readSegment reads one segment. The checksum is cumulative: it takes the value so far and returns the new one.
+// readSegment reads one WAL segment. It takes the cumulative checksum of the earlier segments and returns the updated checksum.
 func (s *walState) readSegment(path string, crc uint32, last bool) (uint32, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -160,7 +160,6 @@ func checksumError(err error) error {
 	return fmt.Errorf("%w: %w", walpb.ErrCRCMismatch, err)
 }
 
-// applyRecord updates the state from one record.
 func (s *walState) applyRecord(decoder wal.Decoder, record *walpb.Record) error {
 	switch record.GetType() {
 	case wal.CrcType:
@@ -226,7 +225,7 @@ func (s *walState) setDamage(file *os.File, offset int64, err error) error {
 // seekData is Linux's SEEK_DATA from lseek(2). It skips preallocated space that was never written.
 const seekData = 3
 
-// nonZeroFrom returns the offset of the first byte that is not zero at or after an offset, -1 when there is none.
+// nonZeroFrom returns the offset of the first nonzero byte at or after offset, or -1 if there is none.
 func nonZeroFrom(file *os.File, offset int64) (int64, error) {
 	buffer := make([]byte, 64<<10)
 	for {
@@ -278,7 +277,7 @@ func committedBeyond(file *os.File, offset int64) (uint64, error) {
 // maxStateFrame is an upper bound on the length of a HardState record.
 const maxStateFrame = 128
 
-// commitOfFrame returns the committed index of the frame at the start of data, 0 if there is no hard state there.
+// commitOfFrame returns the commit index in the WAL frame at the start of data, or 0 if the frame is not a HardState record.
 func commitOfFrame(data []byte) uint64 {
 	// The low 56 bits are the length; the top byte encodes the padding.
 	length := binary.LittleEndian.Uint64(data) &^ (0xff << 56)

@@ -13,7 +13,7 @@ const (
 	// upstreamPeriod is progressRequestPeriod in k8s.io/apiserver/pkg/storage/cacher/progress. No other timer of the
 	// watch cache has this duration.
 	upstreamPeriod = 100 * time.Millisecond
-	// shortPeriod replaces it. Requests are sent only while a read is waiting.
+	// shortPeriod replaces upstreamPeriod. The cache sends progress requests only while a read is waiting.
 	shortPeriod = 2 * time.Millisecond
 )
 

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// streamPerWatch gives each of a watch cache's watches its own etcd stream. On a shared stream, a new watch can receive
-// a progress notification meant for its predecessor ahead of its own backlog. The cache would then consider itself
-// fresh, and would skip that backlog if the watch failed.
+// streamPerWatch opens a separate etcd stream for each watch that a watch cache starts. On a shared stream, a new watch
+// can receive a progress notification meant for the previous watch before it receives its own backlog of events. The
+// cache would then consider itself up to date, and would skip those events if the watch failed.
 type streamPerWatch struct {
 	storage.Interface
 	lastID atomic.Int64
@@ -44,8 +44,8 @@ func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.Lis
 	return stopNotifyingWatch{w, func() { s.current.CompareAndSwap(id, 0) }}, nil
 }
 
-// RequestWatchProgress implements storage.Interface. It does nothing without an open watch, because the request would
-// open a stream that lives as long as the client. That can still happen if the watch fails concurrently.
+// RequestWatchProgress implements storage.Interface. It does nothing without an open watch, because the request would open a
+// stream that stays open until the client closes. Such a stream can still be opened if the watch fails concurrently.
 func (s *streamPerWatch) RequestWatchProgress(ctx context.Context) error {
 	id := s.current.Load()
 	if id == 0 {
@@ -54,7 +54,6 @@ func (s *streamPerWatch) RequestWatchProgress(ctx context.Context) error {
 	return s.Interface.RequestWatchProgress(withStream(ctx, id))
 }
 
-// stopNotifyingWatch calls onStop when it is stopped.
 type stopNotifyingWatch struct {
 	watch.Interface
 	onStop func()

@@ -71,7 +71,7 @@ const (
 	PKCS8 KeyFormat = iota
 	// SEC1 encodes ECDSA keys as SEC 1, and other keys as PKCS #8.
 	SEC1
-	// Traditional is SEC1, except that it encodes RSA keys as PKCS #1, like "openssl pkey -traditional".
+	// Traditional is like SEC1, but encodes RSA keys as PKCS #1, as "openssl pkey -traditional" does.
 	Traditional
 )
 

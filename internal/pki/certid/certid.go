@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// MaxSerialDigits exceeds the 40 digits that RFC 5280 allows, because some CAs ignore that limit.
+	// MaxSerialDigits is the maximum number of hex digits in a serial number. RFC 5280 allows 40, but some CAs exceed that.
 	MaxSerialDigits = 128
-	// minUniqueDigits is the length from which a serial number is presumed to be random, and so unique across CAs.
+	// minUniqueDigits is the number of digits from which a serial number is presumed to be random, and so unique across CAs.
 	minUniqueDigits = 16
 )
 

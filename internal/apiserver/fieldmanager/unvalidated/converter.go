@@ -23,12 +23,12 @@ import (
 // Converter is a managedfields.TypeConverter that does not validate typed objects. Create it with New.
 type Converter struct {
 	managedfields.TypeConverter
-	// types holds an empty value, which carries the schema, for each kind that needs no validation.
+	// types maps each kind that needs no validation to an empty TypedValue, which provides the schema of that kind.
 	types map[schema.GroupVersionKind]*typed.TypedValue
 }
 
-// New wraps upstream. objects has an empty object of each kind, with apiVersion and kind set. Kinds whose Go type can violate
-// the schema are still validated.
+// New returns a Converter that wraps upstream. objects holds an empty object of each kind, with apiVersion and kind
+// set. Kinds whose Go type can violate the schema are still validated.
 func New(upstream managedfields.TypeConverter, objects map[schema.GroupVersionKind]runtime.Object) (*Converter, error) {
 	c := &Converter{TypeConverter: upstream, types: map[schema.GroupVersionKind]*typed.TypedValue{}}
 	for kind, object := range objects {

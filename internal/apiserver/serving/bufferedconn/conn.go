@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// bufferSize is the amount of pending data at which Write blocks. As much again may be in a system call.
+	// bufferSize is the number of pending bytes at which Write blocks. The bytes that are being sent do not count.
 	bufferSize = 64 << 10
 	// lingerTimeout is how long a client may take to receive pending data after Close.
 	lingerTimeout = time.Minute
 )
 
-// conn sends from a separate goroutine. Everything written until that goroutine is scheduled goes out together.
+// conn is a net.Conn that buffers writes. A separate goroutine sends all buffered data in one batch.
 //
 // A send error is returned by the next Write. The write deadline applies to waiting for buffer space.
 type conn struct {
@@ -33,7 +33,7 @@ type conn struct {
 	// full is true while a Write waits for buffer space.
 	full     bool
 	deadline time.Time
-	// err, once set, fails every Write.
+	// err, once set, is returned by every later Write.
 	err error
 	// closed is set by Close. lingers is true if the sending goroutine must close the underlying connection when it
 	// finishes.
@@ -177,7 +177,7 @@ func (c *conn) Close() error {
 		return c.Conn.Close()
 	}
 	now := time.Now()
-	// These fail only on a broken connection, which also stops the sender.
+	// These calls fail only on a broken connection, which also stops the sending goroutine.
 	_, _ = c.SetReadDeadline(now), c.Conn.SetWriteDeadline(now.Add(lingerTimeout))
 	return nil
 }

@@ -17,14 +17,14 @@ type goawayConn struct {
 	*tls.Conn
 
 	mu sync.Mutex
-	// header is the partial header of the current frame. remaining counts its unwritten payload bytes.
+	// header holds the bytes written so far of the current frame's header. remaining counts the unwritten payload bytes.
 	header    []byte
 	remaining int
 	// started is set after the initial SETTINGS frame. continued is set while a header block is incomplete.
 	started, continued bool
-	// requested asks for a GOAWAY at the next frame boundary.
+	// requested is true if a GOAWAY should be sent at the next frame boundary.
 	requested bool
-	// sent is set after any GOAWAY. A later one must not raise the last stream ID.
+	// sent is true once any GOAWAY has been sent. None is inserted after that, because it could raise the last stream ID.
 	sent bool
 }
 
@@ -83,7 +83,7 @@ func (c *goawayConn) sendGoAway() error {
 	const payload, noError = 8, 0
 	frame := make([]byte, 0, frameHeaderLen+payload)
 	frame = append(frame, 0, 0, payload, byte(http2.FrameGoAway), 0, 0, 0, 0, 0)
-	// The maximum last stream ID accepts every stream that is in flight.
+	// Send the highest possible last stream ID, which tells the client that all in-flight streams will be served.
 	frame = binary.BigEndian.AppendUint32(frame, math.MaxInt32)
 	frame = binary.BigEndian.AppendUint32(frame, noError)
 	_, err := c.Conn.Write(frame)

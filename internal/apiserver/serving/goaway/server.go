@@ -35,8 +35,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// minAge is the age below which a connection is not rebalanced. Each GOAWAY can fail a request that Go's client has
-// assigned to the connection but not yet sent (golang/go#62450).
+// minAge is the minimum age of a connection before it gets a GOAWAY for load balancing. Each GOAWAY can fail a request
+// that Go's client has assigned to the connection but not yet sent (golang/go#62450).
 const minAge = time.Minute
 
 // shutdownTimeout is how long clients get to read the end of their watches.
@@ -63,13 +63,13 @@ type Server struct {
 	open map[*goawayConn]struct{}
 }
 
-// New takes over the listener of generic, which must not be running yet. Connections are drained halfway through the
-// shutdown delay, when new ones should no longer arrive. Certificates are reloaded until ctx is done.
+// New takes over the listener of generic, which must not be running yet. The Server drains connections halfway through
+// the shutdown delay, when new connections should no longer arrive. It reloads certificates until ctx is done.
 func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Config) (*Server, error) {
 	info := generic.SecureServingInfo
 	s := &Server{listener: info.Listener, chance: c.Chance, minAge: minAge, open: map[*goawayConn]struct{}{}}
 	if c.FrontProxyCA != nil {
-		// This only decides whether a connection stays open, so any name signed by the CA is enough.
+		// This authenticator only decides whether a connection stays open, so it accepts any certificate from the CA.
 		anyName := requestx509.UserConversionFunc(func([]*x509.Certificate) (*authenticator.Response, bool, error) { return nil, true, nil })
 		s.frontProxy = requestx509.NewDynamic(c.FrontProxyCA.VerifyOptions, anyName)
 	}

@@ -84,7 +84,7 @@ const (
 	namespaceBody   = `{"metadata":{"generateName":"a-"}}`
 )
 
-// Clients that are rebalanced reconnect without losing a request.
+// TestRebalance checks that clients that receive a load-balancing GOAWAY reconnect without losing a request.
 func TestRebalance(t *testing.T) {
 	t.Parallel()
 	_, client, loopback := start(t, 1, nil)
@@ -105,7 +105,7 @@ func TestRebalance(t *testing.T) {
 	clients.Wait()
 }
 
-// Draining a connection while its clients are sending loses no request.
+// TestDrain checks that no request is lost when a connection is drained while its clients are sending requests.
 func TestDrain(t *testing.T) {
 	t.Parallel()
 	s, client, loopback := start(t, 0, nil)

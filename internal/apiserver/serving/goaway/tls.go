@@ -39,7 +39,7 @@ func tlsConfig(ctx context.Context, info *genericapiserver.SecureServingInfo) *t
 	return config
 }
 
-// errorLog adapts http.Server.ErrorLog to klog. Handshake errors are verbose, because TCP probes cause them.
+// errorLog adapts http.Server.ErrorLog to klog. It logs TLS handshake errors only at -v=5, because TCP probes cause them.
 type errorLog struct{ klog.Logger }
 
 // Write implements io.Writer.

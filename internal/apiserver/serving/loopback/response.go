@@ -30,7 +30,7 @@ func (b *responseBuffer) Write(p []byte) (int, error) {
 	return b.body.Write(p)
 }
 
-// response returns what was written. The handler must have returned.
+// response returns the buffered response. Call it only after the handler has returned.
 func (b *responseBuffer) response(r *http.Request) *http.Response {
 	b.WriteHeader(http.StatusOK)
 	return &http.Response{

@@ -22,8 +22,8 @@ import (
 // Router decides which loopback requests are served in process. The zero value sends all of them over the network.
 type Router struct {
 	server atomic.Pointer[server]
-	// serving is set by the first response from the network. Until then the audit backend and the routes may not be
-	// ready, and a request waits in the listener's backlog.
+	// serving is true once a request over the network has received a response. Until then the audit backend and the
+	// routes may not be ready, so requests use the network and wait in the listener's backlog.
 	serving atomic.Bool
 }
 
@@ -31,14 +31,14 @@ type server struct {
 	handler http.Handler
 	timeout time.Duration
 	workers workerpool.Pool
-	// inFlight holds the requests that shutdown waits for.
+	// inFlight counts the requests that shutdown waits for.
 	inFlight interface {
 		Add(delta int) error
 		Done()
 	}
 }
 
-// Attach serves requests with authorized, which must be the handler that is passed to DefaultBuildHandlerChain.
+// Attach enables in-process serving. authorized must be the handler that is passed to DefaultBuildHandlerChain.
 func (r *Router) Attach(authorized http.Handler, config *genericapiserver.Config) {
 	r.server.Store(&server{
 		handler: buildChain(authorized, config), timeout: config.RequestTimeout, workers: make(workerpool.Pool), inFlight: config.NonLongRunningRequestWaitGroup,
@@ -93,8 +93,8 @@ func needsNetwork(r *http.Request) bool {
 	return r.URL.Query().Has("watch")
 }
 
-// serve returns when the caller cancels or the request times out, even if the handler is blocked, for example by an
-// audit backend.
+// serve handles r in process. It returns when the caller cancels or the request times out, even if the handler is
+// blocked, for example by an audit backend.
 func (s *server) serve(r *http.Request) (*http.Response, error) {
 	caller := r.Context()
 	//nolint:forbidigo // the caller's user, audit event and other values must not carry over

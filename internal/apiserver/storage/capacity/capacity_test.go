@@ -67,7 +67,7 @@ func TestPriority(t *testing.T) {
 	}
 }
 
-// fakeDatabase has one MiB in use after compaction.
+// fakeDatabase is a Database whose usage drops to 1 MiB when it is compacted.
 type fakeDatabase struct {
 	status       etcd.Status
 	defragmented bool
@@ -111,7 +111,7 @@ func TestQuota(t *testing.T) {
 	}
 }
 
-// This test fails if k8s.io/apiserver changes the fields that history uses, or their meaning.
+// This test fails if k8s.io/apiserver changes the unexported fields that the history type accesses, or their meaning.
 func TestTrimHistory(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

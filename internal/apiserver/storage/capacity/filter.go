@@ -23,16 +23,16 @@ import (
 const (
 	// Requests for objects of up to smallBytes are limited only by API Priority and Fairness.
 	smallBytes = 8 << 10
-	// readCopies and writeCopies are how many copies of an object a request holds at its peak.
+	// readCopies and writeCopies are the peak numbers of copies of an object that a read or a write request holds in memory.
 	readCopies, writeCopies = 5, 12
-	// maxBodyBytes is assumed for a body of unknown length.
+	// maxBodyBytes is the size that is assumed for a request body of unknown length.
 	maxBodyBytes = 3 << 20
-	// queuedBodyBytes is what HTTP/2 buffers for a request that is not being read.
+	// queuedBodyBytes is how many bytes of its body the HTTP/2 server buffers while a request is queued.
 	queuedBodyBytes = 256 << 10
 	queueTimeout    = 15 * time.Second
 )
 
-// Shares of the Go memory limit. They are in millionths rather than bytes, because the limit can change.
+// These budgets are fractions of the Go memory limit, in millionths. They are not in bytes, because the limit can change.
 const (
 	whole             = 1_000_000
 	requestsShare     = whole / 5
@@ -48,7 +48,7 @@ type account struct {
 	requests        *semaphore.Weighted
 	queued, watches *semaphore.Weighted
 	openWatches     atomic.Int64
-	// references is guarded by the mutex of accounts.
+	// references counts the requests that use this account. It is guarded by accounts.mu.
 	references int
 }
 
@@ -84,7 +84,7 @@ func (a *accounts) close(user string) {
 type requestState struct {
 	account *account
 	format  listFormat
-	// response is the memory that is reserved for encoding a list.
+	// response is the number of bytes reserved for encoding the list response.
 	response atomic.Int64
 }
 
@@ -152,7 +152,7 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 	return g.acquire(r.Context(), user, copies*size)
 }
 
-// acquire waits for size bytes of the memory for requests in flight.
+// acquire waits until it can reserve size bytes from the memory budget for in-flight requests.
 func (g *Guard) acquire(ctx context.Context, user *account, size int64) (release func(), _ error) {
 	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher/store"
 )
 
-// minCapacity is the smallest capacity that k8s.io/apiserver uses.
+// minCapacity is the smallest number of events that k8s.io/apiserver allocates for a watch cache's history.
 const minCapacity = 100
 
 // history is a watch cache's ring buffer of past events. k8s.io/apiserver limits it to between 100 and 102,400 events
@@ -24,7 +24,7 @@ type history struct {
 	// events is a slice of pointers. Event number i is at i modulo capacity, for start <= i < end.
 	events               reflect.Value
 	capacity, start, end *int
-	// incomplete makes watches from before start fail with 410.
+	// incomplete, if true, makes a watch fail with 410 Gone if it needs events older than start.
 	incomplete *bool
 
 	// trimmed is the value of end at the last trim.
@@ -64,8 +64,8 @@ func inspect(event reflect.Value) (size int64, version uint64) {
 	return objectBytes + referencedSize(field(event, "Object")) + referencedSize(field(event, "PrevObject")), field(event, "ResourceVersion").Uint()
 }
 
-// trim drops the oldest events, as the watch cache does when the buffer is full, until the rest fits in keep bytes. The
-// newest always stays, because it marks the resource version from which watches can start.
+// trim drops the oldest events, as the watch cache does when the buffer is full, until the rest fit in keep bytes. The
+// newest event always stays, because it marks the resource version from which watches can start.
 func (h *history) trim(keep int64) {
 	h.lock.Lock()
 	defer h.lock.Unlock()

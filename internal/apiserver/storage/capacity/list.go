@@ -30,7 +30,7 @@ const (
 const (
 	// bufferCopies is how many copies of a list exist while it is encoded in memory.
 	bufferCopies = 8
-	// One page of a resource without a watch cache may use 1/pageShare of the memory limit.
+	// A list page of a resource without a watch cache may use at most 1/pageShare of the memory limit.
 	pageShare = 32
 )
 
@@ -96,7 +96,7 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	return nil
 }
 
-// anyConversion accepts conversions such as to a Table, as the endpoints do.
+// anyConversion allows response conversions, such as to a Table, in content negotiation, as the real endpoints do.
 type anyConversion struct {
 	negotiation.EndpointRestrictions
 }
@@ -117,7 +117,7 @@ func chooseFormat(r *http.Request, s runtime.NegotiatedSerializer) listFormat {
 	}
 	options, info, err := negotiation.NegotiateOutputMediaType(r, s, anyConversion{negotiation.DefaultEndpointRestrictions})
 	if err != nil {
-		return streamed // the endpoint reports it
+		return streamed // the endpoint reports the error
 	}
 	isTable := options.Convert != nil && options.Convert.Kind == "Table"
 	pretty := info.Serializer.Identifier() != options.Accepted.Serializer.Identifier()

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
-// Percentages of the Go memory limit. Above the ceiling of ordinary writes there must be space for requests in flight,
-// for garbage, and for loading everything at the next startup.
+// Thresholds in percent of the Go memory limit: for trimming watch cache histories, and for rejecting each priority. The memory
+// above ordinaryPercent is needed for in-flight requests, garbage, and loading all objects at the next startup.
 const (
 	trimPercent        = 40
 	ordinaryPercent    = 55
@@ -25,11 +25,11 @@ const (
 )
 
 const (
-	// objectBytes approximates what caches and etcd's index add to each object and to each event.
+	// objectBytes approximates the memory overhead of each object and each event in the caches and in etcd's index.
 	objectBytes = 2 << 10
 	// Each watch cache keeps 1/historyShare of the memory limit as history when it is trimmed.
 	historyShare = 256
-	// remeasurePeriod is how often resources that had large objects are checked for them again.
+	// remeasurePeriod is how often the size of the largest object is measured again for resources that had large objects.
 	remeasurePeriod = 30 * time.Second
 )
 
@@ -103,8 +103,8 @@ func (m *memorySource) refusal(used, ceiling int64) error {
 		"Delete objects, close watches, or raise the limit", used>>20, gctuner.DescribeLimit(), ceiling>>20)
 }
 
-// Run keeps the histories of the watch caches short until ctx is done. They also grow without requests to this server,
-// from the writes of other replicas.
+// Run trims the event histories of the watch caches until ctx is done. Trimming cannot rely on requests to this server,
+// because the writes of other replicas also grow the histories.
 func (g *Guard) Run(ctx context.Context) {
 	if g.memory == nil {
 		return

@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	// readPeriod is the age at which a reading is replaced. It exceeds etcd's commit interval of 100 ms.
+	// readPeriod is how long a usage measurement is reused. It exceeds etcd's commit interval of 100 ms.
 	readPeriod = 200 * time.Millisecond
 	// reclaimWait bounds how long a request waits for space to be reclaimed.
 	reclaimWait = 20 * time.Second
-	// reclaimPause is the pause after reclaiming, as a multiple of its duration.
+	// After each reclaim, the meter pauses for reclaimPause times as long as the reclaim took.
 	reclaimPause = 3
 	// reclaimValidity is how long to skip further reclaims if this server has written nothing since the last one.
 	reclaimValidity = time.Second
@@ -28,7 +28,7 @@ const (
 // reading is one measurement of a limited resource, in bytes.
 type reading struct {
 	used int64
-	// ceilings is the usage up to which each priority is admitted. Zero means no limit.
+	// ceilings holds, for each priority, the usage above which requests are rejected. Zero means no limit.
 	ceilings [priorities]int64
 	// stale is true if usage has not been measured since the previous reading.
 	stale bool
@@ -36,7 +36,7 @@ type reading struct {
 
 // source is a limited resource: process memory or etcd space.
 type source interface {
-	// read returns false if the state is unknown. It may be called concurrently.
+	// read measures the usage. It returns false if the usage is unknown. It may be called concurrently.
 	read(ctx context.Context) (reading, bool)
 	// reclaim frees as much as possible, so that the next reading is exact. It is not called concurrently.
 	reclaim(ctx context.Context)
@@ -54,12 +54,12 @@ type meter struct {
 	mu     sync.Mutex
 	last   reading
 	readAt time.Time
-	// Admitted bytes count as inFlight until the request ends, then as recent until the next reading, and then as
-	// previous until the reading after that.
+	// These count admitted bytes that a reading may not include yet. Bytes move from inFlight to recent when the
+	// request ends, to previous at the next reading, and are dropped at the reading after that.
 	inFlight, recent, previous int64
-	// reclaimed is closed after the next reclaim that has not started yet. It is nil if none is scheduled.
+	// reclaimed is closed when the scheduled reclaim finishes. It is nil unless a reclaim is waiting to start.
 	reclaimed chan struct{}
-	// reclaimedAt is when the last reclaim ended. It is zero if changes has increased since that reclaim started.
+	// reclaimedAt is when the last reclaim ended, or zero if a write has completed since it began. changes counts writes.
 	reclaimedAt time.Time
 	changes     uint64
 
@@ -67,7 +67,7 @@ type meter struct {
 	reclaiming sync.Mutex
 }
 
-// tryAdmit is admit without reclaiming.
+// tryAdmit is like admit, but returns false instead of reclaiming space.
 func (m *meter) tryAdmit(ctx context.Context, size int64, p priority) bool {
 	m.refresh(ctx)
 	_, _, ok := m.take(size, p)
@@ -92,7 +92,7 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	return nil
 }
 
-// done ends a reservation, of which kept bytes remain in use. A deletion calls it with zeros.
+// done releases a reservation of size bytes, of which kept bytes remain in use. After a deletion, call done(0, 0).
 func (m *meter) done(size, kept int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -134,8 +134,8 @@ func (m *meter) refresh(ctx context.Context) {
 	}
 }
 
-// scheduleReclaim returns a channel that is closed after a reclaim that starts later than this call, and therefore sees
-// all earlier deletions. It returns nil if the last one is still valid.
+// scheduleReclaim schedules a reclaim and returns a channel that is closed when it finishes. The reclaim starts after this call,
+// so it sees all earlier deletions. The result is nil if the last reclaim is still valid (see reclaimValidity).
 func (m *meter) scheduleReclaim(ctx context.Context) <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()

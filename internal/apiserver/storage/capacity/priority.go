@@ -18,21 +18,21 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// priority ranks requests when space is low; the lowest is rejected first. Users who can only edit objects cannot make
-// essential requests, so they cannot exhaust the space reserved for them.
+// priority ranks requests when space is low; the lowest priority is rejected first. Users who can only edit objects
+// cannot make essential requests, so they cannot exhaust the space that is reserved for such requests.
 type priority int
 
 const (
-	// ordinary writes add data.
+	// ordinary is the priority of writes that add data.
 	ordinary priority = iota
-	// maintenance covers reads, and the writes that deletion and leader election need.
+	// maintenance is the priority of reads, and of the writes that deletion and leader election need.
 	maintenance
-	// essential writes revoke certificates, rotate CAs and keep the server running.
+	// essential is the priority of writes that revoke certificates, rotate CAs or keep the server running.
 	essential
 	priorities
 )
 
-// maxLeaseBytes is ample for a Lease that is used for leader election.
+// maxLeaseBytes is the size of the largest Lease that gets maintenance priority. It is ample for leader election.
 const maxLeaseBytes = 4 << 10
 
 // priorityOf classifies the write of obj. old is nil if obj is created.
@@ -66,7 +66,7 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	if object, ok := old.(metav1.Object); ok { // the storage has already cleared obj's resource version
 		oldSize -= int64(len(object.GetResourceVersion()))
 	}
-	// Removing a finalizer or an owner shrinks an object. The garbage collector also clears blockOwnerDeletion.
+	// Allow cleanup: removing a finalizer or an owner shrinks an object, and clearing blockOwnerDeletion keeps its size.
 	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && isServer(ctx) || isLease && size <= maxLeaseBytes {
 		return maintenance
 	}

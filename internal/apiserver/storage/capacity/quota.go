@@ -15,17 +15,17 @@ import (
 )
 
 const (
-	// entryBytes approximates what etcd stores besides a value: its key, its revisions and unused parts of pages.
+	// entryBytes approximates etcd's overhead for each stored value: the key, the revisions and unused parts of pages.
 	entryBytes = 512
-	// maxEntryBytes exceeds the largest value that etcd accepts.
+	// maxEntryBytes is an upper bound on the size of a value that etcd accepts.
 	maxEntryBytes = 2 << 20
 
 	statusTimeout      = 500 * time.Millisecond
 	maintenanceTimeout = 10 * time.Minute
 	// externalPause is the minimum time between compactions of an external etcd, because each one affects all replicas.
 	externalPause = 3 * time.Second
-	// recompactAfter is how soon an unchanged database may be compacted again. A running backup can keep the first
-	// compaction from freeing pages.
+	// recompactAfter is the minimum time before an unchanged database is compacted again. A second compaction can help,
+	// because a running backup can keep the first one from freeing pages.
 	recompactAfter = 10 * time.Second
 )
 
@@ -53,7 +53,7 @@ type quotaSource struct {
 	compactedAt time.Time
 }
 
-// limits returns the ceiling of ordinary writes, and the space between that and etcd's quota.
+// limits returns the database size at which ordinary writes are rejected, and the space between that size and etcd's quota.
 func (q *quotaSource) limits(status etcd.Status) (ceiling, reserve int64) {
 	quota := status.QuotaBytes
 	if quota == 0 && q.QuotaBytes >= etcd.MinQuotaBackendBytes { // an old etcd does not report it
@@ -82,7 +82,7 @@ func (q *quotaSource) read(ctx context.Context) (reading, bool) {
 		return reading{}, false
 	}
 	ceiling, reserve := q.limits(status)
-	// etcd's quota applies to the file, including its free pages. Those may take half of the reserve.
+	// etcd's quota applies to the whole file, so free pages count as used once they exceed half of the reserve.
 	used := max(status.InUseBytes, status.DatabaseBytes-reserve/2)
 	if isAlarmed(status) {
 		used = max(used, ceiling+reserve)

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// heapSize estimates the memory of an API object, which can be many times its encoded size. Shared values count each time.
+// heapSize estimates the memory of an API object, which can be many times its encoded size. Shared values are counted repeatedly.
 func heapSize(object any) int64 { return referencedSize(reflect.ValueOf(object)) }
 
-// referencedSize returns the size of what v refers to, without v itself.
+// referencedSize returns the bytes that v references through pointers, strings, slices and maps, excluding v itself.
 func referencedSize(v reflect.Value) (size int64) {
 	switch v.Kind() {
 	case reflect.String:
@@ -34,7 +34,7 @@ func referencedSize(v reflect.Value) (size int64) {
 			size += referencedSize(entry.Key()) + referencedSize(entry.Value())
 		}
 	case reflect.Struct:
-		if v.Type() != reflect.TypeFor[time.Time]() { // its location is shared
+		if v.Type() != reflect.TypeFor[time.Time]() { // a time.Time points only to a shared Location
 			for i := range v.NumField() {
 				size += referencedSize(v.Field(i))
 			}

@@ -26,7 +26,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
-// maxTransientBytes limits Events if there is a memory limit. They have no watch cache, so each watch queues its own copies.
+// maxTransientBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
+// watch queues its own copies.
 const maxTransientBytes = 64 << 10
 
 // Config configures a Guard.
@@ -47,10 +48,10 @@ type Guard struct {
 	// memory is nil, and the fields below are unused, if the process has no memory limit.
 	memory *meter
 	heap   memorySource
-	// requests is the memory for requests in flight.
+	// requests is the memory budget for in-flight requests.
 	requests *semaphore.Weighted
 	accounts accounts
-	// largest maps each schema.GroupResource to guardedStorage.largest.
+	// largest maps each schema.GroupResource to the size of its largest object (guardedStorage.largest).
 	largest sync.Map
 }
 
@@ -67,7 +68,7 @@ func New(config Config) *Guard {
 	return g
 }
 
-// Decorate applies the limits to the storage of a backend's decorator.
+// Decorate returns a decorator that enforces the Guard's limits on each storage that decorate creates.
 func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
 	return func(
 		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
@@ -99,8 +100,8 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 	}
 }
 
-// guardedStorage wraps a storage and also acts as its value.Transformer. As the wrapper it sees the objects. As the
-// transformer it sees their stored size, and is skipped for no-op updates.
+// guardedStorage wraps a storage and is also its value.Transformer. The wrapper methods see the objects. The
+// transformer methods see the stored size, and are not called for no-op updates.
 type guardedStorage struct {
 	storage.Interface
 	guard       *Guard
@@ -109,7 +110,7 @@ type guardedStorage struct {
 	cached bool
 	// The remaining fields are used only if there is a memory limit. history is nil without a watch cache.
 	history *history
-	// largest is an upper bound on the size of any object. observed is the largest size seen since the last remeasure.
+	// largest is an upper bound on the size of this resource's objects. observed is the maximum since the last remeasure call.
 	largest  *atomic.Int64
 	observed atomic.Int64
 }
@@ -119,9 +120,9 @@ type operation struct {
 	context.Context
 	// obj is the object to write, and old the one that it replaces.
 	obj, old runtime.Object
-	// transient is true if obj has a TTL, and list if the call is GetList.
+	// transient is true if obj has a TTL. list is true if the call is GetList.
 	transient, list bool
-	// disk and memory are the reserved bytes.
+	// disk and memory are the bytes that this call has reserved in etcd and in memory.
 	disk, memory int64
 	// refusal keeps the transformer's error, which the storage would otherwise turn into a 500.
 	refusal error
@@ -186,7 +187,7 @@ func (s *guardedStorage) Delete(
 // TransformToStorage implements value.Transformer.
 func (s *guardedStorage) TransformToStorage(ctx context.Context, data []byte, dataContext value.Context) ([]byte, error) {
 	if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.obj != nil {
-		s.release(op) // an earlier attempt that ended in a conflict
+		s.release(op) // release the reservation of an earlier attempt that ended in a conflict
 		if op.refusal = s.reserve(op, int64(len(data))); op.refusal != nil {
 			return nil, op.refusal
 		}
@@ -201,7 +202,7 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 		// A list that is not served by the watch cache holds its own copy of each object.
 		if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.list {
 			size, p := 2*int64(len(data)), maintenance
-			if isServer(ctx) { // revoking can require a scan of the records
+			if isServer(ctx) { // revoking a certificate can require listing all IssuedCertificates
 				p = essential
 			}
 			if err := memory.admit(ctx, size, p); err != nil {
@@ -214,7 +215,7 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 	return s.transformer.TransformFromStorage(ctx, data, dataContext)
 }
 
-// observe updates largest.
+// observe raises s.largest and s.observed to size if they are smaller.
 func (s *guardedStorage) observe(size int64) {
 	for _, limit := range [...]*atomic.Int64{&s.observed, s.largest} {
 		for old := limit.Load(); size > old && !limit.CompareAndSwap(old, size); {
@@ -223,9 +224,9 @@ func (s *guardedStorage) observe(size int64) {
 	}
 }
 
-// remeasure lowers largest once the large objects have left the watch cache.
+// remeasure lowers s.largest once the large objects have left the watch cache.
 func (s *guardedStorage) remeasure() {
-	largest := s.observed.Swap(0) // these may not have reached the cache yet
+	largest := s.observed.Swap(0) // recently written objects may not have reached the cache yet
 	if before := s.largest.Load(); before <= smallBytes || largest > before/2 {
 		return
 	}
@@ -249,7 +250,7 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 			return err
 		}
 		op.memory = need
-		s.observe(max(size, need/4)) // an object with many small fields takes far more than its encoding
+		s.observe(max(size, need/4)) // an object with many small fields uses far more memory than its encoded size
 	}
 	p, err := op.admit(&s.guard.disk, size+entryBytes)
 	if err == nil {

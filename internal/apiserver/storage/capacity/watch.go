@@ -26,12 +26,12 @@ const (
 	// not.
 	fewWatches = 16
 
-	// eventCopies is how many copies of an object a watch holds until its client has read it. initialCopies is the
-	// number during initial events, when the watch cache also queues copies of the upcoming ones.
+	// eventCopies is how many copies of an object a watch holds until its client has read the event. initialCopies
+	// replaces it during initial events, when the watch cache also queues copies of the upcoming objects.
 	eventCopies, initialCopies = 5, 20
 	// Without a watch cache, each watch has its own etcd watch, decoders and queues.
 	uncachedCopies, uncachedWatchBytes = 200, 512 << 10
-	// Initial events count as finished after a pause of initialPause. The client must accept each within stallTimeout.
+	// The initial events count as complete after initialPause without an event. Clients must read each within stallTimeout.
 	initialPause, stallTimeout = 100 * time.Millisecond, 5 * time.Second
 )
 
@@ -93,7 +93,7 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 		w.user.watches.Release(w.reserved)
 		return nil, err
 	}
-	// Without a watch cache, live events look like initial ones, and may never pause.
+	// Limit the initial phase by time: without a watch cache, live events look like initial events and may never pause.
 	if w.cached = s.cached; opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
 		w.initialUntil = time.Now().Add(stallTimeout)
 	}
@@ -115,7 +115,7 @@ type largeWatch struct {
 	events      chan watch.Event
 	stop        context.CancelFunc
 	initialized func()
-	// Unless cached is true, events after initialUntil count as live.
+	// Without a watch cache (cached is false), events after initialUntil are treated as live rather than initial events.
 	cached       bool
 	initialUntil time.Time
 	// reserved is the memory share for the largest event so far. It is held until the watch ends, because a stalled
@@ -140,7 +140,7 @@ func (w *largeWatch) forward(ctx context.Context, source <-chan watch.Event) {
 			if !ok {
 				return
 			}
-			// All watches share a live event and its encoding. Each has its own copies of initial events.
+			// All watches share one copy of a live event and its encoding, so only initial events need a reservation.
 			var stalled <-chan time.Time
 			if _, shared := event.Object.(runtime.CacheableObject); !shared {
 				stalled = time.After(stallTimeout)

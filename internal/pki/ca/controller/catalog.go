@@ -33,7 +33,8 @@ type Signer struct {
 
 // Catalog is this replica's view of the CAs. It is safe for concurrent use, and its zero value is empty.
 type Catalog struct {
-	// Own returns the standalone server's own CA, which exists even if no signers are loaded. It is nil in aggregated mode.
+	// Own returns the key ring of the standalone server's own CA, which exists even without signers. It is nil in
+	// aggregated mode.
 	Own func() keyring.Ring
 
 	configured atomic.Pointer[configured]
@@ -44,7 +45,7 @@ type configured struct {
 	rings  map[string]keyring.Ring
 }
 
-// Set replaces the configuration. rings has a ring for each of its authorities.
+// Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
 func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
 	c.configured.Store(&configured{config: signers.WithDefaults(config), rings: rings})
 }
@@ -88,7 +89,7 @@ func (c *Catalog) Get(name string) (Authority, bool) {
 	return Authority{}, false
 }
 
-// Roots returns the certificates that clients of a CA must trust, which are none for an unknown name.
+// Roots returns the certificates that clients of the named CA must trust. It returns none if the name is unknown.
 func (c *Catalog) Roots(name string) []*x509.Certificate {
 	authority, _ := c.Get(name)
 	return authority.Ring.Roots()

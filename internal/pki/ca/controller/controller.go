@@ -39,11 +39,12 @@ const (
 	firstRetry   = 200 * time.Millisecond
 )
 
-// Store holds the rings of generated CAs.
+// Store holds the key rings of the CAs that the server generated.
 type Store interface {
 	// Refresh loads the changes of other replicas into the Catalog.
 	Refresh(ctx context.Context) error
-	// Update stores the next revision of a ring, and returns once this replica signs with it and the Catalog has it.
+	// Update stores the next revision of a key ring. It returns once this replica signs with that revision and the
+	// Catalog has it.
 	Update(ctx context.Context, authority string, ring keyring.Ring) error
 }
 
@@ -62,13 +63,13 @@ type Controller struct {
 	AdminExpiry func() time.Time
 	// Stored returns the names of the CAs in the data directory. It is needed only for the server's own CA.
 	Stored func() ([]string, error)
-	// Propagation is how long a replica may take to apply a changed ring. OwnStaleness is how long a replica that cannot
-	// reach etcd keeps authenticating clients with the server's own CA.
+	// Propagation is how long a replica may take to apply a changed key ring. OwnStaleness is how long a replica that
+	// cannot reach etcd keeps authenticating clients with the server's own CA.
 	Propagation, OwnStaleness time.Duration
 	Clock                     clock.PassiveClock
 }
 
-// Run reconciles all CAs whenever something changes or a step is due, until ctx is done.
+// Run reconciles all CAs whenever a CA changes or a rotation step is due, until ctx is done.
 func (c Controller) Run(ctx context.Context) {
 	edited := make(chan struct{}, 1)
 	var wg sync.WaitGroup
@@ -80,7 +81,7 @@ func (c Controller) Run(ctx context.Context) {
 		if err == nil {
 			retry = firstRetry
 		} else {
-			// The first failures are usually conflicts, or come from caches that are still starting.
+			// Do not log the first failures, which are usually conflicts or come from caches that are still starting.
 			if retry >= time.Second && ctx.Err() == nil {
 				klog.FromContext(ctx).Error(err, "Failed to publish or rotate CAs; retrying")
 			}
@@ -95,7 +96,7 @@ func (c Controller) Run(ctx context.Context) {
 	}
 }
 
-// watch signals edited when the spec of a CertificateAuthority changes.
+// watch sends on the edited channel when the spec of a CertificateAuthority changes.
 func (c Controller) watch(ctx context.Context, edited chan<- struct{}) {
 	signal := func() {
 		select {
@@ -119,7 +120,7 @@ func (c Controller) watch(ctx context.Context, edited chan<- struct{}) {
 
 // reconcileAll reconciles every CA and returns the delay until the next run.
 func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
-	// A new leader must not publish an outdated ring.
+	// Refresh first, so that a new leader does not publish an outdated key ring.
 	if err := c.Store.Refresh(ctx); err != nil {
 		return resyncPeriod, err
 	}
@@ -136,8 +137,8 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
 		}
 		due, err := c.reconcile(ctx, authority, object, slices.Concat(leaked, object.Spec.ReplaceKeyIDs))
-		// The server's own CA is replaced first. Until then, a leaked client certificate could be used to get certificates
-		// from the new keys of the other CAs, and a leaked sharing key could decrypt those keys.
+		// Replace the other CAs only after the server's own CA. Until then, a leaked client certificate could get certificates
+		// from their new keys, and a leaked sharing key (keyring.Ring.SharingKey) could decrypt those keys.
 		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
 			leaked = object.Spec.ReplaceKeyIDs
 		}
@@ -203,7 +204,7 @@ func (c Controller) unusedAuthorities() ([]string, error) {
 }
 
 // advance takes all rotation steps that are due. It publishes the trust bundles before each step, so that a key never
-// signs until every bundle has its root. Leaked keys are replaced without waiting for that.
+// signs until every bundle has its root. Leaked keys are replaced without waiting for the bundles.
 func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 	for {
 		if !r.mustReplace() {

@@ -28,7 +28,7 @@ import (
 	pkifake "github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
 )
 
-// fixture is a controller with fake clients, the server's own CA and a CA named web. It is the controller's Store.
+// fixture is a Controller with fake clients, the server's own CA and a CA named "web". It also implements Store.
 type fixture struct {
 	Controller
 	host   *fake.Clientset
@@ -114,7 +114,7 @@ func (f *fixture) setSpec(t *testing.T, name string, spec pkiv1alpha1.Certificat
 	require.NoError(t, err)
 }
 
-// wantPublished checks the phases in the status of web, and that its bundle has exactly the roots of its ring.
+// wantPublished checks the key phases in the status of the CA "web", and that its bundle has exactly the roots of its key ring.
 func (f *fixture) wantPublished(t *testing.T, want ...pkiv1alpha1.KeyPhase) {
 	t.Helper()
 	var phases []pkiv1alpha1.KeyPhase

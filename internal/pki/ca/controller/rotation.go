@@ -32,12 +32,12 @@ type rotation struct {
 	propagation time.Duration
 	// revocationDelay is how long other replicas may keep trusting a removed key.
 	revocationDelay time.Duration
-	// leaked are the IDs of keys whose CA must be replaced.
+	// leaked holds the IDs of leaked keys. A CA that contains one of these keys must be replaced.
 	leaked []string
 	// adminExpiry is when the admin certificate expires, if this CA issued it. That certificate has no IssuedCertificate
 	// record.
 	adminExpiry time.Time
-	// lastRecorded returns when the last recorded certificate of a key expires.
+	// lastRecorded returns the latest expiry among the IssuedCertificates that the given CA certificate signed.
 	lastRecorded func(*x509.Certificate) (time.Time, error)
 }
 
@@ -77,7 +77,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 
 func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err error) {
 	if !key.Forced && slices.Contains(r.object.Spec.RetireKeyIDs, key.ID()) {
-		// The delay lets every replica move its serving certificate to another key first.
+		// Delay the removal, so that every replica can first reissue its serving certificate with another key.
 		key.Forced, key.RetireAt = true, r.now.Add(r.propagation)
 		return r.Ring.With(key), "Retiring a CA key early on request", nil
 	}
@@ -85,7 +85,7 @@ func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err
 		return r.Ring, "", nil
 	}
 	if !key.Forced && r.now.Before(key.NotAfter()) {
-		// A certificate may have been in flight during the switch.
+		// Check the records again: the old key may have signed a certificate while the new key was being activated.
 		last, err := r.lastRecorded(key.Certificate())
 		if err != nil || last.After(r.now) {
 			key.RetireAt = earliest(last, key.NotAfter())
@@ -127,21 +127,21 @@ func (r rotation) publishFor(pending keyring.Key) *time.Duration {
 	return new(ptr.Deref(r.object.Spec.PublishFor, metav1.Duration{Duration: defaultPublishFor}).Duration)
 }
 
-// automaticStart is the beginning of the last fifth of a key's lifetime.
+// automaticStart returns when an automatic rotation begins: when a fifth of the key's lifetime remains.
 func automaticStart(key keyring.Key) time.Time {
 	certificate := key.Certificate()
 	return certificate.NotAfter.Add(-certificate.NotAfter.Sub(certificate.NotBefore) / 5)
 }
 
-// switchTime is when a published key starts signing. An automatic rotation gives half of the remaining time to clients
-// that must load the new root, and half to the old key's last certificates.
+// switchTime returns when a published Pending key starts signing. An automatic rotation switches halfway to the Active
+// key's expiry. Clients load the new root in the first half, and the old key's last certificates expire in the second.
 func (r rotation) switchTime(pending keyring.Key) time.Time {
 	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
 	wait := ptr.Deref(pending.PublishFor, remaining/2)
 	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
 }
 
-// latestPossibleExpiry returns the latest time at which a certificate of a key that stops signing now can expire. It ignores
+// latestPossibleExpiry returns when all certificates of the Active key will have expired if the key stops signing now. It ignores
 // IssuedCertificate records, which may have been deleted, or lost in a restore that the server cannot detect.
 func (r rotation) latestPossibleExpiry() time.Time {
 	last, signers := r.adminExpiry, slices.Concat(r.Signers, r.PodSigners)

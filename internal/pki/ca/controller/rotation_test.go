@@ -167,7 +167,8 @@ func TestReplacementDiscardsEveryKey(t *testing.T) {
 	}
 }
 
-// Earlier releases began to rotate a provided CA that had the name of a generated one.
+// Earlier releases wrongly began to rotate a user-provided CA that was named like a generated CA. Its Pending key must
+// be dropped.
 func TestProvidedCALosesItsPendingKey(t *testing.T) {
 	r := requestedRotation(t)
 	provided := r.Ring.Active().ID()

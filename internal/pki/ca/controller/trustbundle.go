@@ -69,10 +69,10 @@ func wantedBundles(authority Authority, all []Authority, stored []certificatesv1
 		signer := old.Spec.SignerName
 		domain, _, _ := strings.Cut(signer, "/")
 		bundle := trustBundle(signer, authority)
-		// Retiring a key must also take effect for signers that have moved to another CA.
+		// Keep updating this CA's bundles for signers that have moved to another CA, so that retired keys are removed there too.
 		isOwn := bundle.Name == old.Name
-		// Clients ignore the wildcard's bundles if a signer has its own. A removed signer that is now served by this CA's
-		// wildcard therefore needs a bundle for this CA too.
+		// Clients ignore a wildcard signer's bundles if the signer has its own bundle. So if a removed signer is now
+		// served by this CA's wildcard, publish this CA's roots under that signer's name too.
 		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(all, func(a Authority) bool { return a.signs(signer) })
 		if isOwn || fallsToWildcard {
 			wanted[bundle.Name] = bundle

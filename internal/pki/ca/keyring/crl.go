@@ -27,7 +27,7 @@ var ErrNoCRLSign = errors.New("the CA certificate lacks the cRLSign key usage")
 
 // SignCRL returns a CRL in DER form.
 func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.Time) ([]byte, error) {
-	// crypto/x509 requires these two extensions, which RFC 5280 clients can do without.
+	// crypto/x509 requires the issuer to have a key usage and a subject key ID. RFC 5280 clients do not, so fill them in.
 	issuer := *k.Certificate()
 	if issuer.KeyUsage == 0 {
 		issuer.KeyUsage = x509.KeyUsageCRLSign

@@ -26,9 +26,10 @@ const (
 	lockTimeout     = 10 * time.Second
 )
 
-// Dir is the directory of a CA. ca.key is the Active key, ca.crt has the roots of all keys, and rotation.json has the rest.
+// Dir is the directory of a CA. ca.key holds the Active key, ca.crt the roots of all keys, and rotation.json the rest
+// of the Ring.
 //
-// rotation.json is also the journal of a change: while it has the Active private key, the other files may be outdated.
+// rotation.json is also the journal for Save: while it contains the Active private key, the other files may be outdated.
 type Dir string
 
 func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
@@ -68,7 +69,7 @@ func readPEM[T any](path string, parse func([]byte) (T, userfile.Warnings, error
 	return parsed, err
 }
 
-// readState returns nil if there is no state.
+// readState returns the content of rotation.json and the decoded Ring. The content is nil if the file does not exist.
 func (d Dir) readState() ([]byte, Ring, error) {
 	state, err := os.ReadFile(d.path(StateName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -105,7 +106,7 @@ func (d Dir) recover() error {
 	return d.writeCertificates(ring)
 }
 
-// OtherKeys returns the Pending and Retiring keys, or nil if the stored ring's Active key is not that of active.
+// OtherKeys returns the Pending and Retiring keys. It returns nil if active is not the certificate of the stored Active key.
 func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
 	state, ring, err := d.readState()
 	if err != nil || state == nil || ring.Active().ID() != certid.Key(active) {

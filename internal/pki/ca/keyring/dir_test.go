@@ -31,7 +31,7 @@ func newRing(t *testing.T) Ring {
 	return ring
 }
 
-// rotate returns a ring in each phase of a rotation.
+// rotate runs a key rotation and returns the Ring after each step.
 func rotate(t *testing.T) []Ring {
 	t.Helper()
 	first := newRing(t)

@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// StateName is the file, or the key in a Secret, that holds a ring next to the Active certificate and private key.
+// StateName is the name of the file or Secret key that stores a Ring, alongside the Active certificate and private key.
 const StateName = "rotation.json"
 
 const formatVersion = 1

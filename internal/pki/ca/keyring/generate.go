@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
-// IsGeneratedName reports whether a name is that of an authority's generated CA: "CN=<authority>-ca", followed by a
-// number after the first rotation. Each key has its own name, because some clients choose the issuer by name alone.
+// IsGeneratedName reports whether name is the subject of a generated CA: "CN=<authority>-ca", followed by a number
+// after the first rotation. Each key has its own subject, because some clients choose the issuer by name alone.
 func IsGeneratedName(name pkix.Name, authority string) bool {
 	suffix, found := strings.CutPrefix(name.CommonName, authority+"-ca")
 	if !found || len(name.Names) != 1 {
@@ -38,7 +38,7 @@ func (r Ring) IsGenerated(authority string) bool {
 		certificate.KeyUsage == certgen.RootKeyUsage && certificate.IsCA && len(certificate.SubjectKeyId) > 0 && len(certificate.Extensions) == extensions
 }
 
-// Replaced returns the next revision, which shares no secret with r: a new key signs, and no other is trusted.
+// Replaced returns the next revision of the ring, which shares no secret with r: a new key signs, and no other key is trusted.
 func (r Ring) Replaced(authority string, now time.Time) (Ring, error) {
 	next, err := r.Staged(authority, now)
 	if err != nil {
@@ -55,7 +55,7 @@ func (r Ring) Replaced(authority string, now time.Time) (Ring, error) {
 	return next, err
 }
 
-// Staged returns the next revision, with a new Pending key that has the type and constraints of the Active one.
+// Staged returns the next revision of the ring, with a new Pending key that has the type and constraints of the Active key.
 func (r Ring) Staged(authority string, now time.Time) (Ring, error) {
 	current := r.Active().Certificate()
 	signer, err := certgen.KeyTypeOf(current.PublicKey).Generate()

@@ -42,8 +42,8 @@ func (r Ring) IsRelated(other Ring) bool {
 		slices.ContainsFunc(other.Keys, func(key Key) bool { return r.Knows(key.ID()) })
 }
 
-// IsAhead reports whether r is further along than a related ring, so that r's Active key should sign. Comparing
-// revisions is not enough, because both rings may have changed since one was copied from the other.
+// IsAhead reports whether r is further along in its rotation than a related ring, so that r's Active key should sign.
+// Comparing revisions is not enough, because both rings may have changed since one was copied from the other.
 func (r Ring) IsAhead(other Ring) bool {
 	if slices.Contains(other.Former, r.Active().ID()) {
 		return false
@@ -60,9 +60,9 @@ func (r Ring) IsAhead(other Ring) bool {
 	return r.Supersedes(other)
 }
 
-// Merged returns r without the keys that a related ring has removed. An Active or Retiring key that only the other ring
-// has is added as Retiring. That is skipped if r has since been replaced, or has removed a key that the other ring
-// still has, because the extra key may have leaked too.
+// Merged combines r with a related ring. It drops the keys that other has removed. It adds, as Retiring, the Active and
+// Retiring keys that only other has. It adds no keys if r was replaced after a leak or has removed a key that other
+// still has, because the extra keys may have leaked too.
 func (r Ring) Merged(other Ring) (Ring, error) {
 	if slices.Contains(other.Former, r.Active().ID()) {
 		return Ring{}, errors.New("each copy of the CA has retired the key with which the other signs")
@@ -79,7 +79,7 @@ func (r Ring) Merged(other Ring) (Ring, error) {
 		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
 			continue
 		}
-		if key.Phase == Active { // its certificates are unknown, so trust it until it expires
+		if key.Phase == Active { // the certificates that it issued are unknown, so trust the key until it expires
 			key.Phase, key.RetireAt = Retiring, key.NotAfter()
 		}
 		merged = merged.With(key)

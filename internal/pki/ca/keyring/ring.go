@@ -43,10 +43,10 @@ type Key struct {
 	Phase Phase `json:"phase"`
 	// PublishedAt is when all trust bundles first had the root of a Pending key.
 	PublishedAt time.Time `json:"publishedAt,omitzero"`
-	// PublishFor is how long after that it starts signing. It is nil in an automatic rotation.
+	// PublishFor is how long after PublishedAt the key starts signing. It is nil in an automatic rotation.
 	PublishFor *time.Duration `json:"publishFor,omitempty"`
-	// RetireAt is when a Retiring key is removed. Unless Forced is set, it is postponed while a recorded certificate of
-	// the key is still valid.
+	// RetireAt is when a Retiring key is removed. Unless Forced is set, the removal is postponed while an
+	// IssuedCertificate signed by the key is still valid.
 	RetireAt time.Time `json:"retireAt,omitzero"`
 	Forced   bool      `json:"forced,omitempty"`
 }
@@ -57,13 +57,13 @@ type Ring struct {
 	Revision int64 `json:"revision"`
 	// Origin identifies the first key, so that replicas that started from the same CA find each other's updates.
 	Origin string `json:"origin"`
-	// SharingKey encrypts the rings that replicas exchange through etcd. It is derived from the first key until Replaced
-	// increases SharingEpoch and makes it random. PreviousSharingKey is kept only until the other replicas have been sent
-	// the new key.
+	// SharingKey encrypts the rings that replicas exchange through etcd. It is initially derived from the CA's first
+	// key. Replaced sets a random SharingKey and increments SharingEpoch. PreviousSharingKey is kept only until the
+	// other replicas have been sent the new key.
 	SharingKey         []byte `json:"sharingKey"`
 	SharingEpoch       int    `json:"sharingEpoch,omitempty"`
 	PreviousSharingKey []byte `json:"previousSharingKey,omitempty"`
-	// Former are the IDs of removed keys, and RemovedAt is when the last one was removed.
+	// Former holds the IDs of removed keys. RemovedAt is when a key was last removed.
 	Former    []string  `json:"former,omitempty"`
 	RemovedAt time.Time `json:"removedAt,omitzero"`
 	// Keys are ordered by age. Exactly one is Active, and at most one is Pending.
@@ -124,7 +124,7 @@ func (r Ring) Supersedes(other Ring) bool {
 	return r.Revision > other.Revision && r.Knows(other.Active().ID())
 }
 
-// With returns the next revision, in which each given key replaces the one with its ID, or is added.
+// With returns the next revision of the ring. Each given key replaces the key with the same ID, or is added if there is none.
 func (r Ring) With(keys ...Key) Ring {
 	r.Revision++
 	r.Keys = slices.Clone(r.Keys)
@@ -138,7 +138,7 @@ func (r Ring) With(keys ...Key) Ring {
 	return r
 }
 
-// Switched returns the next revision, in which the Pending key signs and the previous one retires at retireAt.
+// Switched returns the next revision of the ring: the Pending key becomes Active, and the old Active key retires at retireAt.
 func (r Ring) Switched(retireAt time.Time) Ring {
 	previous := r.Active()
 	previous.Phase, previous.RetireAt = Retiring, retireAt
@@ -147,7 +147,7 @@ func (r Ring) Switched(retireAt time.Time) Ring {
 	return r.With(previous, next)
 }
 
-// Without returns the next revision, in which a Pending or Retiring key is no longer trusted.
+// Without returns the next revision of the ring, without the Pending or Retiring key that has the given ID.
 func (r Ring) Without(id string) Ring {
 	r.Revision++
 	r.Keys = slices.DeleteFunc(slices.Clone(r.Keys), func(key Key) bool { return key.ID() == id })

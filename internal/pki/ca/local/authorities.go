@@ -19,8 +19,8 @@ import (
 // Authorities gives the signers access to the CAs in the data directory. It is not safe for concurrent use.
 type Authorities struct {
 	manager *Manager
-	// loaded holds the rings in use, including that of the server's own CA. staged holds those of a configuration that
-	// may still be rejected.
+	// loaded holds the key rings in use, including the server's own CA. staged holds the key rings that were read for a
+	// new signer configuration, which may still be rejected.
 	loaded, staged map[string]keyring.Ring
 }
 
@@ -37,19 +37,19 @@ func (a *Authorities) Own() pki.KeyPair {
 	return a.manager.bundle.CA
 }
 
-// Prepare completes an interrupted change of a CA's files, and copies a CA that only other replicas have.
+// Prepare completes an interrupted update of a CA's files, and copies the CA from etcd if only other replicas have it.
 func (a *Authorities) Prepare(ctx context.Context, authority string) error {
 	return a.manager.rings.prepare(ctx, authority)
 }
 
-// Ring returns the ring of a CA whose files exist.
+// Ring loads the key ring of a CA whose files already exist.
 func (a *Authorities) Ring(ctx context.Context, authority string) (keyring.Ring, error) {
 	ring, err := a.manager.rings.load(ctx, authority)
 	a.staged[authority] = ring
 	return ring, err
 }
 
-// Commit marks the most recently returned rings of the named CAs and of the server's own CA as in use.
+// Commit records the staged key rings of the named CAs and of the server's own CA as the ones in use.
 func (a *Authorities) Commit(_ context.Context, authorities []string) {
 	a.loaded = map[string]keyring.Ring{signers.OwnAuthority: a.staged[signers.OwnAuthority]}
 	for _, authority := range authorities {
@@ -57,7 +57,7 @@ func (a *Authorities) Commit(_ context.Context, authorities []string) {
 	}
 }
 
-// Sync reports whether a ring in use is outdated.
+// Sync reports whether any key ring in use is outdated and must be reloaded.
 func (a *Authorities) Sync(ctx context.Context) (changed bool, _ error) {
 	errs := []error{a.manager.syncOwn(ctx)}
 	for authority, loaded := range a.loaded {

@@ -70,7 +70,7 @@ func (s servingCert) check(*http.Request) error {
 }
 
 // reportExpiry updates the expiry metrics and logs certificates in the last tenth of their lifetime. Renewal happens
-// much earlier, so this is only reached by the CA, by a user-provided certificate, or after repeated renewal failures.
+// much earlier, so only the CA, a user-provided certificate, or a certificate whose renewal keeps failing is logged.
 func (m *Manager) reportExpiry(ctx context.Context) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -54,15 +54,15 @@ type Manager struct {
 	etcd        clientv3.KV
 	etcdPrefix  string
 	rings       *ringStore
-	// ring is the ring of the server's own CA. It is updated together with bundle, after clientCA has loaded its keys.
+	// ring is the key ring of the server's own CA. It is updated together with bundle, after clientCA has loaded its keys.
 	ring atomic.Pointer[keyring.Ring]
-	// confirmed is the last time that etcd was seen to have no newer ring.
+	// confirmed is when this replica last verified that etcd has no newer key ring.
 	confirmed atomic.Pointer[time.Time]
-	// outdated is true while a stored ring may not be in use yet.
+	// outdated is true while a newer key ring may have been stored but not yet loaded.
 	outdated atomic.Bool
 	// clientCA, if set, is reloaded before the kubeconfig gets a certificate from a new key.
 	clientCA configfiles.ReloadableCA
-	// serving is set by Monitor. changed is signaled when it is reloaded.
+	// serving is the serving certificate that Monitor was given. changed is signaled when that certificate is reloaded.
 	serving servingCert
 	changed chan struct{}
 
@@ -70,7 +70,7 @@ type Manager struct {
 	bundle *pki.Bundle
 	// kubeconfig and url are the arguments of the last WriteKubeconfig call.
 	kubeconfig, url string
-	// written holds the certificates in the kubeconfig: the admin's, and those that it trusts besides the Active CA.
+	// written holds the certificates last written to the kubeconfig: the admin's, and the trusted ones other than the Active CA.
 	written [][]byte
 }
 
@@ -207,7 +207,7 @@ func (m *Manager) renewLocked(ctx context.Context) (err error) {
 	logger := klog.FromContext(ctx)
 	if !bytes.Equal(old.Serving.CertPEM, bundle.Serving.CertPEM) {
 		logger.Info("Renewed the serving certificate", "file", bundle.ServingCertFile, "notAfter", bundle.Serving.Certificate.NotAfter)
-		// The previous issuer may no longer be trusted, and watching the files can take seconds.
+		// Reload now: clients may no longer trust the previous issuer, and the file watcher can take seconds to react.
 		if provider, ok := m.serving.CertKeyContentProvider.(interface{ Reload(context.Context) error }); ok && m.servingFile == "" {
 			if err := provider.Reload(ctx); err != nil {
 				return err

@@ -24,7 +24,7 @@ import (
 const (
 	// syncPeriod is how often a replica with external etcd looks for CA changes.
 	syncPeriod = time.Second
-	// syncTimeout leaves time for another attempt within keyring.MaxStaleness if an etcd member stops responding.
+	// syncTimeout limits one etcd read. It leaves time to retry within keyring.MaxStaleness if a member stops responding.
 	syncTimeout = 2 * time.Second
 )
 
@@ -147,9 +147,8 @@ func (m *Manager) syncWithReplicas(ctx context.Context) {
 	}, syncPeriod)
 }
 
-// KeysConfirmedAt returns when this replica last confirmed that no other replica has removed a key of the server's own
-// CA that this one trusts. Once that is more than keyring.MaxStaleness ago, it must not authenticate client
-// certificates with those keys.
+// KeysConfirmedAt returns when this replica last verified that it trusts no key that another replica has removed from the
+// server's own CA. If that time is older than keyring.MaxStaleness, the replica must not authenticate clients with that CA.
 func (m *Manager) KeysConfirmedAt() time.Time {
 	if m.etcd == nil {
 		return time.Now()

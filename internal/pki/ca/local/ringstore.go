@@ -30,9 +30,9 @@ type ringStore struct {
 
 	// mu serializes the methods, and guards the maps.
 	mu sync.Mutex
-	// generating holds the authorities that had no key before they were last loaded.
+	// generating holds the names of the CAs for which prepare found no key, so that a new key is being generated.
 	generating map[string]bool
-	// unrelated holds the authorities for which etcd has a different key, so that the mismatch is logged once.
+	// unrelated holds the names of the CAs for which etcd has a different key, so that the mismatch is logged once.
 	unrelated map[string]bool
 }
 
@@ -47,7 +47,7 @@ func (s *ringStore) dir(authority string) keyring.Dir {
 	return keyring.Dir(filepath.Join(s.root, AuthoritiesDir, authority))
 }
 
-// prepare brings a CA's directory up to date before pkg/pki reads it, or generates the CA there.
+// prepare brings a CA's directory up to date. Call it before pkg/pki reads or generates the CA in that directory.
 func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,7 +70,7 @@ func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	return nil
 }
 
-// load returns the current ring of a CA that exists. It may change the directory.
+// load returns the current key ring of an existing CA. It may update the CA's files.
 func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -92,8 +92,8 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 			return keyring.Ring{}, err
 		}
 		if ring.PreviousSharingKey != nil {
-			// The new sharing key is now in etcd and must not be sent again. RemovedAt is reset because the other replicas can
-			// only now load the ring.
+			// The new sharing key is now in etcd and must not be sent again. Reset RemovedAt, because the other
+			// replicas could not load this key ring until now.
 			ring.PreviousSharingKey, ring.RemovedAt = nil, time.Now()
 			if err := dir.Save(ctx, ring); err != nil {
 				return keyring.Ring{}, err
@@ -104,7 +104,7 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 	return ring, nil
 }
 
-// exchange copies the newer of the local and the shared ring over the other, and returns it.
+// exchange compares the local key ring with the one in etcd, overwrites the older with the newer, and returns the newer.
 func (s *ringStore) exchange(ctx context.Context, authority string, local keyring.Ring) (keyring.Ring, error) {
 	if authority == signers.OwnAuthority {
 		s.shared.useKeyOf(local)

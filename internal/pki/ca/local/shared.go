@@ -19,8 +19,8 @@ import (
 
 const etcdTimeout = 10 * time.Second
 
-// sharedRings exchanges rings between replicas through external etcd. No API resource has these keys, so no RBAC rule
-// can expose them, and they are encrypted with a key that only the data directories have.
+// sharedRings exchanges CA key rings between replicas through external etcd. No API resource maps to their etcd keys, so no RBAC
+// rule can expose them. The rings are encrypted with a sharing key that is stored only in the data directories.
 type sharedRings struct {
 	kv             clientv3.KV
 	origin, prefix string
@@ -29,26 +29,26 @@ type sharedRings struct {
 	private hpke.PrivateKey
 }
 
-// envelope is the format of a ring in etcd. In epoch 0, the encrypted Ring is stored without the envelope, so that
-// earlier releases can read it.
+// envelope is the format of a key ring in etcd. In epoch 0 (see keyring.Ring.SharingEpoch), the encrypted Ring is
+// stored without the envelope, so that earlier releases can read it.
 type envelope struct {
 	Epoch int    `json:"epoch"`
 	Ring  []byte `json:"ring"`
-	// Handover has the epoch's sharing key for each replica that was running when the epoch began.
+	// Handover holds this epoch's sharing key, encrypted once for each replica that was running when the epoch began.
 	Handover [][]byte `json:"handover,omitempty"`
 }
 
 // sharedRing is a CA's ring as read from etcd.
 type sharedRing struct {
 	keyring.Ring
-	// found is false if there is no ring, or only one under an earlier sharing key, which may have leaked.
+	// found is false if etcd has no ring, or if the ring is encrypted with an earlier sharing key, which may have leaked.
 	found bool
 	// etcdRevision is 0 if there is no value.
 	etcdRevision int64
 	handover     [][]byte
 }
 
-// newSharedRings shares rings with the replicas whose own CA has the same origin.
+// newSharedRings returns a sharedRings for the replicas whose own CA has the same Origin as own.
 func newSharedRings(kv clientv3.KV, etcdPrefix string, own keyring.Ring) (_ *sharedRings, err error) {
 	s := &sharedRings{kv: kv, origin: own.Origin, prefix: path.Join("/", etcdPrefix, "keyrings.pinnace.dev", own.Origin)}
 	s.key.Store(&sharingKey{own.SharingEpoch, own.SharingKey})
@@ -56,7 +56,7 @@ func newSharedRings(kv clientv3.KV, etcdPrefix string, own keyring.Ring) (_ *sha
 	return s, err
 }
 
-// useKeyOf switches to the sharing key of the server's own CA, unless a later one has been received.
+// useKeyOf switches to the sharing key in own, the ring of the server's own CA, unless a newer sharing key is in use.
 func (s *sharedRings) useKeyOf(own keyring.Ring) {
 	if own.Origin == s.origin && own.SharingEpoch >= s.key.Load().epoch {
 		s.key.Store(&sharingKey{own.SharingEpoch, own.SharingKey})

@@ -22,15 +22,15 @@ import (
 const (
 	// replicasName is the etcd key that lists the public keys of replicas. No authority can have this name.
 	replicasName = "_replicas"
-	// maxReplicas limits that list, which gains an entry at each startup. A running replica whose entry is evicted
-	// registers again.
+	// maxReplicas is the maximum length of the replica list, which gains an entry at each startup. A running replica
+	// whose entry is evicted registers again.
 	maxReplicas = 64
 	// handoverLabel is the AEAD additional data for a sharing key, so that it cannot be mistaken for an encrypted ring.
 	handoverLabel = "_handover"
 )
 
-// errKeyMissed means that the CA was replaced while this replica was stopped. It cannot be sent the new keys, because
-// it has no secret that a leaked copy of its data directory lacks.
+// errKeyMissed means that the CA was replaced while this replica was stopped. The new keys cannot be sent to it safely,
+// because anyone with a leaked copy of its data directory could decrypt them too.
 var errKeyMissed = errors.New(`the server's CA was replaced by "pinnace ca replace", and this replica does not have the new keys; ` +
 	"copy ca.crt, ca.key and rotation.json in pki/ from a replica that does, and restart this one")
 
@@ -72,7 +72,7 @@ func (s *sharedRings) replicas(ctx context.Context) (publicKeys [][]byte, revisi
 	return publicKeys, revision, err
 }
 
-// register makes this process a recipient of the next sharing key.
+// register adds this process's public key to the replica list in etcd, so that it receives the next sharing key.
 func (s *sharedRings) register(ctx context.Context) error {
 	for own := s.private.PublicKey().Bytes(); ; {
 		keys, revision, err := s.replicas(ctx)

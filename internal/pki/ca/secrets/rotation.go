@@ -21,8 +21,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// content is the data of a Secret: the Active key, and the rest of its ring. state is nil in a Secret that a user or an
-// earlier release created.
+// content is the data of a CA Secret: the Active key, and the rest of the key ring in state. state is nil if a user or
+// an earlier release created the Secret.
 type content struct {
 	signing.StoredCA
 	state []byte
@@ -67,7 +67,7 @@ func (c content) follows(previous content) bool {
 	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.Knows(old.Active().ID())
 }
 
-// newContent adds the ring to a CA that was just generated.
+// newContent returns the Secret data for a newly generated CA, including its initial key ring.
 func newContent(ca signing.StoredCA) (content, error) {
 	c := content{StoredCA: ca}
 	ring, err := c.ring()

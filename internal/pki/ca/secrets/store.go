@@ -29,7 +29,7 @@ const timeout = time.Minute
 type Store struct {
 	secrets            corev1client.SecretInterface
 	namespace, service string
-	// loaded holds the CAs in use. staged holds those that Load has read, whose configuration may still be rejected.
+	// loaded holds the CAs in use. staged holds the CAs that Load has read for a configuration that may still be rejected.
 	loaded, staged map[string]content
 }
 
@@ -64,8 +64,8 @@ func (s *Store) Load(ctx context.Context, authority string, generate func() (sig
 	return nil
 }
 
-// Commit marks the most recently loaded CAs of the named authorities as in use. It drops all others, so that their
-// Secrets can be deleted without being restored.
+// Commit records the named CAs, as last read by Load, as in use. It forgets all other CAs, so that Sync does not
+// recreate their Secrets when they are deleted.
 func (s *Store) Commit(ctx context.Context, authorities []string) {
 	loaded := map[string]content{}
 	for _, authority := range authorities {
@@ -121,8 +121,8 @@ func (s *Store) getOrCreate(ctx context.Context, authority string, initial func(
 	return contentOf(secret), nil
 }
 
-// create uses server-side apply because RBAC can limit that, unlike a POST, to one name. The field manager is unique
-// and does not force, so the request conflicts with whatever CA another writer has stored in the meantime.
+// create creates the Secret with server-side apply, because RBAC can restrict a PATCH, unlike a POST, to one name. It uses a
+// unique field manager and does not force, so the request conflicts if another writer has stored a CA in the meantime.
 func (s *Store) create(ctx context.Context, name string, initial func() (content, error)) (*corev1.Secret, error) {
 	ca, err := initial()
 	if err != nil {

@@ -33,7 +33,7 @@ func accept(signing.StoredCA) error { return nil }
 
 func newStore(client *fake.Clientset) *Store { return New(client.CoreV1(), "system", "pinnace") }
 
-// load makes the calls of a configuration reload that uses the CA "web".
+// load calls the Store as a configuration reload would for the CA "web", and returns that CA's key ring.
 func load(t *testing.T, s *Store) keyring.Ring {
 	t.Helper()
 	require.NoError(t, s.Prepare(t.Context(), "web"))
@@ -97,7 +97,7 @@ func TestReplicasAgreeOnOneCA(t *testing.T) {
 	}
 	wantRing(t, load(t, newStore(client)), first)
 
-	// This replica read before the first one created the Secret, so its apply must conflict.
+	// Simulate a second replica that read before the first replica created the Secret. Its apply must conflict.
 	failOnce(client, "get", apierrors.NewNotFound(corev1.Resource("secrets"), secretName))
 	wantRing(t, load(t, newStore(client)), first)
 }

@@ -38,7 +38,7 @@ func (c *Client) Authorities() (Authorities, error) {
 // InCluster reports whether the server is a kube-apiserver.
 func (a Authorities) InCluster() bool { return a.client.InCluster }
 
-// Roots returns the roots of a signer or, if name has no slash, of a CA.
+// Roots returns the root certificates of the named signer. A name without a slash is treated as the name of a CA.
 func (c *Client) Roots(ctx context.Context, name string) ([]*x509.Certificate, error) {
 	if strings.Contains(name, "/") {
 		group, err := c.GroupFor(name)
@@ -79,7 +79,7 @@ func (a Authorities) List(ctx context.Context) (*pkiv1alpha1.CertificateAuthorit
 	return a.pki.CertificateAuthorities().List(ctx, metav1.ListOptions{})
 }
 
-// Get returns a CA. If there is no such CA, the error names the others.
+// Get returns the named CA. If it does not exist, the error lists the CAs that do.
 func (a Authorities) Get(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
 	authority, err := a.pki.CertificateAuthorities().Get(ctx, name, metav1.GetOptions{})
 	return authority, a.explainNotFound(ctx, name, err)

@@ -22,7 +22,7 @@ const (
 	authorityPoll = 200 * time.Millisecond
 	// loginGrace is how long the server may take to write a new admin.kubeconfig after it has rejected the previous one.
 	loginGrace = 15 * time.Second
-	// noKeyID is valid in a spec, and matches no key.
+	// noKeyID is a key ID that passes validation in a CertificateAuthority spec but matches no key.
 	noKeyID = "0000000000000000"
 )
 

@@ -27,7 +27,7 @@ type Bundles struct {
 	// roots maps a signer name, or a domain wildcard such as "example.com/*", to its roots.
 	roots           map[string][]*x509.Certificate
 	resourceVersion string
-	// forbidden is the error if the user may not list bundles. By default, a cluster lets only service accounts read its own.
+	// forbidden is set if the user may not list bundles. By default, only service accounts may list a cluster's native bundles.
 	forbidden error
 }
 
@@ -47,7 +47,7 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	for _, bundle := range list.Items {
 		signer := bundle.Spec.SignerName
 		if signer == "" {
-			continue // anyone who may create bundles can write one without a signer
+			continue // ignore bundles without a signer: anyone who may create bundles can write them
 		}
 		if domain, ok := strings.CutSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath); ok {
 			signer = domain + "/*"
@@ -88,7 +88,7 @@ func (g *Group) WatchBundles(ctx context.Context, bundles Bundles) (watch.Interf
 	return changes, nil
 }
 
-// Roots returns the roots of a signer, or else those of its domain.
+// Roots returns the roots of a signer. If it has none, Roots returns the roots of the wildcard signer for its domain.
 func (b Bundles) Roots(signer string) []*x509.Certificate {
 	if roots := b.roots[signer]; len(roots) > 0 {
 		return roots

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package caclient is the API client of the certificate commands. It finds the groups in which a server serves CSRs,
-// trust bundles, certificate records and CAs, and works on them under their native or renamed names.
+// Package caclient is the API client of the certificate commands. It discovers the API groups in which a server serves
+// CSRs, trust bundles, certificate records and CAs, and accesses those resources under their native or renamed groups.
 package caclient
 
 import (
@@ -44,7 +44,7 @@ type Client struct {
 	report Reporter
 }
 
-// New discovers a server's groups. If only is not empty, the client uses no other group for CSRs.
+// New discovers a server's API groups. If the only argument is not empty, it names the single group to use for CSRs.
 func New(ctx context.Context, config *rest.Config, only string, report Reporter) (*Client, error) {
 	config = rest.CopyConfig(config)
 	config.WarningHandler = warningReporter(report)
@@ -101,7 +101,7 @@ func mayServeCSRs(ctx context.Context, api rest.Interface, group string) bool {
 	return slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Name == "certificatesigningrequests" })
 }
 
-// pkiGroupOf returns the group that has the records and CAs of a group's CSRs, or "".
+// pkiGroupOf returns the API group that serves the IssuedCertificates and CAs for csrGroup, or "" if there is none.
 func pkiGroupOf(csrGroup string, served []string) string {
 	name := pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
 	if csrGroup == certificatesv1.GroupName {

@@ -21,7 +21,7 @@ import (
 
 // KeyCRL is the CRL of one key of a CA.
 type KeyCRL struct {
-	// KeyID is the key's ID in the CA's status. For a user who may not read that, it is a digest of the CRL's issuer.
+	// KeyID is the key's ID in the CA's status. If the user may not read the status, it is a digest of the CRL's issuer.
 	KeyID string
 	DER   []byte
 	// Root is the subject of the root CA if the key belongs to an intermediate CA, and otherwise empty.

@@ -18,7 +18,7 @@ type Group struct {
 	// Name is the name under which the group is served.
 	Name string
 
-	// clientset sends every request to this group, so only its CertificatesV1 is useful.
+	// clientset rewrites every request to use this API group, so only its CertificatesV1 client is useful.
 	clientset kubernetes.Interface
 	// pki is nil unless Pinnace serves the group.
 	pki     pkiclient.Interface

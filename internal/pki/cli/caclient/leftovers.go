@@ -21,17 +21,18 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group or in certificates.k8s.io, where pod signers publish theirs.
+// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group, or in certificates.k8s.io, where pod signers' bundles are.
 type PublishedBundle struct {
 	// Ref is the bundle's RESOURCE/NAME, for use with kubectl.
 	Ref    string
 	Signer string
-	// Authority is empty unless Pinnace has published the bundle.
+	// Authority is the name of the bundle's CA. It is empty unless Pinnace published the bundle.
 	Authority string
 	roots     []*x509.Certificate
 }
 
-// PublishedBundles lists the bundles in both groups. It warns about a group that the user may not read.
+// PublishedBundles lists the bundles in Pinnace's CSR group and in certificates.k8s.io. It warns if the user may not
+// read a group.
 func (a Authorities) PublishedBundles(ctx context.Context) (bundles []PublishedBundle, _ error) {
 	groups := slices.DeleteFunc(a.client.Groups(), func(g *Group) bool { return g.pki == nil })
 	if !slices.ContainsFunc(groups, (*Group).isNative) {

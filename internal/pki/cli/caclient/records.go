@@ -25,9 +25,9 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// Filter selects records. A zero field matches all of them.
+// Filter selects IssuedCertificate records. A field with its zero value matches every record.
 type Filter struct {
-	// Signer may be "example.com/*".
+	// Signer is a signer name, or a domain wildcard such as "example.com/*".
 	Signer    string
 	Requester string
 	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.

@@ -24,7 +24,7 @@ func (g *Group) MayListRecords(ctx context.Context) bool {
 	return err == nil
 }
 
-// IssuedFor returns the certificate that a signer issued for the CSR with a UID, or nil. It scans the records.
+// IssuedFor scans the IssuedCertificates and returns the certificate that signer issued for the CSR with the given UID, or nil.
 func (g *Group) IssuedFor(ctx context.Context, signer string, uid types.UID) (*x509.Certificate, error) {
 	if g.pki == nil {
 		return nil, nil

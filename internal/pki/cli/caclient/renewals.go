@@ -22,11 +22,11 @@ import (
 // Renewal identifies the valid certificate that has replaced another.
 type Renewal struct {
 	SerialNumber string `json:"serialNumber"`
-	// NewKey is true if the keys differ. The link is then a heuristic, because the certificates may have different holders.
+	// NewKey is true if the renewal has a different key. The match is then a guess: another host may hold that certificate.
 	NewKey bool `json:"newKey,omitempty"`
 }
 
-// Renewals returns the renewals of the certificates that match the signer and the name in filter, by record name.
+// Renewals maps IssuedCertificate names to their renewals, for the certificates that match filter.Signer and filter.Name.
 func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time) (map[string]Renewal, error) {
 	byNames := map[string][]issuance{}
 	err := EachRecord(ctx, pki, Filter{Signer: filter.Signer, Name: filter.Name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
@@ -64,8 +64,9 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 	return i
 }
 
-// addRenewals links each certificate to its renewal, among certificates with the same signer and names. Several hosts can hold such
-// certificates, so each one renews at most one other. Otherwise one host's renewal would hide another host's expiry.
+// addRenewals links each certificate to its renewal, among certificates with the same signer and names. Several hosts
+// can hold such certificates, so each certificate counts as the renewal of at most one other. Otherwise one host's
+// renewal would hide another host's expiry.
 func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	slices.SortFunc(issued, func(a, b issuance) int {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
@@ -102,10 +103,10 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	}
 }
 
-// maxHolders bounds the search for the predecessor of a certificate with a new key.
+// maxHolders is how many earlier certificates are searched to find the one that a certificate with a new key renews.
 const maxHolders = 1000
 
-// renewalSuffix is what "certificate renew" appends to NAME in the name of a CSR.
+// renewalSuffix matches the suffix that "certificate renew" appends to its NAME argument to form the CSR name.
 var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
 
 // mayReplace reports whether i, which has a new key, looks like a renewal of previous rather than another host's certificate.
