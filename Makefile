@@ -11,7 +11,7 @@ RUN_FLAGS ?=
 # Packages for "make test", which then includes their slow tests, and flags for go test.
 PACKAGES ?=
 TEST_FLAGS ?=
-# Set to true to fail when a test is skipped for a missing prerequisite.
+# Set to true to fail when a test is skipped for a missing prerequisite. "make test" then runs all tests.
 FAIL_ON_SKIP ?= false
 # Flags for "make parity", such as --only=csr/create/*.
 PARITY_FLAGS ?=
