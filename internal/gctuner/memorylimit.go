@@ -58,7 +58,7 @@ func HasMemoryLimit() bool { return Limit() != math.MaxInt64 }
 // Limit returns the Go memory limit, which is math.MaxInt64 if there is none.
 func Limit() int64 { return debug.SetMemoryLimit(-1) }
 
-// DescribeLimit names the limit that an administrator has set, for error messages.
+// DescribeLimit describes the configured memory limit for use in error messages.
 func DescribeLimit() string {
 	limit := Limit()
 	if cgroup, err := memlimit.FromCgroup(); err == nil && int64(float64(cgroup)*cgroupShare) == limit {
@@ -69,7 +69,7 @@ func DescribeLimit() string {
 
 // Memory describes the memory use of the process.
 type Memory struct {
-	// Live is the size of the live heap at the last collection plus the goroutine stacks. Limit is the Go memory limit.
+	// Live is the live heap size at the last garbage collection plus the size of all stacks. Limit is the Go memory limit.
 	Live, Limit int64
 	// Collections counts the completed garbage collections.
 	Collections uint64

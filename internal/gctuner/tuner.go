@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gctuner adjusts GOGC so that a server with a small heap collects less often, and returns memory to the
-// operating system when the server is idle. It affects the whole process. Setting GOGC turns it off; the memory limit,
-// which FollowCgroup derives from the container's, always applies.
+// Package gctuner adjusts GOGC so that a server with a small heap collects garbage less often. It also returns memory to the
+// operating system when the server is idle. Both features affect the whole process, and are disabled if the GOGC environment
+// variable is set. The Go memory limit (see FollowCgroup) applies in either case.
 package gctuner
 
 import (
@@ -52,11 +52,12 @@ func tuneAfterGC(last gcState) {
 	}, last)
 }
 
-// gcPercent returns GOGC for the given bytes of live heap and of roots (stacks and globals). The runtime applies GOGC to
-// both, but only the heap should count: thousands of idle watches hold more memory in stacks than in the heap.
+// gcPercent returns the GOGC value for the given sizes of the live heap and the GC roots (stacks and globals). The runtime
+// applies GOGC to their sum, but only the heap should count: thousands of idle watches hold more memory in stacks than in the
+// heap.
 //
-// During a connection burst it collects more often. Each new watch leaves three times as much garbage as it retains, and
-// the resulting fragmentation cannot be returned to the operating system.
+// During a connection burst, the value is lower so that collections are more frequent. Each new watch leaves three times as much
+// garbage as it retains, and fragmented memory cannot be returned to the operating system.
 func gcPercent(heap, roots uint64, connectionBurst bool) int {
 	inUse := max(heap+roots, 1<<20)
 	if connectionBurst {
@@ -75,7 +76,7 @@ func ReleaseWhenIdle(ctx context.Context) {
 	next := time.NewTicker(10 * time.Second)
 	defer next.Stop()
 	d := idleDetector{previous: readUsage()}
-	d.released = d.previous
+	d.atLastRelease = d.previous
 	for {
 		select {
 		case <-ctx.Done():
@@ -88,7 +89,6 @@ func ReleaseWhenIdle(ctx context.Context) {
 	}
 }
 
-// usage is a sample of runtime metrics.
 type usage struct {
 	// allocated is the number of bytes allocated since the process started.
 	allocated uint64
@@ -96,8 +96,8 @@ type usage struct {
 	goroutines uint64
 }
 
-// isConnectionBurst reports whether new watches and connections explain most allocations since an earlier sample.
-// Each allocates about 60 KiB and has one or two goroutines.
+// isConnectionBurst reports whether most allocations since the given sample are due to new watches and connections. Each watch or
+// connection allocates about 60 KiB and has one or two goroutines.
 func (u usage) isConnectionBurst(earlier usage) bool {
 	return u.goroutines > earlier.goroutines && (u.goroutines-earlier.goroutines)*(96<<10) > u.allocated-earlier.allocated
 }
@@ -109,7 +109,7 @@ func readUsage() usage {
 }
 
 const (
-	// idleAllocation is the number of bytes allocated between two samples below which the server counts as idle.
+	// The server is considered idle if it allocates fewer than idleAllocation bytes between two samples.
 	idleAllocation = 8 << 20
 	// releaseAllocation is how many bytes must be allocated since the last release to justify a forced collection.
 	releaseAllocation = 64 << 20
@@ -117,20 +117,20 @@ const (
 	releaseGoroutines = 1000
 )
 
-// idleDetector detects the end of a period of load.
 type idleDetector struct {
-	// previous is the last sample. released is the sample at the last release, with the peak goroutine count since then.
-	previous, released usage
+	// previous is the latest sample. atLastRelease is the sample taken when memory was last released, except that its goroutine
+	// count is the peak since that time.
+	previous, atLastRelease usage
 }
 
 // shouldRelease reports whether the server is idle after enough load to justify a forced collection.
 func (d *idleDetector) shouldRelease(now usage) bool {
 	idle := now.allocated-d.previous.allocated < idleAllocation
 	d.previous = now
-	d.released.goroutines = max(d.released.goroutines, now.goroutines)
-	if !idle || now.allocated-d.released.allocated < releaseAllocation && d.released.goroutines-now.goroutines < releaseGoroutines {
+	d.atLastRelease.goroutines = max(d.atLastRelease.goroutines, now.goroutines)
+	if !idle || now.allocated-d.atLastRelease.allocated < releaseAllocation && d.atLastRelease.goroutines-now.goroutines < releaseGoroutines {
 		return false
 	}
-	d.released = now
+	d.atLastRelease = now
 	return true
 }

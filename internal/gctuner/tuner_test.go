@@ -41,7 +41,7 @@ func TestIsConnectionBurst(t *testing.T) {
 		"closed watches":              {1 << 20, 600, false},
 	} {
 		if got := (usage{earlier.allocated + test.allocated, test.goroutines}).isConnectionBurst(earlier); got != test.want {
-			t.Errorf("%s: got %t", name, got)
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
 }
@@ -61,7 +61,7 @@ func TestShouldRelease(t *testing.T) {
 		{"the rest close", 1, 300, false},
 	} {
 		if got := d.shouldRelease(usage{d.previous.allocated + step.allocated<<20, step.goroutines}); got != step.want {
-			t.Errorf("%s: got %t", step.what, got)
+			t.Errorf("%s: got %t, want %t", step.what, got, step.want)
 		}
 	}
 }

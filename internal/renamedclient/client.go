@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package renamedclient lets a generated client reach its kinds in an API group that the server has renamed.
+// Package renamedclient lets a generated typed client work with an API group that the server has renamed.
 package renamedclient
 
 import (
@@ -15,9 +15,9 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// New returns a REST client with which the typed client for the native group can access the same kinds in the served (renamed)
-// group. codecs must have the kinds registered under the served group. The client has no rate limit.
-func New(config *rest.Config, codecs serializer.CodecFactory, native, served schema.GroupVersion) (rest.Interface, error) {
+// New returns a REST client for a renamed API group. A typed client that was generated for nativeVersion can use it to access the
+// same kinds in servedVersion. The kinds must be registered in codecs under servedVersion. The client has no rate limit.
+func New(config *rest.Config, codecs serializer.CodecFactory, nativeVersion, servedVersion schema.GroupVersion) (rest.Interface, error) {
 	if handler := config.WarningHandler; handler != nil {
 		config = rest.CopyConfig(config)
 		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return warningTransport{next, handler} })
@@ -30,11 +30,11 @@ func New(config *rest.Config, codecs serializer.CodecFactory, native, served sch
 	if err != nil {
 		return nil, err
 	}
-	return rest.NewRESTClient(base, rest.DefaultVersionedAPIPath("/apis", served), rest.ClientContentConfig{
+	return rest.NewRESTClient(base, rest.DefaultVersionedAPIPath("/apis", servedVersion), rest.ClientContentConfig{
 		ContentType: config.ContentType,
-		// Typed clients encode query parameters with their own scheme, which knows only the native name.
-		GroupVersion: native,
-		Negotiator:   runtime.NewClientNegotiator(codecs.WithoutConversion(), served),
+		// Typed clients encode query parameters with their own scheme, which knows only the original group name.
+		GroupVersion: nativeVersion,
+		Negotiator:   runtime.NewClientNegotiator(codecs.WithoutConversion(), servedVersion),
 	}, nil, httpClient)
 }
 
@@ -59,12 +59,12 @@ func (t warningTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (t warningTransport) WrappedRoundTripper() http.RoundTripper { return t.next }
 
-// ForKinds is like New for a JSON client of the given kinds.
-func ForKinds(config *rest.Config, native schema.GroupVersion, group string, kinds ...runtime.Object) (rest.Interface, error) {
-	served, scheme := schema.GroupVersion{Group: group, Version: native.Version}, runtime.NewScheme()
-	scheme.AddKnownTypes(served, kinds...)
-	metav1.AddToGroupVersion(scheme, served)
+// ForKinds is like New, but builds JSON codecs for the given kinds.
+func ForKinds(config *rest.Config, nativeVersion schema.GroupVersion, group string, kinds ...runtime.Object) (rest.Interface, error) {
+	servedVersion, scheme := schema.GroupVersion{Group: group, Version: nativeVersion.Version}, runtime.NewScheme()
+	scheme.AddKnownTypes(servedVersion, kinds...)
+	metav1.AddToGroupVersion(scheme, servedVersion)
 	config = rest.CopyConfig(config)
 	config.ContentType = runtime.ContentTypeJSON
-	return New(config, serializer.NewCodecFactory(scheme), native, served)
+	return New(config, serializer.NewCodecFactory(scheme), nativeVersion, servedVersion)
 }

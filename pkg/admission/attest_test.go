@@ -79,7 +79,7 @@ func TestAttestMatchesUpstream(t *testing.T) {
 		}
 	}
 	if refused == 0 {
-		t.Error("upstream refused nothing")
+		t.Error("upstream rejected no request, want at least one rejection")
 	}
 }
 

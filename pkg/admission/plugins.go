@@ -34,8 +34,8 @@ func Plugins() *admission.Plugins {
 	return plugins
 }
 
-// ClusterPlugins returns the admission plugins of aggregated mode: Plugins, plus the webhook and policy plugins, which
-// read their configuration from the host cluster.
+// ClusterPlugins returns the admission plugins of aggregated mode. It adds the webhook and policy plugins to those of standalone
+// mode. The added plugins read their configuration from the host cluster.
 func ClusterPlugins() *admission.Plugins {
 	plugins := Plugins()
 	mutatingpolicy.Register(plugins)
@@ -50,8 +50,8 @@ func ClusterOrder() []string {
 	return append(Order(), mutatingpolicy.PluginName, mutatingwebhook.PluginName, validatingpolicy.PluginName, validatingwebhook.PluginName)
 }
 
-// Order returns the names of Plugins in the order in which kube-apiserver runs them
-// (pkg/kubeapiserver/options/plugins.go in k8s.io/kubernetes). All except DefaultOff are enabled by default.
+// Order returns the names of the standalone plugins in the order in which kube-apiserver runs them (see
+// pkg/kubeapiserver/options/plugins.go in k8s.io/kubernetes). Plugins are enabled by default unless DefaultOff lists them.
 func Order() []string {
 	return []string{
 		lifecycle.PluginName,

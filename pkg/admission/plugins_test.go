@@ -38,8 +38,8 @@ func TestOrderNamesEveryPlugin(t *testing.T) {
 	}
 }
 
-// signers returns a fake authorizer. It allows the "verb signerName" pairs listed in allowed, and returns an error for the pairs
-// listed in broken.
+// signers returns a fake authorizer. Both arguments list "verb signerName" pairs. The authorizer allows the pairs in the first
+// list, and returns an error for those in the second.
 func signers(allowed []string, broken ...string) authorizer.UnconditionalAuthorizer {
 	return authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 		asked := a.GetVerb() + " " + a.GetName()
@@ -153,7 +153,6 @@ func TestSignerPermissions(t *testing.T) {
 	}
 }
 
-// Signer permissions are checked in the request's API group, which may be renamed.
 func TestSignersAreInTheGroupOfTheRequest(t *testing.T) {
 	t.Parallel()
 	resource := schema.GroupVersionResource{Group: "certificates.example", Version: "v1", Resource: "certificatesigningrequests"}

@@ -15,13 +15,13 @@ import (
 )
 
 // availability checks that kube-apiserver can reach Pinnace through each APIService, and reports the cause if not.
-func availability(ctx context.Context, v *inspection) ([]Finding, error) {
-	services, err := v.ownAPIServices(ctx)
+func availability(ctx context.Context, insp *inspection) ([]Finding, error) {
+	services, err := insp.ownAPIServices(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var out []Finding
-	stale := v.stale(ctx, services)
+	stale := insp.stale(ctx, services)
 	if len(stale) > 0 {
 		out = append(out, Finding{
 			Status: Warning, Message: fmt.Sprintf("Pinnace has just started, and kube-apiserver has not yet rechecked %s", joinNames(stale)),
@@ -44,13 +44,13 @@ func availability(ctx context.Context, v *inspection) ([]Finding, error) {
 	return out, nil
 }
 
-// recheckInterval is how long kube-apiserver can take to recheck an unavailable APIService, plus a few seconds for the check.
+// recheckInterval is how long kube-apiserver can take to recheck an unavailable APIService, including the check itself.
 const recheckInterval = 75 * time.Second
 
 // stale returns the APIServices that were marked unavailable before Pinnace started and may not have been rechecked yet.
-func (v *inspection) stale(ctx context.Context, services []apiService) []string {
-	started := v.lastStarted(ctx, services)
-	if time.Now().Add(v.clockOffset).Sub(started) > recheckInterval {
+func (insp *inspection) stale(ctx context.Context, services []apiService) []string {
+	started := insp.lastStarted(ctx, services)
+	if time.Now().Add(insp.clockOffset).Sub(started) > recheckInterval {
 		return nil
 	}
 	var out []string
@@ -63,7 +63,7 @@ func (v *inspection) stale(ctx context.Context, services []apiService) []string 
 }
 
 // lastStarted returns the latest time at which one of Pinnace's APIServices became available or one of its pods became ready.
-func (v *inspection) lastStarted(ctx context.Context, services []apiService) time.Time {
+func (insp *inspection) lastStarted(ctx context.Context, services []apiService) time.Time {
 	var out time.Time
 	for _, s := range services {
 		if at := s.available().LastTransitionTime.Time; s.isAvailable() && at.After(out) {
@@ -71,7 +71,7 @@ func (v *inspection) lastStarted(ctx context.Context, services []apiService) tim
 		}
 	}
 	// If the pods cannot be listed, use only the APIService conditions.
-	pods, _ := v.pods(ctx)
+	pods, _ := insp.pods(ctx)
 	for _, pod := range pods {
 		for _, c := range pod.Status.Conditions {
 			if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue && c.LastTransitionTime.After(out) {
@@ -83,13 +83,13 @@ func (v *inspection) lastStarted(ctx context.Context, services []apiService) tim
 }
 
 // namespaces checks for unavailable APIServices of other servers, because they prevent namespace deletion from finishing.
-func namespaces(ctx context.Context, v *inspection) ([]Finding, error) {
-	all, err := v.apiServices(ctx)
+func namespaces(ctx context.Context, insp *inspection) ([]Finding, error) {
+	all, err := insp.apiServices(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var out []Finding
-	for _, o := range outages(slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return v.pointsToService(&s) })) {
+	for _, o := range outages(slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return insp.pointsToService(&s) })) {
 		out = append(out, Finding{
 			Status: Warning, Message: fmt.Sprintf("namespace deletion is blocked while %s cannot be reached: %s", joinNames(o.names), o.what),
 			Remedy: "restore its server, or delete the APIService", Command: deleteCommand(o.names),
@@ -205,7 +205,6 @@ func discoveryFailure(message string) cause {
 	return cause{message, "check that the server is running", showPods}
 }
 
-// trimX509Hint removes the "possibly because of" hint from a crypto/x509 error.
 func trimX509Hint(message string) string {
 	message, _, _ = strings.Cut(message, " (possibly because of ")
 	return message

@@ -25,8 +25,8 @@ import (
 const dialTimeout = 2 * time.Second
 
 // certificate checks that kube-apiserver trusts Pinnace's serving certificate, and when the certificate expires.
-func certificate(ctx context.Context, v *inspection) ([]Finding, error) {
-	services, err := v.ownAPIServices(ctx)
+func certificate(ctx context.Context, insp *inspection) ([]Finding, error) {
+	services, err := insp.ownAPIServices(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func certificate(ctx context.Context, v *inspection) ([]Finding, error) {
 	if len(bundled) == 0 {
 		return out, nil
 	}
-	chain, from, err := v.servingChain(ctx, &bundled[0])
+	chain, from, err := insp.servingChain(ctx, &bundled[0])
 	if apierrors.IsNotFound(err) {
 		return out, nil // the availability check reports the missing Service
 	}
@@ -67,13 +67,13 @@ func certificate(ctx context.Context, v *inspection) ([]Finding, error) {
 		return append(out, Finding{
 			Status: Problem, Message: "Pinnace cannot restart with its serving certificate: " + err.Error(),
 			Remedy: fmt.Sprintf(`clear it so that Pinnace generates a new one: kubectl patch secret %s -n %s --type=merge --patch='{"data":{"tls.crt":"","tls.key":""}}'`,
-				v.ServingSecret, v.Service.Namespace),
+				insp.ServingSecret, insp.Service.Namespace),
 		}), nil
 	}
 	if err != nil {
 		return out, err
 	}
-	return append(out, v.verifyChain(chain, from, bundled)), nil
+	return append(out, insp.verifyChain(chain, from, bundled)), nil
 }
 
 var errDamaged = errors.New("damaged")
@@ -81,9 +81,9 @@ var errDamaged = errors.New("damaged")
 const caBundleRemedy = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself"
 
 // verifyChain verifies a serving certificate as kube-apiserver does, using kube-apiserver's clock.
-func (v *inspection) verifyChain(chain []*x509.Certificate, from string, services []apiService) Finding {
-	now := time.Now().Add(v.clockOffset)
-	options := x509.VerifyOptions{DNSName: v.serverName(), Intermediates: x509.NewCertPool(), CurrentTime: now}
+func (insp *inspection) verifyChain(chain []*x509.Certificate, from string, services []apiService) Finding {
+	now := time.Now().Add(insp.clockOffset)
+	options := x509.VerifyOptions{DNSName: insp.serverName(), Intermediates: x509.NewCertPool(), CurrentTime: now}
 	for _, c := range chain[1:] {
 		options.Intermediates.AddCert(c)
 	}
@@ -103,7 +103,7 @@ func (v *inspection) verifyChain(chain []*x509.Certificate, from string, service
 			return Finding{
 				Status:  Problem,
 				Message: fmt.Sprintf("the serving certificate %s is for %s, but kube-apiserver expects %s", from, cmp.Or(summarizeNames(names.Certificate.DNSNames), "no name"), names.Host),
-				Remedy:  "start Pinnace with --service=" + v.Service.String() + ", or add the name to the certificate in --tls-cert-file",
+				Remedy:  "start Pinnace with --service=" + insp.Service.String() + ", or add the name to the certificate in --tls-cert-file",
 			}
 		case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 			return Finding{
@@ -121,19 +121,20 @@ func (v *inspection) verifyChain(chain []*x509.Certificate, from string, service
 			Remedy: caBundleRemedy,
 		}
 	}
-	return v.checkExpiry(verified, now)
+	return insp.checkExpiry(verified, now)
 }
 
 // checkExpiry reports the earliest expiry in the verified chain, and warns if that certificate's renewal is overdue.
-func (v *inspection) checkExpiry(verified []*x509.Certificate, now time.Time) Finding {
+func (insp *inspection) checkExpiry(verified []*x509.Certificate, now time.Time) Finding {
 	first := slices.MinFunc(verified, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	left := first.NotAfter.Sub(now)
 	remaining := fmt.Sprintf("%d days", int(left.Hours()/24))
 	if left < 48*time.Hour {
 		remaining = left.Round(time.Minute).String()
 	}
-	out := Finding{Status: OK, Message: fmt.Sprintf("trusted for %s, expires in %s", v.serverName(), remaining)}
-	// Pinnace and cert-manager renew when a third of the lifetime is left, so with only a quarter left the renewal is overdue.
+	out := Finding{Status: OK, Message: fmt.Sprintf("trusted for %s, expires in %s", insp.serverName(), remaining)}
+	// Pinnace and cert-manager renew a certificate when a third of its lifetime remains. If less than a quarter remains, the
+	// renewal is overdue.
 	if left < first.NotAfter.Sub(first.NotBefore)/4 {
 		out.Status, out.Message = Warning, out.Message+": it should have been renewed"
 		out.Remedy = "check Pinnace's log for renewal errors; with --tls-cert-file, check the tool that renews the files"
@@ -146,61 +147,61 @@ func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 // servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it tries a TLS
 // handshake before the Secret. For other Services it tries the Secret first, because a handshake works only from inside the
 // cluster. A damaged Secret is always an error, because a new replica could not start with it.
-func (v *inspection) servingChain(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
-	service, err := v.service(ctx)
+func (insp *inspection) servingChain(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
+	service, err := insp.service(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	stored, absent, err := v.storedChain(ctx)
+	stored, absentReason, err := insp.storedChain(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	in := "in Secret " + v.Service.Namespace + "/" + v.ServingSecret
+	in := "in Secret " + insp.Service.Namespace + "/" + insp.ServingSecret
 	host := service.Spec.ClusterIP
 	if service.Spec.Type == corev1.ServiceTypeExternalName {
 		host = service.Spec.ExternalName
 	} else if stored != nil {
 		return stored, in, nil
 	}
-	chain, from, err = v.handshake(ctx, host, s)
+	chain, from, err = insp.handshake(ctx, host, s)
 	switch {
 	case err == nil:
 		return chain, from, nil
 	case stored != nil:
 		return stored, in, nil
 	default:
-		return nil, "", fmt.Errorf("%w, and the Service is unreachable from here: %w", absent, err)
+		return nil, "", fmt.Errorf("%w, and the Service is unreachable from here: %w", absentReason, err)
 	}
 }
 
-// storedChain returns the certificate chain in the serving Secret. If the Secret is unused, unreadable or empty, absent gives the
-// reason. If its certificate cannot be parsed, err wraps errDamaged.
-func (v *inspection) storedChain(ctx context.Context) (chain []*x509.Certificate, absent, err error) {
+// storedChain returns the certificate chain in the serving Secret. If the Secret is unused, unreadable or empty, absentReason
+// says so. If its certificate cannot be parsed, err wraps errDamaged.
+func (insp *inspection) storedChain(ctx context.Context) (chain []*x509.Certificate, absentReason, err error) {
 	// If the pods cannot be listed, assume that they do not set --tls-cert-file.
-	if pods, _ := v.pods(ctx); hasTLSCertFile(pods) {
+	if pods, _ := insp.pods(ctx); hasTLSCertFile(pods) {
 		return nil, errors.New("its certificate is from --tls-cert-file"), nil
 	}
-	secret, err := v.secret(ctx)
+	secret, err := insp.secret(ctx)
 	if err != nil {
 		return nil, err, nil
 	}
 	if len(secret.Data[corev1.TLSCertKey]) == 0 {
-		return nil, fmt.Errorf("there is no certificate in Secret %s/%s", v.Service.Namespace, v.ServingSecret), nil
+		return nil, fmt.Errorf("there is no certificate in Secret %s/%s", insp.Service.Namespace, insp.ServingSecret), nil
 	}
 	if chain, err = cert.ParseCertsPEM(secret.Data[corev1.TLSCertKey]); err != nil {
-		return nil, nil, fmt.Errorf("%w: tls.crt in Secret %s/%s: %w", errDamaged, v.Service.Namespace, v.ServingSecret, err)
+		return nil, nil, fmt.Errorf("%w: tls.crt in Secret %s/%s: %w", errDamaged, insp.Service.Namespace, insp.ServingSecret, err)
 	}
 	return chain, nil, nil
 }
 
 // handshake connects as kube-apiserver does and returns the server's certificate chain, even if it fails verification.
-func (v *inspection) handshake(ctx context.Context, host string, s *apiService) ([]*x509.Certificate, string, error) {
+func (insp *inspection) handshake(ctx context.Context, host string, s *apiService) ([]*x509.Certificate, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(s.Spec.CABundle)
 	address := net.JoinHostPort(host, strconv.Itoa(s.port()))
-	dialer := tls.Dialer{Config: &tls.Config{RootCAs: roots, ServerName: v.serverName(), MinVersion: tls.VersionTLS12}}
+	dialer := tls.Dialer{Config: &tls.Config{RootCAs: roots, ServerName: insp.serverName(), MinVersion: tls.VersionTLS12}}
 	connection, err := dialer.DialContext(ctx, "tcp", address)
 	from := "at " + address
 	var refused *tls.CertificateVerificationError
@@ -215,4 +216,6 @@ func (v *inspection) handshake(ctx context.Context, host string, s *apiService) 
 }
 
 // serverName is the TLS server name that kube-apiserver uses for the Service.
-func (v *inspection) serverName() string { return v.Service.Name + "." + v.Service.Namespace + ".svc" }
+func (insp *inspection) serverName() string {
+	return insp.Service.Name + "." + insp.Service.Namespace + ".svc"
+}

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Getter sends a GET request to kube-apiserver. It returns an error only if there was no response.
+// Getter sends GET requests to kube-apiserver. Get returns an error only if there was no response.
 type Getter interface {
 	Get(ctx context.Context, path string) (*Response, error)
 }
@@ -34,14 +34,14 @@ type Response struct {
 }
 
 // err converts a response other than 200 to a StatusError, as the typed clients do.
-func (a *Response) err() error {
-	if a.Code == http.StatusOK {
+func (r *Response) err() error {
+	if r.Code == http.StatusOK {
 		return nil
 	}
 	var status metav1.Status
-	if err := json.Unmarshal(a.Body, &status); err != nil || status.Kind != "Status" {
-		text := strings.TrimSpace(string(a.Body))
-		status = metav1.Status{Code: int32(a.Code), Message: fmt.Sprintf("%d %s: %.200s", a.Code, http.StatusText(a.Code), text)}
+	if err := json.Unmarshal(r.Body, &status); err != nil || status.Kind != "Status" {
+		text := strings.TrimSpace(string(r.Body))
+		status = metav1.Status{Code: int32(r.Code), Message: fmt.Sprintf("%d %s: %.200s", r.Code, http.StatusText(r.Code), text)}
 	}
 	return &apierrors.StatusError{ErrStatus: status}
 }
@@ -71,14 +71,14 @@ type httpGetter struct {
 }
 
 // Get implements Getter.
-func (p httpGetter) Get(ctx context.Context, path string) (*Response, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, p.address+path, nil)
+func (g httpGetter) Get(ctx context.Context, path string) (*Response, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, g.address+path, nil)
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("Accept", "application/json")
 	result := &Response{Asked: time.Now()}
-	response, err := p.client.Do(request)
+	response, err := g.client.Do(request)
 	if err != nil {
 		return nil, err
 	}

@@ -25,7 +25,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// waitTimeout is generous because the test machine may be busy.
 const waitTimeout = 3 * time.Minute
 
 // testCluster is a real kube-apiserver with certificates.k8s.io/v1 disabled, so that Pinnace can take it over.
@@ -43,19 +42,19 @@ func TestOnKubeAPIServer(t *testing.T) {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}
 	// kube.TakeoverArgs is not used because it disables the PodCertificateRequest feature gate, which a pod in testNative needs.
-	l := &testCluster{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
-	require.NoError(t, l.cluster.Start(t.Context()))
-	t.Cleanup(func() { require.NoError(t, l.cluster.Stop(context.WithoutCancel(t.Context()))) })
+	tc := &testCluster{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
+	require.NoError(t, tc.cluster.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, tc.cluster.Stop(context.WithoutCancel(t.Context()))) })
 	var err error
-	l.config, err = l.cluster.User("admin", "system:masters")
+	tc.config, err = tc.cluster.User("admin", "system:masters")
 	require.NoError(t, err)
-	l.client, err = kubernetes.NewForConfig(l.config)
+	tc.client, err = kubernetes.NewForConfig(tc.config)
 	require.NoError(t, err)
-	t.Run("not installed", l.testNone)
-	t.Run("renamed groups", l.testRenamed)
-	t.Run("native groups", l.testNative)
-	t.Run("etcd unavailable", l.testStorage)
-	t.Run("faults", l.testFaults)
+	t.Run("not installed", tc.testNone)
+	t.Run("renamed groups", tc.testRenamed)
+	t.Run("native groups", tc.testNative)
+	t.Run("etcd unavailable", tc.testStorage)
+	t.Run("faults", tc.testFaults)
 }
 
 // target selects the installation to examine and the user to run as. The zero value means the default installation and an admin.
@@ -64,10 +63,10 @@ type target struct {
 	doctor.Config
 }
 
-func (l *testCluster) examine(t *testing.T, q target) doctor.Report {
+func (tc *testCluster) examine(t *testing.T, q target) doctor.Report {
 	t.Helper()
 	if q.as == nil {
-		q.as = l.config
+		q.as = tc.config
 	}
 	clients, err := doctor.NewClients(q.as)
 	require.NoError(t, err)
@@ -81,13 +80,13 @@ func (l *testCluster) examine(t *testing.T, q target) doctor.Report {
 	return doctor.Examine(t.Context(), clients, q.Config)
 }
 
-// expect polls until the report matches a pattern, and returns it. kube-apiserver takes a moment to observe changes.
-func (l *testCluster) expect(t *testing.T, q target, want string) (report doctor.Report) {
+// expect polls until the report matches a pattern, and returns the report. kube-apiserver takes a moment to observe changes.
+func (tc *testCluster) expect(t *testing.T, q target, want string) (report doctor.Report) {
 	t.Helper()
 	pattern := regexp.MustCompile(want)
 	var got strings.Builder
 	require.Poll(t, func() string {
-		report = l.examine(t, q)
+		report = tc.examine(t, q)
 		got.Reset()
 		report.Print(&got, 0)
 		if !pattern.MatchString(got.String()) {
@@ -100,7 +99,7 @@ func (l *testCluster) expect(t *testing.T, q target, want string) (report doctor
 }
 
 // applyRemedies runs the commands that a report suggests for its problems.
-func (l *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
+func (tc *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 	t.Helper()
 	assets, err := kube.Assets()
 	require.NoError(t, err)
@@ -110,7 +109,7 @@ func (l *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 		}
 		command := exec.CommandContext(t.Context(), "sh", "-c", f.Command)
 		command.Dir = "../.."
-		command.Env = append(os.Environ(), "KUBECONFIG="+l.cluster.Kubeconfig(), "KUBECACHEDIR="+t.TempDir(), "PATH="+assets+":"+os.Getenv("PATH"))
+		command.Env = append(os.Environ(), "KUBECONFIG="+tc.cluster.Kubeconfig(), "KUBECACHEDIR="+t.TempDir(), "PATH="+assets+":"+os.Getenv("PATH"))
 		if out, err := command.CombinedOutput(); err != nil {
 			t.Errorf("%s: %v: %s", f.Command, err, out)
 		}
@@ -120,8 +119,8 @@ func (l *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 // lines returns a pattern that matches a whole report.
 func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 
-func (l *testCluster) testNone(t *testing.T) {
-	l.expect(t, target{}, lines(
+func (tc *testCluster) testNone(t *testing.T) {
+	tc.expect(t, target{}, lines(
 		`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 		`ok       host          kube-apiserver is ready`,
 		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so no request reaches Pinnace → apply it .*`,
@@ -131,21 +130,21 @@ func (l *testCluster) testNone(t *testing.T) {
 }
 
 // start starts an aggregated server and adds a pod selector to its Service.
-func (l *testCluster) start(t *testing.T, args ...string) {
+func (tc *testCluster) start(t *testing.T, args ...string) {
 	t.Helper()
-	server := &envtest.Environment{Cluster: l.config, Args: args, StartTimeout: waitTimeout, StopTimeout: waitTimeout}
+	server := &envtest.Environment{Cluster: tc.config, Args: args, StartTimeout: waitTimeout, StopTimeout: waitTimeout}
 	_, err := server.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
 	patch := []byte(`{"spec":{"selector":{"app.kubernetes.io/name":"pinnace"}}}`)
-	_, err = l.client.CoreV1().Services("pinnace-system").Patch(t.Context(), "pinnace", types.MergePatchType, patch, metav1.PatchOptions{})
+	_, err = tc.client.CoreV1().Services("pinnace-system").Patch(t.Context(), "pinnace", types.MergePatchType, patch, metav1.PatchOptions{})
 	require.NoError(t, err)
 }
 
 // addReadyPod makes the server appear to run in the cluster until the test ends.
-func (l *testCluster) addReadyPod(t *testing.T) {
+func (tc *testCluster) addReadyPod(t *testing.T) {
 	t.Helper()
-	pods := l.client.CoreV1().Pods("pinnace-system")
+	pods := tc.client.CoreV1().Pods("pinnace-system")
 	pod, err := pods.Create(t.Context(), &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "pinnace", Labels: map[string]string{"app.kubernetes.io/name": "pinnace"}},
 		Spec:       corev1.PodSpec{ServiceAccountName: "pinnace", Containers: []corev1.Container{{Name: "pinnace", Image: "pinnace"}}},
@@ -159,8 +158,8 @@ func (l *testCluster) addReadyPod(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func (l *testCluster) testRenamed(t *testing.T) {
-	l.start(t)
+func (tc *testCluster) testRenamed(t *testing.T) {
+	tc.start(t)
 	healthy := func(permissions ...string) string {
 		return lines(append(append([]string{
 			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
@@ -178,10 +177,10 @@ func (l *testCluster) testRenamed(t *testing.T) {
 			`ok       kinds         no native API group is taken over`,
 		)...)
 	}
-	l.expect(t, target{}, healthy(`skipped  permissions   Service pinnace-system/pinnace selects no pods, .*`))
-	l.addReadyPod(t)
+	tc.expect(t, target{}, healthy(`skipped  permissions   Service pinnace-system/pinnace selects no pods, .*`))
+	tc.addReadyPod(t)
 	// The server works although its service account has no permissions, because envtest gives it administrator credentials.
-	report := l.expect(t, target{}, healthy(
+	report := tc.expect(t, target{}, healthy(
 		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
 		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it cannot read .* → .*: kubectl --namespace kube-system create rolebinding .*`,
 		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 6 more: .* → .*`,
@@ -192,13 +191,13 @@ func (l *testCluster) testRenamed(t *testing.T) {
 	if report.Problems != 5 || report.Warnings != 1 || report.Skipped != 0 {
 		t.Errorf("the report counts %d problems, %d warnings, %d skipped", report.Problems, report.Warnings, report.Skipped)
 	}
-	l.applyRemedies(t, report)
-	l.expect(t, target{}, healthy(`ok       permissions   service account pinnace-system:pinnace has the \d\d permissions that Pinnace needs`))
+	tc.applyRemedies(t, report)
+	tc.expect(t, target{}, healthy(`ok       permissions   service account pinnace-system:pinnace has the \d\d permissions that Pinnace needs`))
 
 	t.Run("user with the permissions listed in the help text", func(t *testing.T) {
-		visitor, err := l.cluster.User("visitor")
+		visitor, err := tc.cluster.User("visitor")
 		require.NoError(t, err)
-		l.grant(t, "visitor",
+		tc.grant(t, "visitor",
 			rbacv1.PolicyRule{APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev", "pki.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
@@ -206,12 +205,12 @@ func (l *testCluster) testRenamed(t *testing.T) {
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
 		)
-		l.expect(t, target{as: visitor}, healthy(`ok       permissions   .*`))
+		tc.expect(t, target{as: visitor}, healthy(`ok       permissions   .*`))
 	})
 	t.Run("user without permissions", func(t *testing.T) {
-		unprivileged, err := l.cluster.User("stranger")
+		unprivileged, err := tc.cluster.User("stranger")
 		require.NoError(t, err)
-		l.expect(t, target{as: unprivileged}, lines(
+		tc.expect(t, target{as: unprivileged}, lines(
 			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`skipped  takeover      you cannot list resource "apiservices" .*`,
@@ -230,11 +229,11 @@ func (l *testCluster) testRenamed(t *testing.T) {
 	})
 }
 
-func (l *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
+func (tc *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 	t.Helper()
-	_, err := l.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: user}, Rules: rules}, metav1.CreateOptions{})
+	_, err := tc.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: user}, Rules: rules}, metav1.CreateOptions{})
 	require.NoError(t, err)
-	_, err = l.client.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
+	_, err = tc.client.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: user},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: user},
 		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
@@ -242,9 +241,9 @@ func (l *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRul
 	require.NoError(t, err)
 }
 
-func (l *testCluster) testNative(t *testing.T) {
-	l.start(t, "--api-group-suffix=")
-	l.expect(t, target{}, `\n`+strings.Join([]string{
+func (tc *testCluster) testNative(t *testing.T) {
+	tc.start(t, "--api-group-suffix=")
+	tc.expect(t, target{}, `\n`+strings.Join([]string{
 		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io and v1alpha1\.pki\.pinnace\.dev`,
 		`ok       availability  .*`,
 		`(?s).*`,
@@ -257,8 +256,8 @@ func (l *testCluster) testNative(t *testing.T) {
 			{ClusterTrustBundle: &corev1.ClusterTrustBundleProjection{Name: new("roots"), Path: "roots.pem"}},
 		}}}}},
 	}}
-	_, err := l.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
+	_, err := tc.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
 	require.NoError(t, err)
-	l.expect(t, target{}, `\nok       namespaces .*\n`+
+	tc.expect(t, target{}, `\nok       namespaces .*\n`+
 		`warning  kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, so pods that use it in a projected volume cannot start: default/user → return the group .*\n$`)
 }

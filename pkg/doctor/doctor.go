@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package doctor diagnoses an aggregated Pinnace installation through the host's API, and reports each problem with a remedy.
-// It changes nothing in the cluster.
+// Package doctor diagnoses an aggregated Pinnace installation through the host cluster's API, and reports each problem with a
+// remedy. It changes nothing in the cluster.
 package doctor
 
 import (
@@ -20,7 +20,7 @@ import (
 // Status is the result of a check.
 type Status string
 
-// The results of a check. Skipped means that it could not run, usually for lack of permission.
+// These are the possible results of a check. Skipped means that the check could not run, usually for lack of permission.
 const (
 	OK      Status = "ok"
 	Warning Status = "warning"
@@ -85,11 +85,11 @@ type Clients struct {
 	Paths Getter
 }
 
-// check produces the findings for one topic. It produces none if the topic does not apply.
+// check is one diagnostic, such as "availability". It produces no findings if it does not apply to the installation.
 type check struct {
 	name string
 	// run returns the findings, and an error if the check could not be completed.
-	run func(ctx context.Context, v *inspection) ([]Finding, error)
+	run func(ctx context.Context, insp *inspection) ([]Finding, error)
 }
 
 // checks returns all checks, ordered so that a cause is reported before its effects.
@@ -114,21 +114,21 @@ func checks() []check {
 
 // Examine runs all checks in order. If kube-apiserver is unreachable, the report has only that finding.
 func Examine(ctx context.Context, clients Clients, config Config) Report {
-	v := &inspection{Clients: clients, Config: config}
-	out := check{"cluster", cluster}.do(ctx, v)
+	insp := &inspection{Clients: clients, Config: config}
+	out := check{"cluster", cluster}.do(ctx, insp)
 	if out[0].Status == Problem {
 		return newReport(config.Service.String(), out)
 	}
 	for _, c := range checks() {
-		out = append(out, c.do(ctx, v)...)
+		out = append(out, c.do(ctx, insp)...)
 	}
 	return newReport(config.Service.String(), out)
 }
 
-func (c check) do(ctx context.Context, v *inspection) []Finding {
-	ctx, cancel := context.WithTimeout(ctx, v.Timeout)
+func (c check) do(ctx context.Context, insp *inspection) []Finding {
+	ctx, cancel := context.WithTimeout(ctx, insp.Timeout)
 	defer cancel()
-	out, err := c.run(ctx, v)
+	out, err := c.run(ctx, insp)
 	switch {
 	case apierrors.IsForbidden(err):
 		message := err.Error()
@@ -137,21 +137,21 @@ func (c check) do(ctx context.Context, v *inspection) []Finding {
 		}
 		out = append(out, Finding{Status: Skipped, Message: message})
 	case errors.Is(err, context.DeadlineExceeded):
-		out = append(out, Finding{Status: Skipped, Message: fmt.Sprintf("no response within %s: %v", v.Timeout, err), Remedy: "try again with a longer --timeout"})
+		out = append(out, Finding{Status: Skipped, Message: fmt.Sprintf("no response within %s: %v", insp.Timeout, err), Remedy: "try again with a longer --timeout"})
 	case err != nil:
 		out = append(out, Finding{Status: Skipped, Message: "check failed: " + err.Error()})
 	}
 	for i := range out {
 		out[i].Check = c.name
-		v.Server.rename(&out[i])
+		insp.Server.rename(&out[i])
 	}
 	return out
 }
 
 // cluster checks that the kubeconfig points to a reachable kube-apiserver.
-func cluster(ctx context.Context, v *inspection) ([]Finding, error) {
+func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var version struct{ GitVersion string }
-	response, err := v.read(ctx, "/version", &version)
+	response, err := insp.read(ctx, "/version", &version)
 	if err != nil {
 		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
 	}
@@ -161,6 +161,6 @@ func cluster(ctx context.Context, v *inspection) ([]Finding, error) {
 			Remedy: "point --kubeconfig or $KUBECONFIG at the host cluster; a standalone server reports its problems in its log",
 		}}, nil
 	}
-	v.clockOffset = response.clockOffset().middle()
+	insp.clockOffset = response.clockOffset().middle()
 	return []Finding{{Status: OK, Message: "kube-apiserver " + version.GitVersion + " is reachable"}}, nil
 }

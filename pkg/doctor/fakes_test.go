@@ -34,9 +34,9 @@ type fakeCluster struct {
 	objects []runtime.Object
 	// paths maps request paths to JSON response bodies. Other paths return 404.
 	paths map[string]any
-	// took is the simulated latency of each request. If err is set, every request fails with it.
-	took time.Duration
-	err  error
+	// latency is the simulated duration of each request. If err is set, every request fails with it.
+	latency time.Duration
+	err     error
 	// refuse injects errors into requests of the typed client.
 	refuse func(verb, resource string) error
 	// forbidden is the permission that SubjectAccessReviews deny, as "RESOURCE" or "VERB RESOURCE". All others are allowed.
@@ -44,14 +44,13 @@ type fakeCluster struct {
 	server    *doctor.Server
 }
 
-// Get implements doctor.Getter.
-func (s *fakeCluster) Get(_ context.Context, path string) (*doctor.Response, error) {
-	if s.err != nil {
-		return nil, s.err
+func (fc *fakeCluster) Get(_ context.Context, path string) (*doctor.Response, error) {
+	if fc.err != nil {
+		return nil, fc.err
 	}
 	now := time.Now()
-	response := &doctor.Response{Code: http.StatusOK, Date: now.Truncate(time.Second), Asked: now.Add(-s.took), Answered: now}
-	content, found := s.paths[path]
+	response := &doctor.Response{Code: http.StatusOK, Date: now.Truncate(time.Second), Asked: now.Add(-fc.latency), Answered: now}
+	content, found := fc.paths[path]
 	if verbatim, ok := content.(*doctor.Response); ok {
 		return verbatim, nil
 	}
@@ -63,31 +62,29 @@ func (s *fakeCluster) Get(_ context.Context, path string) (*doctor.Response, err
 	return response, err
 }
 
-// report runs all checks and returns the printed report.
-func (s *fakeCluster) report(t *testing.T) string {
+func (fc *fakeCluster) report(t *testing.T) string {
 	t.Helper()
-	client := fake.NewClientset(s.objects...)
+	client := fake.NewClientset(fc.objects...)
 	client.PrependReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
-		if s.refuse == nil {
+		if fc.refuse == nil {
 			return false, nil, nil
 		}
-		err := s.refuse(action.GetVerb(), action.GetResource().Resource)
+		err := fc.refuse(action.GetVerb(), action.GetResource().Resource)
 		return err != nil, nil, err
 	})
 	client.PrependReactor("create", "subjectaccessreviews", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		review := action.(clienttesting.CreateAction).GetObject().(*authorizationv1.SubjectAccessReview).DeepCopy()
 		attributes := review.Spec.ResourceAttributes
-		review.Status.Allowed = attributes.Resource != s.forbidden && attributes.Verb+" "+attributes.Resource != s.forbidden
+		review.Status.Allowed = attributes.Resource != fc.forbidden && attributes.Verb+" "+attributes.Resource != fc.forbidden
 		return true, review, nil
 	})
 	config := doctor.Config{Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: waitTimeout}
-	config.Server = s.server
+	config.Server = fc.server
 	var out strings.Builder
-	doctor.Examine(t.Context(), doctor.Clients{Kube: client, Paths: s}, config).Print(&out, 0)
+	doctor.Examine(t.Context(), doctor.Clients{Kube: client, Paths: fc}, config).Print(&out, 0)
 	return out.String()
 }
 
-// newFakeCluster returns a cluster with the given APIServices, additional responses and objects.
 func newFakeCluster(apiServices []any, paths map[string]any, objects ...runtime.Object) *fakeCluster {
 	out := &fakeCluster{objects: objects, paths: map[string]any{
 		"/version": map[string]any{"gitVersion": "v1.37.2"}, "/apis/apiregistration.k8s.io/v1/apiservices": map[string]any{"items": apiServices},
@@ -141,7 +138,6 @@ func autoManaged(apiService any, value string) any {
 	return apiService
 }
 
-// authenticationConfigMap returns the extension-apiserver-authentication ConfigMap with the given front-proxy names.
 func authenticationConfigMap(names string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "extension-apiserver-authentication"},
@@ -164,7 +160,7 @@ func TestExamine(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		cluster *fakeCluster
-		// want are patterns for lines of the report.
+		// want lists regular expressions that lines of the report must match.
 		want []string
 	}{
 		"no kube-apiserver": {
@@ -224,7 +220,7 @@ func TestExamine(t *testing.T) {
 		"slow discovery": {
 			cluster: func() *fakeCluster {
 				out := newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, map[string]any{"/apis/apps.pinnace.dev/v1": nil})
-				out.took = 1500 * time.Millisecond
+				out.latency = 1500 * time.Millisecond
 				return out
 			}(),
 			want: []string{`warning  discovery     Pinnace takes 1\.5 s to serve discovery, which delays kubectl and controllers → `},

@@ -36,7 +36,6 @@ type fakeServer struct {
 	port   int
 	ca     pki.KeyPair
 
-	// template describes the serving certificate.
 	template pki.CertificateConfig
 	// intercept runs before the default handler, and returns true if it wrote the response.
 	intercept func(w http.ResponseWriter, r *http.Request) bool
@@ -85,30 +84,28 @@ func (p *fakeServer) serve(t *testing.T) {
 	p.port = p.server.Listener.Addr().(*net.TCPAddr).Port
 }
 
-// install starts the server and creates its Service and APIServices.
-func (l *testCluster) install(t *testing.T, p *fakeServer) {
+func (tc *testCluster) install(t *testing.T, p *fakeServer) {
 	t.Helper()
 	p.serve(t)
-	require.NoError(t, l.cluster.Route(t.Context(), p.name, "pinnace", p.port))
+	require.NoError(t, tc.cluster.Route(t.Context(), p.name, "pinnace", p.port))
 	for _, group := range p.groups() {
-		l.register(t, p, group, "v1")
+		tc.register(t, p, group, "v1")
 	}
 }
 
-// register creates an APIService and deletes it when the test ends.
-func (l *testCluster) register(t *testing.T, p *fakeServer, group, version string) {
+func (tc *testCluster) register(t *testing.T, p *fakeServer, group, version string) {
 	t.Helper()
 	spec := map[string]any{
 		"group": group, "version": version, "groupPriorityMinimum": 1000, "versionPriority": 15, "caBundle": p.ca.CertPEM,
 		"service": map[string]any{"namespace": p.name, "name": "pinnace", "port": p.port},
 	}
 	p.spec(spec)
-	l.post(t, apiServicesPath, map[string]any{
+	tc.post(t, apiServicesPath, map[string]any{
 		"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": map[string]any{"name": version + "." + group}, "spec": spec,
 	})
 	t.Cleanup(func() {
 		// Ignore the error, because the test may already have deleted the APIService.
-		_ = l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, version+"."+group).Do(context.WithoutCancel(t.Context())).Error()
+		_ = tc.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, version+"."+group).Do(context.WithoutCancel(t.Context())).Error()
 	})
 }
 
@@ -120,19 +117,18 @@ func status(code int, message string) func(http.ResponseWriter, *http.Request) b
 	}
 }
 
-func (l *testCluster) post(t *testing.T, path string, object map[string]any) {
+func (tc *testCluster) post(t *testing.T, path string, object map[string]any) {
 	t.Helper()
 	body, err := json.Marshal(object)
 	require.NoError(t, err)
-	require.NoError(t, l.client.Discovery().RESTClient().Post().AbsPath(path).Body(body).Do(t.Context()).Error())
+	require.NoError(t, tc.client.Discovery().RESTClient().Post().AbsPath(path).Body(body).Do(t.Context()).Error())
 }
 
-// testFaults checks the report for each kind of fault, using a separate installation per fault.
-func (l *testCluster) testFaults(t *testing.T) {
+func (tc *testCluster) testFaults(t *testing.T) {
 	for name, test := range map[string]struct {
-		// The fault hook runs before the APIServices are registered. The later hook runs once they are available.
-		fault func(t *testing.T, p *fakeServer)
-		later func(t *testing.T, p *fakeServer)
+		// The fault function runs before the APIServices are registered. afterAvailable runs once they are available.
+		fault          func(t *testing.T, p *fakeServer)
+		afterAvailable func(t *testing.T, p *fakeServer)
 		// want is a pattern for the report. NAME stands for the installation's name.
 		want string
 		// afterRemedy, if set, is a pattern for the report after its suggested commands have run.
@@ -144,15 +140,15 @@ func (l *testCluster) testFaults(t *testing.T) {
 		},
 
 		"no service": {
-			later: func(t *testing.T, p *fakeServer) {
-				require.NoError(t, l.client.CoreV1().Services(p.name).Delete(t.Context(), "pinnace", metav1.DeleteOptions{}))
+			afterAvailable: func(t *testing.T, p *fakeServer) {
+				require.NoError(t, tc.client.CoreV1().Services(p.name).Delete(t.Context(), "pinnace", metav1.DeleteOptions{}))
 			},
 			want: `\nproblem  availability  v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example cannot be reached, which blocks namespace deletion: ` +
 				`there is no Service NAME/pinnace → restore the Service, or delete the APIServices: kubectl delete apiservice v1\.apps\.NAME\.example v1\.certificates\.NAME\.example\n`,
 			afterRemedy: `\nproblem  registration  there is no APIService v1\.apps\.NAME\.example and no v1\.certificates\.NAME\.example, so no request`,
 		},
 		"nothing listens": {
-			later: func(_ *testing.T, p *fakeServer) { p.server.Close() },
+			afterAvailable: func(_ *testing.T, p *fakeServer) { p.server.Close() },
 			want: `\nproblem  availability  .*: the connection is refused \(dial tcp .*: connect: connection refused\) → check that the server is running: kubectl --namespace NAME get pods,events\n` +
 				`skipped  certificate   check failed: there is no certificate in Secret NAME/pinnace-serving, and the Service is unreachable from here: `,
 		},
@@ -219,8 +215,8 @@ func (l *testCluster) testFaults(t *testing.T) {
 		},
 
 		"one group missing": {
-			later: func(t *testing.T, p *fakeServer) {
-				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, "v1.apps."+p.name+".example").Do(t.Context()).Error())
+			afterAvailable: func(t *testing.T, p *fakeServer) {
+				require.NoError(t, tc.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, "v1.apps."+p.name+".example").Do(t.Context()).Error())
 			},
 			want: `\nok       registration  .* v1\.certificates\.NAME\.example\nwarning  registration  there is no APIService v1\.apps\.NAME\.example, so the group is not served → `,
 		},
@@ -231,17 +227,17 @@ func (l *testCluster) testFaults(t *testing.T) {
 			want: `\nproblem  registration  APIService v1\.apps\.NAME\.example points to Service NAME/other, not to NAME/pinnace → `,
 		},
 		"foreign version": {
-			later: func(t *testing.T, p *fakeServer) {
+			afterAvailable: func(t *testing.T, p *fakeServer) {
 				p.spec = func(spec map[string]any) { spec["service"].(map[string]any)["name"] = "other" }
-				l.register(t, p, "apps."+p.name+".example", "v2")
+				tc.register(t, p, "apps."+p.name+".example", "v2")
 			},
 			want: `\nwarning  registration  apps\.NAME\.example/v2 is served by Service NAME/other: .* → `,
 		},
 		"custom resources": {
-			later: func(t *testing.T, p *fakeServer) {
+			afterAvailable: func(t *testing.T, p *fakeServer) {
 				group := "apps." + p.name + ".example"
-				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, "v1."+group).Do(t.Context()).Error())
-				l.post(t, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", map[string]any{
+				require.NoError(t, tc.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, "v1."+group).Do(t.Context()).Error())
+				tc.post(t, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", map[string]any{
 					"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": map[string]any{"name": "things." + group},
 					"spec": map[string]any{
 						"group": group, "scope": "Cluster", "names": map[string]any{"plural": "things", "singular": "thing", "kind": "Thing", "listKind": "ThingList"},
@@ -260,21 +256,20 @@ func (l *testCluster) testFaults(t *testing.T) {
 			if test.fault != nil {
 				test.fault(t, p)
 			}
-			l.install(t, p)
-			if test.later != nil {
-				l.expect(t, p.target(), `\nok       availability  `)
-				test.later(t, p)
+			tc.install(t, p)
+			if test.afterAvailable != nil {
+				tc.expect(t, p.target(), `\nok       availability  `)
+				test.afterAvailable(t, p)
 			}
-			report := l.expect(t, p.target(), strings.ReplaceAll(test.want, "NAME", p.name))
+			report := tc.expect(t, p.target(), strings.ReplaceAll(test.want, "NAME", p.name))
 			if test.afterRemedy != "" {
-				l.applyRemedies(t, report)
-				l.expect(t, p.target(), strings.ReplaceAll(test.afterRemedy, "NAME", p.name))
+				tc.applyRemedies(t, report)
+				tc.expect(t, p.target(), strings.ReplaceAll(test.afterRemedy, "NAME", p.name))
 			}
 		})
 	}
 }
 
-// skewedDate sets a Date header that is offset from the real time.
 func skewedDate(ahead time.Duration) func(http.ResponseWriter, *http.Request) bool {
 	return func(w http.ResponseWriter, _ *http.Request) bool {
 		w.Header().Set("Date", time.Now().Add(ahead).UTC().Format(http.TimeFormat))
@@ -283,19 +278,19 @@ func skewedDate(ahead time.Duration) func(http.ResponseWriter, *http.Request) bo
 }
 
 // testStorage checks the report for a real server whose external etcd has stopped.
-func (l *testCluster) testStorage(t *testing.T) {
+func (tc *testCluster) testStorage(t *testing.T) {
 	etcd := &kube.Cluster{EtcdOnly: true}
 	require.NoError(t, etcd.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, etcd.Stop(context.WithoutCancel(t.Context()))) })
 	server := &envtest.Environment{
-		Cluster: l.config, Args: []string{"--service=storage/pinnace", "--api-group-suffix=storage.example", "--etcd-servers=" + etcd.EtcdEndpoint()},
+		Cluster: tc.config, Args: []string{"--service=storage/pinnace", "--api-group-suffix=storage.example", "--etcd-servers=" + etcd.EtcdEndpoint()},
 		StartTimeout: waitTimeout, StopTimeout: waitTimeout,
 	}
 	_, err := server.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
 	q := target{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
-	l.expect(t, q, `\nok       storage `)
+	tc.expect(t, q, `\nok       storage `)
 	require.NoError(t, etcd.Stop(t.Context()))
-	l.expect(t, q, `\nproblem  storage       \w+ cannot be listed: .* → `)
+	tc.expect(t, q, `\nproblem  storage       \w+ cannot be listed: .* → `)
 }

@@ -20,8 +20,8 @@ const (
 )
 
 // frontProxy checks that the cluster publishes a front-proxy CA and restricts the names that may assert a user's identity.
-func frontProxy(ctx context.Context, v *inspection) ([]Finding, error) {
-	config, err := v.Kube.CoreV1().ConfigMaps(authenticationNamespace).Get(ctx, authenticationConfigMap, metav1.GetOptions{})
+func frontProxy(ctx context.Context, insp *inspection) ([]Finding, error) {
+	config, err := insp.Kube.CoreV1().ConfigMaps(authenticationNamespace).Get(ctx, authenticationConfigMap, metav1.GetOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func frontProxy(ctx context.Context, v *inspection) ([]Finding, error) {
 		Message: "the cluster does not restrict front-proxy names, so any certificate from the front-proxy CA could assert any identity: Pinnace does not start",
 		Remedy:  "start kube-apiserver with --requestheader-allowed-names, or Pinnace with --allow-any-proxy-name",
 	}
-	if services, err := v.ownAPIServices(ctx); err == nil && len(availableNames(services)) > 0 {
+	if services, err := insp.ownAPIServices(ctx); err == nil && len(availableNames(services)) > 0 {
 		out.Status, out.Message = Warning, "the cluster does not restrict front-proxy names, so any certificate from the front-proxy CA can assert any identity"
 		out.Remedy = "start kube-apiserver with --requestheader-allowed-names, and Pinnace without --allow-any-proxy-name"
 	}

@@ -18,8 +18,8 @@ import (
 
 // hostReadiness checks that kube-apiserver is ready. An unready kube-apiserver serves requests, but publishes no endpoint for the
 // "kubernetes" Service, so pods cannot reach it.
-func hostReadiness(ctx context.Context, v *inspection) ([]Finding, error) {
-	response, err := v.Paths.Get(ctx, "/readyz")
+func hostReadiness(ctx context.Context, insp *inspection) ([]Finding, error) {
+	response, err := insp.Paths.Get(ctx, "/readyz")
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func hostReadiness(ctx context.Context, v *inspection) ([]Finding, error) {
 	}
 	if slices.Contains(failed, "informer-sync") {
 		// /readyz hides the reason for a failure, so query the individual check's endpoint.
-		detail, err := v.Paths.Get(ctx, "/readyz/informer-sync")
+		detail, err := insp.Paths.Get(ctx, "/readyz/informer-sync")
 		if err == nil && strings.Contains(string(detail.Body), podCertificate) {
 			finding.Message += "; it waits for PodCertificateRequests, which are not served after a takeover"
 			finding.Remedy, finding.Command = "restart every kube-apiserver with --feature-gates=PodCertificateRequest=false", ""
@@ -53,8 +53,8 @@ const useRenamedGroups = "return the group to kube-apiserver, and run Pinnace wi
 
 // takeover checks that the control plane still works after Pinnace has taken over native API groups. The check runs even if
 // Pinnace is unavailable, because the faults that it detects prevent Pinnace's pods from starting.
-func takeover(ctx context.Context, v *inspection) ([]Finding, error) {
-	services, err := v.ownAPIServices(ctx)
+func takeover(ctx context.Context, insp *inspection) ([]Finding, error) {
+	services, err := insp.ownAPIServices(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func takeover(ctx context.Context, v *inspection) ([]Finding, error) {
 		return out, nil
 	}
 	// This label selects kubeadm's static pods. On other control planes, the component flags cannot be read through the API.
-	pods, err := v.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "component=kube-controller-manager"})
+	pods, err := insp.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "component=kube-controller-manager"})
 	if err != nil {
 		return out, err
 	}

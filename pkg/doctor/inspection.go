@@ -25,17 +25,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// inspection holds the state that checks share.
 type inspection struct {
 	Clients
 	Config
 	// clockOffset is how far kube-apiserver's clock is ahead of the local one. It is used to check certificate validity.
 	clockOffset time.Duration
-	// all caches the cluster's APIServices.
-	all []apiService
+	all         []apiService
 }
 
-// apiService adds helper methods to an APIService.
 type apiService struct{ apiregistrationv1.APIService }
 
 // port returns the Service port. The APIService must have a Service.
@@ -45,12 +42,10 @@ func (s *apiService) groupVersion() schema.GroupVersion {
 	return schema.GroupVersion{Group: s.Spec.Group, Version: s.Spec.Version}
 }
 
-// destination returns the Service as NAMESPACE/NAME.
 func (s *apiService) destination() string {
 	return s.Spec.Service.Namespace + "/" + s.Spec.Service.Name
 }
 
-// available returns the Available condition.
 func (s *apiService) available() apiregistrationv1.APIServiceCondition {
 	for _, c := range s.Status.Conditions {
 		if c.Type == apiregistrationv1.Available {
@@ -64,58 +59,53 @@ func (s *apiService) isAvailable() bool {
 	return s.available().Status == apiregistrationv1.ConditionTrue
 }
 
-// read sends a GET request and decodes the JSON response.
-func (v *inspection) read(ctx context.Context, path string, into any) (*Response, error) {
-	response, err := v.Paths.Get(ctx, path)
+func (insp *inspection) read(ctx context.Context, path string, target any) (*Response, error) {
+	response, err := insp.Paths.Get(ctx, path)
 	if err != nil {
 		return nil, err
 	}
 	if err := response.err(); err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(response.Body, into); err != nil {
+	if err := json.Unmarshal(response.Body, target); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return response, nil
 }
 
-// apiServices returns all APIServices of the cluster.
-func (v *inspection) apiServices(ctx context.Context) ([]apiService, error) {
-	if v.all != nil {
-		return v.all, nil
+func (insp *inspection) apiServices(ctx context.Context) ([]apiService, error) {
+	if insp.all != nil {
+		return insp.all, nil
 	}
 	var list struct{ Items []apiService }
-	if _, err := v.read(ctx, "/apis/apiregistration.k8s.io/v1/apiservices", &list); err != nil {
+	if _, err := insp.read(ctx, "/apis/apiregistration.k8s.io/v1/apiservices", &list); err != nil {
 		return nil, err
 	}
-	v.all = list.Items
-	return v.all, nil
+	insp.all = list.Items
+	return insp.all, nil
 }
 
-func (v *inspection) pointsToService(s *apiService) bool {
-	return s.Spec.Service != nil && s.destination() == v.Service.String()
+func (insp *inspection) pointsToService(s *apiService) bool {
+	return s.Spec.Service != nil && s.destination() == insp.Service.String()
 }
 
-// ownAPIServices returns the APIServices that point to Pinnace's Service.
-func (v *inspection) ownAPIServices(ctx context.Context) ([]apiService, error) {
-	all, err := v.apiServices(ctx)
-	return slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return !v.pointsToService(&s) }), err
+func (insp *inspection) ownAPIServices(ctx context.Context) ([]apiService, error) {
+	all, err := insp.apiServices(ctx)
+	return slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return !insp.pointsToService(&s) }), err
 }
 
-// group is a group version that Pinnace serves. The field "as" is the group version under which this cluster exposes it.
+// group is a group version that Pinnace serves. servedAs is its name in this cluster, which may have a suffix.
 type group struct {
 	resource.Group
-	as schema.GroupVersion
+	servedAs schema.GroupVersion
 }
 
-// apiService returns the name of the group version's APIService.
-func (g group) apiService() string { return g.as.Version + "." + g.as.Group }
+func (g group) apiService() string { return g.servedAs.Version + "." + g.servedAs.Group }
 
-// native reports whether the group has the name of a Kubernetes group.
-func (g group) native() bool { return kubegroups.Contains(g.as.Group) }
+func (g group) native() bool { return kubegroups.Contains(g.servedAs.Group) }
 
 func (g group) serves(version string) bool {
-	return slices.ContainsFunc(g.ServedVersions(), func(v resource.Version) bool { return v.Name == version })
+	return slices.ContainsFunc(g.ServedVersions(), func(insp resource.Version) bool { return insp.Name == version })
 }
 
 // nameSetting returns the setting that a user changes to rename the group.
@@ -127,16 +117,16 @@ func (g group) nameSetting() string {
 }
 
 // groups returns the group versions that Pinnace can serve in aggregated mode.
-func (v *inspection) groups(ctx context.Context) ([]group, error) {
-	all, err := v.apiServices(ctx)
+func (insp *inspection) groups(ctx context.Context) ([]group, error) {
+	all, err := insp.apiServices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	suffix, available := v.GroupSuffix, v.Server.groups()
+	suffix, available := insp.GroupSuffix, insp.Server.groups()
 	for _, s := range all {
 		// Do not infer a suffix from an out-of-tree group such as apps.example.com, whose name only resembles a renamed group.
 		declared := slices.ContainsFunc(available, func(g registry.Group) bool { return g.Name == s.Spec.Group })
-		if suffix == "" && v.pointsToService(&s) && !declared {
+		if suffix == "" && insp.pointsToService(&s) && !declared {
 			suffix = suffixOf(s.groupVersion())
 		}
 	}
@@ -145,10 +135,10 @@ func (v *inspection) groups(ctx context.Context) ([]group, error) {
 		if g.StandaloneOnly {
 			continue
 		}
-		as := schema.GroupVersion{Group: kubegroups.WithSuffix(g.Name, suffix)}
+		servedAs := schema.GroupVersion{Group: kubegroups.WithSuffix(g.Name, suffix)}
 		for _, version := range g.ServedVersions() {
-			as.Version = version.Name
-			out = append(out, group{Group: g.Group, as: as})
+			servedAs.Version = version.Name
+			out = append(out, group{Group: g.Group, servedAs: servedAs})
 		}
 	}
 	return out, nil
@@ -166,34 +156,34 @@ func suffixOf(gv schema.GroupVersion) string {
 }
 
 // reachable returns the groups whose APIService points to Pinnace and is available.
-func (v *inspection) reachable(ctx context.Context) ([]group, error) {
-	groups, err := v.groups(ctx)
+func (insp *inspection) reachable(ctx context.Context) ([]group, error) {
+	groups, err := insp.groups(ctx)
 	if err != nil {
 		return nil, err
 	}
-	services, err := v.ownAPIServices(ctx)
+	services, err := insp.ownAPIServices(ctx)
 	return slices.DeleteFunc(groups, func(g group) bool {
-		return !slices.ContainsFunc(services, func(s apiService) bool { return s.groupVersion() == g.as && s.isAvailable() })
+		return !slices.ContainsFunc(services, func(s apiService) bool { return s.groupVersion() == g.servedAs && s.isAvailable() })
 	}), err
 }
 
-func (v *inspection) service(ctx context.Context) (*corev1.Service, error) {
-	return v.Kube.CoreV1().Services(v.Service.Namespace).Get(ctx, v.Service.Name, metav1.GetOptions{})
+func (insp *inspection) service(ctx context.Context) (*corev1.Service, error) {
+	return insp.Kube.CoreV1().Services(insp.Service.Namespace).Get(ctx, insp.Service.Name, metav1.GetOptions{})
 }
 
 // errOutside means that Pinnace runs outside the cluster.
 var errOutside = errors.New("the Service selects no pods")
 
 // pods returns the pods that the Service selects, ready or not. It returns errOutside if the Service is not backed by pods.
-func (v *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
-	service, err := v.service(ctx)
+func (insp *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
+	service, err := insp.service(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(service.Spec.Selector) == 0 {
 		return nil, errOutside
 	}
-	pods, err := v.Kube.CoreV1().Pods(v.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(service.Spec.Selector).String()})
+	pods, err := insp.Kube.CoreV1().Pods(insp.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(service.Spec.Selector).String()})
 	if err != nil {
 		return nil, err
 	}
@@ -205,8 +195,8 @@ func (v *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
 }
 
 // secret returns the serving certificate's Secret, or an empty Secret if it does not exist.
-func (v *inspection) secret(ctx context.Context) (*corev1.Secret, error) {
-	secret, err := v.Kube.CoreV1().Secrets(v.Service.Namespace).Get(ctx, v.ServingSecret, metav1.GetOptions{})
+func (insp *inspection) secret(ctx context.Context) (*corev1.Secret, error) {
+	secret, err := insp.Kube.CoreV1().Secrets(insp.Service.Namespace).Get(ctx, insp.ServingSecret, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return &corev1.Secret{}, nil
 	}

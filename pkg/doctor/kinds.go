@@ -18,8 +18,8 @@ import (
 
 // kinds checks for kinds that are no longer served because Pinnace took over a native group. An APIService routes the whole group
 // version to Pinnace, including kinds that Pinnace does not implement.
-func kinds(ctx context.Context, v *inspection) ([]Finding, error) {
-	groups, err := v.reachable(ctx)
+func kinds(ctx context.Context, insp *inspection) ([]Finding, error) {
+	groups, err := insp.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
 	}
@@ -28,17 +28,17 @@ func kinds(ctx context.Context, v *inspection) ([]Finding, error) {
 		if !g.native() {
 			continue
 		}
-		missing, err := v.missingKinds(ctx, g.as)
+		missing, err := insp.missingKinds(ctx, g.servedAs)
 		if err != nil {
 			return out, err
 		}
-		findings, err := v.checkMissingKinds(ctx, g.as, missing)
+		findings, err := insp.checkMissingKinds(ctx, g.servedAs, missing)
 		out = append(out, findings...)
 		if err != nil {
 			return out, err
 		}
-		if g.as.Group == certificatesv1beta1.GroupName {
-			out = append(out, v.shadowedBundles(ctx, g.as)...)
+		if g.servedAs.Group == certificatesv1beta1.GroupName {
+			out = append(out, insp.shadowedBundles(ctx, g.servedAs)...)
 		}
 	}
 	if len(out) == 0 {
@@ -48,14 +48,14 @@ func kinds(ctx context.Context, v *inspection) ([]Finding, error) {
 }
 
 // missingKinds returns the kinds that Kubernetes defines in a native group version but the cluster does not serve.
-func (v *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
-	served, err := v.served(ctx, gv)
+func (insp *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
+	served, err := insp.served(ctx, gv)
 	if err != nil {
 		return nil, err
 	}
 	if gv.Group == certificatesv1beta1.GroupName {
 		// Kubelets fall back to v1beta1 ClusterTrustBundles if v1 does not have the kind.
-		older, err := v.served(ctx, certificatesv1beta1.SchemeGroupVersion)
+		older, err := insp.served(ctx, certificatesv1beta1.SchemeGroupVersion)
 		if err != nil && !apierrors.IsNotFound(err) {
 			return nil, err
 		}
@@ -76,10 +76,10 @@ func (v *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion) (
 
 // shadowedBundles warns if ClusterTrustBundles are served in both v1 and v1beta1. Earlier Pinnace releases did not serve the
 // kind, so clusters had to enable v1beta1 in kube-apiserver.
-func (v *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
+func (insp *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
 	for _, version := range []schema.GroupVersion{certificatesv1beta1.SchemeGroupVersion, gv} {
 		// missingKinds has already reported any error.
-		if served, _ := v.served(ctx, version); !slices.Contains(served, trustBundle) {
+		if served, _ := insp.served(ctx, version); !slices.Contains(served, trustBundle) {
 			return nil
 		}
 	}
@@ -89,9 +89,9 @@ func (v *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion
 	}}
 }
 
-func (v *inspection) served(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
+func (insp *inspection) served(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
 	var resources metav1.APIResourceList
-	if _, err := v.read(ctx, "/apis/"+gv.String(), &resources); err != nil {
+	if _, err := insp.read(ctx, "/apis/"+gv.String(), &resources); err != nil {
 		return nil, err
 	}
 	var out []string
@@ -108,14 +108,14 @@ const (
 )
 
 // checkMissingKinds reports whether anything in the cluster depends on the missing kinds.
-func (v *inspection) checkMissingKinds(ctx context.Context, gv schema.GroupVersion, missing []string) ([]Finding, error) {
+func (insp *inspection) checkMissingKinds(ctx context.Context, gv schema.GroupVersion, missing []string) ([]Finding, error) {
 	if len(missing) == 0 {
 		return []Finding{{Status: OK, Message: fmt.Sprintf("%s has all its kinds", gv)}}, nil
 	}
 	if gv.Group != certificatesv1beta1.GroupName {
 		return []Finding{{Status: Problem, Message: fmt.Sprintf("the cluster does not serve %s of %s", joinNames(missing), gv), Remedy: useRenamedGroups}}, nil
 	}
-	used, err := v.volumes(ctx)
+	used, err := insp.volumes(ctx)
 	if err != nil {
 		return []Finding{{Status: Warning, Message: fmt.Sprintf("%s does not serve %s", gv, joinNames(missing)), Remedy: "make sure that no pod uses them in a projected volume"}}, err
 	}
@@ -139,11 +139,11 @@ func (v *inspection) checkMissingKinds(ctx context.Context, gv schema.GroupVersi
 }
 
 // volumes maps ClusterTrustBundle and PodCertificateRequest to the pods whose projected volumes need that kind.
-func (v *inspection) volumes(ctx context.Context) (map[string][]string, error) {
+func (insp *inspection) volumes(ctx context.Context) (map[string][]string, error) {
 	out := map[string][]string{}
 	options := metav1.ListOptions{Limit: 500}
 	for {
-		pods, err := v.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
+		pods, err := insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
 		if err != nil {
 			return nil, err
 		}
@@ -158,7 +158,6 @@ func (v *inspection) volumes(ctx context.Context) (map[string][]string, error) {
 	}
 }
 
-// volumesOf returns the kinds that a pod's projected volumes need.
 func volumesOf(pod *corev1.Pod) []string {
 	var out []string
 	for _, volume := range pod.Spec.Volumes {

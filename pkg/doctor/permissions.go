@@ -25,12 +25,11 @@ type requirement struct {
 	// impact describes what fails if a permission is missing. status is the severity, Problem by default.
 	impact string
 	status Status
-	// minor means that the requirement is reported only if no other permission is missing.
+	// If minor is true, the requirement is reported only when no other permission is missing.
 	minor           bool
 	remedy, command string
 }
 
-// permission is a set of verbs on one resource.
 type permission struct {
 	group, resource, subresource string
 	namespace, name              string // empty matches all namespaces or names
@@ -44,15 +43,15 @@ const (
 	takeoverManifests = "-f artifacts/components/takeover/rbac.yaml"
 )
 
-// grantedBy sets the remedy to applying the given manifests. The manifests grant permissions only to the service account
-// pinnace-system/pinnace, so for any other account the remedy is a description instead of a command.
-func (d requirement) grantedBy(account string, files ...string) requirement {
+// grantedBy returns the requirement with a remedy that tells the user to apply the given manifests. The manifests cover only the
+// service account pinnace-system/pinnace. For any other account, the remedy is a description instead of a command.
+func (r requirement) grantedBy(account string, files ...string) requirement {
 	if account != "pinnace-system:pinnace" {
-		d.remedy = "grant it the permissions that the service account pinnace-system:pinnace gets from kubectl apply " + strings.Join(files, ", ")
-		return d
+		r.remedy = "grant it the permissions that the service account pinnace-system:pinnace gets from kubectl apply " + strings.Join(files, ", ")
+		return r
 	}
-	d.remedy, d.command = "apply Pinnace's RBAC manifests", "kubectl apply "+strings.Join(files, " && kubectl apply ")
-	return d
+	r.remedy, r.command = "apply Pinnace's RBAC manifests", "kubectl apply "+strings.Join(files, " && kubectl apply ")
+	return r
 }
 
 // baseRequirements returns the permissions that every installation needs. account has the form NAMESPACE:NAME.
@@ -100,8 +99,8 @@ func baseRequirements(account string) []requirement {
 }
 
 // servingRequirements returns the permissions that Pinnace needs on its APIServices and, without --tls-cert-file, on its Secret.
-func (v *inspection) servingRequirements(ctx context.Context, account string, hasCertFile bool) ([]requirement, error) {
-	groups, err := v.groups(ctx)
+func (insp *inspection) servingRequirements(ctx context.Context, account string, hasCertFile bool) ([]requirement, error) {
+	groups, err := insp.groups(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -118,12 +117,12 @@ func (v *inspection) servingRequirements(ctx context.Context, account string, ha
 	if hasCertFile {
 		return []requirement{native}, nil
 	}
-	secret := permission{resource: "secrets", namespace: v.Service.Namespace, name: v.ServingSecret, verbs: []string{"get", "create", "update", "patch"}}
+	secret := permission{resource: "secrets", namespace: insp.Service.Namespace, name: insp.ServingSecret, verbs: []string{"get", "create", "update", "patch"}}
 	keep := requirement{needs: []permission{secret}, impact: "it cannot store its serving certificate, and does not start"}.grantedBy(account, baseManifests)
 	publish := requirement{impact: "it cannot set the caBundle"}.grantedBy(account, files)
 	secret.verbs = []string{"watch"}
 	watch := requirement{needs: []permission{secret}, impact: "it takes a minute to reconcile changes to them", status: Warning, minor: true}.grantedBy(account, baseManifests, files)
-	services, err := v.ownAPIServices(ctx)
+	services, err := insp.ownAPIServices(ctx)
 	for _, s := range services {
 		publish.needs = append(publish.needs, apiService(s.Name, "get", "patch"))
 		watch.needs = append(watch.needs, apiService(s.Name, "watch"))
@@ -132,31 +131,31 @@ func (v *inspection) servingRequirements(ctx context.Context, account string, ha
 }
 
 // permissions checks that Pinnace's service account has the permissions that it needs.
-func permissions(ctx context.Context, v *inspection) ([]Finding, error) {
-	pods, err := v.pods(ctx)
+func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
+	pods, err := insp.pods(ctx)
 	if apierrors.IsNotFound(err) {
 		return nil, nil // the availability check reports the missing Service
 	}
 	if errors.Is(err, errOutside) {
-		message := fmt.Sprintf("Service %s selects no pods, so Pinnace's service account is unknown", v.Service)
+		message := fmt.Sprintf("Service %s selects no pods, so Pinnace's service account is unknown", insp.Service)
 		return []Finding{{Status: Skipped, Message: message}}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	// Without pods, assume that the service account is named after the Service, as in the manifests.
-	account, hasCertFile := v.Service.Namespace+":"+v.Service.Name, false
+	account, hasCertFile := insp.Service.Namespace+":"+insp.Service.Name, false
 	if len(pods) > 0 {
-		account, hasCertFile = v.Service.Namespace+":"+pods[0].Spec.ServiceAccountName, hasTLSCertFile(pods)
+		account, hasCertFile = insp.Service.Namespace+":"+pods[0].Spec.ServiceAccountName, hasTLSCertFile(pods)
 	}
-	serving, servingErr := v.servingRequirements(ctx, account, hasCertFile)
+	serving, servingErr := insp.servingRequirements(ctx, account, hasCertFile)
 	var out []Finding
 	checked := 0
-	for _, d := range slices.Concat(baseRequirements(account), v.leaderElection(account), serving) {
+	for _, d := range slices.Concat(baseRequirements(account), insp.leaderElection(account), serving) {
 		missing := missingPermissions{}
 		for _, n := range d.needs {
 			checked += len(n.verbs)
-			if err := v.reviewAccess(ctx, account, n, &missing); err != nil {
+			if err := insp.reviewAccess(ctx, account, n, &missing); err != nil {
 				return out, err
 			}
 		}
@@ -183,15 +182,14 @@ func hasTLSCertFile(pods []corev1.Pod) bool {
 	})
 }
 
-// missingPermissions collects the verbs and objects that a service account was denied.
 type missingPermissions struct{ verbs, objects []string }
 
 func (r missingPermissions) String() string {
 	return strings.Join(r.verbs, ", ") + " " + summarizeNames(r.objects)
 }
 
-// reviewAccess sends a SubjectAccessReview for each verb, and adds the denied ones to missing.
-func (v *inspection) reviewAccess(ctx context.Context, account string, n permission, missing *missingPermissions) error {
+// reviewAccess sends a SubjectAccessReview for each verb, and records the denied verbs in the missingPermissions argument.
+func (insp *inspection) reviewAccess(ctx context.Context, account string, n permission, missing *missingPermissions) error {
 	namespace, name, _ := strings.Cut(account, ":")
 	object := path.Join(n.resource, n.subresource, n.name)
 	for _, verb := range n.verbs {
@@ -201,7 +199,7 @@ func (v *inspection) reviewAccess(ctx context.Context, account string, n permiss
 				Verb: verb, Group: n.group, Resource: n.resource, Subresource: n.subresource, Namespace: n.namespace, Name: n.name,
 			},
 		}}
-		response, err := v.Kube.AuthorizationV1().SubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{})
+		response, err := insp.Kube.AuthorizationV1().SubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{})
 		if err != nil {
 			return err
 		}

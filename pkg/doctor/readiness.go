@@ -21,15 +21,15 @@ import (
 
 // readiness checks the server's /readyz, which kube-apiserver does not proxy. An APIService can be available while the
 // server is unready and refuses every write.
-func readiness(ctx context.Context, v *inspection) ([]Finding, error) {
-	services, err := v.ownAPIServices(ctx)
+func readiness(ctx context.Context, insp *inspection) ([]Finding, error) {
+	services, err := insp.ownAPIServices(ctx)
 	if err != nil || len(services) == 0 {
 		return nil, err
 	}
-	pods, err := v.pods(ctx)
+	pods, err := insp.pods(ctx)
 	switch {
 	case errors.Is(err, errOutside) && services[0].isAvailable():
-		return v.externalReadiness(ctx, &services[0])
+		return insp.externalReadiness(ctx, &services[0])
 	case errors.Is(err, errOutside), apierrors.IsNotFound(err):
 		return nil, nil // the availability check reports this case
 	case err != nil:
@@ -66,13 +66,13 @@ func podReadiness(pods []corev1.Pod) []Finding {
 }
 
 // externalReadiness queries a server outside the cluster directly. It verifies the server and sends no credentials.
-func (v *inspection) externalReadiness(ctx context.Context, s *apiService) ([]Finding, error) {
-	service, err := v.service(ctx)
+func (insp *inspection) externalReadiness(ctx context.Context, s *apiService) ([]Finding, error) {
+	service, err := insp.service(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if service.Spec.Type != corev1.ServiceTypeExternalName {
-		return []Finding{{Status: Skipped, Message: fmt.Sprintf("Service %s has neither pods nor an external name to query", v.Service)}}, nil
+		return []Finding{{Status: Skipped, Message: fmt.Sprintf("Service %s has neither pods nor an external name to query", insp.Service)}}, nil
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(s.Spec.CABundle)
@@ -82,7 +82,7 @@ func (v *inspection) externalReadiness(ctx context.Context, s *apiService) ([]Fi
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 			Transport: &http.Transport{
 				DialContext:       (&net.Dialer{Timeout: dialTimeout}).DialContext,
-				TLSClientConfig:   &tls.Config{RootCAs: roots, ServerName: v.serverName(), MinVersion: tls.VersionTLS12},
+				TLSClientConfig:   &tls.Config{RootCAs: roots, ServerName: insp.serverName(), MinVersion: tls.VersionTLS12},
 				DisableKeepAlives: true,
 			},
 		},
@@ -103,7 +103,6 @@ func (v *inspection) externalReadiness(ctx context.Context, s *apiService) ([]Fi
 	return []Finding{finding}, nil
 }
 
-// failedChecks returns the names of the failed checks in a /readyz response.
 func failedChecks(body []byte) []string {
 	var names []string
 	for _, match := range regexp.MustCompile(`\[-\]([\w/.-]+) failed`).FindAllSubmatch(body, -1) {

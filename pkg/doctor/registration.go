@@ -16,12 +16,12 @@ import (
 )
 
 // registration checks that each group has an APIService that points to Pinnace, and that no other server serves the group.
-func registration(ctx context.Context, v *inspection) ([]Finding, error) {
-	all, err := v.apiServices(ctx)
+func registration(ctx context.Context, insp *inspection) ([]Finding, error) {
+	all, err := insp.apiServices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	groups, err := v.groups(ctx)
+	groups, err := insp.groups(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -32,36 +32,36 @@ func registration(ctx context.Context, v *inspection) ([]Finding, error) {
 		i := slices.IndexFunc(all, func(s apiService) bool { return s.Name == name })
 		switch {
 		case i < 0 && g.Name == pkiv1alpha1.GroupName:
-			withoutPKI = missingPKI(v, g, groups, all)
+			withoutPKI = missingPKI(insp, g, groups, all)
 		case i < 0:
 			missing = append(missing, name)
-		case v.pointsToService(&all[i]):
+		case insp.pointsToService(&all[i]):
 			here = append(here, name)
 		case all[i].Spec.Service != nil:
 			out = append(out, Finding{
-				Status: Problem, Message: fmt.Sprintf("APIService %s points to Service %s, not to %s", name, all[i].destination(), v.Service),
+				Status: Problem, Message: fmt.Sprintf("APIService %s points to Service %s, not to %s", name, all[i].destination(), insp.Service),
 				Remedy: "set --service if that is Pinnace; otherwise choose another " + g.nameSetting(),
 			})
 		case g.native():
-			taken = append(taken, g.as.String())
+			taken = append(taken, g.servedAs.String())
 		default:
 			out = append(out, Finding{
-				Status: Problem, Message: fmt.Sprintf("%s is the group of a CustomResourceDefinition, so kube-apiserver serves it itself", g.as),
+				Status: Problem, Message: fmt.Sprintf("%s is the group of a CustomResourceDefinition, so kube-apiserver serves it itself", g.servedAs),
 				Remedy: "choose another " + g.nameSetting() + ", or delete the CustomResourceDefinitions of that group",
 			})
 		}
-		if g.as.Version == g.ServedVersions()[0].Name { // once per group
-			out = append(out, foreignVersions(v, g, all)...)
-			out = append(out, retired(v, g, all)...)
+		if g.servedAs.Version == g.ServedVersions()[0].Name { // once per group
+			out = append(out, foreignVersions(insp, g, all)...)
+			out = append(out, obsoleteAPIServices(insp, g, all)...)
 		}
 	}
-	return slices.Concat(out, summarizeRegistration(v, here, missing, taken), withoutPKI, autoManaged(v, all)), nil
+	return slices.Concat(out, summarizeRegistration(insp, here, missing, taken), withoutPKI, autoManaged(insp, all)), nil
 }
 
 // missingPKI warns if Pinnace serves CSRs but the PKI group has no APIService. This happens if only the image is upgraded.
-func missingPKI(v *inspection, pki group, groups []group, all []apiService) []Finding {
+func missingPKI(insp *inspection, pki group, groups []group, all []apiService) []Finding {
 	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
-	if i < 0 || !slices.ContainsFunc(all, func(s apiService) bool { return s.Name == groups[i].apiService() && v.pointsToService(&s) }) {
+	if i < 0 || !slices.ContainsFunc(all, func(s apiService) bool { return s.Name == groups[i].apiService() && insp.pointsToService(&s) }) {
 		return nil
 	}
 	component := "renamed"
@@ -77,11 +77,11 @@ func missingPKI(v *inspection, pki group, groups []group, all []apiService) []Fi
 
 // autoManaged warns about APIServices that point to Pinnace but still have kube-apiserver's "automanaged" label. kube-apiserver
 // deletes or resets APIServices with that label (k8s.io/kube-aggregator/pkg/controllers/autoregister).
-func autoManaged(v *inspection, all []apiService) []Finding {
+func autoManaged(insp *inspection, all []apiService) []Finding {
 	const label = "kube-aggregator.kubernetes.io/automanaged"
 	var names []string
 	for _, s := range all {
-		if v.pointsToService(&s) && (s.Labels[label] == "onstart" || s.Labels[label] == "true") {
+		if insp.pointsToService(&s) && (s.Labels[label] == "onstart" || s.Labels[label] == "true") {
 			names = append(names, s.Name)
 		}
 	}
@@ -95,14 +95,14 @@ func autoManaged(v *inspection, all []apiService) []Finding {
 }
 
 // summarizeRegistration reports which groups point to Pinnace, which have no APIService, and which kube-apiserver serves itself.
-func summarizeRegistration(v *inspection, here, missing, taken []string) []Finding {
+func summarizeRegistration(insp *inspection, here, missing, taken []string) []Finding {
 	var out []Finding
 	switch {
 	case len(here) > 0:
-		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s is registered for %s", v.Service, joinNames(here))})
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s is registered for %s", insp.Service, joinNames(here))})
 	case len(missing) == 0 && len(taken) > 0:
 		out = append(out, Finding{
-			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", joinNames(taken), v.Service),
+			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", joinNames(taken), insp.Service),
 			Remedy:  "set --service if Pinnace uses another Service, or install it with renamed groups",
 			Command: "kubectl apply -k artifacts/overlays/renamed",
 		})
@@ -125,10 +125,10 @@ func summarizeRegistration(v *inspection, here, missing, taken []string) []Findi
 }
 
 // foreignVersions warns if another server serves other versions of a group. Clients see a single group and may prefer those versions.
-func foreignVersions(v *inspection, g group, all []apiService) []Finding {
+func foreignVersions(insp *inspection, g group, all []apiService) []Finding {
 	var out []Finding
 	for _, s := range all {
-		if s.Spec.Group != g.as.Group || g.serves(s.Spec.Version) || v.pointsToService(&s) || s.Spec.Service == nil && g.native() {
+		if s.Spec.Group != g.servedAs.Group || g.serves(s.Spec.Version) || insp.pointsToService(&s) || s.Spec.Service == nil && g.native() {
 			continue
 		}
 		owner := "kube-apiserver itself"
@@ -143,11 +143,11 @@ func foreignVersions(v *inspection, g group, all []apiService) []Finding {
 	return out
 }
 
-// retired finds APIServices that remain for versions which an out-of-tree group no longer serves.
-func retired(v *inspection, g group, all []apiService) []Finding {
+// obsoleteAPIServices reports leftover APIServices for versions that an out-of-tree group no longer serves.
+func obsoleteAPIServices(insp *inspection, g group, all []apiService) []Finding {
 	var out []Finding
 	for _, s := range all {
-		if !kubegroups.Contains(g.Name) && s.Spec.Group == g.as.Group && v.pointsToService(&s) && !g.serves(s.Spec.Version) {
+		if !kubegroups.Contains(g.Name) && s.Spec.Group == g.servedAs.Group && insp.pointsToService(&s) && !g.serves(s.Spec.Version) {
 			out = append(out, Finding{
 				Status: Warning, Message: fmt.Sprintf("this release of Pinnace does not serve %s, but the version has an APIService", s.groupVersion()),
 				Remedy: "delete it before you run this release, or it blocks namespace deletion", Command: "kubectl delete apiservice " + s.Name,

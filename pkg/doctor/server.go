@@ -38,14 +38,13 @@ func (s *Server) rename(f *Finding) {
 	f.Message, f.Remedy, f.Command = names.Replace(f.Message), names.Replace(f.Remedy), names.Replace(f.Command)
 }
 
-// leaderElection returns the permissions that a custom server's controllers need.
-func (v *inspection) leaderElection(account string) []requirement {
-	if v.Server == nil || !v.Server.HasControllers {
+func (insp *inspection) leaderElection(account string) []requirement {
+	if insp.Server == nil || !insp.Server.HasControllers {
 		return nil
 	}
-	create := permission{group: "coordination.k8s.io", resource: "leases", namespace: v.Service.Namespace, verbs: []string{"create"}}
+	create := permission{group: "coordination.k8s.io", resource: "leases", namespace: insp.Service.Namespace, verbs: []string{"create"}}
 	renew := create
-	renew.name, renew.verbs = v.Service.Name+"-controllers", []string{"get", "update"}
+	renew.name, renew.verbs = insp.Service.Name+"-controllers", []string{"get", "update"}
 	return []requirement{{
 		needs: []permission{create, renew}, impact: "it cannot elect a leader, so its controllers do not run",
 		remedy: "bind " + account + " to a Role with these permissions",

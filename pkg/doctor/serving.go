@@ -22,9 +22,8 @@ const (
 	maxClockSkew = 5 * time.Second
 )
 
-// discovery measures the latency of Pinnace's discovery endpoints.
-func discovery(ctx context.Context, v *inspection) ([]Finding, error) {
-	groups, err := v.reachable(ctx)
+func discovery(ctx context.Context, insp *inspection) ([]Finding, error) {
+	groups, err := insp.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
 	}
@@ -32,12 +31,12 @@ func discovery(ctx context.Context, v *inspection) ([]Finding, error) {
 	for _, g := range groups {
 		fastest := time.Duration(-1)
 		for range discoverySamples {
-			response, err := v.Paths.Get(ctx, "/apis/"+g.as.String())
+			response, err := insp.Paths.Get(ctx, "/apis/"+g.servedAs.String())
 			if err == nil {
 				err = response.err()
 			}
 			if err != nil {
-				return requestFailed(v, g.as.String(), err)
+				return requestFailed(insp, g.servedAs.String(), err)
 			}
 			if took := response.Answered.Sub(response.Asked); fastest < 0 || took < fastest {
 				fastest = took
@@ -54,24 +53,24 @@ func discovery(ctx context.Context, v *inspection) ([]Finding, error) {
 	return []Finding{finding}, nil
 }
 
-// requestFailed returns the finding for a failed request to Pinnace. A Forbidden error skips the check instead.
-func requestFailed(v *inspection, what string, err error) ([]Finding, error) {
+// requestFailed returns the finding for a failed request to Pinnace. For a Forbidden error, the check is skipped instead.
+func requestFailed(insp *inspection, what string, err error) ([]Finding, error) {
 	if apierrors.IsForbidden(err) {
 		return nil, err
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("no response within %s", v.Timeout)
+		err = fmt.Errorf("no response within %s", insp.Timeout)
 	}
 	return []Finding{{
 		Status: Problem, Message: fmt.Sprintf("%s: %s", what, err),
-		Remedy: "check Pinnace's log", Command: fmt.Sprintf("kubectl --namespace %s logs deployment/%s", v.Service.Namespace, v.Service.Name),
+		Remedy: "check Pinnace's log", Command: fmt.Sprintf("kubectl --namespace %s logs deployment/%s", insp.Service.Namespace, insp.Service.Name),
 	}}, nil
 }
 
-// storage checks that Pinnace can reach etcd. Pinnace's health checks are not reachable through an APIService, so this sends a list
-// with limit=1, which is read from etcd even if the watch cache has the object.
-func storage(ctx context.Context, v *inspection) ([]Finding, error) {
-	groups, err := v.reachable(ctx)
+// storage checks that Pinnace can reach etcd. Pinnace's health checks are not reachable through an APIService, so it sends a list
+// request with limit=1 instead. The server reads that list from etcd even if the watch cache has the object.
+func storage(ctx context.Context, insp *inspection) ([]Finding, error) {
+	groups, err := insp.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
 	}
@@ -81,15 +80,15 @@ func storage(ctx context.Context, v *inspection) ([]Finding, error) {
 			if !slices.Contains(r.Verbs, "list") {
 				continue
 			}
-			response, err := v.Paths.Get(ctx, fmt.Sprintf("/apis/%s/%s?limit=1", g.as, r.Plural))
+			response, err := insp.Paths.Get(ctx, fmt.Sprintf("/apis/%s/%s?limit=1", g.servedAs, r.Plural))
 			if err == nil {
 				err = response.err()
 			}
-			if apierrors.IsNotFound(err) && g.as.Version != g.Version {
+			if apierrors.IsNotFound(err) && g.servedAs.Version != g.Version {
 				continue // a version other than the group's hub version may omit a kind
 			}
 			if err != nil {
-				return requestFailed(v, r.Plural+" cannot be listed", err)
+				return requestFailed(insp, r.Plural+" cannot be listed", err)
 			}
 			slowest = max(slowest, response.Answered.Sub(response.Asked))
 		}
@@ -97,7 +96,6 @@ func storage(ctx context.Context, v *inspection) ([]Finding, error) {
 	return []Finding{{Status: OK, Message: "Pinnace reads from its etcd within " + formatLatency(slowest)}}, nil
 }
 
-// formatLatency formats a duration in whole milliseconds or tenths of a second.
 func formatLatency(d time.Duration) string {
 	if d < time.Second {
 		return fmt.Sprintf("%d ms", max(1, d.Milliseconds()))
@@ -106,17 +104,17 @@ func formatLatency(d time.Duration) string {
 }
 
 // clocks compares Pinnace's clock with kube-apiserver's. Clock skew affects certificate validity, Leases and object ages.
-func clocks(ctx context.Context, v *inspection) ([]Finding, error) {
-	groups, err := v.reachable(ctx)
+func clocks(ctx context.Context, insp *inspection) ([]Finding, error) {
+	groups, err := insp.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
 	}
-	theirs, err := v.Paths.Get(ctx, "/version")
+	theirs, err := insp.Paths.Get(ctx, "/version")
 	if err != nil {
 		return nil, err
 	}
 	// kube-apiserver forwards Pinnace's Date header unchanged.
-	ours, err := v.Paths.Get(ctx, "/apis/"+groups[0].as.String())
+	ours, err := insp.Paths.Get(ctx, "/apis/"+groups[0].servedAs.String())
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +122,6 @@ func clocks(ctx context.Context, v *inspection) ([]Finding, error) {
 		return nil, errors.New("the responses have no Date header")
 	}
 	a, b := ours.clockOffset(), theirs.clockOffset()
-	// The lower and upper bounds of the skew.
 	least, most := a.least-b.most, a.most-b.least
 	var differ string
 	switch {
@@ -141,16 +138,15 @@ func clocks(ctx context.Context, v *inspection) ([]Finding, error) {
 	}}, nil
 }
 
-// span holds the lower and upper bounds of a clock offset.
 type span struct{ least, most time.Duration }
 
 func (s span) middle() time.Duration { return (s.least + s.most) / 2 }
 
 // clockOffset returns how far the server's clock is ahead of the local one. The result is a range, because the Date header is
 // truncated to seconds and was written at some point between the request and the response.
-func (a *Response) clockOffset() span {
-	if a.Date.IsZero() {
+func (r *Response) clockOffset() span {
+	if r.Date.IsZero() {
 		return span{}
 	}
-	return span{least: a.Date.Sub(a.Answered), most: a.Date.Add(time.Second).Sub(a.Asked)}
+	return span{least: r.Date.Sub(r.Answered), most: r.Date.Add(time.Second).Sub(r.Asked)}
 }

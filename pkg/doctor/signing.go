@@ -22,18 +22,18 @@ const (
 )
 
 // signing reports approved CSRs that no signer handles. Without --signers-config, Pinnace records no Event for such CSRs.
-func signing(ctx context.Context, v *inspection) ([]Finding, error) {
+func signing(ctx context.Context, insp *inspection) ([]Finding, error) {
 	// Ignore the error, because earlier checks have already reported it.
-	groups, _ := v.reachable(ctx)
+	groups, _ := insp.reachable(ctx)
 	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
 	if i < 0 {
 		return nil, nil
 	}
 	var csrs certificatesv1.CertificateSigningRequestList
-	_, _ = v.read(ctx, fmt.Sprintf("/apis/%s/certificatesigningrequests?limit=%d", groups[i].as, csrSample), &csrs)
+	_, _ = insp.read(ctx, fmt.Sprintf("/apis/%s/certificatesigningrequests?limit=%d", groups[i].servedAs, csrSample), &csrs)
 	signers := sets.New[string]()
 	for _, csr := range csrs.Items {
-		if awaitsSigner(csr.Status, time.Now().Add(v.clockOffset-signingGrace)) {
+		if awaitsSigner(csr.Status, time.Now().Add(insp.clockOffset-signingGrace)) {
 			signers.Insert(strconv.Quote(csr.Spec.SignerName))
 		}
 	}

@@ -14,12 +14,11 @@ import (
 	"strings"
 )
 
-// mapping is the address range of a memory-mapped file.
 type mapping struct{ start, end uintptr }
 
-// unchanged returns the read-only mappings of a file that have no modified pages. The loader's relocations, for example, modify
-// pages. The input is /proc/PID/smaps, or /proc/PID/maps, which does not show modifications.
-func unchanged(maps io.Reader, path string) ([]mapping, error) {
+// unmodifiedMappings returns the read-only mappings of a file that have no modified pages. Pages can be modified by the loader's
+// relocations, for example. The input is /proc/PID/smaps or /proc/PID/maps; only smaps shows modifications.
+func unmodifiedMappings(maps io.Reader, path string) ([]mapping, error) {
 	var found []mapping
 	current, changed := false, false
 	lines := bufio.NewScanner(maps)

@@ -30,7 +30,7 @@ func leave(maps, path string) error {
 	if err != nil {
 		return err
 	}
-	found, err := unchanged(file, path)
+	found, err := unmodifiedMappings(file, path)
 	if err := errors.Join(err, file.Close()); err != nil {
 		return err
 	}

@@ -59,7 +59,7 @@ func TestLeaveShared(t *testing.T) {
 	read()
 	require.NoError(t, LeaveShared(path))
 	if got := resident(t, path); got != 0 {
-		t.Errorf("%d bytes are still resident", got)
+		t.Errorf("%d bytes are still resident, want the pages to be dropped", got)
 	}
 	read()
 }

@@ -51,7 +51,7 @@ Anonymous:             0 kB
 		"an unmapped file":                            {smaps, "/db", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := unchanged(strings.NewReader(test.maps), test.path)
+			got, err := unmodifiedMappings(strings.NewReader(test.maps), test.path)
 			require.NoError(t, err)
 			if diff := cmp.Diff(test.want, got, cmp.AllowUnexported(mapping{})); diff != "" {
 				t.Error(diff)

@@ -21,10 +21,10 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Gate tracks the clients of a server and their calls in flight. It does the draining that a gRPC server would do at
-// shutdown: a call that reaches a closed database panics.
+// Gate tracks the clients of a server and their calls in flight. It drains those calls at shutdown, as a gRPC server would.
+// Without draining, a call could reach the closed database and panic.
 type Gate struct {
-	// BufferBytes, if positive, limits the size of a range response. Set it and EntryBytes before the first NewClient.
+	// BufferBytes, if positive, limits the size of a range response. Set BufferBytes and EntryBytes before calling NewClient.
 	BufferBytes int64
 	// EntryBytes, if positive, bounds the average size of a Raft entry.
 	EntryBytes int64
@@ -65,9 +65,9 @@ func (g *Gate) Close() {
 	g.calls.Wait()
 }
 
-// NewClient returns a client of server, to be closed with CloseClient. Each storage needs its own client, as in
-// kube-apiserver: a client's watches share a stream, and etcd responds to a progress request only when all of them are
-// synced.
+// NewClient returns a client for the etcd server. Close it with CloseClient.
+// Each resource's storage needs its own client, as in kube-apiserver. All watches of a client share one stream, and etcd responds
+// to a progress request only when every watch on that stream is synced.
 func (g *Gate) NewClient(server *etcdserver.EtcdServer) (*kubernetes.Client, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -113,7 +113,6 @@ type gatedKV struct {
 
 var _ pb.KVServer = (*gatedKV)(nil)
 
-// admit makes a call if the gate is open.
 func admit[Request, Response any](ctx context.Context, g *Gate, call func(context.Context, Request) (Response, error), request Request) (Response, error) {
 	if err := g.Enter(); err != nil {
 		var zero Response
@@ -173,7 +172,7 @@ func (s *gatedKV) Compact(ctx context.Context, r *pb.CompactionRequest) (*pb.Com
 	return admit(ctx, s.gate, s.server.Compact, r)
 }
 
-// gatedWatch passes watch streams through a Gate: a stream reads previous values from the database while it is open.
+// gatedWatch passes watch streams through a Gate, because an open stream reads previous values from the database.
 type gatedWatch struct {
 	pb.WatchServer
 	gate *Gate

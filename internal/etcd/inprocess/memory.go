@@ -65,12 +65,12 @@ func isPlainList(r *pb.RangeRequest) bool {
 	return len(r.RangeEnd) > 1 && (r.Limit == 0 || r.Limit > rangeStep) && proto.Equal(r, plain)
 }
 
-// paddedTxn follows a large write with no-op Raft entries, one for each Gate.EntryBytes. etcd keeps recent entries in memory and
-// loads those since the last snapshot at startup, but limits only their number. EtcdServer.ForceSnapshot cannot be used instead,
-// because only etcd's apply goroutine may call it.
+// paddedTxn runs a transaction. After a large write, it adds one no-op Raft entry per Gate.EntryBytes written. This bounds memory
+// use, because etcd limits only the number of entries that it keeps in memory and loads at startup, not their size.
+// EtcdServer.ForceSnapshot is not an alternative, because only etcd's apply goroutine may call it.
 func (s *gatedKV) paddedTxn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error) {
 	response, err := s.server.Txn(ctx, r)
-	// A rejected write adds no entry, but a canceled one may have.
+	// A rejected write adds no Raft entry and needs no padding. A canceled write may have added an entry.
 	if s.gate.EntryBytes <= 0 || err != nil && ctx.Err() == nil {
 		return response, err
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
-// The profile of a generated root. keyring.Ring.IsGenerated recognizes stored CAs by these values, so changing one
+// These constants define a generated root CA. keyring.Ring.IsGenerated recognizes stored CAs by these values, so changing a value
 // stops the rotation of existing CAs.
 const (
 	RootLifetime = 10 * 365 * 24 * time.Hour
@@ -61,8 +61,8 @@ func (ca CA) Sign(template *x509.Certificate, public crypto.PublicKey) (*x509.Ce
 	return x509.ParseCertificate(der)
 }
 
-// Issue adds a serial number, a subject key identifier and basic constraints to template, limits its notAfter to that
-// of the CA's certificate, and signs it. random is the source of the serial number; nil means crypto/rand.
+// Issue signs a certificate template after adding a serial number, a subject key identifier and basic constraints. It caps
+// notAfter at the expiry of the CA's certificate. The random argument is the source of the serial number; nil means crypto/rand.
 func (ca CA) Issue(template *x509.Certificate, public crypto.PublicKey, random io.Reader) (_ *x509.Certificate, err error) {
 	if template.SerialNumber, err = SerialNumber(random); err != nil {
 		return nil, err

@@ -31,7 +31,7 @@ type AggregatedConfig struct {
 	Host *rest.Config
 	// Namespace and Service locate the Secrets of generated CAs.
 	Namespace, Service string
-	// GroupVersion is the name under which this server serves CSRs, and CSRClient returns a loopback client for it.
+	// GroupVersion is the API group and version in which this server serves CSRs. CSRClient returns a loopback client for it.
 	GroupVersion schema.GroupVersion
 	CSRClient    func(userAgent string) (rest.Interface, error)
 
@@ -94,8 +94,8 @@ func (c AggregatedConfig) validate(config *apissigners.Configuration) field.Erro
 	return errs
 }
 
-// newCSRInformer returns the CSR informer. After a takeover it excludes the signers that kube-controller-manager handles,
-// so that Pinnace neither deletes their CSRs nor reports them as pending.
+// newCSRInformer returns the CSR informer. If isTakeover is true, the informer excludes CSRs for the signers of
+// kube-controller-manager, so that Pinnace neither deletes those CSRs nor reports them as pending.
 func (c AggregatedConfig) newCSRInformer() (cache.SharedIndexInformer, error) {
 	client, err := c.CSRClient("shared-informers")
 	if err != nil {

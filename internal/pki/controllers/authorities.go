@@ -30,7 +30,8 @@ type CAStore interface {
 	// Prepare is called before the signers load the named CA. Ring is called after the load, and returns the CA's key ring.
 	Prepare(ctx context.Context, authority string) error
 	Ring(ctx context.Context, authority string) (keyring.Ring, error)
-	// Commit records that the key rings most recently returned by Ring for the named CAs are now the loaded versions.
+	// Commit marks the key rings of the named CAs as being in use. It applies to the key rings that the Ring method last
+	// returned.
 	Commit(ctx context.Context, authorities []string)
 	// Sync reports whether the stored version of any loaded key ring has changed.
 	Sync(ctx context.Context) (changed bool, _ error)
@@ -57,8 +58,8 @@ type AuthoritiesConfig struct {
 	Client func(userAgent string) (pkiclient.Interface, error)
 }
 
-// addAuthorities adds the controller that publishes and rotates the CAs. The caller must set the fields of controller that differ
-// between standalone and aggregated mode.
+// addAuthorities adds the controller that publishes and rotates the CAs. In the controller argument, the caller must set the
+// fields that differ between standalone and aggregated mode.
 func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err

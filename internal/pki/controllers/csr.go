@@ -40,21 +40,19 @@ type Controllers struct {
 	// ownsInformer is true if Controllers must start the informer itself, because it does not come from an informer factory.
 	ownsInformer bool
 	events       corev1client.EventsGetter
-	// controllers holds one function per controller, which creates and runs it. Each is called once per leadership term.
+	// controllers holds one function per controller. Each function creates and runs its controller, once per leadership term.
 	controllers []func(context.Context, record.EventBroadcaster)
 }
 
-// csrConfig holds the settings that are common to standalone and aggregated mode.
 type csrConfig struct {
 	signers  *signerLoader
 	informer cache.SharedIndexInformer
-	// groupVersion is the name under which CSRs are served.
+	// groupVersion is the API group and version in which CSRs are served.
 	groupVersion schema.GroupVersion
-	// csrClient returns a REST client for groupVersion.
-	csrClient func(controller string) (rest.Interface, error)
+	csrClient    func(controller string) (rest.Interface, error)
 	// core connects to the server that stores Events and answers SubjectAccessReviews.
 	core *rest.Config
-	// authorizer, if set, answers SubjectAccessReviews in place of core.
+	// authorizer, if set, is called directly instead of sending SubjectAccessReviews to the server.
 	authorizer func() authorizer.Authorizer
 	enabled    func(controller string) bool
 }
@@ -133,8 +131,8 @@ func (c *Controllers) add(name string, config csrConfig) error {
 	return nil
 }
 
-// Run reloads the signers and exports their metrics on this replica until ctx is done. It also runs elect, which must call Lead
-// whenever this replica becomes the leader, and must return when its context is done.
+// Run reloads the signers and exports their metrics on this replica until ctx is done. It also calls the elect function. That
+// function must call Lead whenever this replica becomes the leader, and must return when its context is done.
 func (c *Controllers) Run(ctx context.Context, elect func(context.Context)) {
 	defer certificaterequests.GlobalMetrics().SetSource(c.informer, c.signers.current.Load)()
 	var wg sync.WaitGroup

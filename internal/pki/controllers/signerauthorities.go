@@ -37,7 +37,7 @@ func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 
 // open loads the signers of a configuration and then the key ring of each CA. It returns keyring.ErrConflict if a CA
 // changed between those two steps.
-func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, loaded *signing.Signers) (*signing.Signers, map[string]keyring.Ring, error) {
+func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, existingSigners *signing.Signers) (*signing.Signers, map[string]keyring.Ring, error) {
 	// CA names are used in paths, so prepare the CAs only if the configuration is valid. signing.New reports the errors.
 	if len(apissigners.Validate(apissigners.WithDefaults(config))) == 0 {
 		for _, name := range generatedAuthorities(config) {
@@ -47,7 +47,7 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 		}
 	}
 	options := s.options
-	options.Loaded = loaded
+	options.Loaded = existingSigners
 	if local, ok := s.store.(LocalCAs); ok {
 		options.Own = local.Own()
 	}

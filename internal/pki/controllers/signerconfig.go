@@ -23,7 +23,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// expiryCheckPeriod is the interval between checks for expiring CAs.
 const expiryCheckPeriod = 12 * time.Hour
 
 // signerLoader loads the --signers-config file and the CA files that it names, and reloads them when they change.
@@ -41,9 +40,9 @@ type signerLoader struct {
 	subscribers []chan struct{}
 
 	current atomic.Pointer[signing.Signers]
-	// mu serializes load and guards the fields below.
+	// mu serializes reloads and guards the fields below.
 	mu sync.Mutex
-	// config and files are the inputs from which current was built. stale is true if the CAs must be reloaded.
+	// config and files are the inputs from which the active signers were built. stale is true if the CAs must be reloaded.
 	config *apissigners.Configuration
 	files  map[string][]byte
 	stale  bool
@@ -91,12 +90,12 @@ func (s *signerLoader) load(ctx context.Context) error {
 	return s.apply(ctx, config, files, nil)
 }
 
-// apply loads the CAs of a configuration and activates its signers. If loaded is set, its file-based CAs are reused
+// apply loads the CAs of a configuration and activates its signers. If existingSigners is not nil, its file-based CAs are reused
 // instead of being read again. The caller holds mu.
-func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, files map[string][]byte, loaded *signing.Signers) error {
-	signers, rings, err := s.open(ctx, config, loaded)
+func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, files map[string][]byte, existingSigners *signing.Signers) error {
+	signers, rings, err := s.open(ctx, config, existingSigners)
 	if errors.Is(err, keyring.ErrConflict) {
-		signers, rings, err = s.open(ctx, config, loaded)
+		signers, rings, err = s.open(ctx, config, existingSigners)
 	}
 	if err != nil {
 		return err

@@ -47,7 +47,7 @@ type Controller struct {
 // Run signs requests until ctx is done. Without pod signers it makes no API calls, and so needs no permissions.
 func (c Controller) Run(ctx context.Context) {
 	for ctx.Err() == nil {
-		// Restarting all signers after a reload ensures that a CA never signs before it is published.
+		// Restart all signers after a reload, so that each CA is published before it signs anything.
 		configCtx, cancel := context.WithCancel(ctx)
 		var wg sync.WaitGroup
 		for _, signer := range c.Signers().PodSigners() {

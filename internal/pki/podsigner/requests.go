@@ -24,10 +24,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// workers is the number of concurrent status updates per signer.
 const workers = 4
 
-// requestSigner processes the PodCertificateRequests of one signer.
 type requestSigner struct {
 	client kubernetes.Interface
 	signer *signing.PodSigner
@@ -35,7 +33,6 @@ type requestSigner struct {
 	queue  workqueue.TypedRateLimitingInterface[cache.ObjectName]
 }
 
-// signRequests runs until ctx is done.
 func signRequests(ctx context.Context, client kubernetes.Interface, signer *signing.PodSigner) {
 	informer := certificatesinformers.NewFilteredPodCertificateRequestInformer(client, metav1.NamespaceAll, 0, nil, func(o *metav1.ListOptions) {
 		o.FieldSelector = fields.OneTermEqualSelector("spec.signerName", signer.Name()).String()
@@ -44,7 +41,7 @@ func signRequests(ctx context.Context, client kubernetes.Interface, signer *sign
 		client: client, signer: signer, lister: certificateslisters.NewPodCertificateRequestLister(informer.GetIndexer()),
 		queue: workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetry, maxRetry)),
 	}
-	// These calls fail only for an informer that has already run.
+	// The errors below are ignored, because these calls fail only if the informer has already been started.
 	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, reflector *cache.Reflector, err error) {
 		if ctx.Err() == nil && !apierrors.IsResourceExpired(err) {
 			countAttempt(signer.Name(), resultError)

@@ -19,19 +19,19 @@ import (
 )
 
 // revokeKey revokes all other unexpired certificates for a compromised key. The caller must already have stored the revocation of
-// first, so that a concurrently issued certificate is either found here or rejected by CheckKey.
+// revokedTarget, so that a concurrently issued certificate is either found here or rejected by CheckKey.
 //
 // The user needs the revoke permission for the signer of each certificate. Having a certificate for the key does not prove
 // ownership of the key, because anyone who can read a CSR can resubmit it.
-func (c *creation) revokeKey(ctx context.Context, first target) error {
-	if first.chain == nil {
+func (c *creation) revokeKey(ctx context.Context, revokedTarget target) error {
+	if revokedTarget.chain == nil {
 		warning.AddWarning(ctx, "", "the key of this serial number is unknown, so its other certificates stay valid; revoke the certificate file instead")
 		return nil
 	}
-	others, err := c.config.Records.FindSameKey(ctx, first.chain[0], c.config.Clock.Now())
+	others, err := c.config.Records.FindSameKey(ctx, revokedTarget.chain[0], c.config.Clock.Now())
 	if err != nil {
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, but other certificates of its key may be valid; repeat the request: %v",
-			first.status.SerialNumber, err))
+			revokedTarget.status.SerialNumber, err))
 	}
 	var forbidden []string
 	for _, certificate := range others {
@@ -57,7 +57,7 @@ func (c *creation) revokeKey(ctx context.Context, first target) error {
 	if len(forbidden) > 0 {
 		return apierrors.NewForbidden(schema.GroupResource{Group: c.config.Group, Resource: "certificaterevocations"}, "",
 			fmt.Errorf("certificate %s is revoked, but the user is not permitted to revoke these certificates of the same key: %s",
-				first.status.SerialNumber, strings.Join(forbidden, ", ")))
+				revokedTarget.status.SerialNumber, strings.Join(forbidden, ", ")))
 	}
 	return nil
 }

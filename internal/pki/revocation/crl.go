@@ -24,7 +24,7 @@ import (
 const (
 	// crlRefresh is how long a signed CRL is cached if no revocation changes.
 	crlRefresh = time.Hour
-	// maxSnapshotAttempts limits the retries in confirm, so that continuous revocations cannot delay a CRL indefinitely.
+	// maxSnapshotAttempts limits the retries in CRLs.confirm, so that continuous revocations cannot delay a CRL indefinitely.
 	maxSnapshotAttempts = 3
 )
 
@@ -37,7 +37,8 @@ type CRLs struct {
 	Clock   clock.PassiveClock
 
 	mu sync.Mutex
-	// cached holds the signed CRLs, keyed by CA certificate. changed is closed when the revocations change, which invalidates them.
+	// cached holds the signed CRLs, keyed by CA certificate. They become invalid when the changed channel is closed, which
+	// happens whenever the revocations change.
 	cached  map[string]signedCRL
 	changed <-chan struct{}
 	// lastNumber is the last CRL number. It keeps numbers increasing if the clock stands still or goes back.
@@ -49,8 +50,8 @@ type signedCRL struct {
 	signedAt time.Time
 }
 
-// confirm returns a time at which the cached revocations were known to match etcd. CRL numbers are derived from that time, so
-// that a CRL with a higher number never lacks a revocation that is listed by another replica's earlier CRL.
+// confirm returns a time at which the cached revocations were known to match etcd. CRL numbers are derived from that time. This
+// ensures that a CRL includes the revocations of every lower-numbered CRL, even one from another replica.
 func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
 	for attempt := 1; ; attempt++ {
 		changed, now := c.Mirror.Changed(), c.Clock.Now()
@@ -78,7 +79,7 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
 	if crl, ok := c.cached[cacheKey]; ok && now.Sub(crl.signedAt).Abs() < crlRefresh {
 		return crl.der, nil
 	}
-	// A time-based CRL number increases across replicas too, and after an older backup is restored.
+	// Derive the CRL number from the time, so that it also increases across replicas and after a backup is restored.
 	c.lastNumber = max(c.lastNumber+1, confirmedAt.UnixMicro())
 	der, err := key.SignCRL(crlEntries(c.Mirror.entries(), key.Certificate().RawSubject), c.lastNumber, now)
 	if err == nil {
@@ -106,7 +107,6 @@ func crlEntries(revocations []*entry, issuer []byte) []x509.RevocationListEntry 
 	return entries
 }
 
-// reasonCode returns the CRLReason of RFC 5280, section 5.3.1.
 func reasonCode(reason pkiv1alpha1.RevocationReason) int {
 	switch reason {
 	case pkiv1alpha1.ReasonKeyCompromise:

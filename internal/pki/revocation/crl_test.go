@@ -23,7 +23,6 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// getCRL requests a CRL from the handler of the --crl-address listener.
 func getCRL(crls *CRLs, keyID string) *httptest.ResponseRecorder {
 	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil)
 	r.SetPathValue("file", keyID+".crl")

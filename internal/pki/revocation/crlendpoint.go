@@ -21,7 +21,7 @@ import (
 
 const pemContentType = "application/x-pem-file"
 
-// Subresource returns the endpoint certificateauthorities/crl of the served group.
+// Subresource returns the storage for the certificateauthorities/crl subresource in the given API group.
 func (c *CRLs) Subresource(group string) rest.Storage {
 	return crlEndpoint{crls: c, resource: schema.GroupResource{Group: group, Resource: "certificateauthorities"}}
 }

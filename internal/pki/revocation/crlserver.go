@@ -24,8 +24,8 @@ const (
 	maxCRLHeaderBytes = 8 << 10
 )
 
-// Serve serves the CRL of each CA key as /<key ID>.crl until ctx is done. It uses plain HTTP, as clients expect of a
-// distribution point: a CRL is public and signed.
+// Serve serves the CRL of each CA key as /<key ID>.crl until ctx is done. It uses plain HTTP, which clients expect of a CRL
+// distribution point. This is safe because a CRL is public and signed.
 func (c *CRLs) Serve(ctx context.Context, listener net.Listener) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{file}", c.serveFile)

@@ -33,7 +33,7 @@ import (
 )
 
 const (
-	// verbRevoke is the verb on signers that allows revoking their certificates.
+	// verbRevoke is the RBAC verb that a user needs on a signer to revoke that signer's certificates.
 	verbRevoke = "revoke"
 	// auditAnnotation is the audit annotation that lists the revocations that a request created or found. It is needed because the
 	// create request itself contains no object name.
@@ -45,7 +45,7 @@ const (
 
 // Config configures the endpoint of CertificateRevocations.
 type Config struct {
-	// Group is the served name of pki.pinnace.dev, and CSRGroup that of certificates.k8s.io.
+	// Group and CSRGroup are the names under which the pki.pinnace.dev and certificates.k8s.io groups are served.
 	Group, CSRGroup string
 	Catalog         *cacontroller.Catalog
 	Records         certrecords.Client
@@ -115,14 +115,14 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 		return nil, createErr
 	}
 	c.names = append(c.names, revocation.Name)
-	stored, err := c.enforced(ctx, revocation.Name)
+	stored, err := c.waitUntilEnforced(ctx, revocation.Name)
 	if err == nil && stored.unreadable != nil {
 		created, createErr = c.REST.Create(ctx, revocation.DeepCopy(), c.validate, &metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		if err = createErr; err == nil {
 			err = mirror.store.replace(ctx, stored, created)
 		}
 		if err == nil {
-			stored, err = c.enforced(ctx, revocation.Name)
+			stored, err = c.waitUntilEnforced(ctx, revocation.Name)
 		}
 	}
 	if err != nil {
@@ -141,8 +141,8 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 	return created, createErr
 }
 
-// enforced waits until this replica enforces the named revocation, and returns it.
-func (c *creation) enforced(ctx context.Context, name string) (*entry, error) {
+// waitUntilEnforced waits until this replica enforces the named revocation, and returns it.
+func (c *creation) waitUntilEnforced(ctx context.Context, name string) (*entry, error) {
 	err := c.config.Mirror.sync(ctx)
 	if err == nil {
 		if stored := c.config.Mirror.get(name); stored != nil {
@@ -196,8 +196,8 @@ func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.Certificat
 	revocation.Status = t.status
 	revocation.Status.RevokedBy = user.GetName()
 	if t.chain != nil {
-		// Store the certificate, so that an exported revocation can be recreated without the record. Re-encoding the chain
-		// drops any private key that was in the same PEM file.
+		// Store the certificate in the spec, so that an exported revocation can be recreated without its IssuedCertificate.
+		// Re-encoding the chain drops any private key that was in the same PEM file.
 		revocation.Spec = pkiv1alpha1.CertificateRevocationSpec{Certificate: string(userfile.EncodeCertificates(t.chain...)), Reason: revocation.Spec.Reason}
 	}
 	return t, nil

@@ -31,12 +31,12 @@ type Enforcer struct {
 	KeysConfirmedAt func() time.Time
 
 	mirror *Mirror
-	// clientCAs authenticate clients. casChanged is signaled when they are reloaded.
+	// clientCAs holds the CAs that authenticate clients. casChanged is signaled when they are reloaded.
 	clientCAs  dynamiccertificates.CAContentProvider
 	casChanged chan struct{}
 	// casChangedAt is the time of the last reload.
 	casChangedAt atomic.Pointer[time.Time]
-	// watches is the set of open *openWatch.
+	// watches is the set of open watches. Its keys have the type *openWatch.
 	watches sync.Map
 }
 
@@ -79,7 +79,7 @@ func peerCertificates(r *http.Request) []*x509.Certificate {
 	return r.TLS.PeerCertificates
 }
 
-// Authenticator fails requests that present a revoked certificate, and passes the others to next.
+// Authenticator rejects requests that present a revoked certificate, and passes all others to the wrapped authenticator.
 func (e *Enforcer) Authenticator(next authenticator.Request) authenticator.Request {
 	return authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
 		if err := e.check(peerCertificates(r)); err != nil {
@@ -149,7 +149,6 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 	})
 }
 
-// casChangedSince reports whether the client CAs were reloaded after the request was received.
 func (e *Enforcer) casChangedSince(r *http.Request) bool {
 	received, _ := request.ReceivedTimestampFrom(r.Context())
 	changed := e.casChangedAt.Load()

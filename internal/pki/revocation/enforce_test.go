@@ -34,7 +34,7 @@ func newFilterTest(t *testing.T, exclusive bool) filterTest {
 	return f
 }
 
-// want checks the status code, and returns how long the request took on the fake clock.
+// want sends a request, checks its status code, and returns how long it took on the fake clock.
 func (f filterTest) want(code int, path string, chain ...*x509.Certificate) time.Duration {
 	f.Helper()
 	isWatch := func(r *http.Request, _ *request.RequestInfo) bool { return r.URL.Path == "/watch" }

@@ -31,7 +31,8 @@ type fakeEtcd struct {
 	stalled bool
 }
 
-// locked runs change under the lock. It also advances the fake clock, because the mirror orders events by time.
+// locked calls the given function while holding the lock. It also advances the fake clock, because the mirror orders events by
+// time.
 func (f *fakeEtcd) locked(change func()) {
 	defer time.Sleep(time.Microsecond)
 	f.mu.Lock()
@@ -72,7 +73,7 @@ type fakeKV struct {
 	etcd *fakeEtcd
 }
 
-// Get returns only the first key at or after from, so that every list needs several pages.
+// Get returns only the first key of the requested range, so that every list needs several pages.
 func (k fakeKV) Get(_ context.Context, from string, _ ...clientv3.OpOption) (response *clientv3.GetResponse, err error) {
 	k.etcd.locked(func() {
 		response, err = &clientv3.GetResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.etcd.revision()}}, k.etcd.readErr

@@ -11,10 +11,10 @@ import (
 	"k8s.io/component-base/metrics/legacyregistry"
 )
 
-// reported holds the mirror that the metrics describe. If a process has several servers, it is the last one started.
+// metricsSource holds the mirror that the metrics describe. If a process has several servers, it is the last one started.
 //
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
-var reported = sync.OnceValue(func() *atomic.Pointer[Mirror] {
+var metricsSource = sync.OnceValue(func() *atomic.Pointer[Mirror] {
 	var source atomic.Pointer[Mirror]
 	gauge := func(name, help string, value func(*Mirror) int) {
 		legacyregistry.RawMustRegister(metrics.NewGaugeFunc(&metrics.GaugeOpts{Name: name, Help: help, StabilityLevel: metrics.ALPHA}, func() float64 {
@@ -35,6 +35,6 @@ var reported = sync.OnceValue(func() *atomic.Pointer[Mirror] {
 })
 
 func exportMetrics(m *Mirror) (stop func()) {
-	reported().Store(m)
-	return func() { reported().CompareAndSwap(m, nil) }
+	metricsSource().Store(m)
+	return func() { metricsSource().CompareAndSwap(m, nil) }
 }

@@ -33,15 +33,16 @@ const (
 
 // Mirror keeps a Set in sync with the revocations in etcd, and tracks when the Set was last known to be current.
 //
-// An open watch does not prove that the Set is current, because a watch on a partitioned etcd member just goes silent. The
-// proof is called a confirmation: a linearizable read of etcd's revision, followed by the watch reaching that revision.
+// An open watch does not prove that the Set is current, because a watch on a partitioned etcd member receives no events. Instead,
+// the Mirror reads etcd's revision with a linearizable read, and waits for the watch to reach that revision. This check is called
+// a confirmation.
 type Mirror struct {
 	*Set
 	store store
-	// exclusive is true if only this process writes to etcd. Once loaded, the Set then always counts as current.
+	// exclusive is true if only this process writes to etcd. In that case, the Set is always current after its initial load.
 	exclusive bool
-	// wanted is signaled to request an immediate check that the Set matches etcd.
-	wanted chan struct{}
+	// checkRequested is signaled to request an immediate check that the Set matches etcd.
+	checkRequested chan struct{}
 
 	statusMu sync.RWMutex
 	status   status
@@ -53,13 +54,13 @@ type status struct {
 	// confirmedAt is the start time of the last successful check against etcd. failedAt is the time at which the last check failed.
 	confirmedAt, failedAt time.Time
 	failure               error
-	// updated is closed when this status is replaced.
+	// The updated channel is closed when this status is replaced.
 	updated chan struct{}
 }
 
-// NewMirror returns a Mirror with an empty Set. Set exclusive only for embedded etcd, to which no other process writes.
+// NewMirror returns a Mirror with an empty Set. Pass exclusive=true only for embedded etcd, to which no other process writes.
 func NewMirror(exclusive bool) *Mirror {
-	return &Mirror{Set: newSet(), exclusive: exclusive, wanted: make(chan struct{}, 1), status: status{updated: make(chan struct{})}}
+	return &Mirror{Set: newSet(), exclusive: exclusive, checkRequested: make(chan struct{}, 1), status: status{updated: make(chan struct{})}}
 }
 
 // Open sets the etcd client and the storage options of the revocations' registry. Call it before Run and before any
@@ -145,7 +146,7 @@ func (m *Mirror) sync(ctx context.Context) error {
 
 func (m *Mirror) requestConfirmation() {
 	select {
-	case m.wanted <- struct{}{}:
+	case m.checkRequested <- struct{}{}:
 	default: // already requested
 	}
 }
@@ -173,7 +174,6 @@ func (m *Mirror) Run(ctx context.Context) {
 	}, retryPeriod)
 }
 
-// report exports the metrics and logs problems until ctx is done.
 func (m *Mirror) report(ctx context.Context) {
 	defer exportMetrics(m)()
 	m.WaitLoaded(ctx)

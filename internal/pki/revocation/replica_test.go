@@ -130,7 +130,7 @@ func (r *replica) ring(ca certgen.CA) keyring.Ring {
 	return ring
 }
 
-// issue returns a client certificate that is valid for a day. It is recorded if signer is set.
+// issue returns a client certificate that is valid for a day. If signer is not empty, the certificate also gets a record.
 func (r *replica) issue(ca certgen.CA, key crypto.Signer, signer string, groups ...string) *x509.Certificate {
 	leaf, err := ca.Issue(&x509.Certificate{Subject: pkix.Name{CommonName: "ann", Organization: groups}, NotAfter: time.Now().Add(24 * time.Hour)}, key.Public(), nil)
 	require.NoError(r, err)

@@ -22,17 +22,17 @@ import (
 // Set is this replica's copy of all revocations, which a Mirror maintains. It is safe for concurrent use.
 type Set struct {
 	mu sync.RWMutex
-	// byName holds the entries. bySerial and byKey index it.
+	// byName holds all entries. bySerial and byKey are secondary indexes of the same entries.
 	byName          map[string]*entry
 	bySerial, byKey index
-	// changed is closed and replaced after each change.
+	// The changed channel is closed and replaced after each change.
 	changed chan struct{}
 }
 
 // entry is a cached revocation. Its spec.certificate is cleared.
 type entry struct {
 	*pkiv1alpha1.CertificateRevocation
-	// keyID identifies the certificate's public key if the revocation also applies to other certificates for that key.
+	// keyID identifies the certificate's public key. It is set only if the revocation applies to other certificates for that key.
 	keyID string
 	// revision is the etcd revision of the stored value.
 	revision int64
@@ -139,7 +139,7 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 	return nil
 }
 
-// Compromised reports whether a certificate for a key was revoked for keyCompromise.
+// Compromised reports whether any certificate for the given key was revoked with the reason keyCompromise.
 func (s *Set) Compromised(key crypto.PublicKey) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -150,7 +150,6 @@ func (s *Set) Compromised(key crypto.PublicKey) bool {
 	return err == nil && slices.ContainsFunc(s.byKey[certid.Hash(der)], (*entry).compromised)
 }
 
-// update stores and removes entries in one step.
 func (s *Set) update(stored []*entry, removed []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -53,7 +53,6 @@ func newStore(client Etcd, options generic.RESTOptions) store {
 	return s
 }
 
-// revision returns etcd's current revision, by a linearizable read.
 func (s store) revision(ctx context.Context) (int64, error) {
 	response, err := s.KV().Get(ctx, s.prefix, clientv3.WithCountOnly())
 	if err != nil {
@@ -62,7 +61,6 @@ func (s store) revision(ctx context.Context) (int64, error) {
 	return response.Header.Revision, nil
 }
 
-// list returns all entries at the current revision.
 func (s store) list(ctx context.Context) (entries []*entry, revision int64, _ error) {
 	for from := s.prefix; ; {
 		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
@@ -83,7 +81,7 @@ func (s store) list(ctx context.Context) (entries []*entry, revision int64, _ er
 
 func (s store) name(kv *mvccpb.KeyValue) string { return strings.TrimPrefix(string(kv.Key), s.prefix) }
 
-// entry decodes a stored value. If that fails, the entry still revokes the serial number at the start of its name.
+// entry decodes a stored revocation. If decoding fails, the result still revokes the serial number that the name starts with.
 func (s store) entry(ctx context.Context, kv *mvccpb.KeyValue) *entry {
 	name := s.name(kv)
 	serial, _, _ := strings.Cut(name, ".")

@@ -35,20 +35,20 @@ const (
 	adminLifetime = 366 * 24 * time.Hour
 	// maxSerialBits is the bit length of the largest positive serial number that fits in the 20 octets allowed by RFC 5280.
 	maxSerialBits = 159
-	// minDecimalDigits is the length from which a serial number without letters is taken to be decimal. A random
-	// hexadecimal number of that length almost certainly contains a letter.
+	// A serial number with no letters and at least minDecimalDigits digits is treated as decimal. A random hexadecimal number of
+	// that length almost certainly contains a letter.
 	minDecimalDigits = 24
 )
 
 // target is the certificate that a revocation refers to.
 type target struct {
-	// chain starts with the certificate, and is nil if only the serial number is known. record is nil if the certificate
-	// has no record.
+	// chain is the certificate followed by its issuers, or nil if only the serial number is known. record is the certificate's
+	// IssuedCertificate object, or nil if there is none.
 	chain  []*x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
-	// nameSuffix follows the serial number in the revocation's name. It is the issuer's key ID if the certificate is known, and the
-	// CA's name otherwise. The names differ so that a certificate revoked by serial number can be revoked again with the full
-	// certificate, which is needed to block an administrator's key.
+	// nameSuffix follows the serial number in the revocation's name. It is the issuer's key ID if the certificate is known, and
+	// the CA's name otherwise. Because the two names differ, a user can revoke by serial number first and by full certificate
+	// later. The full certificate is needed to block an administrator's key.
 	nameSuffix string
 	// signers lists every signer that may have issued the certificate. The user needs the revoke verb on each.
 	signers []string
@@ -73,7 +73,7 @@ func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocat
 	return c.resolveSerial(ctx, spec, authority, path.Child("serialNumber"))
 }
 
-// resolveSerial finds the certificate that has the spec's serial number. authority is the zero value if the spec names no CA.
+// resolveSerial finds the certificate with the spec's serial number. If the spec names no CA, the authority argument is zero.
 func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec, authority cacontroller.Authority, path *field.Path) (target, error) {
 	invalid := func(format string, args ...any) (target, error) {
 		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf(format, args...))
@@ -207,14 +207,15 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		t.nameSuffix, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
 		return t, nil
 	}
-	// An external signer can store anyone's certificate in a CSR, so only the server's own records prove the signer.
+	// An external signer can store anyone's certificate in a CSR. Trust the record's signer name only if this server issued the
+	// certificate.
 	if t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
 		t.signers = []string{t.record.Spec.SignerName}
 	}
 	return t, nil
 }
 
-// issuerIn returns the certificate of the authority's key that signed a certificate, or nil.
+// issuerIn returns the CA certificate in the authority's key ring that signed the given certificate, or nil if there is none.
 func issuerIn(authority cacontroller.Authority, certificate *x509.Certificate) *x509.Certificate {
 	for _, key := range authority.Ring.Keys {
 		if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
@@ -224,9 +225,9 @@ func issuerIn(authority cacontroller.Authority, certificate *x509.Certificate) *
 	return nil
 }
 
-// signersOf returns the signers that may have issued an unrecorded certificate of a CA. The server's own CA always
-// includes kubernetes.io/kube-apiserver-client, because it issues the admin certificate. For a CA without signers it
-// returns "*", which requires permission for all signers.
+// signersOf returns the signers that may have issued a certificate from the given CA. It is used for certificates without an
+// IssuedCertificate. For the server's own CA, the result always includes kubernetes.io/kube-apiserver-client, because that CA
+// issues the admin certificate. For a CA without signers, the result is "*", which requires permission for all signers.
 func signersOf(authority cacontroller.Authority) []string {
 	var names []string
 	for _, signer := range slices.Concat(authority.Signers, authority.PodSigners) {
@@ -241,7 +242,7 @@ func signersOf(authority cacontroller.Authority) []string {
 	return names
 }
 
-// clientIssuer returns the issuer of a chain that can authenticate to this server, or nil.
+// clientIssuer returns the chain's issuer if the chain can authenticate a client to this server, and nil otherwise.
 func (c Config) clientIssuer(chain []*x509.Certificate) *x509.Certificate {
 	if c.ClientCA == nil {
 		return nil

@@ -39,9 +39,9 @@ func (m *Mirror) list(ctx context.Context) error {
 	return nil
 }
 
-// read is the result of a linearizable read of etcd's revision. Once the watch reaches that revision, the Set is known to be
-// current.
-type read struct {
+// revisionRead is the result of a linearizable read of etcd's revision. Once the watch reaches that revision, the Set is
+// known to be current.
+type revisionRead struct {
 	began, ended time.Time
 	revision     int64
 	err          error
@@ -66,7 +66,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 
 	// Calls to the watcher block while its etcd member is unresponsive. Run them in goroutines, so that the loop below can detect
 	// the stall.
-	reads, watchEnded, progressWanted := make(chan read), make(chan error, 1), make(chan struct{}, 1)
+	reads, watchEnded, progressWanted := make(chan revisionRead), make(chan error, 1), make(chan struct{}, 1)
 	wg.Go(func() { m.readRevisions(ctx, reads) })
 	wg.Go(func() { watchEnded <- m.watch(ctx, watcher) })
 	wg.Go(func() {
@@ -79,10 +79,10 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	relist := time.NewTicker(logPeriod)
 	defer relist.Stop()
 	m.requestConfirmation()
-	var pending []read
+	var pending []revisionRead
 	for {
 		s := m.currentStatus()
-		pending = slices.DeleteFunc(pending, func(r read) bool {
+		pending = slices.DeleteFunc(pending, func(r revisionRead) bool {
 			if r.revision <= s.revision {
 				m.confirmed(r.began)
 			}
@@ -90,7 +90,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 		})
 		var repeat <-chan time.Time
 		if len(pending) > 0 {
-			// The timeout includes the latency of the read, so that a slow etcd member is not treated as an unresponsive one.
+			// Extend the timeout by the latency of the read, so that a slow etcd member is not treated as unresponsive.
 			if r := pending[0]; time.Since(r.ended) > confirmPeriod+r.ended.Sub(r.began) {
 				return errWatchStalled
 			}
@@ -130,9 +130,9 @@ func (m *Mirror) relistAfter(cancel context.CancelFunc, watchEnded <-chan error,
 	return err
 }
 
-// readRevisions reads etcd's revision periodically and on request, until ctx is done. It waits up to retryPeriod for each
-// read before it starts the next, so that an unresponsive etcd member delays only the reads that are sent to it.
-func (m *Mirror) readRevisions(ctx context.Context, reads chan<- read) {
+// readRevisions reads etcd's revision periodically and on request, until ctx is done. If a read takes longer than retryPeriod,
+// the next read can start anyway. An unresponsive etcd member therefore delays only the reads that are sent to it.
+func (m *Mirror) readRevisions(ctx context.Context, reads chan<- revisionRead) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	for {
@@ -143,14 +143,14 @@ func (m *Mirror) readRevisions(ctx context.Context, reads chan<- read) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-m.wanted:
+		case <-m.checkRequested:
 		case <-periodic:
 		}
 		done := make(chan struct{})
 		wg.Go(func() {
 			defer close(done)
 			select {
-			case reads <- m.read(ctx):
+			case reads <- m.readRevision(ctx):
 			case <-ctx.Done():
 			}
 		})
@@ -162,10 +162,10 @@ func (m *Mirror) readRevisions(ctx context.Context, reads chan<- read) {
 	}
 }
 
-func (m *Mirror) read(ctx context.Context) read {
+func (m *Mirror) readRevision(ctx context.Context) revisionRead {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	known, r := m.currentStatus().revision, read{began: time.Now()}
+	known, r := m.currentStatus().revision, revisionRead{began: time.Now()}
 	if r.revision, r.err = m.store.revision(ctx); r.err == nil && r.revision < known {
 		r.err = errRolledBack
 	}
@@ -173,7 +173,6 @@ func (m *Mirror) read(ctx context.Context) read {
 	return r
 }
 
-// watch applies changes until the watch ends.
 func (m *Mirror) watch(ctx context.Context, watcher clientv3.Watcher) error {
 	for response := range watcher.Watch(ctx, m.store.prefix, clientv3.WithPrefix(), clientv3.WithRev(m.currentStatus().revision+1)) {
 		if response.CompactRevision != 0 {

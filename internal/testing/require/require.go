@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package require provides the assertions and waits that all tests share. Each one stops the test unless its condition holds.
+// Package require provides the assertions and wait helpers that all tests share. They stop the test on failure.
 package require
 
 import (
@@ -45,7 +45,7 @@ func Eventually(t testing.TB, check func() error) {
 	}
 }
 
-// Poll is like Eventually for a check that describes its problem as a string, such as a diff, or returns "".
+// Poll is like Eventually, but the check function returns a string: "" on success, or a description of the problem.
 func Poll(t testing.TB, check func() string) {
 	t.Helper()
 	Eventually(t, func() error {

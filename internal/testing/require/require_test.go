@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 )
 
-// recorder records a failure instead of stopping the test.
 type recorder struct {
 	testing.TB
 	failure string

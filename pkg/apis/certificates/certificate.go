@@ -10,12 +10,10 @@ import (
 	"fmt"
 )
 
-// certificateBlockType is the PEM block type of a certificate (RFC 7468, section 5).
 const certificateBlockType = "CERTIFICATE"
 
-// checkCertificate validates status.certificate. It is either empty or has at least one PEM block. Each block must
-// have the label CERTIFICATE, no headers, and DER certificates as its content. Text around the blocks is allowed (RFC
-// 7468, section 5.2).
+// checkCertificate validates status.certificate, which must be empty or have at least one PEM block. Each block must have the
+// label CERTIFICATE, no headers, and DER certificates as its content. Text around the blocks is allowed (RFC 7468, section 5.2).
 func checkCertificate(data []byte) error {
 	if len(data) == 0 {
 		return nil

@@ -30,7 +30,7 @@ func validateConditions(conditions []certificatesv1.CertificateSigningRequestCon
 			errs = append(errs, field.Required(at.Child("type"), ""))
 		}
 		errs = append(errs, validateConditionStatus(condition, at.Child("status"))...)
-		if opposite, ok := exclusive(condition.Type); ok && !tolerated.bothApprovedAndDenied && seen.Has(opposite) {
+		if opposite, ok := conflictingType(condition.Type); ok && !tolerated.bothApprovedAndDenied && seen.Has(opposite) {
 			errs = append(errs, field.Invalid(path, condition.Type, "Approved and Denied conditions are mutually exclusive").
 				WithOrigin(exclusionOrigin).MarkCoveredByDeclarative())
 		}
@@ -42,7 +42,6 @@ func validateConditions(conditions []certificatesv1.CertificateSigningRequestCon
 	return errs
 }
 
-// validateConditionStatus validates a condition's status. Approved, Denied and Failed allow only True.
 func validateConditionStatus(condition certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	if condition.Status == "" {
 		return field.ErrorList{field.Required(path, "")}
@@ -67,8 +66,8 @@ func approvals() []certificatesv1.RequestConditionType {
 	return []certificatesv1.RequestConditionType{certificatesv1.CertificateApproved, certificatesv1.CertificateDenied}
 }
 
-// exclusive returns the condition type that cannot coexist with conditionType. It returns false if there is no such type.
-func exclusive(conditionType certificatesv1.RequestConditionType) (certificatesv1.RequestConditionType, bool) {
+// conflictingType returns the condition type that cannot coexist with conditionType. It returns false if there is no such type.
+func conflictingType(conditionType certificatesv1.RequestConditionType) (certificatesv1.RequestConditionType, bool) {
 	switch conditionType {
 	case certificatesv1.CertificateApproved:
 		return certificatesv1.CertificateDenied, true

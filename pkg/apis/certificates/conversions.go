@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions registers v1beta1 under the served group name.
+// RegisterConversions registers the v1beta1 types and their conversions in the API group of gv.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	if err := oldversion.Register(scheme, old, fromV1beta1); err != nil {
@@ -77,8 +77,8 @@ func conditionFromV1beta1(old certificatesv1beta1.CertificateSigningRequestCondi
 	}
 }
 
-// guessedSigner returns the default signerName of v1beta1, for clients older than Kubernetes 1.18: a kubelet signer if
-// the CSR looks like a kubelet's, and otherwise kubernetes.io/legacy-unknown.
+// guessedSigner returns the default v1beta1 signerName, which clients older than Kubernetes 1.18 rely on. The result is a kubelet
+// signer if the CSR looks like a kubelet's, and kubernetes.io/legacy-unknown otherwise.
 func guessedSigner(spec *certificatesv1.CertificateSigningRequestSpec) string {
 	request, err := ParseRequest(spec.Request)
 	if err != nil ||

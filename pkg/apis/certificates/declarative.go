@@ -57,7 +57,6 @@ func validateBundleDeclaratively(ctx context.Context, op operation.Operation, bu
 	return errs
 }
 
-// csrRules holds the declarative validation of CSRs.
 type csrRules struct {
 	// approval defines Approved and Denied as mutually exclusive. Its member names appear in error messages.
 	approval *declarative.UnionMembership
@@ -79,7 +78,6 @@ func (r csrRules) validate(ctx context.Context, op operation.Operation, csr, old
 		contains(certificatesv1.CertificateApproved), contains(certificatesv1.CertificateDenied)).MarkBeta()...)
 }
 
-// contains returns a function that reports whether a list has a condition of the given type.
 func contains(conditionType certificatesv1.RequestConditionType) declarative.ExtractorFn[[]certificatesv1.CertificateSigningRequestCondition, bool] {
 	return func(conditions []certificatesv1.CertificateSigningRequestCondition) bool {
 		return hasCondition(conditions, conditionType)

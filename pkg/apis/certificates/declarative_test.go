@@ -81,7 +81,6 @@ func TestRegisterValidations(t *testing.T) {
 	}
 }
 
-// schemeWithRules returns a scheme with the v1 types and their declarative validation.
 func schemeWithRules(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()

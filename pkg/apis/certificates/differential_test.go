@@ -134,7 +134,7 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 	}
 }
 
-// Compares errors with upstream in a test-only mode that enforces all declarative rules, including the alpha metadata rules.
+// This test compares errors with upstream while all declarative rules are enforced, including the alpha metadata rules.
 func TestEnforcedDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := schemeWithRules(t)
@@ -153,7 +153,6 @@ func TestEnforcedDeclarativeValidationMatchesUpstream(t *testing.T) {
 	}
 }
 
-// internal converts an object to kube-apiserver's internal type.
 func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upstream.CertificateSigningRequest {
 	t.Helper()
 	converted := &upstream.CertificateSigningRequest{}

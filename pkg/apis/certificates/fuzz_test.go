@@ -32,7 +32,6 @@ func seed(f *testing.F, pattern string) {
 	}
 }
 
-// FuzzRequest checks that any spec.request gets the same errors as in kube-apiserver.
 func FuzzRequest(f *testing.F) {
 	seed(f, "*.csr.pem")
 	f.Fuzz(func(t *testing.T, request []byte) {
@@ -49,7 +48,6 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-// FuzzCertificate checks that any status.certificate gets the same errors as in kube-apiserver.
 func FuzzCertificate(f *testing.F) {
 	seed(f, "*.cert.pem")
 	f.Fuzz(func(t *testing.T, certificate []byte) {

@@ -49,16 +49,16 @@ func (v Validation) checkRequest(data []byte) error {
 	if err := csrsignature.Check(request); err != nil {
 		return err
 	}
-	if v.verified != nil {
-		v.verified.Add(sha256.Sum256(data), nil)
+	if v.verifiedHashes != nil {
+		v.verifiedHashes.Add(sha256.Sum256(data), nil)
 	}
 	return nil
 }
 
 // checkRequestCached is like checkRequest, but skips a request that was already verified.
 func (v Validation) checkRequestCached(data []byte) error {
-	if v.verified != nil {
-		if _, ok := v.verified.Get(sha256.Sum256(data)); ok {
+	if v.verifiedHashes != nil {
+		if _, ok := v.verifiedHashes.Get(sha256.Sum256(data)); ok {
 			return nil
 		}
 	}

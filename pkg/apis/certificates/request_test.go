@@ -57,7 +57,7 @@ func TestValidateRequestEncoding(t *testing.T) {
 
 	tests := map[string]struct {
 		request []byte
-		// want is the detail of the error at spec.request, "" for a request that is accepted.
+		// want is the expected error detail for spec.request, or "" if the request is valid.
 		want string
 	}{
 		"one PEM block":                      {request: valid},
@@ -103,7 +103,7 @@ func TestValidateRequestKeys(t *testing.T) {
 
 	tests := map[string]struct {
 		request []byte
-		// want is the detail of the error at spec.request, "" for a request that is accepted.
+		// want is the expected error detail for spec.request, or "" if the request is valid.
 		want string
 	}{
 		"P-224":               {request: sign(t, ecdsaKey(t, elliptic.P224()))},
@@ -267,7 +267,6 @@ func encode(der []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 }
 
-// flipLastByte corrupts the request's signature.
 func flipLastByte(request []byte) []byte {
 	der := decode(request)
 	der[len(der)-1] ^= 0xff

@@ -11,20 +11,15 @@ type tolerances struct {
 	// legacySignerName allows "kubernetes.io/legacy-unknown".
 	legacySignerName bool
 	// unknownUsages allows usages outside the known set.
-	unknownUsages bool
-	// duplicateUsages allows duplicate entries in spec.usages.
-	duplicateUsages bool
-	// emptyConditionType allows conditions of type "".
-	emptyConditionType bool
-	// duplicateConditionTypes allows two conditions of one type.
+	unknownUsages           bool
+	duplicateUsages         bool
+	emptyConditionType      bool
 	duplicateConditionTypes bool
-	// bothApprovedAndDenied allows a CSR to have both the Approved and the Denied condition.
-	bothApprovedAndDenied bool
+	bothApprovedAndDenied   bool
 	// arbitraryCertificate allows anything in status.certificate.
 	arbitraryCertificate bool
 }
 
-// tolerancesFor returns the tolerances for an update of oldCSR.
 func tolerancesFor(oldCSR *certificatesv1.CertificateSigningRequest) tolerances {
 	conditions := oldCSR.Status.Conditions
 	return tolerances{

@@ -18,7 +18,6 @@ import (
 
 // The rules and messages in this file match pkg/apis/certificates/validation of k8s.io/kubernetes.
 
-// maxTrustBundleBytes is the maximum size of spec.trustBundle.
 const maxTrustBundleBytes = 1 << 20
 
 // TrustBundleNamePrefix returns the prefix that the names of a signer's ClusterTrustBundles must have.

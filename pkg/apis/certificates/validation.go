@@ -19,9 +19,9 @@ const minExpirationSeconds = 600
 // Validation validates CSRs. The zero value is usable, but verifies the signature of spec.request on every update;
 // NewValidation adds a cache. It matches pkg/apis/certificates/validation/validation.go in k8s.io/kubernetes for v1.
 type Validation struct {
-	// verified caches the hashes of spec.request values whose signature is valid. It may be nil. Every update validates the whole
-	// CSR, and signature verification would take most of the validation time.
-	verified *lru.Cache
+	// verifiedHashes caches the hashes of spec.request values whose signature is valid. It may be nil. Every update validates
+	// the whole CSR, and signature verification would take most of the validation time.
+	verifiedHashes *lru.Cache
 }
 
 // verifiedCacheSize is the number of cached hashes. Each takes about 200 bytes.
@@ -41,7 +41,7 @@ func (v Validation) Update(newCSR, oldCSR *certificatesv1.CertificateSigningRequ
 	return v.validateUpdate(newCSR, oldCSR, permissions{})
 }
 
-// StatusUpdate validates an update through /status, which can set the certificate once, and any condition except
+// StatusUpdate validates an update through /status. That endpoint can set the certificate once, and can set any condition except
 // Approved and Denied.
 func (v Validation) StatusUpdate(newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return v.validateUpdate(newCSR, oldCSR, permissions{setCertificate: true})

@@ -143,7 +143,7 @@ func TestExpirationSecondsAsJSON(t *testing.T) {
 
 	tests := map[string]struct {
 		json string
-		// want is the decoded value, nil for none.
+		// want is the decoded value, or nil if the field is unset.
 		want *int32
 		// wantErr is a substring of the expected decoding error, or "".
 		wantErr string
@@ -177,7 +177,6 @@ func TestExpirationSecondsAsJSON(t *testing.T) {
 	}
 }
 
-// endpoint names an endpoint that updates CSRs.
 type endpoint string
 
 const (
@@ -456,7 +455,6 @@ func stored(csr *certificatesv1.CertificateSigningRequest) *certificatesv1.Certi
 	return csr
 }
 
-// withReason sets the reason of the last condition.
 func withReason(reason string) gen.CSROption {
 	return func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.Status.Conditions[len(csr.Status.Conditions)-1].Reason = reason
@@ -470,7 +468,7 @@ func TestValidateCertificate(t *testing.T) {
 
 	tests := map[string]struct {
 		certificate []byte
-		// want is the detail of the error at status.certificate, "" for a certificate that is accepted.
+		// want is the expected error detail for status.certificate, or "" if the certificate is valid.
 		want string
 	}{
 		"one certificate":                  {certificate: leaf},
@@ -541,7 +539,6 @@ func atSecond(second int) metav1.Time {
 	return metav1.Date(2026, 1, 1, 0, 0, second, 0, time.UTC)
 }
 
-// certificateBlock returns one CERTIFICATE PEM block with the concatenation of der.
 func certificateBlock(der ...[]byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: slices.Concat(der...)})
 }

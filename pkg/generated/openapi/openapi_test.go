@@ -75,13 +75,11 @@ func served(t *testing.T) []string {
 // isOwn reports whether a definition describes a Pinnace type instead of a Kubernetes one.
 func isOwn(name string) bool { return !strings.HasPrefix(name, "io.k8s.") }
 
-// servedUpstream returns the served definitions that kube-apiserver also has.
 func servedUpstream(t *testing.T) []string {
 	t.Helper()
 	return slices.DeleteFunc(served(t), isOwn)
 }
 
-// upstreamDir returns the module directory of k8s.io/kubernetes.
 func upstreamDir(t *testing.T) string {
 	t.Helper()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
@@ -212,7 +210,7 @@ func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	upstream := schemaFunctions(t, filepath.Join(upstreamDir(t), "pkg", "generated", "openapi", "zz_generated.openapi.go"))
 	definitions := openapi.GetOpenAPIDefinitions(func(string) spec.Ref { return spec.Ref{} })
 	if len(ours) != len(definitions) {
-		t.Errorf("%d functions for %d definitions", len(ours), len(definitions))
+		t.Errorf("got %d schema functions, want one for each of the %d definitions", len(ours), len(definitions))
 	}
 	for definition := range definitions {
 		if isOwn(definition) {

@@ -41,7 +41,6 @@ func TestPKIReference(t *testing.T) {
 	}
 }
 
-// reference renders OpenAPI definitions as Markdown.
 type reference struct {
 	strings.Builder
 	definitions map[string]common.OpenAPIDefinition
@@ -117,7 +116,6 @@ func typeName(schema *spec.Schema) string {
 
 func link(name string) string { return fmt.Sprintf("[%s](#%s)", name, strings.ToLower(name)) }
 
-// code formats values as a list of code spans.
 func code[T any](values []T) string {
 	var spans []string
 	for _, value := range values {

@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// chunk is the number of bytes that are buffered before each write to the response. Upstream writes each list item separately,
-// which costs one HTTP/2 frame and one blocking write per item.
-const chunk = 64 << 10
+// chunkSize is the number of bytes that are buffered before each write to the response. Upstream writes each list item
+// separately, which costs one HTTP/2 frame and one blocking write per item.
+const chunkSize = 64 << 10
 
 // prefix is the magic number of the Kubernetes protobuf encoding.
 const prefix = "k8s\x00"
@@ -57,7 +57,7 @@ func (e jsonEncoder) Encode(obj runtime.Object, w io.Writer) error {
 	if _, err := w.Write(start[:1]); err != nil {
 		return err
 	}
-	out := bufio.NewWriterSize(w, chunk)
+	out := bufio.NewWriterSize(w, chunkSize)
 	separator, comma := start[1:], []byte(",")
 	var fresh bytes.Buffer
 	encoder := json.NewEncoder(&fresh)
@@ -127,7 +127,7 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 	if _, err := w.Write([]byte(prefix)); err != nil {
 		return err
 	}
-	out := bufio.NewWriterSize(w, chunk)
+	out := bufio.NewWriterSize(w, chunkSize)
 	kind := obj.GetObjectKind().GroupVersionKind()
 	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind}}
 	_, err = envelope.MarshalToWriter(out, size, func(out io.Writer) (int, error) {
@@ -166,7 +166,6 @@ func (e protobufEncoder) writeItems(out io.Writer, items []item, sizes []int) er
 	return nil
 }
 
-// sizes returns the encoded size of each item.
 func (e protobufEncoder) sizes(items []item) ([]int, error) {
 	sizes := e.cache.lengths(items)
 	for i, item := range items {
@@ -185,6 +184,6 @@ func (e protobufEncoder) sizes(items []item) ([]int, error) {
 }
 
 // appendHeader appends the tag (field 2, length-delimited) and the length of a list item.
-func appendHeader(to []byte, size int) []byte {
-	return binary.AppendUvarint(append(to, 2<<3|2), uint64(size))
+func appendHeader(buf []byte, size int) []byte {
+	return binary.AppendUvarint(append(buf, 2<<3|2), uint64(size))
 }

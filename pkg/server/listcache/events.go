@@ -16,10 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// WatchCodecs encodes watch events from the cache. Its output is byte for byte that of the wrapped serializer.
+// WatchCodecs encodes watch events from the cache. Its output is identical to that of the wrapped serializer.
 type WatchCodecs struct {
 	Codecs
-	run func(func())
+	runEncoding func(func())
 	// versioned maps encoderKey to runtime.Encoder. The encoders are stateless, so all watches share them.
 	versioned *sync.Map
 }
@@ -29,13 +29,13 @@ type encoderKey struct {
 	version schema.GroupVersion
 }
 
-// Watches returns codecs for watch events. On a cache miss, they pass the encoding function to run, which must return only after
-// the function completes. This lets the caller run encoding, which needs a large stack, on another goroutine.
-func (c Codecs) Watches(run func(func())) WatchCodecs {
-	return WatchCodecs{Codecs: c, run: run, versioned: &sync.Map{}}
+// Watches returns codecs for watch events. On a cache miss, the codecs call runEncoding with a function that encodes the object.
+// runEncoding must wait for that function to finish. It may use another goroutine, because encoding needs a large stack.
+func (c Codecs) Watches(runEncoding func(func())) WatchCodecs {
+	return WatchCodecs{Codecs: c, runEncoding: runEncoding, versioned: &sync.Map{}}
 }
 
-// Begin activates the cache for the type of object. Call it for a watch that sends initial events, which is equivalent to a list.
+// Begin activates the cache for the given object's type. Call it for a watch that sends initial events, as these resemble a list.
 func (c WatchCodecs) Begin(object runtime.Object) {
 	for _, cache := range c.caches {
 		if !cache.kinds[reflect.TypeOf(object)] {
@@ -63,9 +63,9 @@ func (c WatchCodecs) EncoderForVersion(encoder runtime.Encoder, gv runtime.Group
 
 func (c WatchCodecs) encoderFor(encoder runtime.Encoder, version schema.GroupVersion) runtime.Encoder {
 	upstream := c.NegotiatedSerializer.EncoderForVersion(encoder, version)
-	// These encoders do not implement EncoderWithAllocator, because each watch would retain its buffer while idle. The price is
-	// that initial events allocate more than in kube-apiserver.
-	base := eventEncoder{Encoder: upstream, version: version, run: c.run}
+	// These encoders do not implement EncoderWithAllocator, because each watch would retain its buffer while idle. As a result,
+	// initial events allocate more memory than in kube-apiserver.
+	base := eventEncoder{Encoder: upstream, version: version, runEncoding: c.runEncoding}
 	switch ours := c.encoders[encoder].(type) {
 	case jsonEncoder:
 		base.cache = ours.cache
@@ -77,25 +77,23 @@ func (c WatchCodecs) encoderFor(encoder runtime.Encoder, version schema.GroupVer
 	return upstream
 }
 
-// eventEncoder holds the state that the JSON and protobuf event encoders have in common.
 type eventEncoder struct {
 	runtime.Encoder
-	cache   *cache
-	version schema.GroupVersion
-	run     func(func())
+	cache       *cache
+	version     schema.GroupVersion
+	runEncoding func(func())
 }
 
-// encode encodes an object with the upstream encoder.
-func (k eventEncoder) encode(obj runtime.Object) (_ []byte, err error) {
+func (e eventEncoder) encode(obj runtime.Object) (_ []byte, err error) {
 	var out bytes.Buffer
-	k.run(func() { err = k.Encoder.Encode(obj, &out) })
+	e.runEncoding(func() { err = e.Encoder.Encode(obj, &out) })
 	return out.Bytes(), err
 }
 
-// write writes data to w, which may take ownership of it.
+// write writes data to w. The caller must not reuse data, because w may keep it.
 func write(w io.Writer, data []byte) error {
-	if to, ok := w.(runtime.Splice); ok {
-		to.Splice(data)
+	if splicer, ok := w.(runtime.Splice); ok {
+		splicer.Splice(data)
 		return nil
 	}
 	_, err := w.Write(data)

@@ -70,7 +70,6 @@ func TestEventsMatchUpstream(t *testing.T) {
 	}
 }
 
-// An object that was encoded for an event is cached for lists, and vice versa.
 func TestEventsAndListsShareCache(t *testing.T) {
 	list := sets("a", "b")
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {

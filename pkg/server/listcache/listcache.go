@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// DefaultSize is the cache size per media type, in bytes. Each of the cache's two generations then holds 10,000 CSRs.
+	// DefaultSize is the cache size per media type, in bytes. At this size, each of the two cache generations holds 10,000 CSRs.
 	DefaultSize = 64 << 20
 	// idleTimeout is how long the cache keeps its entries after the last list request.
 	idleTimeout = 5 * time.Minute
@@ -28,7 +28,7 @@ const (
 	overhead = 200
 )
 
-// Codecs encodes lists from the cache. Its output is byte for byte that of the wrapped serializer.
+// Codecs encodes lists from the cache. Its output is identical to that of the wrapped serializer.
 type Codecs struct {
 	runtime.NegotiatedSerializer
 	// encoders maps upstream encoders to caching ones.
@@ -36,9 +36,9 @@ type Codecs struct {
 	caches   []*cache // one per caching encoder
 }
 
-// New returns codecs that cache the encodings of the types in objects, up to size bytes for JSON and size bytes for protobuf. The
-// kind of each type must equal its Go type name. Objects of these types must be served as stored, and never modified in place.
-// Watches must encode each type in only one API version.
+// New returns codecs that cache the encodings of the given objects' types. JSON and protobuf each get a cache of the given size
+// in bytes. The kind of each type must equal its Go type name. Objects of these types must be served as stored, and never
+// modified in place. Watches must encode each type in only one API version.
 func New(codecs runtime.NegotiatedSerializer, objects []runtime.Object, size int) Codecs {
 	kinds := map[reflect.Type]bool{}
 	for _, object := range objects {
@@ -81,7 +81,7 @@ type key struct {
 type identity struct {
 	// uid is the address of the UID string. Deep copies share it; an object that is decoded again does not.
 	uid *byte
-	// The numbers of annotations and managedFields entries distinguish copies that omit them, such as the audit log's copies.
+	// These counts tell an object apart from copies that omit its annotations or managedFields, such as the audit log's copies.
 	annotations, managedFields int32
 }
 
@@ -112,7 +112,6 @@ type item struct {
 	object runtime.Object
 }
 
-// entry is an encoded object.
 type entry struct {
 	key     key
 	encoded []byte
@@ -120,9 +119,9 @@ type entry struct {
 
 func (k entry) size() int { return len(k.encoded) + overhead }
 
-// cache stores encoded objects in a young and an old generation. When the young generation is full, it replaces the old one,
-// which drops the entries that were not used since the previous replacement. minGenerationAge prevents a list that is larger than
-// the cache from evicting everything.
+// cache stores encoded objects in a young and an old generation. When the young generation is full, it becomes the old
+// generation, and the previous old generation is dropped. This evicts the entries that were not used recently. minGenerationAge
+// prevents a list that is larger than the cache from evicting everything.
 type cache struct {
 	kinds map[reflect.Type]bool
 	// limit is the size of a generation in bytes.
@@ -229,7 +228,6 @@ func (c *cache) activate() {
 	}
 }
 
-// load returns the encoded object, or nil on a cache miss.
 func (c *cache) load(k key) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -35,7 +35,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// upstreamCodecs returns the codecs of an unmodified API server.
 func upstreamCodecs(t testing.TB) serializer.CodecFactory {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -50,7 +49,6 @@ func newCodecs(t testing.TB, size int) Codecs {
 	return New(upstreamCodecs(t), []runtime.Object{&appsv1.DaemonSet{}, &certificatesv1.CertificateSigningRequest{}}, size)
 }
 
-// encode returns the response bodies for list.
 func encode(t testing.TB, codecs runtime.NegotiatedSerializer, choose func(runtime.SerializerInfo) runtime.Serializer, list runtime.Object) []byte {
 	t.Helper()
 	var all bytes.Buffer
@@ -127,7 +125,8 @@ func sets(images ...string) *appsv1.DaemonSetList {
 
 func TestCacheKey(t *testing.T) {
 	for name, test := range map[string]struct {
-		// change modifies an object that was already encoded. The test also changes the content, to detect a cache hit.
+		// change modifies an object that was already encoded. The test also alters the object's content, so that a cache hit
+		// shows up as outdated output.
 		change func(*appsv1.DaemonSet)
 		cached bool
 	}{
@@ -170,7 +169,6 @@ func TestListsWithoutItems(t *testing.T) {
 	}
 }
 
-// newEntry returns a unique cache entry of the given size.
 func newEntry(size int) entry {
 	return entry{key{identity: identity{uid: new(byte)}}, make([]byte, size-overhead)}
 }
@@ -322,7 +320,6 @@ func TestStalledReader(t *testing.T) {
 	}
 }
 
-// blockingWriter accepts some bytes and then blocks until it is released.
 type blockingWriter struct {
 	after      int
 	begun, end chan struct{}

@@ -28,7 +28,6 @@ type step struct {
 	want map[string]string
 }
 
-// blockingFinalizer is a third-party finalizer.
 func blockingFinalizer() []string { return []string{"example.com/held"} }
 
 func TestOwnersAreDeleted(t *testing.T) {
@@ -45,7 +44,7 @@ func TestOwnersAreDeleted(t *testing.T) {
 			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "present", "c": "present, owned by b"}}},
 		},
 		"a cluster-scoped owner has namespaced and cluster-scoped dependents": {
-			[]member{{name: "a", kind: request}, {name: "b", owners: []owner{{name: "a"}}}, {name: "c", owners: []owner{{name: "a"}}, elsewhere: true},
+			[]member{{name: "a", kind: request}, {name: "b", owners: []owner{{name: "a"}}}, {name: "c", owners: []owner{{name: "a"}}, inOtherNamespace: true},
 				{name: "d", kind: request, owners: []owner{{name: "a"}}}},
 			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "gone", "c": "gone", "d": "gone"}}},
 		},
@@ -145,7 +144,6 @@ func TestOwnershipCycles(t *testing.T) {
 	}
 }
 
-// TestMissingOwners covers references to missing or impossible owners.
 func TestMissingOwners(t *testing.T) {
 	modify := func(change func(*metav1.OwnerReference)) owner { return owner{name: "a", modify: change} }
 	missingOwner := modify(func(r *metav1.OwnerReference) { r.UID, r.Name = "nobody", "nobody" })
@@ -164,7 +162,7 @@ func TestMissingOwners(t *testing.T) {
 		"an owner with the same name and another UID": {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.UID = "before" })}}, "gone"},
 		"an owner's UID with another name":            {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.Name = "b" })}}, "gone"},
 		"an owner's UID with another kind":            {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.Kind = "DaemonSet" })}}, "gone"},
-		"an object in another namespace":              {member{owners: []owner{{name: "a"}}, elsewhere: true}, "gone"},
+		"an object in another namespace":              {member{owners: []owner{{name: "a"}}, inOtherNamespace: true}, "gone"},
 		"a kind that isn't served":                    {member{owners: []owner{unserved}}, "present, owned by widget"},
 		"a version that isn't served":                 {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.APIVersion = "apps/v1beta1" })}}, "present, owned by a"},
 		"many missing owners":                         {member{owners: many}, "gone"},
@@ -193,9 +191,9 @@ func TestMissingOwners(t *testing.T) {
 // An Event explains why an object whose owner is in another namespace was deleted.
 func TestCrossNamespaceOwnerEvent(t *testing.T) {
 	onEach(t, func(t *testing.T, config *rest.Config) {
-		f := newGraph(t, config, member{name: "a"}, member{name: "dependent", owners: []owner{{name: "a"}}, elsewhere: true})
+		f := newGraph(t, config, member{name: "a"}, member{name: "dependent", owners: []owner{{name: "a"}}, inOtherNamespace: true})
 		f.want(map[string]string{"a": "present", "dependent": "gone"})
-		events := f.client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "events"}).Namespace(f.elsewhere)
+		events := f.client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "events"}).Namespace(f.inOtherNamespace)
 		var got string
 		require.Until(t, "an Event", func() bool {
 			list, err := events.List(t.Context(), metav1.ListOptions{FieldSelector: "involvedObject.name=dependent,type=Warning,source=garbage-collector-controller"})
@@ -207,7 +205,7 @@ func TestCrossNamespaceOwnerEvent(t *testing.T) {
 			return true
 		})
 		want := fmt.Sprintf("OwnerRefInvalidNamespace: ownerRef [apps/v1/ControllerRevision, namespace: %s, name: a, uid: %s] does not exist in namespace %q",
-			f.elsewhere, f.created["a"].GetUID(), f.elsewhere)
+			f.inOtherNamespace, f.created["a"].GetUID(), f.inOtherNamespace)
 		if got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}

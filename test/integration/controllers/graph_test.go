@@ -36,11 +36,10 @@ type member struct {
 	name, kind string
 	owners     []owner
 	finalizers []string
-	// elsewhere puts the object in a second namespace.
-	elsewhere bool
+	// If inOtherNamespace is true, the object is created in a second namespace.
+	inOtherNamespace bool
 }
 
-// owner describes an owner reference.
 type owner struct {
 	name string
 	// blocks sets blockOwnerDeletion.
@@ -51,29 +50,28 @@ type owner struct {
 // graph is one test's set of owners and dependents, in dedicated namespaces.
 type graph struct {
 	*testing.T
-	client          dynamic.Interface
-	here, elsewhere string
-	members         map[string]member
-	created         map[string]*unstructured.Unstructured
+	client                 dynamic.Interface
+	here, inOtherNamespace string
+	members                map[string]member
+	created                map[string]*unstructured.Unstructured
 }
 
 func newGraph(t *testing.T, config *rest.Config, members ...member) *graph {
 	t.Helper()
 	f := &graph{T: t, members: map[string]member{}, created: map[string]*unstructured.Unstructured{}}
 	f.connect(config)
-	f.here, f.elsewhere = newNamespace(t, f.client), newNamespace(t, f.client)
+	f.here, f.inOtherNamespace = newNamespace(t, f.client), newNamespace(t, f.client)
 	for _, m := range members {
 		f.add(m)
 	}
 	return f
 }
 
-// connect points the graph's clients at a server.
-func (f *graph) connect(config *rest.Config) {
-	f.Helper()
+func (g *graph) connect(config *rest.Config) {
+	g.Helper()
 	client, err := dynamic.NewForConfig(config)
-	require.NoError(f, err)
-	f.client = client
+	require.NoError(g, err)
+	g.client = client
 }
 
 func namespaces(client dynamic.Interface) dynamic.ResourceInterface {
@@ -94,7 +92,6 @@ func parse(t *testing.T, text string) *unstructured.Unstructured {
 	return out
 }
 
-// body returns a minimal valid object of a kind.
 func body(t *testing.T, kind string) *unstructured.Unstructured {
 	t.Helper()
 	switch kind {
@@ -115,10 +112,10 @@ func body(t *testing.T, kind string) *unstructured.Unstructured {
 	return parse(t, `{apiVersion: apps/v1, kind: ControllerRevision, revision: 1, data: {a: b}}`)
 }
 
-func (f *graph) resource(m member) dynamic.ResourceInterface {
+func (g *graph) resource(m member) dynamic.ResourceInterface {
 	switch m.kind {
 	case request:
-		return f.client.Resource(schema.GroupVersionResource{Group: "certificates.k8s.io", Version: "v1", Resource: request})
+		return g.client.Resource(schema.GroupVersionResource{Group: "certificates.k8s.io", Version: "v1", Resource: request})
 	case "":
 		m.kind = revision
 	}
@@ -126,23 +123,23 @@ func (f *graph) resource(m member) dynamic.ResourceInterface {
 	if m.kind == event {
 		group = ""
 	}
-	resource := f.client.Resource(schema.GroupVersionResource{Group: group, Version: "v1", Resource: m.kind})
-	if m.elsewhere {
-		return resource.Namespace(f.elsewhere)
+	resource := g.client.Resource(schema.GroupVersionResource{Group: group, Version: "v1", Resource: m.kind})
+	if m.inOtherNamespace {
+		return resource.Namespace(g.inOtherNamespace)
 	}
-	return resource.Namespace(f.here)
+	return resource.Namespace(g.here)
 }
 
 // serverName returns an object's name on the server. Cluster-scoped names must be unique across tests.
-func (f *graph) serverName(m member) string {
+func (g *graph) serverName(m member) string {
 	if m.kind == request {
-		return f.here + "-" + m.name
+		return g.here + "-" + m.name
 	}
 	return m.name
 }
 
-func (f *graph) reference(o owner) metav1.OwnerReference {
-	to := f.created[o.name]
+func (g *graph) reference(o owner) metav1.OwnerReference {
+	to := g.created[o.name]
 	out := metav1.OwnerReference{APIVersion: to.GetAPIVersion(), Kind: to.GetKind(), Name: to.GetName(), UID: to.GetUID()}
 	if o.blocks {
 		out.BlockOwnerDeletion = &o.blocks
@@ -153,36 +150,37 @@ func (f *graph) reference(o owner) metav1.OwnerReference {
 	return out
 }
 
-func (f *graph) add(m member) {
-	f.Helper()
-	object := body(f.T, m.kind)
-	object.SetName(f.serverName(m))
+func (g *graph) add(m member) {
+	g.Helper()
+	object := body(g.T, m.kind)
+	object.SetName(g.serverName(m))
 	if m.kind == event {
-		require.NoError(f, unstructured.SetNestedField(object.Object, f.here, "involvedObject", "namespace"))
+		require.NoError(g, unstructured.SetNestedField(object.Object, g.here, "involvedObject", "namespace"))
 	}
 	object.SetFinalizers(m.finalizers)
 	var references []metav1.OwnerReference
 	for _, o := range m.owners {
-		references = append(references, f.reference(o))
+		references = append(references, g.reference(o))
 	}
 	object.SetOwnerReferences(references)
-	created, err := f.resource(m).Create(f.Context(), object, metav1.CreateOptions{})
-	require.NoError(f, err)
-	f.members[m.name], f.created[m.name] = m, created
+	created, err := g.resource(m).Create(g.Context(), object, metav1.CreateOptions{})
+	require.NoError(g, err)
+	g.members[m.name], g.created[m.name] = m, created
 }
 
-// settle waits until the garbage collector has seen all earlier writes, by waiting for it to delete an object created after them.
-func (f *graph) settle() {
-	f.Helper()
+// settle waits until the garbage collector has seen all earlier writes. It creates one more object, and waits for the garbage
+// collector to delete it.
+func (g *graph) settle() {
+	g.Helper()
 	for _, kind := range []string{daemonSet, request, revision} {
 		missingOwner := owner{modify: func(r *metav1.OwnerReference) { r.UID = "nobody" }}
-		f.created[""] = body(f.T, kind)
-		f.created[""].SetName("nobody")
+		g.created[""] = body(g.T, kind)
+		g.created[""].SetName("nobody")
 		garbage := member{name: "garbage", kind: kind, owners: []owner{missingOwner}}
-		f.add(garbage)
-		delete(f.members, garbage.name)
-		require.Poll(f.T, func() string {
-			if _, err := f.resource(garbage).Get(f.Context(), f.serverName(garbage), metav1.GetOptions{}); !apierrors.IsNotFound(err) {
+		g.add(garbage)
+		delete(g.members, garbage.name)
+		require.Poll(g.T, func() string {
+			if _, err := g.resource(garbage).Get(g.Context(), g.serverName(garbage), metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 				return "the garbage collector has not caught up"
 			}
 			return ""
@@ -191,17 +189,17 @@ func (f *graph) settle() {
 }
 
 // states describes each object as gone, terminating or present, with its owners.
-func (f *graph) states() map[string]string {
-	f.Helper()
+func (g *graph) states() map[string]string {
+	g.Helper()
 	states := map[string]string{}
-	for name, m := range f.members {
-		object, err := f.resource(m).Get(f.Context(), f.serverName(m), metav1.GetOptions{})
+	for name, m := range g.members {
+		object, err := g.resource(m).Get(g.Context(), g.serverName(m), metav1.GetOptions{})
 		switch {
 		case apierrors.IsNotFound(err):
 			states[name] = "gone"
 			continue
 		case err != nil:
-			f.Fatal(err)
+			g.Fatal(err)
 		case object.GetDeletionTimestamp() != nil:
 			states[name] = "terminating"
 			continue
@@ -209,7 +207,7 @@ func (f *graph) states() map[string]string {
 		state := "present"
 		var owners []string
 		for _, reference := range object.GetOwnerReferences() {
-			owners = append(owners, strings.TrimPrefix(reference.Name, f.here+"-"))
+			owners = append(owners, strings.TrimPrefix(reference.Name, g.here+"-"))
 		}
 		if slices.Sort(owners); len(owners) > 0 {
 			state += ", owned by " + strings.Join(owners, " and ")
@@ -220,12 +218,12 @@ func (f *graph) states() map[string]string {
 }
 
 // want waits until the objects have the expected states, and checks that those states persist.
-func (f *graph) want(states map[string]string) {
-	f.Helper()
-	require.Poll(f.T, func() string { return cmp.Diff(states, f.states()) })
-	f.settle()
-	if diff := cmp.Diff(states, f.states()); diff != "" {
-		f.Errorf("states after settling (-want +got):\n%s", diff)
+func (g *graph) want(states map[string]string) {
+	g.Helper()
+	require.Poll(g.T, func() string { return cmp.Diff(states, g.states()) })
+	g.settle()
+	if diff := cmp.Diff(states, g.states()); diff != "" {
+		g.Errorf("states after settling (-want +got):\n%s", diff)
 	}
 }
 
@@ -242,7 +240,6 @@ func remove(name string, policy metav1.DeletionPropagation) action {
 	}
 }
 
-// change patches an object's metadata.
 func change(name string, metadata func(*graph) map[string]any) action {
 	return func(f *graph) {
 		patch, err := json.Marshal(map[string]any{"metadata": metadata(f)})
@@ -258,7 +255,6 @@ func removeFinalizers(name string) action {
 	return change(name, func(*graph) map[string]any { return map[string]any{"finalizers": nil} })
 }
 
-// setOwners replaces an object's owners.
 func setOwners(name string, owners ...owner) action {
 	return change(name, func(f *graph) map[string]any {
 		references := []metav1.OwnerReference{}

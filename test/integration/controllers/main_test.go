@@ -17,10 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// servers are the servers under test. TestMain sets them.
 var servers = map[string]*rest.Config{}
 
-// upstream names the reference server, kube-apiserver.
 const upstream = "kube-apiserver"
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -79,7 +77,6 @@ func startCluster(ctx context.Context, cluster *kube.Cluster) (*rest.Config, err
 	return config, errors.Join(err, cluster.StartControllerManager(ctx, "--controllers=namespace-controller,garbage-collector-controller"))
 }
 
-// onEach runs a test against each server in parallel.
 func onEach(t *testing.T, test func(*testing.T, *rest.Config)) {
 	t.Helper()
 	t.Parallel()

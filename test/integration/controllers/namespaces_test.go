@@ -24,7 +24,6 @@ const (
 	finalizersRemain = "NamespaceFinalizersRemaining"
 )
 
-// emptyNamespaceConditions holds the conditions of an empty namespace.
 func emptyNamespaceConditions() report {
 	return report{
 		"NamespaceDeletionDiscoveryFailure":           "False ResourcesDiscovered: All resources successfully discovered",
@@ -75,7 +74,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			onEach(t, func(t *testing.T, config *rest.Config) {
-				f := newGraph(t, config, append(test.members, member{name: "elsewhere", elsewhere: true})...)
+				f := newGraph(t, config, append(test.members, member{name: "elsewhere", inOtherNamespace: true})...)
 				if test.prepare != nil {
 					test.prepare(f)
 				}
@@ -113,7 +112,6 @@ func TestNamespacesWithoutFinalizers(t *testing.T) {
 	})
 }
 
-// finalize replaces spec.finalizers of the graph's namespace.
 func finalize(finalizers ...string) action {
 	return func(f *graph) {
 		f.Helper()
@@ -130,23 +128,22 @@ func finalize(finalizers ...string) action {
 	}
 }
 
-func (f *graph) namespace() *unstructured.Unstructured {
-	f.Helper()
-	namespace, err := namespaces(f.client).Get(f.Context(), f.here, metav1.GetOptions{})
-	require.NoError(f, err)
+func (g *graph) namespace() *unstructured.Unstructured {
+	g.Helper()
+	namespace, err := namespaces(g.client).Get(g.Context(), g.here, metav1.GetOptions{})
+	require.NoError(g, err)
 	return namespace
 }
 
-// wantReport waits until the graph's namespace has the expected conditions.
-func (f *graph) wantReport(wantConditions report) {
-	f.Helper()
+func (g *graph) wantReport(wantConditions report) {
+	g.Helper()
 	want := emptyNamespaceConditions()
 	want["finalizers"] = "kubernetes"
 	for condition, text := range wantConditions {
 		want[condition] = text
 	}
-	require.Poll(f.T, func() string {
-		namespace, got := f.namespace(), report{}
+	require.Poll(g.T, func() string {
+		namespace, got := g.namespace(), report{}
 		finalizers, _, _ := unstructured.NestedStringSlice(namespace.Object, "spec", "finalizers")
 		got["finalizers"] = strings.Join(finalizers, " ")
 		conditions, _, _ := unstructured.NestedSlice(namespace.Object, "status", "conditions")
@@ -159,26 +156,24 @@ func (f *graph) wantReport(wantConditions report) {
 	})
 }
 
-// wantClosed checks that the graph's namespace rejects new objects.
-func (f *graph) wantClosed() {
-	f.Helper()
-	object := body(f.T, revision)
+func (g *graph) wantClosed() {
+	g.Helper()
+	object := body(g.T, revision)
 	object.SetName("late")
-	_, err := f.resource(member{}).Create(f.Context(), object, metav1.CreateOptions{})
+	_, err := g.resource(member{}).Create(g.Context(), object, metav1.CreateOptions{})
 	if !apierrors.HasStatusCause(err, "NamespaceTerminating") {
-		f.Errorf("creating an object in a terminating namespace: %v", err)
+		g.Errorf("creating an object in a terminating namespace: %v", err)
 	}
 }
 
-// wantGone waits until the graph's namespace is gone.
-func (f *graph) wantGone() {
-	f.Helper()
-	require.Poll(f.T, func() string {
-		namespace, err := namespaces(f.client).Get(f.Context(), f.here, metav1.GetOptions{})
+func (g *graph) wantGone() {
+	g.Helper()
+	require.Poll(g.T, func() string {
+		namespace, err := namespaces(g.client).Get(g.Context(), g.here, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return ""
 		}
-		require.NoError(f, err)
+		require.NoError(g, err)
 		text, _ := namespace.MarshalJSON()
 		return "still exists: " + string(text)
 	})

@@ -70,7 +70,7 @@ func TestCSRCertificate(t *testing.T) {
 				return
 			}
 			if a.Code != http.StatusOK {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			want := map[string]any{"certificate": base64.StdEncoding.EncodeToString(test.certificate)}
 			checkField(t, ts.GetCSR(t, name), "status", want)

@@ -16,7 +16,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// concurrently sends all calls concurrently and returns the responses in their order.
 func concurrently(t *testing.T, calls ...ts.Request) []ts.Response {
 	t.Helper()
 	responses := make([]ts.Response, len(calls))
@@ -143,7 +142,7 @@ func TestCSRConcurrentWrites(t *testing.T) {
 		}
 		after := ts.GetCSR(t, name)
 		if len(ts.Conditions(after)) != 1 || after.Text("status.certificate") == "" {
-			t.Errorf("status %v", after.Field("status"))
+			t.Errorf("got status %v, want one condition and a certificate", after.Field("status"))
 		}
 	})
 	t.Run("one of two signers wins", func(t *testing.T) {

@@ -14,7 +14,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// approvedAndDenied is the error for conditions that include both Approved and Denied.
 const approvedAndDenied = `status.conditions: Invalid value: "{conditions[{\"type\": \"Approved\"}], conditions[{\"type\": \"Denied\"}]}": must specify at most one of: ` +
 	"`conditions[{\"type\": \"Approved\"}]`, `conditions[{\"type\": \"Denied\"}]`"
 
@@ -25,7 +24,8 @@ func TestCSRConditionRules(t *testing.T) {
 	}
 	const onlyTrue, anyOfThree = `supported values: "True"`, `supported values: "False", "True", "Unknown"`
 	tests := map[string]struct {
-		// stored are the existing conditions, and written those in the request, in the formats of ts.Condition and ts.Conditions.
+		// stored lists the existing conditions, and written lists the conditions in the request. See ts.Condition and
+		// ts.Conditions for the formats.
 		stored, written []string
 		// approval and status are the expected errors from each subresource. want holds the resulting conditions on success.
 		approval, status []string
@@ -225,7 +225,7 @@ func TestCSRConditionRules(t *testing.T) {
 					return
 				}
 				if a.Code != http.StatusOK {
-					t.Fatalf("got %d: %s", a.Code, a.Raw)
+					t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 				}
 				if diff := cmp.Diff(test.want, ts.Conditions(ts.GetCSR(t, name))); diff != "" {
 					t.Errorf("conditions (-want +got):\n%s", diff)
@@ -235,7 +235,7 @@ func TestCSRConditionRules(t *testing.T) {
 	}
 }
 
-// Lists of conditions have no merge key, so that a strategic merge patch replaces them whole.
+// The conditions list has no merge key, so a strategic merge patch replaces the whole list.
 func TestCSRConditionsByStrategicMerge(t *testing.T) {
 	t.Parallel()
 	for _, endpoint := range []string{"approval", "status"} {

@@ -28,7 +28,6 @@ func asAlice() http.Header {
 	}
 }
 
-// aliceSpec returns the requester fields that the server sets for asAlice.
 func aliceSpec() map[string]any {
 	return map[string]any{
 		"username": "alice",
@@ -149,7 +148,6 @@ func badRequest(message string) ts.StatusSummary {
 	return ts.StatusSummary{Code: http.StatusBadRequest, Reason: "BadRequest", Message: message}
 }
 
-// undecodable returns the error for a body that fails to decode because of problem.
 func undecodable(problem string) ts.StatusSummary {
 	return badRequest(`CertificateSigningRequest in version "v1" cannot be handled as a CertificateSigningRequest: ` + problem)
 }
@@ -270,7 +268,7 @@ func TestCSRCreateBody(t *testing.T) {
 				return
 			}
 			if a.Code != http.StatusCreated || a.Text("metadata.name") != name || a.Field("spec.signer") != nil {
-				t.Errorf("got %d: %s", a.Code, a.Raw)
+				t.Errorf("got status %d, want 201 with the requested name and no spec.signer: %s", a.Code, a.Raw)
 			}
 		})
 	}
@@ -326,7 +324,7 @@ func TestCSRMethods(t *testing.T) {
 
 func TestCSRNames(t *testing.T) {
 	t.Parallel()
-	// Two names are at the length limits of etcd and URLs. The others get a unique suffix.
+	// Two of the names test the length limits of etcd and of URLs. All other names get a unique suffix.
 	suffix := ts.UniqueName("")
 	accepted := map[string]string{
 		"blanks, colons, plus and equals signs": "CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76" + suffix,

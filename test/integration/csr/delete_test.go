@@ -41,7 +41,7 @@ func TestCSRDelete(t *testing.T) {
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: ts.CSR(t, name)}, http.StatusCreated)
 		checkField(t, a, "status", map[string]any{})
 		if a.Text("metadata.uid") == before.Text("metadata.uid") {
-			t.Error("the uid is the same")
+			t.Error("the uid is unchanged, want a new uid")
 		}
 	})
 
@@ -109,7 +109,7 @@ func TestCSRDelete(t *testing.T) {
 				return
 			}
 			if a.Code != http.StatusOK || a.Text("status") != "Success" {
-				t.Errorf("got %d: %s", a.Code, a.Raw)
+				t.Errorf("got status %d, want 200 and a Success status: %s", a.Code, a.Raw)
 			}
 			ts.WantCSRNotFound(t, name)
 		})
@@ -155,7 +155,7 @@ func TestCSRFinalizers(t *testing.T) {
 		kept := patch(t, name, map[string]any{"metadata": map[string]any{"deletionTimestamp": nil, "deletionGracePeriodSeconds": nil}})
 		checkField(t, kept, "metadata.deletionTimestamp", a.Text("metadata.deletionTimestamp"))
 		if a := patch(t, name, finalizers()); a.Code != http.StatusOK {
-			t.Errorf("got %d: %s", a.Code, a.Raw)
+			t.Errorf("got status %d, want 200: %s", a.Code, a.Raw)
 		}
 		ts.WantCSRNotFound(t, name)
 	})
@@ -165,7 +165,7 @@ func TestCSRFinalizers(t *testing.T) {
 			name, _ := ts.CreateCSR(t, hold)
 			ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name)}, http.StatusOK)
 			if a := patch(t, name, finalizers(), endpoint); a.Code != http.StatusOK {
-				t.Errorf("got %d: %s", a.Code, a.Raw)
+				t.Errorf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			ts.WantCSRNotFound(t, name)
 		})
@@ -178,8 +178,8 @@ func TestCSRFinalizers(t *testing.T) {
 	})
 	for about, test := range map[string]struct {
 		query string
-		// stays lists the finalizers after the delete, or is nil if the object is gone.
-		stays []any
+		// wantFinalizers lists the finalizers after the delete request. It is nil if the object should be gone.
+		wantFinalizers []any
 	}{
 		"foreground":                 {"?propagationPolicy=Foreground", []any{"foregroundDeletion"}},
 		"orphan":                     {"?propagationPolicy=Orphan", []any{"orphan"}},
@@ -196,12 +196,12 @@ func TestCSRFinalizers(t *testing.T) {
 			for _, query := range strings.Split(test.query, " ") {
 				ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name) + query}, http.StatusOK)
 			}
-			if test.stays == nil {
+			if test.wantFinalizers == nil {
 				ts.WantCSRNotFound(t, name)
 				return
 			}
 			after := ts.GetCSR(t, name)
-			checkField(t, after, "metadata.finalizers", test.stays)
+			checkField(t, after, "metadata.finalizers", test.wantFinalizers)
 			if after.Text("metadata.deletionTimestamp") == "" {
 				t.Error("the object is not terminating")
 			}

@@ -15,7 +15,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// A dry run returns the usual response and stores nothing.
 func TestCSRDryRun(t *testing.T) {
 	t.Parallel()
 	t.Run("create", func(t *testing.T) {

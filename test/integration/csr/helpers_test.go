@@ -14,12 +14,11 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// withLabel returns a body that sets one label.
 func withLabel(key, value string) map[string]any {
 	return map[string]any{"metadata": map[string]any{"labels": map[string]any{key: value}}}
 }
 
-// applied returns object with the type and name that server-side apply requires.
+// applied adds the type and name that server-side apply requires to the given object.
 func applied(name string, object map[string]any) map[string]any {
 	out := ts.Clone(object)
 	out["apiVersion"], out["kind"] = "certificates.k8s.io/v1", "CertificateSigningRequest"
@@ -32,7 +31,7 @@ func applied(name string, object map[string]any) map[string]any {
 	return out
 }
 
-// merged returns object with others applied as merge patches.
+// merged applies the remaining arguments to the first one as merge patches, and returns the result.
 func merged(object map[string]any, others ...map[string]any) map[string]any {
 	out := ts.Clone(object)
 	for _, other := range others {
@@ -57,7 +56,7 @@ func checkField(t *testing.T, a ts.Response, path string, want any) {
 	}
 }
 
-// checkRecent fails the test unless the value at path is an RFC 3339 time in UTC, in whole seconds, not before since.
+// checkRecent checks that the value at path is an RFC 3339 time in UTC, in whole seconds, and no earlier than the given time.
 func checkRecent(t *testing.T, a ts.Response, path string, since time.Time) {
 	t.Helper()
 	text := a.Text(path)
@@ -67,7 +66,6 @@ func checkRecent(t *testing.T, a ts.Response, path string, since time.Time) {
 	}
 }
 
-// csrModified returns the error for a write with an outdated resourceVersion.
 var csrModified = ts.StatusSummary{
 	Code: http.StatusConflict, Reason: "Conflict",
 	Message: `Operation cannot be fulfilled on certificatesigningrequests.certificates.k8s.io "$NAME": the object has been modified; ` +

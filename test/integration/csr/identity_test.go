@@ -12,7 +12,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// forgedIdentity is a spec that claims another user's identity.
 func forgedIdentity() map[string]any {
 	return map[string]any{"spec": map[string]any{
 		"username": "mallory", "uid": "666", "groups": []any{"system:masters", "system:nodes"},
@@ -20,7 +19,6 @@ func forgedIdentity() map[string]any {
 	}}
 }
 
-// identityOf returns the requester fields of the spec.
 func identityOf(a ts.Response) map[string]any {
 	out := map[string]any{}
 	for _, key := range []string{"username", "uid", "groups", "extra"} {

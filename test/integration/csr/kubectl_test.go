@@ -26,7 +26,6 @@ func checkKubectl(t *testing.T, k ts.Kubectl, name string, want ts.Output, stdin
 	}
 }
 
-// csrManifest is a CertificateSigningRequest for kubectl.
 func csrManifest(t *testing.T, metadata string, options ...gen.CSROption) string {
 	t.Helper()
 	spec, err := json.Marshal(ts.CSR(t, "", options...)["spec"])

@@ -19,7 +19,7 @@ import (
 
 // csrSet is one test's CSRs, which share a label and use two unique signers.
 type csrSet struct {
-	// one and other are the signer names, and label is the value of the label "family".
+	// The fields one and other are two signer names. The field label is the value of the "family" label.
 	one, other, label string
 	// a, b and c are CSR names. a and b use the signer f.one, and c uses f.other. a and c have the label color=red.
 	a, b, c string
@@ -43,7 +43,6 @@ func newCSRSet(t *testing.T) csrSet {
 	return f
 }
 
-// create adds a CSR to the set.
 func (f csrSet) create(t *testing.T, name, signer string, options ...gen.CSROption) ts.Response {
 	t.Helper()
 	member := func(csr *certificatesv1.CertificateSigningRequest) { csr.Labels = map[string]string{"family": f.label} }
@@ -67,7 +66,6 @@ func (f csrSet) expand(text string) string {
 	return strings.NewReplacer("$VERSION", f.version, "$ONE", f.one, "$OTHER", f.other, "$LABEL", f.label, "$A", f.a, "$B", f.b, "$C", f.c).Replace(text)
 }
 
-// asItem returns an object as it appears in a list.
 func asItem(object map[string]any) map[string]any {
 	out := ts.Clone(object)
 	delete(out, "kind")
@@ -75,7 +73,6 @@ func asItem(object map[string]any) map[string]any {
 	return out
 }
 
-// selectors lists selectors and the CSRs of a set that they match.
 func selectors() map[string]struct {
 	labels, fields string
 	want           []string
@@ -105,7 +102,6 @@ func selectors() map[string]struct {
 	}
 }
 
-// unselectable lists unsupported field selectors and their error messages.
 var unselectable = map[string]string{
 	"spec.username=alice":       "field label not supported: spec.username",
 	"spec.uid=1":                "field label not supported: spec.uid",

@@ -119,13 +119,14 @@ func TestCSROwnershipByEndpoint(t *testing.T) {
 		manager, labels := "writer Update", append(label, "f:metadata f:labels .")
 		approved := append(ownedCondition("Approved", "lastTransitionTime", "lastUpdateTime", "reason", "status", "type"), "f:status f:conditions .")
 		if w.about == "server-side apply" {
-			// An applier owns only what it sent, not the enclosing list or map or the defaulted timestamps.
+			// With server-side apply, a manager owns only the fields it sent. It does not own their parents or defaulted
+			// timestamps.
 			manager, labels, approved = "writer Apply", label, ownedCondition("Approved", "reason", "status", "type")
 		}
 		tests := map[string]struct {
 			subresource []string
 			change      map[string]any
-			// entry identifies the writer's managedFields entry, and owned lists its fields.
+			// entry identifies the writer's managedFields entry. The owned field lists the paths in that entry.
 			entry string
 			owned []string
 		}{
@@ -179,7 +180,7 @@ func TestCSRApplyConditions(t *testing.T) {
 		})
 	}
 	if a := apply("?fieldManager=creator", ts.CSR(t, name)); a.Code != http.StatusCreated || a.Field("metadata.managedFields") != nil {
-		t.Fatalf("got %d: %s", a.Code, a.Raw)
+		t.Fatalf("got status %d, want 201 without managedFields: %s", a.Code, a.Raw)
 	}
 	approver := map[string][]string{"appr Apply approval": ownedCondition("Approved", "status", "type")}
 
@@ -189,7 +190,8 @@ func TestCSRApplyConditions(t *testing.T) {
 	}
 	ts.WantOwnership(t, a, approver)
 
-	// Apply merges conditions by type, so the signer need not repeat the approval. /status does not make it the owner of Failed.
+	// Apply merges conditions by type, so the signer need not repeat the approval. Applying through /status does not make the
+	// signer the owner of the Failed condition.
 	a = apply("?fieldManager=sgn", ts.WithConditions(ts.Condition("Failed")), "status")
 	if diff := cmp.Diff([]string{"Approved=True", "Failed=True"}, ts.Conditions(a)); a.Code != http.StatusOK || diff != "" {
 		t.Errorf("got %d, conditions (-want +got):\n%s", a.Code, diff)
@@ -217,7 +219,7 @@ func TestCSRApplyConflicts(t *testing.T) {
 	}
 	tests := map[string]struct {
 		subresource []string
-		// first and second are what two managers apply; want is the error of the second.
+		// The first and second fields hold the objects that two managers apply. want is the error for the second manager.
 		first, second map[string]any
 		want          ts.StatusSummary
 		// forced checks the response when the second manager applies with force=true.
@@ -282,7 +284,7 @@ func TestCSRApplyConflicts(t *testing.T) {
 			t.Parallel()
 			name, _ := ts.CreateCSR(t)
 			if a := apply(t, name, "?fieldManager=one", test.first, test.subresource...); a.Code != http.StatusOK {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			before := ts.GetCSR(t, name)
 			a := apply(t, name, "?fieldManager=two", test.second, test.subresource...)
@@ -290,7 +292,7 @@ func TestCSRApplyConflicts(t *testing.T) {
 				ts.WantStatus(t, a, name, test.want)
 				ts.WantCSRUnchanged(t, name, before)
 			} else if a.Code != http.StatusOK {
-				t.Errorf("got %d: %s", a.Code, a.Raw)
+				t.Errorf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			test.forced(t, name, apply(t, name, "?fieldManager=two&force=true", test.second, test.subresource...))
 		})

@@ -22,7 +22,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// csrProtobuf encodes csr as a protobuf request body.
 func csrProtobuf(t *testing.T, csr *certificatesv1.CertificateSigningRequest) []byte {
 	t.Helper()
 	raw, err := csr.Marshal()
@@ -33,7 +32,6 @@ func csrProtobuf(t *testing.T, csr *certificatesv1.CertificateSigningRequest) []
 	return append(bytes.Clone(ts.ProtobufMagic), data...)
 }
 
-// readCSR reads an object in protobuf.
 func readCSR(t *testing.T, path string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	csr := &certificatesv1.CertificateSigningRequest{}
@@ -113,7 +111,7 @@ func TestCSRProtobuf(t *testing.T) {
 		a := ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name), Accept: ts.ContentProtobuf}, http.StatusOK)
 		ts.FromProtobuf(t, a, "v1", "Status", &status)
 		if status.Status != metav1.StatusSuccess || status.Details.Name != name {
-			t.Errorf("status %v", status)
+			t.Errorf("got status %v, want Success for %s", status, name)
 		}
 		ts.WantCSRNotFound(t, name)
 	})
@@ -145,7 +143,7 @@ func TestCSRProtobufRejected(t *testing.T) {
 	ts.WantCSRNotFound(t, name)
 }
 
-// Each event of a watch in protobuf is a frame: its length in four bytes, then a WatchEvent.
+// In a protobuf watch, each event is sent as a four-byte length followed by a WatchEvent.
 func TestCSRProtobufWatch(t *testing.T) {
 	t.Parallel()
 	name, _ := ts.CreateCSR(t)

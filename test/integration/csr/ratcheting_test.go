@@ -26,11 +26,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// etcdVariable is the environment variable with the etcd endpoint of the external server, for tests that write objects the API
-// would reject.
+// etcdVariable names the environment variable that holds the external server's etcd endpoint. Tests use the endpoint to store
+// objects that the API would reject.
 const etcdVariable = "PINNACE_TEST_ETCD"
 
-// serverOverEtcd returns a server and its etcd.
 func serverOverEtcd(t *testing.T) (*rest.Config, *clientv3.Client) {
 	t.Helper()
 	if ts.External() {
@@ -77,7 +76,8 @@ func TestCSRRatcheting(t *testing.T) {
 		stored gen.CSROption
 		// label lists the errors for a label update through any endpoint. It is empty if the violation is tolerated.
 		label []string
-		// change is a merge patch that touches the invalid field. It is sent to endpoint, and refused lists the expected errors.
+		// change is a merge patch that modifies the invalid field through the given endpoint. The refused field lists the
+		// expected errors.
 		endpoint string
 		change   map[string]any
 		refused  []string
@@ -206,7 +206,6 @@ func TestCSRRatcheting(t *testing.T) {
 	})
 }
 
-// storeCSR writes a CSR directly to etcd, and deletes it when the test ends.
 func storeCSR(t *testing.T, etcd *clientv3.Client, csr *certificatesv1.CertificateSigningRequest) {
 	t.Helper()
 	csr.UID, csr.CreationTimestamp = uuid.NewUUID(), metav1.Now()

@@ -13,7 +13,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// An object and its two subresources return the same content and the same errors.
 func TestCSRRead(t *testing.T) {
 	t.Parallel()
 	name, _ := ts.CreateCSR(t)

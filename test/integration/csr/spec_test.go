@@ -30,7 +30,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// requestFor makes a PKCS#10 request for O=dev-team, CN=robot-17, signed by key.
 func requestFor(t *testing.T, key crypto.Signer) []byte {
 	t.Helper()
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{
@@ -132,7 +131,7 @@ func TestCSRRequest(t *testing.T) {
 				return
 			}
 			if a.Code != http.StatusCreated {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 201: %s", a.Code, a.Raw)
 			}
 			checkField(t, ts.GetCSR(t, name), "spec.request", encoded)
 		})
@@ -222,7 +221,7 @@ func TestCSRSignerName(t *testing.T) {
 			a := createWith(t, name, "signerName", test.signer)
 			if test.want == nil {
 				if a.Code != http.StatusCreated {
-					t.Fatalf("got %d: %s", a.Code, a.Raw)
+					t.Fatalf("got status %d, want 201: %s", a.Code, a.Raw)
 				}
 				checkField(t, ts.GetCSR(t, name), "spec.signerName", test.signer)
 				return
@@ -236,7 +235,7 @@ func TestCSRSignerName(t *testing.T) {
 	}
 }
 
-// knownUsages are all values that spec.usages takes, in the order in which an error lists them.
+// knownUsages lists the valid values of spec.usages, in the order in which they appear in error messages.
 var knownUsages = []string{
 	"any", "cert sign", "client auth", "code signing", "content commitment", "crl sign", "data encipherment", "decipher only",
 	"digital signature", "email protection", "encipher only", "ipsec end system", "ipsec tunnel", "ipsec user", "key agreement",
@@ -277,7 +276,7 @@ func TestCSRUsages(t *testing.T) {
 				return
 			}
 			if a.Code != http.StatusCreated {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 201: %s", a.Code, a.Raw)
 			}
 			got := []string{}
 			for _, usage := range a.Field("spec.usages").([]any) {
@@ -299,9 +298,8 @@ func TestCSRExpirationSeconds(t *testing.T) {
 		return undecodable("json: cannot unmarshal " + kind + " into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32")
 	}
 	tests := map[string]struct {
-		// value is the field's value, encoded as JSON.
 		value string
-		// stored is what is read back when the request is accepted.
+		// stored is the value that a get returns if the request is accepted.
 		stored  any
 		invalid []string
 		bad     ts.StatusSummary

@@ -18,7 +18,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// justCreated matches the Age cell of a new object.
 var justCreated = regexp.MustCompile(`^([0-9]+s|[0-9]m[0-9]*s?)$`)
 
 // csrColumns is the number of columns in kube-apiserver's table. Pinnace adds more for wide output.
@@ -171,7 +170,7 @@ func TestCSRTableFormats(t *testing.T) {
 			Method: http.MethodPatch, Path: path, ContentType: ts.MergePatch, Accept: ts.AcceptTable, Body: ts.WithConditions(ts.Condition("Approved")),
 		}), "", want)
 		ts.WantCSRUnchanged(t, name, before)
-		// kubectl asks for a table or, failing that, for the object.
+		// Like kubectl, accept a table first and the plain object as a fallback.
 		a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Accept: ts.AcceptTable + ",application/json"}, http.StatusOK)
 		checkField(t, a, "kind", "CertificateSigningRequest")
 	})

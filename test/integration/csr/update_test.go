@@ -23,7 +23,6 @@ type updateMethod struct {
 	call  func(t *testing.T, name, path string, change map[string]any) ts.Request
 }
 
-// updateMethods lists PUT and the four patch types.
 func updateMethods() []updateMethod {
 	patch := func(contentType, query string, body func(name string, change map[string]any) any) func(*testing.T, string, string, map[string]any) ts.Request {
 		return func(_ *testing.T, name, path string, change map[string]any) ts.Request {
@@ -43,8 +42,8 @@ func updateMethods() []updateMethod {
 	}
 }
 
-// operations converts change to JSON patch "add" operations, one for each field of metadata, spec or status. Those parents always
-// exist.
+// operations converts a merge patch to JSON patch "add" operations, one for each field of metadata, spec or status. These three
+// parent objects always exist.
 func operations(prefix string, change map[string]any) []any {
 	out := []any{}
 	for key, value := range change {
@@ -125,7 +124,7 @@ func TestCSRStatusByEndpoint(t *testing.T) {
 			name, before := ts.CreateCSR(t)
 			a := write(t, name, map[string]any{"status": map[string]any{"certificate": certificate, "conditions": []any{ts.Condition("Approved"), ts.Condition("Failed")}}})
 			if a.Code != http.StatusOK {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			checkField(t, a, "status", map[string]any{})
 			ts.WantCSRUnchanged(t, name, before)
@@ -134,7 +133,7 @@ func TestCSRStatusByEndpoint(t *testing.T) {
 			before = ts.Issue(t, name)
 			a = write(t, name, map[string]any{"status": map[string]any{"certificate": other, "conditions": []any{ts.Condition("Denied")}}})
 			if a.Code != http.StatusOK {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			checkField(t, a, "status", before.Field("status"))
 		})
@@ -146,7 +145,7 @@ func TestCSRStatusByEndpoint(t *testing.T) {
 				"certificate": certificate, "conditions": []any{ts.Condition("Approved", "reason", "Policy", "message", "said so")},
 			}}, "approval")
 			if a.Code != http.StatusOK {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			checkRecent(t, a, "status.conditions.0.lastUpdateTime", since)
 			checkField(t, a, "status.conditions.0.lastTransitionTime", a.Field("status.conditions.0.lastUpdateTime"))
@@ -160,7 +159,7 @@ func TestCSRStatusByEndpoint(t *testing.T) {
 			name, _ := ts.CreateCSR(t)
 			a := write(t, name, map[string]any{"status": map[string]any{"certificate": certificate, "conditions": []any{ts.Condition("Failed")}}}, "status")
 			if a.Code != http.StatusOK {
-				t.Fatalf("got %d: %s", a.Code, a.Raw)
+				t.Fatalf("got status %d, want 200: %s", a.Code, a.Raw)
 			}
 			checkField(t, ts.GetCSR(t, name), "status.certificate", certificate)
 			if diff := cmp.Diff([]string{"Failed=True"}, ts.Conditions(a)); diff != "" {
@@ -280,7 +279,7 @@ func TestCSRReplacePreconditions(t *testing.T) {
 	}
 }
 
-// checkReplaced checks that a equals before, except for the label written=yes and a newer resourceVersion.
+// checkReplaced checks that two responses are equal, except for the label written=yes and a newer resourceVersion.
 func checkReplaced(t *testing.T, a, before ts.Response) {
 	t.Helper()
 	if a.Code != http.StatusOK || a.Text("metadata.resourceVersion") == before.Text("metadata.resourceVersion") {
@@ -391,7 +390,7 @@ func TestCSRPatchBodies(t *testing.T) {
 				end   = `: json: cannot unmarshal string into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32`
 			)
 			if a.Code != http.StatusUnprocessableEntity || !strings.HasPrefix(a.Message(), start) || !strings.HasSuffix(a.Message(), end) {
-				t.Errorf("got %d: %s", a.Code, a.Message())
+				t.Errorf("got %d: %s; want 422 with a message of the form %q...%q", a.Code, a.Message(), start, end)
 			}
 			ts.WantCSRUnchanged(t, name, before)
 		})

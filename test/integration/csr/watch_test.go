@@ -16,7 +16,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// Every watch URL reports the object's whole lifecycle.
 func TestCSRWatch(t *testing.T) {
 	t.Parallel()
 	tests := map[string]string{
@@ -67,7 +66,7 @@ func TestCSRWatch(t *testing.T) {
 	}
 }
 
-// TestCSRWatchStart checks a watch's initial events. It then changes a CSR: if that event comes next, there were no extra events.
+// TestCSRWatchStart checks a watch's initial events. To detect extra events, it then changes a CSR and expects that event next.
 func TestCSRWatchStart(t *testing.T) {
 	t.Parallel()
 	const (
@@ -154,7 +153,6 @@ func TestCSRWatchBookmark(t *testing.T) {
 	}
 }
 
-// An object that starts or stops matching a selector is reported as added or deleted.
 func TestCSRWatchSelectorTransitions(t *testing.T) {
 	t.Parallel()
 	for about, path := range map[string]string{

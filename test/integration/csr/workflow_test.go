@@ -32,7 +32,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// clientset is client-go's typed client.
 func clientset(t *testing.T) *kubernetes.Clientset {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(ts.Config())
@@ -40,7 +39,6 @@ func clientset(t *testing.T) *kubernetes.Clientset {
 	return client
 }
 
-// TestCSRLifecycle requests, approves, signs and fetches a certificate with client-go's helpers.
 func TestCSRLifecycle(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), ts.Timeout)
@@ -91,7 +89,6 @@ func TestCSRLifecycle(t *testing.T) {
 	}
 }
 
-// sign issues a certificate for a PKCS#10 request from a temporary CA.
 func sign(t *testing.T, request []byte) []byte {
 	t.Helper()
 	block, _ := pem.Decode(request)
@@ -106,7 +103,6 @@ func sign(t *testing.T, request []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
-// A client that waits for a certificate gets an error on denial and on failure.
 func TestCSRWaitForDenial(t *testing.T) {
 	t.Parallel()
 	for kind, want := range map[string]string{

@@ -98,7 +98,8 @@ func TestBackupUnderLoadAndRestoreOnRestart(t *testing.T) {
 	}
 	_ = p.Stop(t, syscall.SIGKILL)
 
-	// The restore keeps the replaced data as a complete data directory. Its last write may exist only in the write-ahead log.
+	// The restore keeps the replaced data as a complete data directory. The last write to that directory may exist only in its
+	// write-ahead log.
 	replaced, _ := filepath.Glob(filepath.Join(dir, "replaced-*"))
 	if len(replaced) != 1 {
 		t.Fatalf("replaced data: %v", replaced)

@@ -26,7 +26,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// encryption returns an EncryptionConfiguration for CSRs with the given providers, in order.
 func encryption(providers ...string) string {
 	text := "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources:\n" +
 		"- resources: [certificatesigningrequests.certificates.k8s.io]\n  providers:\n"
@@ -36,7 +35,7 @@ func encryption(providers ...string) string {
 	return text
 }
 
-// The keys have 32 bytes.
+// Each encryption key is 32 bytes long.
 const (
 	firstSecret  = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="
 	secondSecret = "ZmVkY2JhOTg3NjU0MzIxMGZlZGNiYTk4NzY1NDMyMTA="
@@ -119,7 +118,6 @@ func stored(t *testing.T, etcd *clientv3.Client, prefix string) string {
 	return ""
 }
 
-// startKMS starts a KMS plugin and returns its socket.
 func startKMS(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "kms-") //nolint:usetesting // a socket's path has to be short
@@ -146,7 +144,6 @@ func startKMS(t *testing.T) string {
 	return socket
 }
 
-// fakeKMS encrypts with a single key.
 type fakeKMS struct{ cipher.AEAD }
 
 // Encrypt implements service.Service.

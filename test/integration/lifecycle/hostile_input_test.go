@@ -33,7 +33,6 @@ const (
 	maxGrowth = 200 << 20
 	// tooDeep exceeds the JSON and YAML nesting limit by one.
 	tooDeep = 10_001
-	// notUTF8 is an invalid UTF-8 sequence.
 	notUTF8 = "\xff\xfe"
 )
 
@@ -56,10 +55,9 @@ func startMonitored(t *testing.T) *monitoredServer {
 	return b
 }
 
-// resident returns the server's resident memory in bytes.
-func (b *monitoredServer) resident(t *testing.T) int {
+func (ms *monitoredServer) resident(t *testing.T) int {
 	t.Helper()
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", b.pid))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", ms.pid))
 	if err != nil {
 		t.Fatalf("the server has exited: %v", err)
 	}
@@ -71,21 +69,21 @@ func (b *monitoredServer) resident(t *testing.T) int {
 	return kilobytes << 10
 }
 
-func (b *monitoredServer) checkReady(t *testing.T) {
+func (ms *monitoredServer) checkReady(t *testing.T) {
 	t.Helper()
-	ts.MustSend(t, ts.Request{Config: b.config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"}, http.StatusOK)
+	ts.MustSend(t, ts.Request{Config: ms.config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"}, http.StatusOK)
 }
 
 // checkHealthy checks that the server is ready and that its memory use has grown by at most maxGrowth. It polls, because the
 // server takes a few seconds to release unused memory.
-func (b *monitoredServer) checkHealthy(t *testing.T) {
+func (ms *monitoredServer) checkHealthy(t *testing.T) {
 	t.Helper()
-	b.checkReady(t)
-	if b.pid == 0 {
+	ms.checkReady(t)
+	if ms.pid == 0 {
 		return
 	}
 	require.Poll(t, func() string {
-		grown := b.resident(t) - b.memory
+		grown := ms.resident(t) - ms.memory
 		if grown <= maxGrowth {
 			t.Logf("the server has grown by %d MiB", grown>>20)
 			return ""
@@ -95,15 +93,15 @@ func (b *monitoredServer) checkHealthy(t *testing.T) {
 }
 
 // checkRequests sends each request, then checks its status code and the server's health.
-func (b *monitoredServer) checkRequests(t *testing.T, requests map[string]hostile) {
+func (ms *monitoredServer) checkRequests(t *testing.T, requests map[string]hostileRequest) {
 	t.Helper()
 	for name, h := range requests {
 		t.Run(name, func(t *testing.T) {
-			h.Config = b.config
+			h.Config = ms.config
 			if got := ts.Send(t, h.Request); got.Code != h.want {
 				t.Errorf("got %d, want %d: %.300s", got.Code, h.want, got.Raw)
 			}
-			b.checkHealthy(t)
+			ms.checkHealthy(t)
 		})
 	}
 }
@@ -117,15 +115,15 @@ func TestHostileInput(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: b.config, Method: http.MethodPost, Path: ts.DaemonSetsPath(namespace), Body: ts.DaemonSet(t, "x")}, http.StatusCreated)
 	// These connections take 30 seconds to time out, so the other cases run in the meantime.
 	slow := slowHeaders(t, b.config)
-	for _, group := range []map[string]hostile{
+	for _, group := range []map[string]hostileRequest{
 		oversized(namespace), nested(namespace), manyOperations(namespace), directives(namespace), invalidUTF8(namespace), long(namespace),
 	} {
 		b.checkRequests(t, group)
 	}
 	t.Run("expensive requests", func(t *testing.T) {
 		ts.SkipIfExternal(t, "kube-apiserver returns 504 after 30 seconds, or runs out of memory")
-		b.checkRequests(t, costly(namespace))
-		b.checkRequests(t, disguised(namespace))
+		b.checkRequests(t, costlyRequests(namespace))
+		b.checkRequests(t, disguisedRequests(namespace))
 	})
 	for name, attack := range map[string]func(*testing.T, *rest.Config){
 		"distinct labels, paths, methods and clients": highCardinality,
@@ -159,23 +157,22 @@ func TestHostileInput(t *testing.T) {
 	})
 }
 
-// hostile is a malicious request and its expected status code.
-type hostile struct {
+type hostileRequest struct {
 	ts.Request
 	want int
 }
 
-func hostilePost(path, contentType, body string, want int) hostile {
-	return hostile{ts.Request{Method: http.MethodPost, Path: path, ContentType: contentType, Body: body}, want}
+func hostilePost(path, contentType, body string, want int) hostileRequest {
+	return hostileRequest{ts.Request{Method: http.MethodPost, Path: path, ContentType: contentType, Body: body}, want}
 }
 
-func hostilePatch(namespace, contentType, body string, want int) hostile {
-	return hostile{ts.Request{
+func hostilePatch(namespace, contentType, body string, want int) hostileRequest {
+	return hostileRequest{ts.Request{
 		Method: http.MethodPatch, Path: ts.DaemonSetPath(namespace, "x") + "?dryRun=All&fieldManager=hostile", ContentType: contentType, Body: body,
 	}, want}
 }
 
-func oversized(namespace string) map[string]hostile {
+func oversized(namespace string) map[string]hostileRequest {
 	const before, after = `{"metadata":{"name":"x","annotations":{"a":"`, `"}}}`
 	tooLarge := before + strings.Repeat("x", bodyLimit+1-len(before)-len(after)) + after
 	var bomb bytes.Buffer
@@ -185,7 +182,7 @@ func oversized(namespace string) map[string]hostile {
 	_ = packer.Close()
 	packed := hostilePost(ts.NamespacesPath, ts.ContentJSON, bomb.String(), http.StatusBadRequest)
 	packed.Header = http.Header{"Content-Encoding": {"gzip"}}
-	return map[string]hostile{
+	return map[string]hostileRequest{
 		"a large object":          hostilePost(ts.NamespacesPath, ts.ContentJSON, tooLarge, http.StatusRequestEntityTooLarge),
 		"a large object in YAML":  hostilePost(ts.NamespacesPath, ts.ContentYAML, tooLarge, http.StatusRequestEntityTooLarge),
 		"a large JSON patch":      hostilePatch(namespace, ts.JSONPatch, tooLarge, http.StatusRequestEntityTooLarge),
@@ -202,14 +199,14 @@ func oversized(namespace string) map[string]hostile {
 	}
 }
 
-func nested(namespace string) map[string]hostile {
+func nested(namespace string) map[string]hostileRequest {
 	lists := strings.Repeat("[", tooDeep) + strings.Repeat("]", tooDeep)
 	maps := strings.Repeat(`{"a":`, tooDeep) + "1" + strings.Repeat("}", tooDeep)
 	aliases := "a: &a [x,x,x,x,x,x,x,x,x]\n"
 	for name := 'b'; name < 'k'; name++ {
 		aliases += fmt.Sprintf("%c: &%[1]c [%s*%[3]c]\n", name, strings.Repeat(fmt.Sprintf("*%c,", name-1), 8), name-1)
 	}
-	return map[string]hostile{
+	return map[string]hostileRequest{
 		"deep lists":                        hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
 		"deep maps":                         hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+maps+`}`, http.StatusBadRequest),
 		"deep YAML":                         hostilePost(ts.NamespacesPath, ts.ContentYAML, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
@@ -227,7 +224,7 @@ func nested(namespace string) map[string]hostile {
 	}
 }
 
-func manyOperations(namespace string) map[string]hostile {
+func manyOperations(namespace string) map[string]hostileRequest {
 	repeat := func(count int, operation string) string { return strings.Repeat(operation+",", count-1) + operation }
 	const test, copied = `{"op":"test","path":"/kind","value":"DaemonSet"}`, `{"op":"copy","from":"/x/0","path":"/x/-"}`
 	doubling := `{"op":"add","path":"/metadata/annotations","value":{"a":"` + strings.Repeat("x", 1000) + `"}}`
@@ -235,7 +232,7 @@ func manyOperations(namespace string) map[string]hostile {
 		doubling += fmt.Sprintf(`,{"op":"copy","from":"/metadata","path":"/metadata/x%d"}`, i)
 	}
 	large := `{"op":"add","path":"/x","value":["` + strings.Repeat("x", 2_000_000) + `"]},`
-	return map[string]hostile{
+	return map[string]hostileRequest{
 		"10,000 operations":            hostilePatch(namespace, ts.JSONPatch, "["+repeat(10_000, test)+"]", http.StatusOK),
 		"10,001 operations":            hostilePatch(namespace, ts.JSONPatch, "["+repeat(10_001, test)+"]", http.StatusRequestEntityTooLarge),
 		"exponential copies":           hostilePatch(namespace, ts.JSONPatch, "["+doubling+"]", http.StatusUnprocessableEntity),
@@ -244,7 +241,7 @@ func manyOperations(namespace string) map[string]hostile {
 }
 
 // directives returns strategic merge patches that are just below the request size limit.
-func directives(namespace string) map[string]hostile {
+func directives(namespace string) map[string]hostileRequest {
 	fill := func(before, item, after string) string {
 		var out strings.Builder
 		out.WriteString(before)
@@ -257,7 +254,7 @@ func directives(namespace string) map[string]hostile {
 		return out.String() + after
 	}
 	const pod = `{"spec":{"template":{"spec":{`
-	return map[string]hostile{
+	return map[string]hostileRequest{
 		"deletions from a list":           hostilePatch(namespace, ts.StrategicPatch, fill(pod+`"containers":[`, `{"name":"c%d","$patch":"delete"}`, `]}}}}`), http.StatusOK),
 		"a long $setElementOrder":         hostilePatch(namespace, ts.StrategicPatch, fill(pod+`"$setElementOrder/containers":[`, `{"name":"c%d"}`, `]}}}}`), http.StatusOK),
 		"a long $retainKeys":              hostilePatch(namespace, ts.StrategicPatch, fill(`{"spec":{"updateStrategy":{"$retainKeys":[`, `"k%d"`, `]}}}`), http.StatusOK),
@@ -265,8 +262,8 @@ func directives(namespace string) map[string]hostile {
 	}
 }
 
-// costly returns requests within the size limit that would take minutes of CPU time or exhaust memory.
-func costly(namespace string) map[string]hostile {
+// costlyRequests returns requests within the size limit that would take minutes of CPU time or exhaust memory.
+func costlyRequests(namespace string) map[string]hostileRequest {
 	repeat := func(count int, item string) string { return strings.Repeat(item+",", count-1) + item }
 	var containers strings.Builder
 	for i := range 60_000 {
@@ -292,12 +289,12 @@ func costly(namespace string) map[string]hostile {
 	for i := range 100_000 {
 		fmt.Fprintf(&wrong, "-%x,", i)
 	}
-	reviewed := func(selector string, want int) hostile {
+	reviewed := func(selector string, want int) hostileRequest {
 		return hostilePost("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", ts.ContentJSON, `{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","spec":`+
 			`{"resourceAttributes":{"verb":"list","resource":"namespaces","labelSelector":{`+selector+`}}}}`, want)
 	}
 	invalidCases := `{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"i","ports":[` + repeat(40_000, `{"containerPort":99999}`) + `]}]}}}}`
-	out := map[string]hostile{
+	out := map[string]hostileRequest{
 		"150,000 wrong labels":                     hostilePatch(namespace, ts.MergePatch, `{"metadata":{"labels":{`+labels.String()[1:]+`}}}`, http.StatusUnprocessableEntity),
 		"many invalid selector values":             {ts.Request{Method: http.MethodGet, Path: ts.NamespacesPath + "?labelSelector=a+in+(" + wrong.String() + ")"}, http.StatusBadRequest},
 		"many invalid selector values in a review": reviewed(`"rawSelector":"a in (`+wrong.String()+`)"`, http.StatusCreated),
@@ -320,8 +317,8 @@ func costly(namespace string) map[string]hostile {
 	return out
 }
 
-// disguised returns requests that look cheap, but are as expensive to process as the requests from costly.
-func disguised(namespace string) map[string]hostile {
+// disguisedRequests returns requests that look cheap, but are as expensive to process as costlyRequests.
+func disguisedRequests(namespace string) map[string]hostileRequest {
 	numbered := func(count int, item string) string {
 		var out strings.Builder
 		for i := count; i > 0; i-- {
@@ -340,7 +337,7 @@ func disguised(namespace string) map[string]hostile {
 	labels := "apiVersion: apps/v1\rkind: DaemonSet\rmetadata:\r  labels:\r" + strings.ReplaceAll(numbered(20_000, "    a%d: b"), ",", "\r")
 	lists := `{apiVersion: apps/v1, kind: DaemonSet, spec: {template: {spec: {containers: [{name: c, env: &env [` + numbered(5000, "{name: v%d}") + `]},` +
 		numbered(20, "{name: c%d, env: *env}") + `]}}}}`
-	return map[string]hostile{
+	return map[string]hostileRequest{
 		"containers to delete as strings":      hostilePatch(namespace, ts.StrategicPatch, deleted, http.StatusRequestEntityTooLarge),
 		"strings and their order":              ordered,
 		"300,000 strings of a set":             hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, options, http.StatusCreated),
@@ -349,12 +346,11 @@ func disguised(namespace string) map[string]hostile {
 	}
 }
 
-// invalidUTF8 returns requests with invalid UTF-8 in every position that takes a string.
-func invalidUTF8(namespace string) map[string]hostile {
+func invalidUTF8(namespace string) map[string]hostileRequest {
 	object := func(metadata string) string { return `{"metadata":{"name":"garbled",` + metadata + `}}` }
 	dryRun := ts.NamespacesPath + "?dryRun=All"
 	user := `{"spec":{"user":"` + notUTF8 + `","resourceAttributes":{"verb":"` + notUTF8 + `"}}}`
-	out := map[string]hostile{
+	out := map[string]hostileRequest{
 		"a garbled name":            hostilePost(dryRun, ts.ContentJSON, `{"metadata":{"name":"`+notUTF8+`"}}`, http.StatusUnprocessableEntity),
 		"a garbled name in YAML":    hostilePost(dryRun, ts.ContentYAML, `{"metadata":{"name":"`+notUTF8+`"}}`, http.StatusBadRequest),
 		"a garbled key of a label":  hostilePost(dryRun, ts.ContentJSON, object(`"labels":{"`+notUTF8+`":"b"}`), http.StatusUnprocessableEntity),
@@ -375,23 +371,23 @@ func invalidUTF8(namespace string) map[string]hostile {
 		"?continue=%ff":                      http.StatusBadRequest, "?limit=%ff": http.StatusBadRequest, "?resourceVersion=%ff": http.StatusBadRequest,
 		"?%ff=%ff": http.StatusOK,
 	} {
-		out["a garbled address: "+query] = hostile{ts.Request{Method: http.MethodGet, Path: ts.DaemonSetsPath(namespace) + query}, want}
+		out["a garbled address: "+query] = hostileRequest{ts.Request{Method: http.MethodGet, Path: ts.DaemonSetsPath(namespace) + query}, want}
 	}
 	for header, want := range map[string]int{
 		"Accept": http.StatusNotAcceptable, "User-Agent": http.StatusOK, "Audit-Id": http.StatusOK, "Traceparent": http.StatusOK,
 		"Authorization": http.StatusOK, "Impersonate-User": http.StatusForbidden,
 	} {
-		out["a garbled header: "+header] = hostile{ts.Request{Method: http.MethodGet, Path: ts.NamespacePath(namespace), Header: http.Header{header: {notUTF8}}}, want}
+		out["a garbled header: "+header] = hostileRequest{ts.Request{Method: http.MethodGet, Path: ts.NamespacePath(namespace), Header: http.Header{header: {notUTF8}}}, want}
 	}
 	return out
 }
 
-func long(namespace string) map[string]hostile {
+func long(namespace string) map[string]hostileRequest {
 	name := strings.Repeat("n", 10_000)
-	get := func(path string, want int) hostile {
-		return hostile{ts.Request{Method: http.MethodGet, Path: path}, want}
+	get := func(path string, want int) hostileRequest {
+		return hostileRequest{ts.Request{Method: http.MethodGet, Path: path}, want}
 	}
-	return map[string]hostile{
+	return map[string]hostileRequest{
 		"a long name":                     hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"`+name+`"}}`, http.StatusUnprocessableEntity),
 		"a long name to generate from":    hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"generateName":"`+name+`"}}`, http.StatusUnprocessableEntity),
 		"a long label":                    hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x","labels":{"`+name+`":"`+name+`"}}}`, http.StatusUnprocessableEntity),
@@ -458,7 +454,6 @@ func idleConnections(t *testing.T, config *rest.Config) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.NamespacesPath}, http.StatusOK)
 }
 
-// dial opens a connection that negotiates protocol.
 func dial(t *testing.T, config *rest.Config, protocol string) *tls.Conn {
 	t.Helper()
 	settings, err := rest.TLSConfigFor(config)
@@ -534,7 +529,6 @@ func slowHeaders(t *testing.T, config *rest.Config) []net.Conn {
 	return out
 }
 
-// waitForClose waits for the other side to close a connection.
 func waitForClose(connection net.Conn) error {
 	if err := connection.SetReadDeadline(time.Now().Add(2 * time.Minute)); err != nil {
 		return err

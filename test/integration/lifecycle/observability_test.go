@@ -71,8 +71,8 @@ var checks = map[string][]string{
 	},
 }
 
-// ours lists the health checks that only Pinnace has.
-var ours = []string{"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "serving-certificate", "certificate-revocations"}
+// pinnaceOnlyChecks lists the health checks that only Pinnace has.
+var pinnaceOnlyChecks = []string{"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "serving-certificate", "certificate-revocations"}
 
 func TestHealthVerbose(t *testing.T) {
 	t.Parallel()
@@ -85,7 +85,7 @@ func TestHealthVerbose(t *testing.T) {
 			}
 			var want []string
 			for _, name := range names {
-				if !ts.External() || !slices.Contains(ours, name) {
+				if !ts.External() || !slices.Contains(pinnaceOnlyChecks, name) {
 					want = append(want, "[+]"+name+" ok")
 				}
 			}
@@ -151,7 +151,6 @@ type tcpProxy struct {
 	connections []net.Conn
 }
 
-// newTCPProxy starts a proxy to an etcd endpoint.
 func newTCPProxy(t *testing.T, endpoint string) *tcpProxy {
 	t.Helper()
 	g := &tcpProxy{address: "127.0.0.1:0", target: strings.TrimPrefix(endpoint, "http://")}
@@ -312,7 +311,7 @@ func metrics(t *testing.T, config *rest.Config) map[string]float64 {
 	return samples
 }
 
-// total adds the samples of a metric whose labels include all of labels.
+// total returns the sum of a metric's samples that have all the given labels.
 func total(samples map[string]float64, metric string, labels ...string) (sum float64, found bool) {
 	for sample, value := range samples {
 		name, rest, _ := strings.Cut(sample, "{")
@@ -457,7 +456,7 @@ rules:
 	read := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces/audited"}, http.StatusOK)
 	listed := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces"}, http.StatusOK)
 
-	// The log is written before a response is sent.
+	// The server writes the log entry before it sends the response, so there is no need to wait.
 	data, err := os.ReadFile(log)
 	require.NoError(t, err)
 	events := map[string]auditv1.Event{}

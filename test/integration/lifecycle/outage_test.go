@@ -22,7 +22,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// The tests of internal/apiserver/storage check the timing and other kinds of outage, with a fake clock.
+// The timing, and other kinds of outage, are tested with a fake clock in internal/apiserver/storage.
 func TestEtcdQuorumLoss(t *testing.T) {
 	t.Parallel()
 	assets, err := kube.Assets()
@@ -65,7 +65,6 @@ func TestEtcdQuorumLoss(t *testing.T) {
 	}
 }
 
-// namedPipe returns a new named pipe, open for reading.
 func namedPipe(t *testing.T) *os.File {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "pipe")

@@ -54,7 +54,6 @@ func expectStatus(ctx context.Context, client *http.Client, want int, method, ur
 	return err
 }
 
-// wantSigning creates and approves a CSR, and waits for its certificate.
 func wantSigning(t *testing.T, config *rest.Config) {
 	t.Helper()
 	name := ts.UniqueName("csr")
@@ -72,7 +71,7 @@ func wantSigning(t *testing.T, config *rest.Config) {
 	})
 }
 
-// startAfter starts pinnace from a shell that first runs setup.
+// startAfter runs the given shell command, and then starts pinnace from the same shell.
 func startAfter(t *testing.T, setup string, args ...string) *ts.Process {
 	t.Helper()
 	script := filepath.Join(t.TempDir(), "pinnace")
@@ -220,7 +219,7 @@ func TestOpenFileLimit(t *testing.T) {
 	}
 	wantSigning(t, established)
 
-	// Idle connections use up the file descriptors reserved for probes, but not those reserved for files.
+	// Idle connections can exhaust the file descriptors reserved for probes, but not the descriptors reserved for opening files.
 	var last net.Conn
 	for range limit {
 		var err error

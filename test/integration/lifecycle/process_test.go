@@ -106,7 +106,6 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	}
 }
 
-// Namespace deletion resumes after a crash.
 func TestProcessKillDuringNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

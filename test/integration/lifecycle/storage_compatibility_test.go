@@ -51,15 +51,13 @@ type side struct {
 type interchangeKind struct {
 	resource   schema.GroupVersionResource
 	namespaced bool
-	// object is the object to create, without a name.
-	object string
+	object     string
 	// status, if not empty, is merged into the object and written to the subresource.
 	subresource, status string
 	// message returns an empty object of the stored type.
 	message func() storedMessage
 }
 
-// storedMessage is an object of k8s.io/api with its protobuf form.
 type storedMessage interface {
 	metav1.Object
 	Marshal() ([]byte, error)
@@ -136,7 +134,6 @@ func (k interchangeKind) on(s side) dynamic.ResourceInterface {
 	return s.client.Resource(k.resource)
 }
 
-// key returns the object's etcd key.
 func (k interchangeKind) key(name string) string {
 	if k.namespaced {
 		name = interchangeNamespace + "/" + name
@@ -170,7 +167,7 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 			t.Error(err)
 		}
 	})
-	// Pinnace's controller would finalize a namespace that still contains kinds that only kube-apiserver serves.
+	// Disable Pinnace's controllers. They would finalize a namespace that still has objects of kinds that Pinnace does not serve.
 	environment := &envtest.Environment{Args: []string{"--controllers=", "--etcd-servers=" + cluster.EtcdEndpoint()}}
 	ts.StartEnvironment(t, environment)
 	newSide := func(name string, user func(string, ...string) (*rest.Config, error)) side {
@@ -224,14 +221,14 @@ func awaitNamespace(t *testing.T, s side) {
 	})
 }
 
-// testInterchange creates an object through the "from" server, and sends all other requests to the "to" server.
-func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
-	ctx, name := t.Context(), strings.ToLower("from-"+from.name)
-	created, err := kind.on(from).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
+// testInterchange creates an object through creatingServer, and sends all other requests to otherServer.
+func testInterchange(t *testing.T, kind interchangeKind, creatingServer, otherServer side) {
+	ctx, name := t.Context(), strings.ToLower("from-"+creatingServer.name)
+	created, err := kind.on(creatingServer).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
 	require.NoError(t, err)
-	sameOnBoth(t, kind, created, from, to)
+	sameOnBoth(t, kind, created, creatingServer, otherServer)
 	watches := map[string]apiwatch.Interface{}
-	for _, s := range []side{from, to} {
+	for _, s := range []side{creatingServer, otherServer} {
 		options := metav1.ListOptions{ResourceVersion: created.GetResourceVersion(), FieldSelector: "metadata.name=" + name}
 		w, err := kind.on(s).Watch(ctx, options)
 		require.NoError(t, err)
@@ -242,32 +239,32 @@ func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
 	write := func(what string, object *unstructured.Unstructured, err error) {
 		t.Helper()
 		if err != nil {
-			t.Fatalf("%s by %s: %v", what, to.name, err)
+			t.Fatalf("%s by %s: %v", what, otherServer.name, err)
 		}
-		sameOnBoth(t, kind, object, from, to)
+		sameOnBoth(t, kind, object, creatingServer, otherServer)
 		writes = append(writes, object)
 	}
 	updated := created.DeepCopy()
 	updated.SetLabels(map[string]string{"a": "3", "c": "4"})
-	updated, err = kind.on(to).Update(ctx, updated, metav1.UpdateOptions{})
+	updated, err = kind.on(otherServer).Update(ctx, updated, metav1.UpdateOptions{})
 	write("update", updated, err)
 	applied := &unstructured.Unstructured{Object: map[string]any{}}
 	applied.SetGroupVersionKind(created.GroupVersionKind())
 	applied.SetName(name)
 	applied.SetAnnotations(map[string]string{"applied": "yes", "note": "second"})
-	applied, err = kind.on(to).Apply(ctx, name, applied, metav1.ApplyOptions{FieldManager: "applier", Force: true})
+	applied, err = kind.on(otherServer).Apply(ctx, name, applied, metav1.ApplyOptions{FieldManager: "applier", Force: true})
 	write("apply", applied, err)
 	if kind.status != "" {
-		object, err := writeStatus(t, kind, to, applied)
+		object, err := writeStatus(t, kind, otherServer, applied)
 		write(kind.subresource, object, err)
 	}
 	// The server that created the object can also overwrite the other server's changes.
 	back := writes[len(writes)-1].DeepCopy()
 	back.SetLabels(map[string]string{"back": "yes"})
-	back, err = kind.on(from).Update(ctx, back, metav1.UpdateOptions{})
+	back, err = kind.on(creatingServer).Update(ctx, back, metav1.UpdateOptions{})
 	write("update back", back, err)
-	writes = append(writes, deleteWithFinalizer(t, kind, to, name)...)
-	for _, s := range []side{from, to} {
+	writes = append(writes, deleteWithFinalizer(t, kind, otherServer, name)...)
+	for _, s := range []side{creatingServer, otherServer} {
 		if _, err := kind.on(s).Get(ctx, name, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 			t.Errorf("%s still has the object after the deletion: %v", s.name, err)
 		}
@@ -275,7 +272,7 @@ func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
 	}
 }
 
-// sameOnBoth checks that a get on each server returns want, the object that the last write returned.
+// sameOnBoth checks that a get request on each server returns the wanted object, which is the result of the last write.
 func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructured, sides ...side) {
 	t.Helper()
 	for _, s := range sides {
@@ -321,7 +318,6 @@ func deleteWithFinalizer(t *testing.T, kind interchangeKind, by side, name strin
 	return []*unstructured.Unstructured{held, freed, finalized}
 }
 
-// checkWatchEvents checks that a watch reported all writes, ending with the deletion.
 func checkWatchEvents(t *testing.T, server string, w apiwatch.Interface, writes []*unstructured.Unstructured) {
 	t.Helper()
 	late := time.After(interchangeTimeout)
@@ -403,7 +399,6 @@ func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3
 	return out
 }
 
-// storedNow reads an object from etcd.
 func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name string) storedStage {
 	t.Helper()
 	response, err := etcd.Get(t.Context(), "/registry/"+kind.resource.Resource, clientv3.WithPrefix())

@@ -19,8 +19,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// revokedSuffix is the suffix of a marker file that exists while a revoked admin or serving key pair is being removed.
-// Without it, a key left behind by a crash would get a new certificate.
+// revokedSuffix is the suffix of a marker file that exists while a revoked admin or serving key pair is being removed. Without
+// the marker, a crash could leave the revoked key behind, and that key would get a new certificate.
 const revokedSuffix = ".revoked"
 
 // Revocations is the current set of revocations.

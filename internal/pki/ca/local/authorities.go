@@ -19,7 +19,7 @@ import (
 // Authorities gives the signers access to the CAs in the data directory. It is not safe for concurrent use.
 type Authorities struct {
 	manager *Manager
-	// loaded holds the key rings in use, including the server's own CA. staged holds the key rings that were read for a
+	// The loaded map holds the key rings in use, including that of the server's own CA. The staged map holds the key rings for a
 	// new signer configuration, which may still be rejected.
 	loaded, staged map[string]keyring.Ring
 }
@@ -71,7 +71,7 @@ func (a *Authorities) Sync(ctx context.Context) (changed bool, _ error) {
 	return changed, errors.Join(errs...)
 }
 
-// Update stores the next revision of a ring. For the server's own CA, it also reissues the certificates that depend on it.
+// Update stores a new revision of a key ring. For the server's own CA, it also reissues the certificates that depend on the CA.
 func (a *Authorities) Update(ctx context.Context, authority string, ring keyring.Ring) error {
 	if authority != signers.OwnAuthority {
 		return a.manager.rings.update(ctx, authority, ring)

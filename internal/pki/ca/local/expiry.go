@@ -18,7 +18,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
 )
 
-// servingCert is the serving certificate in use, generated or user-provided.
 type servingCert struct {
 	dynamiccertificates.CertKeyContentProvider
 	now func() time.Time
@@ -31,10 +30,10 @@ func ExportServingExpiry(provider dynamiccertificates.CertKeyContentProvider) {
 	provider.AddListener(current)
 }
 
-// Monitor watches the serving certificate in use and returns a readiness check for it. Call it before Run.
+// Monitor watches the serving certificate in use and returns a readiness check for it. Call Monitor before Run.
 //
-// The check fails only after expiry, when clients reject the server anyway; the metric and the log warn earlier.
-// It is not a liveness check, because a restart would not help.
+// The check fails only after the certificate expires, when clients reject the server anyway. The expiry metric and the log give
+// earlier warnings. Do not use the check for liveness, because a restart would not help.
 func (m *Manager) Monitor(provider dynamiccertificates.CertKeyContentProvider, now func() time.Time) healthz.HealthChecker {
 	ExportServingExpiry(provider)
 	m.serving = servingCert{CertKeyContentProvider: provider, now: now}

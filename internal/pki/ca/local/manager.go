@@ -29,8 +29,7 @@ import (
 const (
 	// renewPeriod is the interval between renewal checks. Certificates are renewed months before they expire.
 	renewPeriod = 12 * time.Hour
-	// renewRetry is the delay after a failed renewal.
-	renewRetry = time.Minute
+	renewRetry  = time.Minute
 )
 
 // Config configures a Manager.
@@ -42,7 +41,7 @@ type Config struct {
 	ServingNames []string
 	// ServingCertFile is a user-provided serving certificate, if any. The kubeconfig trusts it in addition to the CA.
 	ServingCertFile string
-	// Etcd, if set, is an external etcd through which replicas share their CAs, below EtcdPrefix.
+	// Etcd, if set, is an external etcd through which replicas share their CAs. The CAs are stored under EtcdPrefix.
 	Etcd       clientv3.KV
 	EtcdPrefix string
 }
@@ -54,15 +53,16 @@ type Manager struct {
 	etcd        clientv3.KV
 	etcdPrefix  string
 	rings       *ringStore
-	// ring is the key ring of the server's own CA. It is updated together with bundle, after clientCA has loaded its keys.
+	// ring is the key ring of the server's own CA. The ring and bundle fields are updated together, after clientCA has loaded the
+	// new keys.
 	ring atomic.Pointer[keyring.Ring]
-	// confirmed is when this replica last verified that etcd has no newer key ring.
-	confirmed atomic.Pointer[time.Time]
+	// confirmedAt is when this replica last verified that etcd has no newer key ring.
+	confirmedAt atomic.Pointer[time.Time]
 	// outdated is true while a newer key ring may have been stored but not yet loaded.
 	outdated atomic.Bool
-	// clientCA, if set, is reloaded before the kubeconfig gets a certificate from a new key.
+	// clientCA, if set, is reloaded before the kubeconfig gets a certificate that was signed by a new CA key.
 	clientCA configfiles.ReloadableCA
-	// serving is the serving certificate that Monitor was given. changed is signaled when that certificate is reloaded.
+	// serving is the serving certificate that was passed to Monitor. The changed channel is signaled when it is reloaded.
 	serving servingCert
 	changed chan struct{}
 
@@ -70,8 +70,9 @@ type Manager struct {
 	bundle *pki.Bundle
 	// kubeconfig and url are the arguments of the last WriteKubeconfig call.
 	kubeconfig, url string
-	// written holds the certificates last written to the kubeconfig: the admin's, and the trusted ones other than the Active CA.
-	written [][]byte
+	// kubeconfigCerts holds the certificates last written to the kubeconfig: the admin certificate, and all trusted certificates
+	// except the Active CA.
+	kubeconfigCerts [][]byte
 }
 
 // New loads the certificates in c.Dir and generates those that are missing.
@@ -87,7 +88,7 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 	m := &Manager{
 		config: config, servingFile: c.ServingCertFile, etcd: c.Etcd, etcdPrefix: c.EtcdPrefix, rings: newRingStore(c.Dir), changed: make(chan struct{}, 1),
 	}
-	m.confirmed.Store(new(time.Now()))
+	m.confirmedAt.Store(new(time.Now()))
 	bundle, ring, err := m.ensure(ctx)
 	if err != nil {
 		return nil, err
@@ -114,7 +115,7 @@ func (m *Manager) Bundle() *pki.Bundle {
 func (m *Manager) WriteKubeconfig(path, url string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.kubeconfig, m.url, m.written = path, url, nil
+	m.kubeconfig, m.url, m.kubeconfigCerts = path, url, nil
 	return m.updateKubeconfig()
 }
 
@@ -134,13 +135,13 @@ func (m *Manager) updateKubeconfig() error {
 		}
 		certificates = append(certificates, certificate)
 	}
-	if m.kubeconfig == "" || slices.EqualFunc(certificates, m.written, bytes.Equal) {
+	if m.kubeconfig == "" || slices.EqualFunc(certificates, m.kubeconfigCerts, bytes.Equal) {
 		return nil
 	}
 	if err := m.bundle.WriteKubeconfig(m.kubeconfig, m.url, certificates[1:]...); err != nil {
 		return err
 	}
-	m.written = certificates
+	m.kubeconfigCerts = certificates
 	return nil
 }
 
@@ -179,7 +180,6 @@ func (m *Manager) Run(ctx context.Context) {
 	}
 }
 
-// renew replaces certificates that are close to expiry and updates the kubeconfig.
 func (m *Manager) renew(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

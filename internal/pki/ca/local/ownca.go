@@ -22,7 +22,6 @@ import (
 )
 
 const (
-	// syncPeriod is how often a replica with external etcd looks for CA changes.
 	syncPeriod = time.Second
 	// syncTimeout limits one etcd read. It leaves time to retry within keyring.MaxStaleness if a member stops responding.
 	syncTimeout = 2 * time.Second
@@ -31,7 +30,7 @@ const (
 // Ring returns the keys of the server's own CA.
 func (m *Manager) Ring() keyring.Ring { return *m.ring.Load() }
 
-// ensure brings the CA up to date, and then the certificates that it issues. The caller holds mu.
+// ensure updates the CA and then the certificates that the CA issues. The caller holds mu.
 func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error) {
 	if err := m.rings.prepare(ctx, signers.OwnAuthority); err != nil {
 		return nil, nil, err
@@ -112,7 +111,7 @@ func (m *Manager) syncOwn(ctx context.Context) (err error) {
 		}
 		defer func() {
 			if !remote.Supersedes(m.Ring()) {
-				m.confirmed.Store(&began)
+				m.confirmedAt.Store(&began)
 			}
 		}()
 		if remote.differsFrom(m.Ring()) {
@@ -134,7 +133,7 @@ func (m *Manager) syncWithReplicas(ctx context.Context) {
 		// The health checks report an unavailable etcd, and renew logs other failures.
 		switch err := m.syncOwn(ctx); {
 		case errors.Is(err, errKeyMissed):
-			m.confirmed.Store(&time.Time{})
+			m.confirmedAt.Store(&time.Time{})
 			if !logged {
 				klog.FromContext(ctx).Error(err, "Rejecting all client certificates")
 			}
@@ -153,5 +152,5 @@ func (m *Manager) KeysConfirmedAt() time.Time {
 	if m.etcd == nil {
 		return time.Now()
 	}
-	return *m.confirmed.Load()
+	return *m.confirmedAt.Load()
 }

@@ -30,7 +30,7 @@ type ringStore struct {
 
 	// mu serializes the methods, and guards the maps.
 	mu sync.Mutex
-	// generating holds the names of the CAs for which prepare found no key, so that a new key is being generated.
+	// generating holds the names of the CAs whose key is being generated because ringStore.prepare found no existing key.
 	generating map[string]bool
 	// unrelated holds the names of the CAs for which etcd has a different key, so that the mismatch is logged once.
 	unrelated map[string]bool
@@ -135,9 +135,9 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 	}
 }
 
-// update stores the next revision of a ring. It writes etcd first, so that after a crash the restarted server loads the
-// ring from there. A ring with a new sharing key is written only to the directory, because a restarted server could not
-// decrypt it from etcd; the next load copies it there.
+// update stores a new revision of a key ring. It writes to etcd first, so that the server can load the ring from etcd after a
+// crash. A ring with a new sharing key is an exception, because a restarted server could not decrypt it. Such a ring is written
+// only to the data directory, and ringStore.load later copies it to etcd.
 func (s *ringStore) update(ctx context.Context, authority string, next keyring.Ring) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -25,8 +25,9 @@ type sharedRings struct {
 	kv             clientv3.KV
 	origin, prefix string
 	key            atomic.Pointer[sharingKey]
-	// private decrypts the next sharing key. It is never stored, so no copy of a data directory has it.
-	private hpke.PrivateKey
+	// privateKey decrypts a new sharing key that another replica sends. It is kept only in memory, so it cannot leak with a copy
+	// of the data directory.
+	privateKey hpke.PrivateKey
 }
 
 // envelope is the format of a key ring in etcd. In epoch 0 (see keyring.Ring.SharingEpoch), the encrypted Ring is
@@ -38,28 +39,28 @@ type envelope struct {
 	Handover [][]byte `json:"handover,omitempty"`
 }
 
-// sharedRing is a CA's ring as read from etcd.
 type sharedRing struct {
 	keyring.Ring
 	// found is false if etcd has no ring, or if the ring is encrypted with an earlier sharing key, which may have leaked.
 	found bool
-	// etcdRevision is 0 if there is no value.
+	// etcdRevision is 0 if the etcd key does not exist.
 	etcdRevision int64
 	handover     [][]byte
 }
 
-// newSharedRings returns a sharedRings for the replicas whose own CA has the same Origin as own.
-func newSharedRings(kv clientv3.KV, etcdPrefix string, own keyring.Ring) (_ *sharedRings, err error) {
-	s := &sharedRings{kv: kv, origin: own.Origin, prefix: path.Join("/", etcdPrefix, "keyrings.pinnace.dev", own.Origin)}
-	s.key.Store(&sharingKey{own.SharingEpoch, own.SharingKey})
-	s.private, err = handoverKEM().GenerateKey()
+// newSharedRings returns a sharedRings that is shared by all replicas with the same ownRing.Origin. ownRing is the key ring of
+// the server's own CA.
+func newSharedRings(kv clientv3.KV, etcdPrefix string, ownRing keyring.Ring) (_ *sharedRings, err error) {
+	s := &sharedRings{kv: kv, origin: ownRing.Origin, prefix: path.Join("/", etcdPrefix, "keyrings.pinnace.dev", ownRing.Origin)}
+	s.key.Store(&sharingKey{ownRing.SharingEpoch, ownRing.SharingKey})
+	s.privateKey, err = handoverKEM().GenerateKey()
 	return s, err
 }
 
-// useKeyOf switches to the sharing key in own, the ring of the server's own CA, unless a newer sharing key is in use.
-func (s *sharedRings) useKeyOf(own keyring.Ring) {
-	if own.Origin == s.origin && own.SharingEpoch >= s.key.Load().epoch {
-		s.key.Store(&sharingKey{own.SharingEpoch, own.SharingKey})
+// useKeyOf switches to the sharing key in ownRing (the key ring of the server's own CA), unless a newer key is in use.
+func (s *sharedRings) useKeyOf(ownRing keyring.Ring) {
+	if ownRing.Origin == s.origin && ownRing.SharingEpoch >= s.key.Load().epoch {
+		s.key.Store(&sharingKey{ownRing.SharingEpoch, ownRing.SharingKey})
 	}
 }
 
@@ -86,7 +87,7 @@ func (s *sharedRings) get(ctx context.Context, authority string) (sharedRing, er
 	return remote, nil
 }
 
-// put writes ring to etcd. It returns keyring.ErrConflict if the stored value has changed since previous was read.
+// put writes a key ring to etcd. It returns keyring.ErrConflict if the value in etcd no longer has previous.etcdRevision.
 func (s *sharedRings) put(ctx context.Context, authority string, ring keyring.Ring, previous sharedRing) (err error) {
 	key := s.key.Load()
 	stored := envelope{Epoch: key.epoch, Handover: previous.handover}
@@ -135,7 +136,7 @@ func (s *sharedRings) read(ctx context.Context, name string) ([]byte, int64, err
 	return response.Kvs[0].Value, response.Kvs[0].ModRevision, nil
 }
 
-// write returns keyring.ErrConflict unless the stored value still has the given etcd revision.
+// write stores a value in etcd. It returns keyring.ErrConflict if the existing value does not have the given revision.
 func (s *sharedRings) write(ctx context.Context, name string, value []byte, revision int64) error {
 	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()

@@ -34,7 +34,6 @@ const (
 var errKeyMissed = errors.New(`the server's CA was replaced by "pinnace ca replace", and this replica does not have the new keys; ` +
 	"copy ca.crt, ca.key and rotation.json in pki/ from a replica that does, and restart this one")
 
-// sharingKey encrypts rings in etcd.
 type sharingKey struct {
 	epoch  int
 	secret []byte
@@ -74,7 +73,7 @@ func (s *sharedRings) replicas(ctx context.Context) (publicKeys [][]byte, revisi
 
 // register adds this process's public key to the replica list in etcd, so that it receives the next sharing key.
 func (s *sharedRings) register(ctx context.Context) error {
-	for own := s.private.PublicKey().Bytes(); ; {
+	for own := s.privateKey.PublicKey().Bytes(); ; {
 		keys, revision, err := s.replicas(ctx)
 		if err != nil || slices.ContainsFunc(keys, func(key []byte) bool { return bytes.Equal(key, own) }) {
 			return err
@@ -89,10 +88,10 @@ func (s *sharedRings) register(ctx context.Context) error {
 	}
 }
 
-// handOver encrypts a new sharing key twice: with the public key of each registered process, and then with the previous
-// sharing key. The first layer protects against a leaked data directory, and the second against an attacker who only
-// has access to etcd.
-func (s *sharedRings) handOver(ctx context.Context, own keyring.Ring) (handover [][]byte, _ error) {
+// handOver returns one encrypted copy of the new sharing key for each registered replica. Each copy has two layers. The inner
+// layer uses the replica's public key, and protects against a leaked data directory. The outer layer uses the previous sharing
+// key, and protects against an attacker who has access only to etcd.
+func (s *sharedRings) handOver(ctx context.Context, ownRing keyring.Ring) (handover [][]byte, _ error) {
 	keys, _, err := s.replicas(ctx)
 	if err != nil {
 		return nil, err
@@ -102,9 +101,9 @@ func (s *sharedRings) handOver(ctx context.Context, own keyring.Ring) (handover 
 		if err != nil {
 			continue // not a valid public key, so not a replica's entry
 		}
-		sealed, err := hpke.Seal(public, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, own.SharingKey)
+		sealed, err := hpke.Seal(public, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, ownRing.SharingKey)
 		if err == nil {
-			sealed, err = sharingKey{secret: own.PreviousSharingKey}.seal(sealed, handoverLabel)
+			sealed, err = sharingKey{secret: ownRing.PreviousSharingKey}.seal(sealed, handoverLabel)
 		}
 		if err != nil {
 			return nil, err
@@ -114,7 +113,7 @@ func (s *sharedRings) handOver(ctx context.Context, own keyring.Ring) (handover 
 	return handover, nil
 }
 
-// receiveKey switches to the sharing key that another replica has handed over with the server's own CA.
+// receiveKey switches to a new sharing key that another replica has stored in etcd, next to the server's own CA.
 func (s *sharedRings) receiveKey(ctx context.Context) error {
 	stored, _, err := s.readEnvelope(ctx, signers.OwnAuthority)
 	previous := s.key.Load()
@@ -125,7 +124,7 @@ func (s *sharedRings) receiveKey(ctx context.Context) error {
 		if sealed, err = previous.open(sealed, handoverLabel); err != nil {
 			continue
 		}
-		if secret, err := hpke.Open(s.private, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, sealed); err == nil {
+		if secret, err := hpke.Open(s.privateKey, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, sealed); err == nil {
 			s.key.CompareAndSwap(previous, &sharingKey{stored.Epoch, secret})
 			return nil
 		}

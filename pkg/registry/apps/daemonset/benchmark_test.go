@@ -86,7 +86,6 @@ func BenchmarkCreate(b *testing.B) {
 	}
 }
 
-// BenchmarkUpdate measures an update that changes a container image.
 func BenchmarkUpdate(b *testing.B) {
 	benchmarkUpdate(b, "", func(ds *appsv1.DaemonSet) {
 		ds.Spec.Template.Spec.Containers[1].Image = "registry.example.com/sidecar:v1.2.4"

@@ -25,7 +25,7 @@ var _ table.Columns[*appsv1.DaemonSet] = Columns{}
 var _ table.MetadataView[*appsv1.DaemonSet] = Columns{}
 
 // NewColumns returns columns that compute ages from the given clock.
-func NewColumns(now clock.PassiveClock) Columns { return Columns{clock: now} }
+func NewColumns(c clock.PassiveClock) Columns { return Columns{clock: c} }
 
 // Definitions implements table.Columns. The last three columns appear only in wide output.
 func (Columns) Definitions() []metav1.TableColumnDefinition {

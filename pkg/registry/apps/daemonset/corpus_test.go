@@ -30,7 +30,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 )
 
-// minimal returns the smallest valid DaemonSet, without defaults.
 func minimal() *appsv1.DaemonSet {
 	return &appsv1.DaemonSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"},
@@ -151,7 +150,6 @@ func validTemplateMutations() []mutation {
 	}
 }
 
-// invalidMutations returns mutations that make most objects invalid.
 func invalidMutations() []mutation {
 	return slices.Concat(invalidObjectMutations(), invalidStrategyMutations(), invalidTemplateMutations())
 }

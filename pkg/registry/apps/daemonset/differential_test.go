@@ -42,7 +42,6 @@ func (c *tally) check(t *testing.T, accepted, refused, warned int) {
 	}
 }
 
-// compareServers sends a request to both servers and checks that the responses are equal.
 func compareServers(t *testing.T, name string, us ours, them oracle, r request) response {
 	t.Helper()
 	want, got := handle(t.Context(), t, them, r), handle(t.Context(), t, us, r)
@@ -176,7 +175,7 @@ func TestUpdateLeavesOldObjectAlone(t *testing.T) {
 	}
 }
 
-// WithoutTemplateGeneration yields the metadata of upstream's internal type, which has no template generation
+// WithoutTemplateGeneration must return the same metadata as upstream's internal type, which has no template generation
 // annotation.
 func TestMetadataLikeUpstream(t *testing.T) {
 	t.Parallel()

@@ -39,7 +39,7 @@ const namespace = "t"
 
 var hub = schema.GroupVersion{Group: "apps", Version: runtime.APIVersionInternal}
 
-// server runs the steps between a request body and storage. ours uses Pinnace's code, and oracle uses upstream's.
+// server runs the steps between a request body and storage. It has one implementation for Pinnace and one for upstream.
 type server interface {
 	// decode decodes and defaults a body and converts it to the hub type, as a request handler does.
 	decode(body []byte) (runtime.Object, error)
@@ -147,7 +147,7 @@ type response struct {
 type request struct {
 	body, old   []byte
 	subresource string
-	// oldIsCreated runs old through the create strategy first. Otherwise old is treated as already stored.
+	// If oldIsCreated is true, the old object first goes through the create strategy. Otherwise it is treated as already stored.
 	oldIsCreated bool
 }
 
@@ -179,7 +179,6 @@ func handle(ctx context.Context, t testing.TB, s server, r request) response {
 	return toResponse(t, s, obj, err, recorder.texts)
 }
 
-// toResponse converts the result of a request to a comparable response.
 func toResponse(t testing.TB, s server, obj runtime.Object, failure error, warnings []string) response {
 	t.Helper()
 	got := response{Warnings: warnings}

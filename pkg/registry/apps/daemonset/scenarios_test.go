@@ -31,7 +31,7 @@ type step struct {
 	want     map[string]string // expected JSON by path; "" means absent
 }
 
-// base is the default DaemonSet. A step's post field is merged into it to form the create request.
+// base is the default DaemonSet. A create request is this object with step.post merged into it.
 const base = `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"d","namespace":"t","resourceVersion":"1"},"spec":{` +
 	`"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}}}}`
 
@@ -404,7 +404,6 @@ func (s step) request(t *testing.T, stored *appsv1.DaemonSet) request {
 	return request{body: patched, old: old}
 }
 
-// mergePatch applies a merge patch by the rules of RFC 7386.
 func mergePatch(t *testing.T, document []byte, patch string) []byte {
 	t.Helper()
 	var target, change any

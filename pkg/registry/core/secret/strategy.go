@@ -28,12 +28,12 @@ func (Strategy) Validate(_ context.Context, secret *corev1.Secret) field.ErrorLi
 	return core.ValidateSecret(secret)
 }
 
-// ValidateUpdate validates secret as the replacement of old.
+// ValidateUpdate validates an update of a Secret.
 func (Strategy) ValidateUpdate(_ context.Context, secret, old *corev1.Secret) field.ErrorList {
 	return core.ValidateSecretUpdate(secret, old)
 }
 
-// PrepareForUpdate keeps the stored type if the request has none, which happens only when it bypassed defaulting.
+// PrepareForUpdate keeps the stored type if the request has no type. That happens only if the request bypassed defaulting.
 func (Strategy) PrepareForUpdate(_ context.Context, secret, old *corev1.Secret) {
 	if secret.Type == "" {
 		secret.Type = old.Type
@@ -56,6 +56,6 @@ func (s Strategy) WarningsOnUpdate(ctx context.Context, secret, _ *corev1.Secret
 	return s.WarningsOnCreate(ctx, secret)
 }
 
-// Type returns the value of the "type" field selector. It is a function so that registry-gen does not index the field: the watch
-// cache gives small buffers to watches on an indexed field, which is unsuitable when most Secrets have one of a few types.
+// Type returns the value of the "type" field selector. It is a function so that registry-gen does not index the field. The watch
+// cache gives small buffers to watches on an indexed field, and those are too small when most Secrets share a few types.
 func Type(secret *corev1.Secret) string { return string(secret.Type) }
