@@ -101,7 +101,7 @@ func TestPruneOpenAPI(t *testing.T) {
 				t.Errorf("definitions (-want +got):\n%s", diff)
 			}
 			if functions := bytes.Count(got, []byte("\nfunc schema_")); functions != len(entries) {
-				t.Errorf("%d functions for %d definitions", functions, len(entries))
+				t.Errorf("got %d functions, want one for each of the %d definitions", functions, len(entries))
 			}
 		})
 	}

@@ -23,16 +23,13 @@ const (
 	generatedPrefix = "zz_generated."
 )
 
-// goType identifies a type by import path and name.
 type goType struct {
 	pkg, name string
 }
 
 func (t goType) String() string { return t.pkg + "." + t.name }
 
-// group is a package that declares resources.
 type group struct {
-	// dir is the package's directory.
 	dir string
 	// types are the client-facing types of the declared resources, each followed by its list type.
 	types []goType
@@ -40,10 +37,10 @@ type group struct {
 	defaults bool
 }
 
-// readGroups returns the groups in the subdirectories of apis. It fails if there are none, because a wrong directory would
+// readGroups returns the groups in the subdirectories of apisDir. It fails if there are none, because a wrong directory would
 // otherwise produce a server without schemas.
-func readGroups(apis string) ([]group, error) {
-	entries, err := os.ReadDir(apis)
+func readGroups(apisDir string) ([]group, error) {
+	entries, err := os.ReadDir(apisDir)
 	if err != nil {
 		return nil, fmt.Errorf("reading declarations: %w", err)
 	}
@@ -52,7 +49,7 @@ func readGroups(apis string) ([]group, error) {
 		if !entry.IsDir() {
 			continue
 		}
-		g, err := readGroup(filepath.Join(apis, entry.Name()))
+		g, err := readGroup(filepath.Join(apisDir, entry.Name()))
 		if err != nil {
 			return nil, err
 		}
@@ -61,7 +58,7 @@ func readGroups(apis string) ([]group, error) {
 		}
 	}
 	if len(groups) == 0 {
-		return nil, fmt.Errorf("no type in the packages of %s is marked %s", apis, resourceMarker)
+		return nil, fmt.Errorf("no type in the packages of %s is marked %s", apisDir, resourceMarker)
 	}
 	return groups, nil
 }
@@ -86,7 +83,7 @@ func readGroup(dir string) (group, error) {
 			return group{}, fmt.Errorf("%s: %w", filepath.Join(dir, name), err)
 		}
 		g.types = append(g.types, types...)
-		g.defaults = g.defaults || marked(file.Doc, defaultsMarker)
+		g.defaults = g.defaults || hasMarker(file.Doc, defaultsMarker)
 	}
 	return g, nil
 }
@@ -101,7 +98,7 @@ func declaredTypes(file *ast.File) ([]goType, error) {
 		}
 		for _, spec := range general.Specs {
 			spec := spec.(*ast.TypeSpec)
-			if !marked(general.Doc, resourceMarker) && !marked(spec.Doc, resourceMarker) {
+			if !hasMarker(general.Doc, resourceMarker) && !hasMarker(spec.Doc, resourceMarker) {
 				continue
 			}
 			t, ok := qualifiedType(spec.Type, imports)
@@ -109,12 +106,12 @@ func declaredTypes(file *ast.File) ([]goType, error) {
 				return nil, fmt.Errorf("type %s is marked %s, but is not an alias of another package's type", spec.Name.Name, resourceMarker)
 			}
 			for _, doc := range []*ast.CommentGroup{general.Doc, spec.Doc} {
-				if pkg := value(doc, clientMarker); pkg != "" {
+				if pkg := markerValue(doc, clientMarker); pkg != "" {
 					t.pkg = pkg
 				}
 			}
 			types = append(types, t)
-			if !marked(general.Doc, reviewMarker) && !marked(spec.Doc, reviewMarker) {
+			if !hasMarker(general.Doc, reviewMarker) && !hasMarker(spec.Doc, reviewMarker) {
 				types = append(types, goType{t.pkg, t.name + "List"})
 			}
 		}
@@ -122,14 +119,13 @@ func declaredTypes(file *ast.File) ([]goType, error) {
 	return types, nil
 }
 
-// marked reports whether a line of the comment starts with marker.
-func marked(doc *ast.CommentGroup, marker string) bool {
+func hasMarker(doc *ast.CommentGroup, marker string) bool {
 	_, found := find(doc, marker)
 	return found
 }
 
-// value returns the rest of the line after marker, or "" if the comment does not have it.
-func value(doc *ast.CommentGroup, marker string) string {
+// markerValue returns the text that follows the marker on its line, or "" if the comment does not contain the marker.
+func markerValue(doc *ast.CommentGroup, marker string) string {
 	value, _ := find(doc, marker)
 	return value
 }
@@ -146,7 +142,6 @@ func find(doc *ast.CommentGroup, marker string) (string, bool) {
 	return "", false
 }
 
-// importPaths returns the file's import paths by import name.
 func importPaths(file *ast.File) map[string]string {
 	paths := map[string]string{}
 	for _, spec := range file.Imports {

@@ -17,12 +17,10 @@ import (
 )
 
 const (
-	openAPITool = "k8s.io/kube-openapi/cmd/openapi-gen"
-	openAPIFile = generatedPrefix + "openapi.go"
-	// definitionsFunc is the generated function that returns all definitions.
+	openAPITool     = "k8s.io/kube-openapi/cmd/openapi-gen"
+	openAPIFile     = generatedPrefix + "openapi.go"
 	definitionsFunc = "GetOpenAPIDefinitions"
-	// modelNameFunc is the method of a type that returns the name of its definition.
-	modelNameFunc = "OpenAPIModelName"
+	modelNameFunc   = "OpenAPIModelName"
 
 	metaPackage = "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -72,7 +70,6 @@ func openAPI(o options) error {
 	}
 }
 
-// runOpenAPIGen returns the definitions of all types of the packages.
 func runOpenAPIGen(o options, packages []string) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "openapi-gen")
 	if err != nil {
@@ -99,18 +96,19 @@ func (m missingPackages) Error() string {
 	return fmt.Sprintf("no definitions of packages %q", []string(m))
 }
 
-// addTo appends the missing packages to described. It fails if a package is already listed, because retries would never end.
-func (m missingPackages) addTo(described []string) ([]string, error) {
+// addTo appends the missing packages to inputPackages. It fails if a package is already listed, because the caller would
+// otherwise retry forever.
+func (m missingPackages) addTo(inputPackages []string) ([]string, error) {
 	for _, pkg := range m {
-		if slices.Contains(described, pkg) {
+		if slices.Contains(inputPackages, pkg) {
 			return nil, fmt.Errorf("openapi-gen skipped %s; add +k8s:openapi-gen=true to the package's doc.go", pkg)
 		}
 	}
-	return append(described, m...), nil
+	return append(inputPackages, m...), nil
 }
 
-// pruneOpenAPI reduces openapi-gen's output to the definitions of the roots and their transitive references. It returns
-// missingPackages if a whole package has no definitions, and a different error for individual types without one.
+// pruneOpenAPI reduces openapi-gen's output to the definitions of the root types and of all types that they refer to. If a whole
+// package has no definitions, the error is a missingPackages. If only individual types have none, it is an ordinary error.
 func pruneOpenAPI(text []byte, roots []goType, header []byte) ([]byte, error) {
 	s, err := newSource(text)
 	if err != nil {
@@ -142,7 +140,6 @@ func pruneOpenAPI(text []byte, roots []goType, header []byte) ([]byte, error) {
 	return s.finish(header, "openapi-gen and hack/closure")
 }
 
-// definitions is the parsed output of openapi-gen.
 type definitions struct {
 	functions map[string]*ast.FuncDecl
 	// entries are the entries of the map that GetOpenAPIDefinitions returns.
@@ -211,7 +208,6 @@ func (d *definitions) closure(roots []goType) (map[goType]bool, error) {
 	return kept, nil
 }
 
-// references returns the types that an entry's definition refers to.
 func (d *definitions) references(entry *ast.KeyValueExpr) []goType {
 	nodes := []ast.Node{entry.Value}
 	for name := range reach(nodes, d.functions) {

@@ -84,7 +84,7 @@ func run(ctx context.Context, f flags) (err error) {
 	}
 	corpus.Mode = f.mode
 	corpus.Pace = f.pace
-	scenarios, exchanges, err := selected(corpus, f)
+	scenarios, exchanges, err := selectScenarios(corpus, f)
 	if err != nil {
 		return err
 	}
@@ -116,8 +116,8 @@ func run(ctx context.Context, f flags) (err error) {
 	return report(f, corpus, results, since)
 }
 
-// selected returns the scenarios to run and their total number of exchanges.
-func selected(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
+// selectScenarios returns the scenarios to run and their total number of exchanges.
+func selectScenarios(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 	scenarios, err := corpus.Select(f.only)
 	if err != nil {
 		return nil, 0, fmt.Errorf("--only: %w", err)
@@ -137,7 +137,7 @@ func selected(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 	return out, exchanges, nil
 }
 
-// start configures the servers of r, which start on first use.
+// start configures the servers for the run. Each server starts on first use.
 func start(ctx context.Context, f flags, r *parity.Run) error {
 	assets, err := kube.Assets()
 	if err != nil {
@@ -165,7 +165,6 @@ func start(ctx context.Context, f flags, r *parity.Run) error {
 	return nil
 }
 
-// findDifferences runs the fuzzer on both servers.
 func findDifferences(ctx context.Context, f flags, r *parity.Run) error {
 	const namespace = "default"
 	c := fuzz.Config{Namespace: namespace, Seed: f.seed, Duration: f.fuzz, Log: func(format string, args ...any) { fmt.Printf(format+"\n", args...) }}
@@ -212,8 +211,8 @@ func record(dir string, results []parity.Result) error {
 	return errors.Join(errs...)
 }
 
-// maxShown is the maximum number of failing scenarios whose differences a full run prints. It prints them because a flaky failure
-// may not recur in the next run.
+// maxShown is the maximum number of failing scenarios for which a full run prints the differences. The differences are printed
+// right away because a flaky failure may not recur in the next run.
 const maxShown = 10
 
 func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.Time) error {

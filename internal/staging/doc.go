@@ -1,12 +1,12 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package staging keeps the Kubernetes staging modules that Pinnace does not use in go.mod.
+// Package staging makes go.mod require the Kubernetes staging modules that Pinnace does not use.
 //
-// k8s.io/kubernetes requires each staging module at v0.0.0, a version that does not exist, and "go list -m all" fails
-// unless a real version is selected for every one. Only a require directive does that for importers too: they ignore
-// exclude and replace directives, and "go install" rejects them.
+// k8s.io/kubernetes requires each staging module at v0.0.0, a version that does not exist. "go list -m all" fails unless a real
+// version is selected for every one. Only a require directive also works for modules that import Pinnace: those modules ignore
+// exclude and replace directives, and "go install" rejects such directives.
 //
-// "go mod tidy" drops unused requirements but considers all build tags, so imports.go imports one small package from
-// each module under a tag that is never set. hack/modcheck checks that no module is missing.
+// "go mod tidy" drops unused requirements but considers all build tags, so imports.go imports one small package from each module
+// under a tag that is never set. hack/modcheck checks that no module is missing.
 package staging

@@ -30,8 +30,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
-// The RBAC authorizer's type and name in a configuration. Only RBAC and Webhook are supported: the other upstream types are for nodes,
-// or allow everything.
+// The type and name of the RBAC authorizer in an AuthorizationConfiguration. Only the RBAC and Webhook types are supported. The
+// other upstream types either are for nodes or allow everything.
 const (
 	typeRBAC = "RBAC"
 	nameRBAC = "rbac"
@@ -54,7 +54,8 @@ type Config struct {
 	ServerID string
 }
 
-// Chain allows members of system:masters, and otherwise calls each authorizer in order until one allows or denies the request.
+// Chain is an authorizer that always allows members of system:masters. For other users, it calls each configured authorizer in
+// order until one allows or denies the request.
 type Chain struct {
 	config   Config
 	compiler cel.Compiler
@@ -73,7 +74,7 @@ type decider struct {
 func New(c Config) (*Chain, error) {
 	chain := &Chain{config: c, compiler: cel.NewDefaultCompiler()}
 	if c.File == "" {
-		return chain, chain.use(&apiserver.AuthorizationConfiguration{Authorizers: []apiserver.AuthorizerConfiguration{{Type: typeRBAC, Name: nameRBAC}}})
+		return chain, chain.activate(&apiserver.AuthorizationConfiguration{Authorizers: []apiserver.AuthorizerConfiguration{{Type: typeRBAC, Name: nameRBAC}}})
 	}
 	var err error
 	if chain.seen, err = userfile.Read(c.File); err != nil {
@@ -83,7 +84,7 @@ func New(c Config) (*Chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	return chain, chain.use(configuration)
+	return chain, chain.activate(configuration)
 }
 
 // CheckFile validates an AuthorizationConfiguration file.
@@ -129,8 +130,8 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 	return nil, errors.New("authorizers: Required value: must include an authorizer of type RBAC")
 }
 
-// use builds the authorizers of a configuration and switches to them atomically.
-func (c *Chain) use(configuration *apiserver.AuthorizationConfiguration) error {
+// activate builds the authorizers of a configuration and switches to them atomically.
+func (c *Chain) activate(configuration *apiserver.AuthorizationConfiguration) error {
 	authorizers := []union.NamedAuthorizer{{
 		AuthorizerName: "kubernetes.io/system-privileged-group",
 		Authorizer:     authorizerfactory.NewPrivilegedGroups(user.SystemPrivilegedGroup),
@@ -202,7 +203,7 @@ func (c *Chain) Run(ctx context.Context) {
 	file := follow.File{Path: c.config.File, Seen: c.seen, Use: func(_ context.Context, content []byte) error {
 		configuration, err := parse(content, c.compiler)
 		if err == nil {
-			err = c.use(configuration)
+			err = c.activate(configuration)
 		}
 		if err != nil {
 			configmetrics.RecordAuthorizationConfigAutomaticReloadFailure(c.config.ServerID)

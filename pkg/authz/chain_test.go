@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// roles is a fake RBAC authorizer that allows only "get" by ada.
+// roles is a fake RBAC authorizer that allows only "get" requests from the user "ada".
 type roles struct {
 	authorizer.AuthorizerFunc
 	authorizer.RuleResolver
@@ -38,8 +38,8 @@ func newRoles() roles {
 	}}
 }
 
-// webhook starts an authorization webhook and returns the path of its kubeconfig. It denies everything to eve, allows bob to list with
-// a field selector, and otherwise has no opinion.
+// webhook starts an authorization webhook and returns the path of its kubeconfig. The webhook denies all requests from the user
+// "eve", allows "bob" to list with a field selector, and otherwise has no opinion.
 func webhook(t *testing.T) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -70,7 +70,8 @@ func write(t *testing.T, path, text string) {
 	require.NoError(t, os.Rename(path+".new", path))
 }
 
-// configuration puts a webhook before or after RBAC. Its match condition skips updates.
+// configuration returns an AuthorizationConfiguration with a webhook before or after RBAC. The webhook's match condition skips
+// update requests.
 func configuration(kubeconfig string, first bool) string {
 	const rbac = "- {type: RBAC, name: rbac}\n"
 	hook := "- type: Webhook\n  name: hook\n  webhook:\n" +

@@ -37,11 +37,12 @@ type Backend interface {
 	// HealthChecks returns the "etcd" check for healthz, livez and readyz.
 	HealthChecks() []healthz.HealthChecker
 
-	// ReadyChecks returns the "etcd-readiness" check for readyz. It fails with Pending's error until Ready is closed.
+	// ReadyChecks returns the "etcd-readiness" check for readyz. Until the backend is ready, the check fails with the error that
+	// the Pending method returns.
 	ReadyChecks() []healthz.HealthChecker
 
-	// Monitors returns the sources of apiserver_storage_size_bytes, for metrics.SetStorageMonitorGetter. The backend
-	// owns them.
+	// Monitors returns the monitors that provide the apiserver_storage_size_bytes metric. Pass them to
+	// metrics.SetStorageMonitorGetter. The backend owns them.
 	Monitors() []metrics.Monitor
 
 	// Quota returns the database size in bytes at which etcd rejects writes, or 0 for etcd before 3.6.
@@ -58,18 +59,18 @@ type Backend interface {
 	// Pending returns the reason why the backend is not ready yet, or nil.
 	Pending() error
 
-	// Err returns a channel that receives an error if etcd stops unexpectedly. Close closes it. An unreachable cluster
-	// is reported by the health checks instead, while the client reconnects.
+	// Err returns a channel that receives an error if etcd stops unexpectedly. The channel is closed when the backend is closed.
+	// An unreachable cluster causes no error here: the health checks fail while the client reconnects.
 	Err() <-chan error
 
-	// Version returns etcd's version, such as "3.7.3"; "" while it is not known.
+	// Version returns etcd's version, such as "3.7.3", or "" if it is not known yet.
 	Version() string
 
 	// String names the backend in logs and errors, such as "etcd in /var/lib/pinnace/etcd".
 	String() string
 
-	// Close shuts the backend down and waits. If ctx is done first, shutdown continues in the background. Close is
-	// idempotent and safe for concurrent use. Destroy all storage first.
+	// Close shuts the backend down and waits for shutdown to finish. If ctx is done first, shutdown continues in the background.
+	// Close is idempotent and safe for concurrent use. Destroy all storage before calling it.
 	Close(ctx context.Context) error
 }
 
@@ -137,7 +138,8 @@ func (m monitor) Monitor(ctx context.Context) (metrics.StorageMetrics, error) {
 // Close implements metrics.Monitor.
 func (monitor) Close() error { return nil }
 
-// compactionInterval maps zero to the default, and a negative value to 0, which disables compaction.
+// compactionInterval returns the default interval if the argument is zero. If the argument is negative, it returns 0, which
+// disables compaction.
 func compactionInterval(configured time.Duration) time.Duration {
 	switch {
 	case configured == 0:

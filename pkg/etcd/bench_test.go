@@ -39,7 +39,7 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 	})
 	b.Run("transport=unix", func(b *testing.B) {
 		socket := url.URL{Scheme: "unix", Path: filepath.Join(b.TempDir(), "etcd.sock")}
-		server(b, socket)
+		startEtcdServer(b, socket)
 		config := podConfig(b, false)
 		config.Transport.ServerList = []string{socket.String()}
 		config.Prefix = DefaultPrefix
@@ -50,7 +50,6 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 	})
 }
 
-// inParallel calls f with increasing numbers, using the given number of goroutines per CPU.
 func inParallel(b *testing.B, goroutines int, f func(n int64) error) {
 	b.Helper()
 	var next atomic.Int64
@@ -96,7 +95,6 @@ func BenchmarkGet(b *testing.B) {
 	}
 }
 
-// BenchmarkStart measures the time from an empty data directory to readiness.
 func BenchmarkStart(b *testing.B) {
 	for b.Loop() {
 		e := start(b)

@@ -28,7 +28,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// backends returns a constructor for each backend type. Each starts etcd and also returns a client.
 func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 	return map[string]func(t *testing.T) (Backend, *clientv3.Client){
 		"embedded": func(t *testing.T) (Backend, *clientv3.Client) {
@@ -39,7 +38,7 @@ func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 		"external": func(t *testing.T) (Backend, *clientv3.Client) {
 			t.Helper()
 			address := freePort(t, "http")
-			server(t, address)
+			startEtcdServer(t, address)
 			x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 			require.NoError(t, WaitReady(t.Context(), x))
 			return x, x.client
@@ -77,7 +76,7 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 					}
 				}
 				if slices.Sort(took); took[count/2] > 50*time.Millisecond {
-					t.Errorf("%s: the median latency is %s", reading, took[count/2])
+					t.Errorf("%s: the median latency is %s, want at most 50ms", reading, took[count/2])
 				}
 			}
 			if got := consistentReads(t, name+"pods", "true") - before; got != count {
@@ -128,7 +127,6 @@ func TestProgressIsPerWatch(t *testing.T) {
 	}
 }
 
-// writeUnrelatedKey keeps writing a key outside the registry until the test ends.
 func writeUnrelatedKey(t *testing.T, client *clientv3.Client) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -147,7 +145,6 @@ func listedNames(t *testing.T, s storage.Interface) []string {
 	return podNames(list(t, s, storage.ListOptions{Predicate: everything(0, "")}).Items)
 }
 
-// watchedNames returns the names in a watch's initial events.
 func watchedNames(t *testing.T, s storage.Interface) []string {
 	t.Helper()
 	predicate := everything(0, "")
@@ -159,7 +156,7 @@ func watchedNames(t *testing.T, s storage.Interface) []string {
 	for event := range w.ResultChan() {
 		pod, ok := event.Object.(*example.Pod)
 		if !ok {
-			t.Fatalf("event: %+v", event)
+			t.Fatalf("got event %+v, want one with a pod", event)
 		}
 		if event.Type == watch.Bookmark {
 			break
@@ -177,10 +174,9 @@ func podNames(pods []example.Pod) []string {
 	return names
 }
 
-// TestCacherMatchesUpstream compares our watch cache with upstream's unmodified one on the same etcd.
 func TestCacherMatchesUpstream(t *testing.T) {
 	address := freePort(t, "http")
-	server(t, address)
+	startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 	ours := decorated(t, x, "pods", true)
 

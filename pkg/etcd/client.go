@@ -7,7 +7,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// KV returns a client that bypasses the registries. It is valid until Close.
+// KV returns an etcd client that bypasses the REST storage. The client is valid until the backend is closed.
 func (e *Embedded) KV() clientv3.KV { return e.client.KV }
 
 // NewWatcher returns a watcher that has its own watch stream. The caller must close it.

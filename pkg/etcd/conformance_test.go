@@ -43,7 +43,6 @@ const (
 func newPod() runtime.Object     { return &example.Pod{} }
 func newPodList() runtime.Object { return &example.PodList{} }
 
-// podConfig is a storage configuration for upstream's example pods, stored as protobuf or as JSON.
 func podConfig(t testing.TB, json bool) *storagebackend.ConfigForResource {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -58,7 +57,6 @@ func podConfig(t testing.TB, json bool) *storagebackend.ConfigForResource {
 	return config
 }
 
-// swappableTransformer is a transformer that a test can replace.
 type swappableTransformer struct {
 	current atomic.Pointer[value.Transformer]
 }
@@ -107,7 +105,6 @@ func newRawStore(t *testing.T) *rawStore {
 	return s
 }
 
-// UpdatePrefixTransformer implements storagetesting.InterfaceWithPrefixTransformer.
 func (s *rawStore) UpdatePrefixTransformer(modify storagetesting.PrefixTransformerModifier) func() {
 	original := s.transformer.get()
 	prefix, ok := original.(*storagetesting.PrefixTransformer)
@@ -119,29 +116,27 @@ func (s *rawStore) UpdatePrefixTransformer(modify storagetesting.PrefixTransform
 	return func() { s.transformer.set(original) }
 }
 
-// UpdateTransformer implements storagetesting.InterfaceWithTransformerOverride.
 func (s *rawStore) UpdateTransformer(modify storagetesting.TransformerModifier) func() {
 	original := s.transformer.get()
 	s.transformer.set(modify(original))
 	return func() { s.transformer.set(original) }
 }
 
-// validateKey checks the value that is stored under a key.
 func (s *rawStore) validateKey(ctx context.Context, t *testing.T, key string) {
 	t.Helper()
 	got, err := s.client.KV.Get(ctx, DefaultPrefix+key)
 	require.NoError(t, err)
 	if len(got.Kvs) != 1 {
-		t.Fatalf("%s: %d values", key, len(got.Kvs))
+		t.Fatalf("%s: got %d values, want 1", key, len(got.Kvs))
 	}
 	obj, err := runtime.Decode(s.codec, got.Kvs[0].Value[len(valuePrefix):])
 	require.NoError(t, err)
 	if pod := obj.(*example.Pod); pod.ResourceVersion != "" || pod.SelfLink != "" {
-		t.Errorf("stored with resourceVersion %q and selfLink %q", pod.ResourceVersion, pod.SelfLink)
+		t.Errorf("stored with resourceVersion %q and selfLink %q, want both empty", pod.ResourceVersion, pod.SelfLink)
 	}
 }
 
-// validateCalls checks that the store read only the processed objects, and doubled its page size on each call.
+// validateCalls checks that the store read no more objects than it processed, and that it doubled its page size on each call.
 func (s *rawStore) validateCalls(t *testing.T, pageSize, processed uint64) {
 	t.Helper()
 	prefix := s.transformer.get().(*storagetesting.PrefixTransformer)
@@ -221,10 +216,10 @@ func TestStoreConformance(t *testing.T) {
 			storagetesting.RunTestDeleteWithSuggestionAndMissingExpectedTransformOrDecodeError(ctx, t, s)
 		},
 		"DeleteWithConflictAndMissingExpectedError": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteWithConflictAndMissingExpectedTransformOrDecodeError(ctx, t, s, s.failing())
+			storagetesting.RunTestDeleteWithConflictAndMissingExpectedTransformOrDecodeError(ctx, t, s, s.failureSwitch())
 		},
 		"DeleteExpectedTransformError": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteExpectedTransformOrDecodeError(ctx, t, s, s.failing())
+			storagetesting.RunTestDeleteExpectedTransformOrDecodeError(ctx, t, s, s.failureSwitch())
 		},
 		"List": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestList(ctx, t, s, compact(s.client.Client, s), false, s.lists)
@@ -303,8 +298,7 @@ func TestStoreConformance(t *testing.T) {
 	}
 }
 
-// failing returns a function that turns transformer failures on or off.
-func (s *rawStore) failing() func(bool) {
+func (s *rawStore) failureSwitch() func(bool) {
 	working := s.transformer.get()
 	return func(fail bool) {
 		if fail {
@@ -321,7 +315,6 @@ func (brokenTransformer) TransformFromStorage(context.Context, []byte, value.Con
 	return nil, false, errors.New("synthetic error")
 }
 
-// podAttrs returns a pod's labels and selectable fields.
 func podAttrs(obj runtime.Object) (labels.Set, fields.Set, error) {
 	pod, ok := obj.(*example.Pod)
 	if !ok {
@@ -344,7 +337,6 @@ func decorated(t testing.TB, b Backend, resource string, namespaced bool) storag
 	return s
 }
 
-// pods returns a storage for pods that is destroyed at test cleanup.
 func pods(t testing.TB, decorator generic.StorageDecorator, resource string, namespaced bool) storage.Interface {
 	t.Helper()
 	keyFunc := func(obj runtime.Object) (string, error) {

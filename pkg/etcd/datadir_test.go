@@ -34,7 +34,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 	begin := time.Now()
 	second := startChild(t, "start", dir)
 	if code := second.exitCode(t); code != 1 {
-		t.Errorf("exit status %d", code)
+		t.Errorf("got exit status %d, want 1", code)
 	}
 	if took := time.Since(begin); took > 15*time.Second {
 		t.Errorf("the second process took %s to exit", took)
@@ -49,10 +49,10 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: 100 * time.Millisecond})
 	var held *InUseError
 	if !errors.As(err, &held) {
-		t.Fatalf("error: %v", err)
+		t.Fatalf("got error %v, want an InUseError", err)
 	}
 	if held.Dir != dir || held.PID != first.Process.Pid || held.Command != os.Args[0] || time.Since(held.Since) > time.Minute {
-		t.Errorf("error: %+v", held)
+		t.Errorf("got %+v, want the directory and the first process's details", held)
 	}
 
 	// Start waits for the lock while the first process shuts down.
@@ -79,7 +79,7 @@ func TestDataDirHeldByThisProcess(t *testing.T) {
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: e.config.DataDir, LockTimeout: time.Nanosecond})
 	var held *InUseError
 	if !errors.As(err, &held) || held.PID != os.Getpid() {
-		t.Errorf("error: %v", err)
+		t.Errorf("got error %v, want an InUseError with this process's PID", err)
 	}
 }
 
@@ -127,7 +127,7 @@ func TestLockDir(t *testing.T) {
 	lock, err := LockDir(t.Context(), dir)
 	require.NoError(t, err)
 	if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != datadir.DirMode {
-		t.Errorf("the directory: %v %v", info, err)
+		t.Errorf("got directory info %v and error %v, want mode 0700", info, err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
@@ -147,7 +147,7 @@ func TestLockDir(t *testing.T) {
 	_, err = LockDir(t.Context(), dir)
 	wantError(t, err, "data directory %s cannot be written: LOCK: too many levels of symbolic links", dir)
 	if content, err := os.ReadFile(other); err != nil || string(content) != "content" {
-		t.Errorf("the other file has %q: %v", content, err)
+		t.Errorf("the symlink's target contains %q (error %v), want it unchanged", content, err)
 	}
 	_, err = LockDir(t.Context(), other)
 	wantError(t, err, "data directory %s cannot be created: not a directory", other)
@@ -200,7 +200,7 @@ func TestDataDirErrors(t *testing.T) {
 			e, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
 			if err == nil {
 				closeBackend(t, e)
-				t.Fatal("no error")
+				t.Fatal("Start succeeded, want an error")
 			}
 			if want := fmt.Sprintf(tt.want, dir); err.Error() != want {
 				t.Errorf("error:\n%v\nwant:\n%s", err, want)
@@ -244,7 +244,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 		tt.prepare(t, dir)
 		c := startChild(t, "start", dir, asNobody)
 		if code := c.exitCode(t); code != 1 {
-			t.Errorf("%s: exit status %d", name, code)
+			t.Errorf("%s: got exit status %d, want 1", name, code)
 		}
 		if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
@@ -306,14 +306,14 @@ func TestDataDirPermissionsAreRestricted(t *testing.T) {
 	info, err := os.Stat(dir)
 	require.NoError(t, err)
 	if info.Mode().Perm() != 0o700 {
-		t.Errorf("mode %v", info.Mode())
+		t.Errorf("got mode %v, want 0700", info.Mode())
 	}
 	if want := `"Restricted data directory permissions to its owner" logger="etcd" dataDir="` + dir + `" oldMode="0775" mode="0700"`; !strings.Contains(log.String(), want) {
-		t.Errorf("no line %s in\n%s", want, log)
+		t.Errorf("want the line %s in the log:\n%s", want, log)
 	}
 }
 
-// The server's data directory may be shared, but not world-writable.
+// The server's data directory may be accessible to other users, but must not be world-writable.
 func TestLockDirChecksPermissions(t *testing.T) {
 	t.Parallel()
 	type directory struct {
@@ -395,7 +395,7 @@ func TestFreeSpaceCheck(t *testing.T) {
 	require.NoError(t, inspect(freeSpace(100<<20, nil)))
 	wantError(t, inspect(freeSpace(15<<20, nil)), "data directory %s: only 15 MiB are free on its file system, etcd needs 16 MiB", dir)
 	if free, err := datadir.FreeBytes(dir); err != nil || free == 0 {
-		t.Errorf("freeBytes: %d %v", free, err)
+		t.Errorf("FreeBytes returned %d and error %v, want a positive size", free, err)
 	}
 	if _, err := datadir.FreeBytes(filepath.Join(dir, "missing")); err == nil {
 		t.Error("FreeBytes succeeded on a missing path")

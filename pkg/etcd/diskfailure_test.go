@@ -13,13 +13,12 @@ import (
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 )
 
-// A failed write to the WAL or the database logs the cause and exits.
 func TestDiskFailureWhileWriting(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
 	c := startChild(t, "limited write", dir, fileLimit(64<<10))
 	if code := c.exitCode(t); code != 1 {
-		t.Errorf("exit status %d", code)
+		t.Errorf("got exit status %d, want 1", code)
 	}
 	output := c.stderr.String()
 	// Either the WAL or the database can fail first, depending on timing. etcd's error names the WAL segment by its original path
@@ -36,7 +35,6 @@ func TestDiskFailureWhileWriting(t *testing.T) {
 	start(t, inDir(dir))
 }
 
-// A fatal error during startup is returned by Start.
 func TestDiskFailureDuringStartup(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs fallocate to fail at the file size limit")
@@ -54,7 +52,7 @@ func TestDiskFailureDuringStartup(t *testing.T) {
 			dir := newDir(t)
 			c := startChild(t, "limited start", dir, fileLimit(tt.limit))
 			if code := c.exitCode(t); code != 1 {
-				t.Errorf("exit status %d", code)
+				t.Errorf("got exit status %d, want 1", code)
 			}
 			// etcd may log a warning first; the last line is the error.
 			if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); !strings.HasSuffix(got, want) || strings.Count(got, "\n") > 2 {

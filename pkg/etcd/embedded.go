@@ -38,8 +38,8 @@ import (
 const (
 	// DefaultQuotaBackendBytes is etcd's own default.
 	DefaultQuotaBackendBytes = 2 << 30
-	// MaxQuotaBackendBytes is twice etcd's recommended maximum. The extra space lets an operator raise the quota of a full
-	// database when deleting its objects requires a write. Startup and defragmentation take longer as the database grows.
+	// MaxQuotaBackendBytes is twice etcd's recommended maximum. Deleting an object can require a write, so an operator may have
+	// to raise the quota of a full database before cleaning it up. Startup and defragmentation take longer as the database grows.
 	MaxQuotaBackendBytes = 16 << 30
 	// MinQuotaBackendBytes is the smallest allowed quota. It leaves space for etcd's metadata and some objects.
 	MinQuotaBackendBytes = 16 << 20
@@ -59,35 +59,35 @@ type EmbeddedConfig struct {
 	// locks it. Required.
 	DataDir string
 
-	// Prefix is the key prefix of all objects. Default DefaultPrefix.
+	// Prefix is the key prefix of all objects. It defaults to DefaultPrefix.
 	Prefix string
 
-	// QuotaBackendBytes is the size of the database file, in bytes, at which writes are refused with
-	// "etcdserver: mvcc: database space exceeded". Default DefaultQuotaBackendBytes; from MinQuotaBackendBytes to
-	// MaxQuotaBackendBytes.
+	// QuotaBackendBytes is the size of the database file, in bytes, at which writes are refused with "etcdserver: mvcc: database
+	// space exceeded". It must be between MinQuotaBackendBytes and MaxQuotaBackendBytes, and defaults to
+	// DefaultQuotaBackendBytes.
 	QuotaBackendBytes int64
 
 	// CompactionInterval is how often revisions older than one interval are compacted. It overrides the interval in
-	// storagebackend.Config. Default DefaultCompactionInterval; a negative value disables compaction.
+	// storagebackend.Config, and defaults to DefaultCompactionInterval. A negative value disables compaction.
 	CompactionInterval time.Duration
 
 	// DefragmentBytes is the amount of unused space in the database file at which Start defragments the file. The unused space
 	// must also be at least a fifth of the file, and the disk must have space for a copy. Defragmentation takes a few seconds per
-	// gigabyte. After startup, etcd is defragmented only when it is full or when Embedded.Defragment is called. Default
-	// DefaultDefragmentBytes; a negative value disables defragmentation at startup.
+	// gigabyte. After startup, etcd is defragmented only when it is full or when Embedded.Defragment is called. The default is
+	// DefaultDefragmentBytes. A negative value disables defragmentation at startup.
 	DefragmentBytes int64
 
-	// LockTimeout is how long Start waits for the data directory's lock. Default DefaultLockTimeout.
+	// LockTimeout is how long Start waits for the data directory's lock. It defaults to DefaultLockTimeout.
 	LockTimeout time.Duration
 
-	// StartTimeout is how long etcd may take to become ready. Default DefaultStartTimeout.
+	// StartTimeout is how long etcd may take to become ready. It defaults to DefaultStartTimeout.
 	StartTimeout time.Duration
 
 	// Exit terminates the process after a fatal etcd error and must not return. The default flushes klog and calls
 	// os.Exit.
 	Exit func(code int)
 
-	// free returns the free space on a directory's file system. Default datadir.FreeBytes.
+	// free returns the free space on a directory's file system. It defaults to datadir.FreeBytes.
 	free func(dir string) (uint64, error)
 	// memoryLimit is the Go memory limit at startup, or 0 if there is none.
 	memoryLimit int64
@@ -121,7 +121,6 @@ func (c EmbeddedConfig) withDefaults() EmbeddedConfig {
 	return c
 }
 
-// validate returns all errors in a defaulted configuration.
 func (c EmbeddedConfig) validate() error {
 	var errs []error
 	if c.DataDir == "" {
@@ -209,18 +208,18 @@ type Embedded struct {
 	client    *clientv3.Client
 	compactor stoppableCompactor
 	interned  intern.Pool // shared by all watch caches
-	// snapshots makes defragmentation wait until all open snapshots are closed. If etcd did the waiting itself, it would block
-	// all requests in the meantime.
-	snapshots sync.RWMutex
+	// snapshotsMu makes defragmentation wait until all open snapshots are closed. etcd would also wait for them, but it would
+	// block all requests in the meantime.
+	snapshotsMu sync.RWMutex
 
 	ready chan struct{} // closed before Start returns
-	// errc is written only by watchServer. shutdown closes errc after watchServer has returned.
+	// errc is written only by watchServer. It is closed during shutdown, after watchServer has returned.
 	errc chan error
 
 	closeOnce  sync.Once
 	closing    chan struct{} // closed when Close is first called
 	closed     chan struct{} // closed when shutdown completes
-	closeErr   error         // written by shutdown before closed is closed
+	closeErr   error         // safe to read once shutdown has completed
 	background sync.WaitGroup
 }
 
@@ -284,7 +283,7 @@ func (e *Embedded) start(ctx context.Context) error {
 		err = e.awaitInitialized(ctx)
 	}
 	if fatal := e.hook.MarkStarted(); fatal != nil {
-		return fatal // etcd is not closed, because that would wait forever for the goroutine that the fatal error terminated
+		return fatal // do not close etcd: Close would wait forever for the goroutine that the fatal error terminated
 	}
 	if err != nil {
 		e.closeOnce.Do(func() { close(e.closing) })
@@ -338,7 +337,8 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 	}
 }
 
-// awaitInitialized runs initialize in its own goroutine, because logging.FatalHook may terminate that goroutine.
+// awaitInitialized calls e.initialize and waits for it. The call gets its own goroutine, because logging.FatalHook may terminate
+// that goroutine.
 func (e *Embedded) awaitInitialized(ctx context.Context) error {
 	served := make(chan error, 1)
 	go func() { served <- e.initialize(ctx) }()
@@ -350,7 +350,6 @@ func (e *Embedded) awaitInitialized(ctx context.Context) error {
 	}
 }
 
-// initialize creates the backend's client, runs startup maintenance and starts compaction.
 func (e *Embedded) initialize(ctx context.Context) error {
 	client, err := e.gate.NewClient(e.etcd.Server)
 	if err != nil {
@@ -364,12 +363,14 @@ func (e *Embedded) initialize(ctx context.Context) error {
 		return err
 	}
 	e.registerWatchProgress()
-	// Create the compactor directly: k8s.io/apiserver starts one per set of endpoints, and this client has no endpoints.
+	// Create the compactor directly. k8s.io/apiserver starts one compactor per set of endpoints, but this client has no
+	// endpoints.
 	e.compactor = etcd3.NewCompactor(client.Client, compactionInterval(e.config.CompactionInterval), clock.RealClock{}, nil)
 	return nil
 }
 
-// progressProbe replaces the etcd client in k8s.io/apiserver's feature check, which needs an endpoint.
+// progressProbe stands in for the etcd client when k8s.io/apiserver checks etcd's features. That check needs an endpoint, and the
+// in-process client has none.
 type progressProbe struct {
 	endpoint string
 }
@@ -382,7 +383,7 @@ func (p progressProbe) Status(context.Context, string) (*clientv3.StatusResponse
 	return &clientv3.StatusResponse{Version: version.Version}, nil
 }
 
-// featureCheckTimeout is how long to wait for k8s.io/apiserver's etcd feature check, which is only one function call.
+// featureCheckTimeout is how long to wait for k8s.io/apiserver's etcd feature check. The check makes no network request.
 const featureCheckTimeout = 2 * time.Second
 
 // registerWatchProgress tells k8s.io/apiserver that this etcd supports RequestWatchProgress. The storage layer detects support
@@ -399,7 +400,6 @@ func (e *Embedded) registerWatchProgress() {
 	e.logger.Error(nil, "Consistent lists are read from etcd, not from the watch cache: another etcd that this process uses is too old for progress requests")
 }
 
-// watchServer reports an unexpected stop of etcd.
 func (e *Embedded) watchServer() {
 	select {
 	case <-e.closing:
@@ -444,7 +444,7 @@ func (e *Embedded) shutdown() {
 // Ready implements Backend.
 func (e *Embedded) Ready() <-chan struct{} { return e.ready }
 
-// Pending implements Backend: Start returns a backend that is ready.
+// Pending implements Backend. It always returns nil, because embedded etcd is ready when Start returns.
 func (e *Embedded) Pending() error { return nil }
 
 // Err implements Backend.

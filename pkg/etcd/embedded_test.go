@@ -31,20 +31,20 @@ func TestEmbeddedLifecycle(t *testing.T) {
 		t.Errorf("WaitReady: %v", err)
 	}
 	if err := e.Pending(); err != nil {
-		t.Errorf("Pending: %v", err)
+		t.Errorf("Pending returned %v, want nil", err)
 	}
 	if got, want := e.String(), "etcd in "+dir; got != want {
 		t.Errorf("String: %q, want %q", got, want)
 	}
 	if got := e.Version(); !strings.HasPrefix(got, "3.") {
-		t.Errorf("Version: %q", got)
+		t.Errorf("got version %q, want 3.x", got)
 	}
 	for name, checks := range map[string][]healthz.HealthChecker{"etcd": e.HealthChecks(), "etcd-readiness": e.ReadyChecks()} {
 		if len(checks) != 1 || checks[0].Name() != name {
-			t.Fatalf("checks of %s: %v", name, checks)
+			t.Fatalf("want one check named %s, got %v", name, checks)
 		}
 		if err := checks[0].Check(httptest.NewRequestWithContext(ctx, "GET", "/", nil)); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("check %s failed: %v", name, err)
 		}
 	}
 	info, err := os.Stat(dir)
@@ -52,10 +52,10 @@ func TestEmbeddedLifecycle(t *testing.T) {
 		t.Errorf("data directory: %v %v, want mode 0700", info, err)
 	}
 	if len(e.etcd.Clients)+len(e.etcd.Peers) != 0 {
-		t.Errorf("etcd listens: %v %v", e.etcd.Clients, e.etcd.Peers)
+		t.Errorf("got client listeners %v and peer listeners %v, want none", e.etcd.Clients, e.etcd.Peers)
 	}
 	if e.etcd.Server.Cfg.UnsafeNoFsync {
-		t.Error("etcd does not sync")
+		t.Error("fsync is disabled, want it enabled")
 	}
 	if _, err := e.client.Put(ctx, "/key", "value"); err != nil {
 		t.Fatal(err)
@@ -64,19 +64,19 @@ func TestEmbeddedLifecycle(t *testing.T) {
 	closeBackend(t, e)
 	closeBackend(t, e)
 	if _, err := e.client.Get(ctx, "/key"); err == nil || err.Error() != "etcdserver: server stopped" {
-		t.Errorf("a read after Close: %v", err)
+		t.Errorf("a read after Close returned %v, want a server stopped error", err)
 	}
 	if err := e.HealthChecks()[0].Check(httptest.NewRequestWithContext(ctx, "GET", "/", nil)); err == nil {
-		t.Error("healthy after Close")
+		t.Error("the health check passed after Close, want an error")
 	}
 	if err, open := <-e.Err(); open {
-		t.Errorf("Err after Close: %v", err)
+		t.Errorf("Err delivered %v after Close, want a closed channel", err)
 	}
 	again, err := Start(ctx, EmbeddedConfig{DataDir: dir})
 	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, again) })
 	if got, err := again.client.Get(ctx, "/key"); err != nil || len(got.Kvs) != 1 || string(got.Kvs[0].Value) != "value" {
-		t.Errorf("after a restart: %v %v", got, err)
+		t.Errorf("after a restart, got %v and error %v, want the stored value", got, err)
 	}
 	closeBackend(t, again)
 	if log := log.String(); log != "" {
@@ -92,7 +92,7 @@ func TestEmbeddedLogsStartup(t *testing.T) {
 	closeBackend(t, e)
 	for _, want := range []string{`"etcd is ready" logger="etcd" dataDir="` + e.config.DataDir + `"`, ` took="`, `etcd.go:`, `"closed etcd server"`} {
 		if !strings.Contains(log.String(), want) {
-			t.Errorf("no %s in\n%s", want, log)
+			t.Errorf("want %s in the log:\n%s", want, log)
 		}
 	}
 }
@@ -104,7 +104,7 @@ func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 	require.NoError(t, err)
 	events := client.Watch(clientv3.WithRequireLeader(t.Context()), "/", clientv3.WithPrefix(), clientv3.WithCreatedNotify())
 	if created := <-events; !created.Created {
-		t.Fatalf("first watch response: %+v", created)
+		t.Fatalf("got first watch response %+v, want a creation notification", created)
 	}
 	closeBackend(t, e)
 	deadline := time.After(10 * time.Second)
@@ -120,7 +120,7 @@ func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 		t.Error("NewClient succeeded after Close")
 	}
 	if _, err := e.Status(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "server stopped") {
-		t.Errorf("Status after Close: %v", err)
+		t.Errorf("Status after Close returned %v, want a server stopped error", err)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestEmbeddedCloseWhileCallsAreInFlight(t *testing.T) {
 	closeBackend(t, e)
 	for range cap(ended) {
 		if err := <-ended; err.Error() != "etcdserver: server stopped" {
-			t.Errorf("a call ended with %v", err)
+			t.Errorf("a call returned %v, want a server stopped error", err)
 		}
 	}
 }
@@ -212,7 +212,7 @@ func TestEmbeddedConfigErrors(t *testing.T) {
 			e, err := Start(t.Context(), tt.config)
 			if err == nil {
 				closeBackend(t, e)
-				t.Fatal("no error")
+				t.Fatal("Start succeeded, want an error")
 			}
 			if err.Error() != tt.want {
 				t.Errorf("error:\n%v\nwant:\n%s", err, tt.want)
@@ -259,16 +259,16 @@ func TestMonitors(t *testing.T) {
 	e := start(t)
 	monitors := e.Monitors()
 	if len(monitors) != 1 {
-		t.Fatalf("%d monitors", len(monitors))
+		t.Fatalf("got %d monitors, want 1", len(monitors))
 	}
 	got, err := monitors[0].Monitor(t.Context())
 	if err != nil || got.Size < 16<<10 {
-		t.Errorf("size: %+v %v", got, err)
+		t.Errorf("got size %+v and error %v, want at least 16 KiB", got, err)
 	}
 	if err := monitors[0].Close(); err != nil {
 		t.Error(err)
 	}
 	if quota, err := e.Quota(t.Context()); err != nil || quota != DefaultQuotaBackendBytes {
-		t.Errorf("quota: %d %v", quota, err)
+		t.Errorf("got quota %d and error %v, want the default quota", quota, err)
 	}
 }

@@ -44,7 +44,8 @@ const (
 
 // ExternalConfig configures the connection to an etcd cluster.
 type ExternalConfig struct {
-	// Endpoints are the members' client URLs (http, https, unix, unixs, or host:port, which is http). Required.
+	// Endpoints lists the members' client URLs. The scheme must be http, https, unix or unixs; a plain host:port means http.
+	// Required.
 	Endpoints []string
 
 	// CertFile and KeyFile are the PEM files of the client certificate and its key. Set both or neither.
@@ -52,11 +53,11 @@ type ExternalConfig struct {
 	// CAFile is the PEM file of the CAs that sign the members' certificates. If it is empty, https uses the system's CAs.
 	CAFile string
 
-	// Prefix is the key prefix of all objects. Default DefaultPrefix.
+	// Prefix is the key prefix of all objects. It defaults to DefaultPrefix.
 	Prefix string
 
-	// CompactionInterval is how often revisions older than one interval are compacted. Replicas coordinate through
-	// etcd. Default DefaultCompactionInterval; a negative value disables compaction.
+	// CompactionInterval is how often revisions older than one interval are compacted. Replicas coordinate through etcd. The
+	// default is DefaultCompactionInterval. A negative value disables compaction.
 	CompactionInterval time.Duration
 }
 
@@ -67,7 +68,6 @@ func (c ExternalConfig) withDefaults() ExternalConfig {
 	return c
 }
 
-// validate returns all errors in a defaulted configuration.
 func (c ExternalConfig) validate() error {
 	var errs []error
 	if len(c.Endpoints) == 0 {
@@ -142,16 +142,16 @@ type External struct {
 	client *clientv3.Client
 
 	ready chan struct{} // closed by awaitCluster
-	errc  chan error    // nothing is ever sent; closed by shutdown
+	errc  chan error    // never receives a value; closed during shutdown
 
 	mu      sync.Mutex
-	pending error  // guarded by mu; nil once ready is closed
+	pending error  // guarded by mu; nil once the cluster is ready
 	version string // guarded by mu
 
 	cancel    context.CancelFunc // stops awaitCluster
 	waiting   sync.WaitGroup
 	closeOnce sync.Once
-	closed    chan struct{} // closed by shutdown
+	closed    chan struct{} // closed when shutdown completes
 }
 
 // Connect validates config and returns without waiting for the cluster; use [WaitReady] to wait. ctx only provides the logger.
@@ -211,7 +211,7 @@ func failFast(ctx context.Context, method string, request, reply any, conn *grpc
 	return invoke(ctx, method, request, reply, conn, append(opts, grpc.WaitForReady(false))...)
 }
 
-// awaitCluster probes the cluster until it responds, then closes ready.
+// awaitCluster probes the cluster until it responds, and then closes the x.ready channel.
 func (x *External) awaitCluster(ctx context.Context) {
 	var logged time.Time
 	for {
@@ -240,7 +240,7 @@ func (x *External) awaitCluster(ctx context.Context) {
 	}
 }
 
-// probe makes a linearizable read within checkTimeout. On failure, the error gives each member's reason.
+// probe makes a linearizable read that times out after checkTimeout. If the read fails, the error says why each member failed.
 func (x *External) probe(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -282,7 +282,6 @@ func (x *External) probe(ctx context.Context) error {
 	return diagnosis
 }
 
-// diagnose explains a failed read.
 func (x *External) diagnose(ctx context.Context, read error) error {
 	if _, err := x.memberStatus(ctx); err != nil {
 		return err
@@ -384,14 +383,14 @@ func (x *External) Pending() error {
 // Err implements Backend. It never receives an error, because an unreachable cluster may recover.
 func (x *External) Err() <-chan error { return x.errc }
 
-// Version implements Backend with the version of the member that responded last.
+// Version implements Backend. It returns the version of the member that responded most recently.
 func (x *External) Version() string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.version
 }
 
-// KV returns a client for keys outside the registries. It is valid until Close.
+// KV returns an etcd client that bypasses the REST storage. The client is valid until the backend is closed.
 func (x *External) KV() clientv3.KV { return x.client.KV }
 
 // String implements Backend.
@@ -412,7 +411,7 @@ func (x *External) ReadyChecks() []healthz.HealthChecker {
 	})}
 }
 
-// Monitors implements Backend with one monitor, which uses the first member to respond.
+// Monitors implements Backend. It returns one monitor, which reports the database size of the first member to respond.
 func (x *External) Monitors() []metrics.Monitor {
 	return []metrics.Monitor{monitor{size: func(ctx context.Context) (int64, error) {
 		ctx, cancel := context.WithTimeout(ctx, checkTimeout)
@@ -425,7 +424,7 @@ func (x *External) Monitors() []metrics.Monitor {
 	}}}
 }
 
-// Quota implements Backend with the quota of the first member to respond.
+// Quota implements Backend. It returns the quota of the first member to respond.
 func (x *External) Quota(ctx context.Context) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()

@@ -38,8 +38,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// server starts an etcd with a client listener.
-func server(t testing.TB, listen url.URL, change ...func(*embed.Config)) *listener {
+func startEtcdServer(t testing.TB, listen url.URL, change ...func(*embed.Config)) *listener {
 	t.Helper()
 	config := EmbeddedConfig{DataDir: newDir(t)}.withDefaults()
 	cfg := config.embedConfig(logging.NewZapLogger(logr.Discard(), logging.NewFatalHook(klog.Background(), "", nil)))
@@ -60,13 +59,11 @@ func server(t testing.TB, listen url.URL, change ...func(*embed.Config)) *listen
 	return l
 }
 
-// listener is an etcd server whose close function is idempotent.
 type listener struct {
 	*embed.Etcd
 	close func()
 }
 
-// freePort returns the URL of a port that nothing listens on.
 func freePort(t testing.TB, scheme string) url.URL {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -94,7 +91,7 @@ func TestExternalLifecycle(t *testing.T) {
 		t.Errorf("String: %s, want %s", got, want)
 	}
 	if err := x.Pending(); err == nil {
-		t.Error("ready without etcd")
+		t.Error("Pending returned nil before etcd started, want an error")
 	}
 	request := httptest.NewRequestWithContext(ctx, "GET", "/", nil)
 	refused := "etcd at " + address.String() + ": rpc error: code = Unavailable desc = connection error: desc = " +
@@ -106,7 +103,7 @@ func TestExternalLifecycle(t *testing.T) {
 	defer cancel()
 	wantError(t, WaitReady(waiting, x), "%s", x.String()+" is not ready: context deadline exceeded: "+refused)
 
-	e := server(t, address)
+	e := startEtcdServer(t, address)
 	waiting, cancel = context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	require.NoError(t, WaitReady(waiting, x))
@@ -115,13 +112,13 @@ func TestExternalLifecycle(t *testing.T) {
 	require.NoError(t, x.HealthChecks()[0].Check(request))
 	require.NoError(t, x.ReadyChecks()[0].Check(request))
 	if got := x.Version(); got != "3.7.3" {
-		t.Errorf("Version: %s", got)
+		t.Errorf("got version %s, want 3.7.3", got)
 	}
 	if got, err := x.Monitors()[0].Monitor(ctx); err != nil || got.Size < 16<<10 {
-		t.Errorf("Monitor: %+v %v", got, err)
+		t.Errorf("Monitor returned %+v and error %v, want at least 16 KiB", got, err)
 	}
 	if got, err := x.Quota(ctx); err != nil || got != DefaultQuotaBackendBytes {
-		t.Errorf("Quota: %d %v", got, err)
+		t.Errorf("got quota %d and error %v, want the default quota", got, err)
 	}
 	for _, want := range []string{`"Waiting for etcd" logger="etcd" endpoints=["` + address.String() + `"] err=`, `"etcd is ready" logger="etcd" endpoints=["` + address.String() + `"] version="3.7.3"`} {
 		if !strings.Contains(log.String(), want) {
@@ -131,18 +128,18 @@ func TestExternalLifecycle(t *testing.T) {
 
 	e.close()
 	if err := x.HealthChecks()[0].Check(request); err == nil || !strings.Contains(err.Error(), address.String()) || !strings.Contains(err.Error(), "refused") {
-		t.Errorf("healthy without etcd: %v", err)
+		t.Errorf("the health check returned %v without etcd, want a refused connection with the address", err)
 	}
 	if _, err := x.Monitors()[0].Monitor(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") {
-		t.Errorf("Monitor: %v", err)
+		t.Errorf("Monitor returned %v, want an error that names the member", err)
 	}
 	if _, err := x.Quota(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") {
-		t.Errorf("Quota: %v", err)
+		t.Errorf("Quota returned %v, want an error that names the member", err)
 	}
 	closeBackend(t, x)
 	closeBackend(t, x)
 	if err, open := <-x.Err(); open {
-		t.Errorf("Err: %v", err)
+		t.Errorf("Err delivered %v, want a closed channel", err)
 	}
 }
 
@@ -170,13 +167,13 @@ func TestExternalCloseHonorsContext(t *testing.T) {
 func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	t.Parallel()
 	available, missing := freePort(t, "http"), freePort(t, "http")
-	server(t, available)
+	startEtcdServer(t, available)
 	x := connect(t, ExternalConfig{Endpoints: []string{missing.Host, available.String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	require.NoError(t, WaitReady(ctx, x))
 	if got, err := x.Monitors()[0].Monitor(ctx); err != nil || got.Size == 0 {
-		t.Errorf("Monitor: %+v %v", got, err)
+		t.Errorf("Monitor returned %+v and error %v, want a non-zero size", got, err)
 	}
 
 	other := freePort(t, "http")
@@ -184,16 +181,16 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	_, err := y.memberStatus(ctx)
 	for _, endpoint := range []string{missing.Host, other.String()} {
 		if err == nil || !strings.Contains(err.Error(), "etcd at "+endpoint+": ") {
-			t.Errorf("%s is not named by %v", endpoint, err)
+			t.Errorf("want member %s to be named in the error, got %v", endpoint, err)
 		}
 	}
 }
 
-// Health checks must pass while one member hangs, although the client stays connected and sends every second read to that member.
+// Health checks must pass while one member hangs, although the client stays connected and sends half of its reads to that member.
 func TestExternalWithAMemberThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
-	server(t, address)
+	startEtcdServer(t, address)
 	member := newTCPProxy(t, address.Host)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String(), "http://" + member.Addr().String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -212,14 +209,12 @@ func TestExternalWithAMemberThatHangs(t *testing.T) {
 	}
 }
 
-// electingKV fails the first read with ErrLeaderChanged.
 type electingKV struct {
 	clientv3.KV
 
 	called atomic.Bool
 }
 
-// Get implements clientv3.KV.
 func (e *electingKV) Get(ctx context.Context, key string, options ...clientv3.OpOption) (*clientv3.GetResponse, error) {
 	if !e.called.Swap(true) {
 		return nil, rpctypes.ErrLeaderChanged
@@ -230,7 +225,7 @@ func (e *electingKV) Get(ctx context.Context, key string, options ...clientv3.Op
 func TestExternalElectsALeader(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
-	server(t, address)
+	startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -243,7 +238,7 @@ func TestExternalElectsALeader(t *testing.T) {
 func TestExternalThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
-	server(t, address)
+	startEtcdServer(t, address)
 	only := newTCPProxy(t, address.Host)
 	x := connect(t, ExternalConfig{Endpoints: []string{"http://" + only.Addr().String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -254,7 +249,6 @@ func TestExternalThatHangs(t *testing.T) {
 	wantError(t, x.probe(ctx), "etcd at http://%s: context deadline exceeded", only.Addr().String())
 }
 
-// Frequent health checks cause no additional reads.
 func TestCheckResultsAreCached(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -327,23 +321,23 @@ func (r *tcpProxy) copy(to, from net.Conn) {
 	}
 }
 
-// Data written through External is readable by Embedded in the same directory.
+// Embedded etcd must be able to open an external etcd's data directory and read what was written there.
 func TestExternalDecorator(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
-	e := server(t, address)
+	e := startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}, CompactionInterval: -1})
 	s := decorated(t, x, "pods", true)
 	createPods(t, s, 3)
 	if got := list(t, s, storage.ListOptions{Predicate: everything(0, "")}); len(got.Items) != 3 {
-		t.Errorf("%d pods", len(got.Items))
+		t.Errorf("got %d pods, want 3", len(got.Items))
 	}
 	dir := e.Config().Dir
 	e.close()
 
 	embedded := start(t, inDir(dir))
 	if got := list(t, decorated(t, embedded, "pods", true), storage.ListOptions{Predicate: everything(0, "")}); len(got.Items) != 3 {
-		t.Errorf("%d pods in the same directory", len(got.Items))
+		t.Errorf("got %d pods from embedded etcd in the same directory, want 3", len(got.Items))
 	}
 }
 
@@ -357,11 +351,10 @@ func (p *countingTracerProvider) Tracer(name string, options ...oteltrace.Tracer
 	return p.TracerProvider.Tracer(name, options...)
 }
 
-// The etcd client uses the tracer provider from the storage's configuration.
 func TestExternalDecoratorTraces(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
-	server(t, address)
+	startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 	require.NoError(t, WaitReady(t.Context(), x))
 	provider := &countingTracerProvider{}
@@ -383,7 +376,7 @@ func TestExternalDecoratorTraces(t *testing.T) {
 func TestExternalDecoratorErrors(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
-	server(t, address)
+	startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 	_, _, err := x.Decorator()(podConfig(t, false), "pods", nil, newPod, newPodList, podAttrs, nil, nil)
 	wantError(t, err, "%s: storage of pods: resourcePrefix needs to start from /", x)
@@ -420,7 +413,7 @@ func TestExternalOverTLS(t *testing.T) {
 	t.Parallel()
 	p := newPKI(t)
 	address := freePort(t, "https")
-	server(t, address, func(c *embed.Config) {
+	startEtcdServer(t, address, func(c *embed.Config) {
 		c.ClientTLSInfo.CertFile, c.ClientTLSInfo.KeyFile, c.ClientTLSInfo.TrustedCAFile, c.ClientTLSInfo.ClientCertAuth = p.cert, p.key, p.ca, true
 		c.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop()) // silence the warnings about the failed handshakes below
 	})
@@ -435,11 +428,11 @@ func TestExternalOverTLS(t *testing.T) {
 	// Errors name the member and the cause.
 	untrusting := connect(t, ExternalConfig{Endpoints: endpoints, CAFile: newPKI(t).ca})
 	if err := untrusting.probe(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") || !strings.Contains(err.Error(), "certificate signed by unknown authority") {
-		t.Errorf("an unknown CA: %v", err)
+		t.Errorf("with an unknown CA, got %v, want a verification error that names the member", err)
 	}
 	anonymous := connect(t, ExternalConfig{Endpoints: endpoints, CAFile: p.ca})
 	if err := anonymous.probe(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") {
-		t.Errorf("no client certificate: %v", err)
+		t.Errorf("without a client certificate, got %v, want an error that names the member", err)
 	}
 }
 
@@ -476,7 +469,7 @@ func TestExternalConfigErrors(t *testing.T) {
 			x, err := Connect(t.Context(), tt.config)
 			if err == nil {
 				closeBackend(t, x)
-				t.Fatal("no error")
+				t.Fatal("Connect succeeded, want an error")
 			}
 			if got := err.Error(); got != tt.want && (tt.want != "external etcd: " || !strings.HasPrefix(got, tt.want)) {
 				t.Errorf("error:\n%s\nwant:\n%s", got, tt.want)

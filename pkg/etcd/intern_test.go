@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// An object read with Get may be modified, so it must not share values.
+// Callers may modify an object that Get returns, so that object must not share interned values with other objects.
 func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
 	e := start(t)
 	labels := map[string]string{"team": "agents"}

@@ -19,7 +19,7 @@ import (
 type InUseError struct {
 	// Dir is the data directory.
 	Dir string
-	// PID is the holder's process ID, or 0 if unknown, as for a process in another PID namespace.
+	// PID is the lock holder's process ID. It is 0 if unknown, for example if the holder is in another PID namespace.
 	PID int
 	// Command is the holder's command line, or "" if unknown.
 	Command string

@@ -115,7 +115,6 @@ type child struct {
 	stderr *bytes.Buffer
 }
 
-// startChild starts a child process on a data directory and kills it at test cleanup.
 func startChild(t *testing.T, mode, dir string, change ...func(*exec.Cmd)) *child {
 	t.Helper()
 	c := &child{Cmd: exec.CommandContext(context.WithoutCancel(t.Context()), os.Args[0]), stderr: &bytes.Buffer{}}
@@ -143,18 +142,15 @@ func fileLimit(bytes int) func(*exec.Cmd) {
 	return func(c *exec.Cmd) { c.Env = append(c.Env, fmt.Sprintf("%s=%d", childLimit, bytes)) }
 }
 
-// awaitReady waits until the child prints "ready".
 func (c *child) awaitReady(t *testing.T) {
 	t.Helper()
 	if !c.lines.Scan() || c.lines.Text() != "ready" {
-		t.Fatalf("the child printed %q, with stderr %q", c.lines.Text(), c.stderr)
+		t.Fatalf("the child printed %q, want its ready message; stderr: %q", c.lines.Text(), c.stderr)
 	}
 }
 
-// childTimeout is how long exitCode waits before it kills the child.
 const childTimeout = 2 * time.Minute
 
-// exitCode drains the child's output and waits for it to exit.
 func (c *child) exitCode(t *testing.T) int {
 	t.Helper()
 	timeout := time.AfterFunc(childTimeout, func() { _ = c.Process.Kill() })
@@ -169,7 +165,6 @@ func (c *child) exitCode(t *testing.T) int {
 	return c.ProcessState.ExitCode()
 }
 
-// syncBuffer is a buffer that a logger and a test share.
 type syncBuffer struct {
 	mu     sync.Mutex
 	buffer bytes.Buffer
@@ -192,20 +187,17 @@ func (b *syncBuffer) Errors() string {
 	return strings.Join(regexp.MustCompile(`(?m)^E.*`).FindAllString(b.String(), -1), "\n")
 }
 
-// captureLogs returns a context whose logger writes to the buffer.
 func captureLogs(t *testing.T, verbosity int) (context.Context, *syncBuffer) {
 	t.Helper()
 	buffer := &syncBuffer{}
 	return klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(buffer), textlogger.Verbosity(verbosity)))), buffer
 }
 
-// newDir returns a data directory that does not exist yet.
 func newDir(t testing.TB) string {
 	t.Helper()
 	return filepath.Join(t.TempDir(), "etcd")
 }
 
-// start starts etcd and closes it at test cleanup.
 func start(t testing.TB, change ...func(*EmbeddedConfig)) *Embedded {
 	t.Helper()
 	config := EmbeddedConfig{DataDir: newDir(t)}
@@ -220,7 +212,6 @@ func start(t testing.TB, change ...func(*EmbeddedConfig)) *Embedded {
 
 func inDir(dir string) func(*EmbeddedConfig) { return func(c *EmbeddedConfig) { c.DataDir = dir } }
 
-// closeBackend closes a backend, which may be closed already.
 func closeBackend(t testing.TB, b Backend) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), 20*time.Second)
@@ -247,11 +238,10 @@ func checkLeaks(t *testing.T) {
 				return
 			}
 		}
-		t.Errorf("%d goroutines are left:\n%s", len(leaked), strings.Join(leaked, "\n\n"))
+		t.Errorf("%d goroutines leaked:\n%s", len(leaked), strings.Join(leaked, "\n\n"))
 	})
 }
 
-// goroutines returns the stacks of all other goroutines, keyed by "goroutine N".
 func goroutines() map[string]string {
 	buffer := make([]byte, 8<<20)
 	stacks := map[string]string{}

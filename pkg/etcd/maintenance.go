@@ -24,7 +24,8 @@ import (
 type Status struct {
 	// Revision is the database's revision, the resourceVersion of the last write.
 	Revision int64
-	// DatabaseBytes is the size of the database file, InUseBytes the part in use, and QuotaBytes its limit.
+	// DatabaseBytes is the size of the database file. InUseBytes is how much of the file is in use. QuotaBytes is the file's size
+	// limit.
 	DatabaseBytes, InUseBytes, QuotaBytes int64
 	// Alarms lists the active alarms. etcd raises NOSPACE at the quota and rejects writes until it is cleared.
 	Alarms []string
@@ -52,7 +53,6 @@ func (e *Embedded) Status(context.Context) (Status, error) {
 // spaceRecoveryPeriod is how often a full database is checked for space freed by deletions.
 const spaceRecoveryPeriod = time.Minute
 
-// runSpaceRecovery calls recoverSpace periodically until Close.
 func (e *Embedded) runSpaceRecovery() {
 	ticker := time.NewTicker(spaceRecoveryPeriod)
 	defer ticker.Stop()
@@ -112,9 +112,9 @@ func (e *Embedded) checkAlarms(ctx context.Context) error {
 	return nil
 }
 
-// resolveNoSpace clears the NOSPACE alarm if the database is below its quota, or if compaction and defragmentation bring it
-// below. After a compaction, clients that read old revisions must relist. The quota applies to the file size, so a file that is
-// just below the quota is also defragmented; otherwise the next write would raise the alarm again.
+// resolveNoSpace clears the NOSPACE alarm if the database is below its quota, compacting and defragmenting it first if needed.
+// After a compaction, clients that read old revisions must relist. The quota applies to the file size, so a file that is just
+// below the quota is also defragmented. Otherwise the next write would raise the alarm again.
 func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) error {
 	status, err := e.Status(ctx)
 	if err != nil {
@@ -159,8 +159,8 @@ func (e *Embedded) defragmentIfWorthwhile(ctx context.Context) error {
 
 // defragment rewrites the database if there is disk space and memory for a copy.
 func (e *Embedded) defragment(status Status) error {
-	e.snapshots.Lock()
-	defer e.snapshots.Unlock()
+	e.snapshotsMu.Lock()
+	defer e.snapshotsMu.Unlock()
 	free, err := e.config.free(e.config.DataDir)
 	if err != nil {
 		return err
@@ -241,8 +241,8 @@ func (e *Embedded) Snapshot(ctx context.Context, w io.Writer) (err error) {
 			err = fmt.Errorf("%s: snapshot: %w", e, err)
 		}
 	}()
-	e.snapshots.RLock()
-	defer e.snapshots.RUnlock()
+	e.snapshotsMu.RLock()
+	defer e.snapshotsMu.RUnlock()
 	copied := e.etcd.Server.Backend().Snapshot()
 	defer func() { err = errors.Join(err, copied.Close()) }()
 	if sized, ok := w.(interface{ BeginSnapshot(size int64) error }); ok {
@@ -258,7 +258,6 @@ func (e *Embedded) Snapshot(ctx context.Context, w io.Writer) (err error) {
 	return err
 }
 
-// contextWriter fails once its context is done.
 type contextWriter struct {
 	ctx context.Context
 	w   io.Writer

@@ -96,13 +96,13 @@ func TestFullDatabase(t *testing.T) {
 				t.Fatal(diff)
 			}
 			if _, err := e.client.Put(t.Context(), "/key", "value"); err == nil || err.Error() != "etcdserver: mvcc: database space exceeded" {
-				t.Errorf("a write: %v", err)
+				t.Errorf("a write returned %v, want a database space exceeded error", err)
 			}
 			if _, err := e.client.Get(t.Context(), "/fill/0"); err != nil {
-				t.Errorf("a read: %v", err)
+				t.Errorf("reading from a full database failed: %v", err)
 			}
 			if _, err := e.client.Delete(t.Context(), "/nothing"); err != nil {
-				t.Errorf("a delete: %v", err)
+				t.Errorf("deleting from a full database failed: %v", err)
 			}
 			closeBackend(t, e)
 			if !tt.cleared { // a failed recovery must not block the next startup
@@ -119,9 +119,9 @@ func TestFullDatabase(t *testing.T) {
 			_, err = again.client.Put(t.Context(), "/key", "value")
 			switch {
 			case tt.cleared && (err != nil || len(alarms(t, again)) != 0):
-				t.Errorf("a write: %v, alarms %v", err, alarms(t, again))
+				t.Errorf("got write error %v and alarms %v, want neither", err, alarms(t, again))
 			case !tt.cleared && (err == nil || len(alarms(t, again)) != 1):
-				t.Errorf("a write: %v, alarms %v", err, alarms(t, again))
+				t.Errorf("got write error %v and alarms %v, want an error and one alarm", err, alarms(t, again))
 			}
 		})
 	}
@@ -148,7 +148,6 @@ func TestFullOfObjects(t *testing.T) {
 	t.Errorf("got\n%swant\n%s", log, want)
 }
 
-// A running etcd accepts writes again after enough data is deleted.
 func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	t.Parallel()
 	e := start(t, quota(MinQuotaBackendBytes))
@@ -157,15 +156,15 @@ func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	_, err := e.client.Delete(t.Context(), "/", clientv3.WithPrefix())
 	require.NoError(t, err)
 	require.Until(t, "the NOSPACE alarm to clear", func() bool {
-		e.recoverSpace() // space that one call compacts counts as free only in the next call
+		e.recoverSpace() // space freed by compaction is not counted as free until the next call
 		return len(alarms(t, e)) == 0
 	})
 	if _, err := e.client.Put(t.Context(), "/key", "value"); err != nil || len(alarms(t, e)) != 0 {
-		t.Errorf("a write: %v, alarms %v", err, alarms(t, e))
+		t.Errorf("got write error %v and alarms %v, want neither", err, alarms(t, e))
 	}
 	// The quota applies to the file size, so this write succeeds only if the file was also defragmented.
 	if _, err := e.client.Put(t.Context(), "/key", strings.Repeat("v", 1<<20)); err != nil || len(alarms(t, e)) != 0 {
-		t.Errorf("a large write: %v, alarms %v", err, alarms(t, e))
+		t.Errorf("after a large write, got error %v and alarms %v, want neither", err, alarms(t, e))
 	}
 }
 
@@ -191,13 +190,13 @@ func TestDefragment(t *testing.T) {
 	got, err := e.Status(t.Context())
 	require.NoError(t, err)
 	if got.DatabaseBytes >= full.DatabaseBytes/2 || got.InUseBytes > got.DatabaseBytes || got.QuotaBytes != MinQuotaBackendBytes || got.Revision != full.Revision {
-		t.Errorf("status %+v, before %+v", got, full)
+		t.Errorf("got status %+v, want less than half the size and the same revision as %+v", got, full)
 	}
 	if len(got.Alarms) != 0 {
-		t.Errorf("alarms: %v", got.Alarms)
+		t.Errorf("got alarms %v, want none", got.Alarms)
 	}
 	if _, err := e.client.Put(t.Context(), "/key", "value"); err != nil {
-		t.Errorf("a write: %v", err)
+		t.Errorf("writing after defragmentation failed: %v", err)
 	}
 	closeBackend(t, e)
 	wantError(t, e.Defragment(t.Context()), "%s: etcdserver: server stopped", e)
@@ -240,7 +239,7 @@ func TestDefragmentAtStart(t *testing.T) {
 			got, err := os.Stat(etcddatadir.ToBackendFileName(dir))
 			require.NoError(t, err)
 			if shrunk := got.Size() < closed.Size()/2; shrunk != tt.shrinks {
-				t.Errorf("%d bytes, before %d", got.Size(), closed.Size())
+				t.Errorf("the file has %d bytes and had %d, want it halved only if the case expects defragmentation", got.Size(), closed.Size())
 			}
 		})
 	}

@@ -29,12 +29,12 @@ func TestMemoryLimit(t *testing.T) {
 
 	t.Run("large writes trigger Raft snapshots", func(t *testing.T) {
 		if files, _ := filepath.Glob(filepath.Join(etcddatadir.ToSnapDir(dir), "*.snap")); len(files) == 0 {
-			t.Error("there is no snapshot")
+			t.Error("found no Raft snapshot file, want at least one")
 		}
 		first, err := e.client.Get(t.Context(), want[0])
 		require.NoError(t, err)
 		if got := first.Header.Revision - first.Kvs[0].CreateRevision; got != 49 {
-			t.Errorf("49 writes created %d revisions", got)
+			t.Errorf("49 writes created %d revisions, want 49", got)
 		}
 	})
 	t.Run("a range ends early, and can be continued", func(t *testing.T) {

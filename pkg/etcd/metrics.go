@@ -31,7 +31,6 @@ func (Metrics) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// gatheredMetric is a metric that has been collected already.
 type gatheredMetric struct {
 	desc   *prometheus.Desc
 	metric *dto.Metric

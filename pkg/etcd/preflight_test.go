@@ -32,7 +32,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// Acknowledged writes survive SIGKILL.
 func TestKilledWhileWriting(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
@@ -51,7 +50,7 @@ func TestKilledWhileWriting(t *testing.T) {
 		}
 	}
 	if len(stored) < 100 {
-		t.Fatalf("only %d keys were stored", len(stored))
+		t.Fatalf("got %d stored keys, want at least 100", len(stored))
 	}
 	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
@@ -96,7 +95,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 	t.Logf("%d of 20 directories were reinitialized", discarded)
 }
 
-// populatedDir returns a data directory that was closed after 20 writes, and its one log segment.
+// populatedDir returns a data directory that was closed after 20 writes, and the path of its only WAL segment.
 func populatedDir(t *testing.T) (dir, segment string) {
 	t.Helper()
 	dir = newDir(t)
@@ -109,12 +108,11 @@ func populatedDir(t *testing.T) (dir, segment string) {
 	names, err := fs.Glob(os.DirFS(etcddatadir.ToWALDir(dir)), "*.wal")
 	require.NoError(t, err)
 	if len(names) != 1 {
-		t.Fatalf("segments: %v", names)
+		t.Fatalf("got WAL segments %v, want exactly one", names)
 	}
 	return dir, filepath.Join(etcddatadir.ToWALDir(dir), names[0])
 }
 
-// frame is one record in a log segment.
 type frame struct {
 	offset int // position of the length field
 	length int // size of the record
@@ -123,7 +121,6 @@ type frame struct {
 
 func (f frame) end() int { return f.offset + 8 + f.length }
 
-// frames returns the records of a segment.
 func frames(t *testing.T, segment string) []frame {
 	t.Helper()
 	data, err := os.ReadFile(segment)
@@ -142,7 +139,6 @@ func frames(t *testing.T, segment string) []frame {
 	return all
 }
 
-// lastEntry returns the last WAL record that holds a Raft entry.
 func lastEntry(t *testing.T, all []frame) frame {
 	t.Helper()
 	for n := len(all) - 1; n >= 0; n-- {
@@ -150,11 +146,10 @@ func lastEntry(t *testing.T, all []frame) frame {
 			return all[n]
 		}
 	}
-	t.Fatal("no entry")
+	t.Fatal("the WAL contains no Raft entry")
 	return frame{}
 }
 
-// overwrite changes a file in place.
 func overwrite(t *testing.T, path string, offset int, content []byte) {
 	t.Helper()
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
@@ -196,7 +191,8 @@ func TestDamagedLog(t *testing.T) {
 				last := all[len(all)-1]
 				damage := make([]byte, 20)
 				if sector := (last.end() - 1) / 512 * 512; sector > last.offset && sector >= last.end()-20 {
-					// Write ones, because zeros would fill the record's bytes in its last sector, which looks like a torn write.
+					// Overwrite with ones. Zeros would clear the part of the record that is in its last sector, which looks like
+					// a torn write.
 					damage = bytes.Repeat([]byte{1}, 20)
 				}
 				overwrite(t, segment, last.end()-20, damage)
@@ -307,7 +303,7 @@ func TestDamagedLog(t *testing.T) {
 			// Use a child process, because etcd exits if the check misses the damage.
 			c := startChild(t, "start", dir)
 			if code := c.exitCode(t); code != 1 {
-				t.Fatalf("exit status %d: %s", code, c.stderr)
+				t.Fatalf("got exit status %d, want 1: %s", code, c.stderr)
 			}
 			want := fmt.Sprintf(strings.NewReplacer("%[2]s", segment, "%[3]d", strconv.Itoa(offset)).Replace(tt.want), dir)
 			got := c.stderr.String()
@@ -315,10 +311,10 @@ func TestDamagedLog(t *testing.T) {
 				t.Errorf("got\n%swant\n%s", got, want)
 			}
 			if strings.Contains(want, segment) && offset >= 0 && !strings.Contains(got, "walpb: crc mismatch") {
-				t.Errorf("no checksum in\n%s", got)
+				t.Errorf("want a CRC mismatch in the output:\n%s", got)
 			}
 			if db, err := os.Stat(etcddatadir.ToBackendFileName(dir)); err != nil || db.Size() < 16<<10 {
-				t.Errorf("the database was touched: %v %v", db, err)
+				t.Errorf("got database file %v and error %v, want the file left intact", db, err)
 			}
 		})
 	}
@@ -364,30 +360,29 @@ func TestTornLog(t *testing.T) {
 				fmt.Sprintf("offset=%d lastEntry=%d", last.offset, index-1), `copy="` + segment + `.broken"`,
 			} {
 				if !strings.Contains(log.Errors(), want) {
-					t.Errorf("no %q in\n%s", want, log)
+					t.Errorf("want %q in the log:\n%s", want, log)
 				}
 			}
 			copied, err := os.Stat(segment + ".broken")
 			if err != nil || copied.Mode().Perm() != 0o600 {
-				t.Errorf("copy: %v %v", copied, err)
+				t.Errorf("got copy %v and error %v, want a file with mode 0600", copied, err)
 			}
 			got, err := e.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 			require.NoError(t, err)
 			if len(got.Kvs) < 19 {
-				t.Errorf("%d keys are left", len(got.Kvs))
+				t.Errorf("got %d keys, want at least 19", len(got.Kvs))
 			}
 			_, err = e.client.Put(t.Context(), "/key/new", "value")
 			require.NoError(t, err)
 			closeBackend(t, e)
 			again := start(t, inDir(dir))
 			if got, err := again.client.Get(t.Context(), "/key/new"); err != nil || len(got.Kvs) != 1 {
-				t.Errorf("after a restart: %v %v", got, err)
+				t.Errorf("after a restart, got %v and error %v, want the new key", got, err)
 			}
 		})
 	}
 }
 
-// zeroFrom zeroes a segment from offset to its end.
 func zeroFrom(t *testing.T, segment string, offset int) {
 	t.Helper()
 	info, err := os.Stat(segment)
@@ -455,7 +450,7 @@ func TestDamagedDatabase(t *testing.T) {
 			tt.damage(t, dir)
 			c := startChild(t, "start", dir)
 			if code := c.exitCode(t); code != 1 {
-				t.Fatalf("exit status %d: %s", code, c.stderr)
+				t.Fatalf("got exit status %d, want 1: %s", code, c.stderr)
 			}
 			if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 {
 				t.Errorf("got\n%swant\n%s", got, want)
@@ -482,10 +477,10 @@ func TestMissingDatabase(t *testing.T) {
 			t.Cleanup(func() { closeBackend(t, e) })
 			got, err := e.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 			if err != nil || len(got.Kvs) != 20 {
-				t.Errorf("%d keys are left, %v", len(got.Kvs), err)
+				t.Errorf("got %d keys and error %v, want 20 keys", len(got.Kvs), err)
 			}
 			if !strings.Contains(log.Errors(), "Database file is missing or truncated; rebuilding it from the write-ahead log") {
-				t.Errorf("got\n%s", log)
+				t.Errorf("want a message about rebuilding the database, got:\n%s", log)
 			}
 		})
 		t.Run(name+", WAL starts after a snapshot", func(t *testing.T) {
@@ -515,7 +510,7 @@ func TestMissingDatabase(t *testing.T) {
 	}
 }
 
-// TestUnfinishedFirstStart covers the data directory left behind when the first startup is interrupted after each step.
+// The first startup can be interrupted after any step. Each case is the data directory that such an interruption leaves behind.
 func TestUnfinishedFirstStart(t *testing.T) {
 	t.Parallel()
 	makeWAL := func(t *testing.T, dir string) {

@@ -79,7 +79,8 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	defer func() { err = errors.Join(err, lock.Release()) }()
 	// etcd has applied the whole WAL, so the database file can serve as the snapshot without a further copy.
 	r := restorer{logger: e.logger, dir: dir, file: etcddatadir.ToBackendFileName(dir)}
-	// revisionBump is added to the newest revision in the file, which can be lower than the revision that a running etcd reports.
+	// Read the newest revision in the file, because that is what revisionBump is added to. A running etcd can report a higher
+	// one.
 	status, err := snapshot.NewV3(zap.NewNop()).Status(r.file)
 	if err != nil {
 		return 0, fmt.Errorf("reading the revision of %s: %w", r.file, err)
@@ -98,10 +99,9 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	return revision, nil
 }
 
-// earliestPlausibleYear is used to detect a system clock that was never set, which reports an earlier year.
+// earliestPlausibleYear detects a system clock that was never set. Such a clock reports an earlier year.
 const earliestPlausibleYear = 2020
 
-// nextRevision returns the revision at which Renumber continues.
 func nextRevision(logger klog.Logger, current int64, now time.Time) (int64, error) {
 	if now.Year() < earliestPlausibleYear {
 		return 0, fmt.Errorf("the system clock reads %s: set it first, because the new revision is derived from the time", now.UTC().Format(time.RFC3339))
@@ -113,7 +113,7 @@ func nextRevision(logger klog.Logger, current int64, now time.Time) (int64, erro
 	return current + now.UnixMicro(), nil // adding the time gives each restore of this backup a higher revision
 }
 
-// restorer builds a member directory in datadir.StagingDir, from where it can be renamed into place atomically.
+// restorer builds an etcd member directory in datadir.StagingDir. The result can then be renamed into place atomically.
 type restorer struct {
 	logger klog.Logger
 	dir    string

@@ -57,16 +57,16 @@ func TestSnapshotAndRestore(t *testing.T) {
 	broken := newDir(t)
 	require.NoError(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], datadir.FileMode))
 	if err := Restore(t.Context(), broken, file); err == nil || !strings.HasPrefix(err.Error(), "restoring "+broken+" from snapshot "+file+": ") {
-		t.Errorf("restoring half a snapshot: %v", err)
+		t.Errorf("restoring half a snapshot returned %v, want an error that names the directory and the file", err)
 	}
 	if entries, err := os.ReadDir(broken); err != nil || len(entries) != 1 || entries[0].Name() != datadir.LockName {
-		t.Errorf("left in the directory: %v %v", entries, err)
+		t.Errorf("got directory entries %v and error %v, want only the lock file", entries, err)
 	}
 	damaged := bytes.Clone(snapshot.Bytes())
 	damaged[len(damaged)/2] ^= 1
 	require.NoError(t, os.WriteFile(file, damaged, datadir.FileMode))
 	if err := Restore(t.Context(), broken, file); err == nil || !strings.Contains(err.Error(), "sha256") {
-		t.Errorf("restoring a damaged snapshot: %v", err)
+		t.Errorf("restoring a damaged snapshot returned %v, want a sha256 error", err)
 	}
 	wantError(t, Restore(t.Context(), broken, file+".missing"), "restoring %s from snapshot %s.missing: open %s.missing: no such file or directory", broken, file, file)
 	wantError(t, Restore(t.Context(), file, file), "data directory %s cannot be created: not a directory", file)
@@ -93,7 +93,7 @@ func TestRenumber(t *testing.T) {
 	}
 	e = start(t, inDir(dir))
 	if got, err := e.client.Get(t.Context(), "/kept"); err != nil || got.Count != 1 {
-		t.Errorf("the data: %v, %v", got, err)
+		t.Errorf("got %v and error %v, want the restored key", got, err)
 	}
 	watch := e.client.Watch(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithRev(seen+10))
 	if got := <-watch; got.CompactRevision == 0 {
@@ -104,7 +104,7 @@ func TestRenumber(t *testing.T) {
 	}
 	closeBackend(t, e)
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
-		t.Errorf("in the directory: %v %v", entries, err)
+		t.Errorf("got directory entries %v and error %v, want 2 entries", entries, err)
 	}
 
 	// Simulate a kill in the middle of replacing the member directory. No data may be lost.
@@ -113,7 +113,7 @@ func TestRenumber(t *testing.T) {
 	require.NoError(t, os.Mkdir(datadir.StagingDir(dir), 0o700))
 	e = start(t, inDir(dir))
 	if got, err := e.client.Get(t.Context(), "/new"); err != nil || got.Count != 1 {
-		t.Errorf("the data after a kill: %v, %v", got, err)
+		t.Errorf("after a kill, got %v and error %v, want the new key", got, err)
 	}
 	closeBackend(t, e)
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
@@ -121,7 +121,6 @@ func TestRenumber(t *testing.T) {
 	}
 }
 
-// shortContext returns a context that expires after 100 ms.
 func shortContext(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)

@@ -20,15 +20,17 @@ import (
 const (
 	// compactRevisionKey is where k8s.io/apiserver records the compacted revision for all replicas.
 	compactRevisionKey = "compact_rev_key"
-	// watchDelay is the pause before compaction. It lets watches read the previous values of recently changed keys; a watch is
-	// terminated if those values are already compacted.
+	// watchDelay is the pause before compaction. It gives watches time to read the previous values of recently changed keys. A
+	// watch is terminated if those values are already compacted.
 	watchDelay = 100 * time.Millisecond
 )
 
-// Compact discards all old revisions, and waits until Status counts their space as free. It adds one revision.
+// Compact discards all old revisions, and waits until the Status method reports their space as free. It increases the current
+// revision by one.
 func (e *Embedded) Compact(ctx context.Context) error { return compactAll(ctx, e.client) }
 
-// Compact discards all old revisions, and waits until Status counts their space as free. It adds one revision.
+// Compact discards all old revisions, and waits until the Status method reports their space as free. It increases the current
+// revision by one.
 func (x *External) Compact(ctx context.Context) error { return compactAll(ctx, x.client) }
 
 func compactAll(ctx context.Context, client *clientv3.Client) error {

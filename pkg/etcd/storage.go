@@ -30,14 +30,13 @@ func (e *Embedded) Decorator() generic.StorageDecorator {
 // Uncached implements Backend.
 func (e *Embedded) Uncached() generic.StorageDecorator { return storageFactory{e, nil}.decorate }
 
-// storageFactory builds etcd3 storage over in-process clients.
 type storageFactory struct {
 	*Embedded
 	// pool is nil for storage without a watch cache.
 	pool *intern.Pool
 }
 
-func (e storageFactory) decorate(
+func (f storageFactory) decorate(
 	config *storagebackend.ConfigForResource,
 	resourcePrefix string,
 	_ func(runtime.Object) (string, error),
@@ -46,35 +45,34 @@ func (e storageFactory) decorate(
 	_ storage.IndexerFuncs,
 	_ *cache.Indexers,
 ) (storage.Interface, factory.DestroyFunc, error) {
-	raw, destroy, err := e.newStorage(config, resourcePrefix, newFunc, newListFunc)
+	raw, destroy, err := f.newStorage(config, resourcePrefix, newFunc, newListFunc)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: storage of %s: %w", e, config.GroupResource, err)
+		return nil, nil, fmt.Errorf("%s: storage of %s: %w", f, config.GroupResource, err)
 	}
 	return raw, destroy, nil
 }
 
-// newStorage builds one resource's storage with its own client.
-func (e storageFactory) newStorage(
+func (f storageFactory) newStorage(
 	config *storagebackend.ConfigForResource, resourcePrefix string, newFunc, newListFunc func() runtime.Object,
 ) (storage.Interface, factory.DestroyFunc, error) {
-	client, err := e.gate.NewClient(e.etcd.Server)
+	client, err := f.gate.NewClient(f.etcd.Server)
 	if err != nil {
 		return nil, nil, err
 	}
-	raw, closeStore, err := e.newStore(client, config, resourcePrefix, newFunc, newListFunc)
+	raw, closeStore, err := f.newStore(client, config, resourcePrefix, newFunc, newListFunc)
 	if err != nil {
-		e.gate.CloseClient(client.Client)
+		f.gate.CloseClient(client.Client)
 		return nil, nil, err
 	}
 	return raw, sync.OnceFunc(func() {
 		closeStore()
-		e.gate.CloseClient(client.Client)
+		f.gate.CloseClient(client.Client)
 	}), nil
 }
 
-// newStore follows newETCD3Storage in k8s.io/apiserver/pkg/storage/storagebackend/factory, without gRPC's metrics and
-// spans. All stores share one compactor.
-func (e storageFactory) newStore(
+// newStore is modeled on newETCD3Storage in k8s.io/apiserver/pkg/storage/storagebackend/factory, but has no gRPC metrics or
+// tracing spans. All stores share one compactor.
+func (f storageFactory) newStore(
 	client *kubernetes.Client, config *storagebackend.ConfigForResource, resourcePrefix string, newFunc, newListFunc func() runtime.Object,
 ) (storage.Interface, func(), error) {
 	client.KV = etcd3.NewETCDLatencyTracker(client.KV)
@@ -90,10 +88,10 @@ func (e storageFactory) newStore(
 		decoder = etcd3.WithCorruptObjErrorHandlingDecoder(decoder)
 	}
 	codec := config.Codec
-	if e.pool != nil {
-		codec, decoder = e.pool.Wrap(codec, decoder)
+	if f.pool != nil {
+		codec, decoder = f.pool.Wrap(codec, decoder)
 	}
-	store, err := etcd3.New(client, e.compactor, codec, newFunc, newListFunc, e.config.Prefix, resourcePrefix,
+	store, err := etcd3.New(client, f.compactor, codec, newFunc, newListFunc, f.config.Prefix, resourcePrefix,
 		config.GroupResource, transformer, config.LeaseManagerConfig, decoder, versioner)
 	if err != nil {
 		return nil, nil, err

@@ -25,7 +25,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// createPods creates numbered pods and returns the last one.
 func createPods(t testing.TB, s storage.Interface, count int) *example.Pod {
 	t.Helper()
 	out := &example.Pod{}
@@ -45,7 +44,7 @@ func list(t testing.TB, s storage.Interface, opts storage.ListOptions) *example.
 	return out
 }
 
-// everything returns a predicate that matches all objects, in pages of at most limit. Zero means no limit.
+// everything returns a predicate that matches all objects. The limit argument is the page size, or 0 for no pagination.
 func everything(limit int64, continuation string) storage.SelectionPredicate {
 	predicate := storage.Everything
 	predicate.Limit, predicate.Continue = limit, continuation
@@ -81,13 +80,13 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 		begin := time.Now()
 		got := list(t, s, storage.ListOptions{Predicate: everything(0, "")})
 		if len(got.Items) != 3 {
-			t.Errorf("%d pods", len(got.Items))
+			t.Errorf("got %d pods, want 3", len(got.Items))
 		}
 		if revision, err := (storage.APIObjectVersioner{}).ParseResourceVersion(got.ResourceVersion); err != nil || int64(revision) < put.Header.Revision {
 			t.Errorf("the list is of revision %d, after a write of revision %d", revision, put.Header.Revision)
 		}
 		if took := time.Since(begin); took > 2*time.Second {
-			t.Errorf("the list took %s", took)
+			t.Errorf("the list took %s, want at most 2s", took)
 		}
 	}
 	if got := consistentReads(t, "consistentpods", "true"); got != 5 {
@@ -109,7 +108,6 @@ func consistentReads(t *testing.T, resource, success string) float64 {
 	return got
 }
 
-// A watch sends initial events, followed by a bookmark.
 func TestWatchList(t *testing.T) {
 	resetFeatures(t)
 	e := start(t)
@@ -131,7 +129,7 @@ func TestWatchList(t *testing.T) {
 			pod, ok := event.Object.(*example.Pod)
 			switch {
 			case !ok:
-				t.Fatalf("event: %+v", event)
+				t.Fatalf("got event %+v, want one with a pod", event)
 			case event.Type == watch.Added:
 				names = append(names, pod.Name)
 			case event.Type == watch.Bookmark:
@@ -142,7 +140,7 @@ func TestWatchList(t *testing.T) {
 		}
 	}
 	if got := strings.Join(names, " "); got != "pod-00000 pod-00001 pod-00002" {
-		t.Errorf("initial events: %s", got)
+		t.Errorf("got initial events for %s, want the three pods in order", got)
 	}
 	createPod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "new"}}
 	require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/new", createPod, &example.Pod{}, 0))
@@ -151,11 +149,10 @@ func TestWatchList(t *testing.T) {
 		event.Object = cached.GetObject()
 	}
 	if pod, ok := event.Object.(*example.Pod); !ok || event.Type != watch.Added || pod.Name != "new" {
-		t.Errorf("event: %+v", event)
+		t.Errorf("got event %+v, want an Added event for the new pod", event)
 	}
 }
 
-// Large lists work without RangeStream.
 func TestPaginatedLists(t *testing.T) {
 	resetFeatures(t)
 	e := start(t)
@@ -173,12 +170,12 @@ func TestPaginatedLists(t *testing.T) {
 		for continuation := ""; pages == 0 || continuation != ""; pages++ {
 			got := list(t, s, storage.ListOptions{Predicate: everything(500, continuation)})
 			if total += len(got.Items); len(got.Items) > 500 {
-				t.Errorf("%s: a page of %d", name, len(got.Items))
+				t.Errorf("%s: got a page of %d pods, want at most 500", name, len(got.Items))
 			}
 			continuation = got.Continue
 		}
 		if pages != 3 || total != count {
-			t.Errorf("%s: %d pods on %d pages", name, total, pages)
+			t.Errorf("%s: got %d pods on %d pages, want all pods on 3 pages", name, total, pages)
 		}
 	}
 	if feature.DefaultFeatureSupportChecker.Supports(storage.RangeStream) {
@@ -199,7 +196,7 @@ func TestKeysMatchKubeAPIServer(t *testing.T) {
 			got, err := e.client.Get(t.Context(), tt.key)
 			require.NoError(t, err)
 			if len(got.Kvs) != 1 || !strings.HasPrefix(string(got.Kvs[0].Value), "k8s\x00") {
-				t.Errorf("%s: %v", tt.key, got.Kvs)
+				t.Errorf("%s: got %v, want one protobuf value", tt.key, got.Kvs)
 			}
 		})
 	}
@@ -218,7 +215,7 @@ func TestDecoratorErrors(t *testing.T) {
 	wantError(t, build("pods", codec), "%s: storage of pods: resourcePrefix needs to start from /", e)
 	foreign := serializer.NewCodecFactory(runtime.NewScheme()).LegacyCodec(schema.GroupVersion{Group: "g", Version: "v1"})
 	if err := build(podsPrefix, foreign); err == nil || !strings.HasPrefix(err.Error(), e.String()+": watch cache of pods: storage codec doesn't seem to match given type: ") {
-		t.Errorf("error: %v", err)
+		t.Errorf("got error %v, want a codec mismatch", err)
 	}
 	if n := e.gate.OpenClients(); n != 1 {
 		t.Errorf("%d clients are open, want the backend's own", n)
@@ -252,7 +249,7 @@ func TestStorageThatIsDestroyedAfterClose(t *testing.T) {
 	createPods(t, s, 1)
 	closeBackend(t, e)
 	if err := s.Get(t.Context(), podsPrefix+"ns/pod-00000", storage.GetOptions{}, &example.Pod{}); err == nil || !strings.Contains(err.Error(), "server stopped") {
-		t.Errorf("a read after Close: %v", err)
+		t.Errorf("a read after Close returned %v, want a server stopped error", err)
 	}
 	destroy()
 }
@@ -285,7 +282,7 @@ func TestCompaction(t *testing.T) {
 		t.Errorf("a read of an old revision: %v", err)
 	}
 	if got, err := e.client.Get(t.Context(), "compact_rev_key"); err != nil || len(got.Kvs) != 1 {
-		t.Errorf("kube-apiserver's compaction key: %v %v", got, err)
+		t.Errorf("got %v and error %v, want kube-apiserver's compaction key to exist", got, err)
 	}
 }
 

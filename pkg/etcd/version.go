@@ -14,7 +14,6 @@ import (
 // lists and consistent lists from the watch cache depend on them.
 const minExternalVersion = "3.5.13"
 
-// warnAboutOldMembers logs each reachable member that is older than minExternalVersion.
 func (x *External) warnAboutOldMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, keepAliveTimeout)
 	defer cancel()

@@ -15,7 +15,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// fakeMember is an empty etcd member that reports a version.
 type fakeMember struct {
 	pb.UnimplementedKVServer
 	pb.UnimplementedMaintenanceServer

@@ -32,7 +32,7 @@ func TestIssueClient(t *testing.T) {
 	}
 	subject := client.Certificate.Subject
 	if subject.CommonName != "ada" || len(subject.Organization) != 2 || !slices.Contains(subject.Organization, "devs") || !slices.Contains(subject.Organization, "ops") {
-		t.Errorf("the subject is %s", subject)
+		t.Errorf("got subject %s, want user ada in groups devs and ops", subject)
 	}
 	if left := time.Until(client.Certificate.NotAfter); left > time.Hour || left < 50*time.Minute {
 		t.Errorf("the certificate is valid for %s, want an hour", left)

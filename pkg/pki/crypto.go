@@ -40,7 +40,6 @@ func realEnv(clock clock.PassiveClock) env {
 	}
 }
 
-// write replaces a file atomically.
 func (e env) write(path string, content []byte, mode os.FileMode) error {
 	if err := e.writeFile(path, content, mode); err != nil {
 		return fmt.Errorf("%s cannot be written: %w", path, cause(err))
@@ -48,7 +47,7 @@ func (e env) write(path string, content []byte, mode os.FileMode) error {
 	return nil
 }
 
-// decodeCertificates returns the certificates in a PEM file. It returns an error if the file has a block that it would ignore.
+// decodeCertificates returns the certificates in a PEM file. It returns an error if any block in the file cannot be used.
 func decodeCertificates(content []byte) ([]*x509.Certificate, error) {
 	certificates, unused, err := userfile.Certificates(content)
 	if len(unused) > 0 {

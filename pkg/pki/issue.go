@@ -23,11 +23,11 @@ import (
 type CertificateConfig struct {
 	// Name is the common name of the subject. Required.
 	Name string
-	// Names are the DNS names, which may begin with "*.", and IP addresses of a serving certificate. NewCA ignores them.
+	// Names lists a serving certificate's DNS names and IP addresses. A DNS name may begin with "*.". NewCA ignores this field.
 	Names []string
 	// NotBefore and NotAfter are the validity period.
 	NotBefore, NotAfter time.Time
-	// Random is the source of the serial number. It defaults to crypto/rand, which keys and signatures always use.
+	// Random is the source of the serial number. It defaults to crypto/rand. Keys and signatures always use crypto/rand.
 	Random io.Reader
 }
 
@@ -53,14 +53,15 @@ func (ca KeyPair) IssueServing(config CertificateConfig) (KeyPair, error) {
 	return generateKeyPair(config.Name, ca.certifier(template, config.Random))
 }
 
-// IssueClient generates a key and a Kubernetes client certificate, with name as the common name and groups as the
-// organizations. The certificate expires after life, or with the CA if that is sooner. It writes no files.
-func (ca KeyPair) IssueClient(name string, groups []string, life time.Duration) (KeyPair, error) {
+// IssueClient generates a key and a Kubernetes client certificate. The user name becomes the common name, and the groups become
+// the organizations. The certificate expires after the given lifetime, or when the CA expires if that is sooner. IssueClient
+// writes no files.
+func (ca KeyPair) IssueClient(name string, groups []string, lifetime time.Duration) (KeyPair, error) {
 	if name == "" {
 		return KeyPair{}, errors.New("a client certificate needs a name")
 	}
 	now := time.Now()
-	template := leafTemplate(pkix.Name{CommonName: name, Organization: groups}, x509.ExtKeyUsageClientAuth, now.Add(-certgen.Backdate), now.Add(life))
+	template := leafTemplate(pkix.Name{CommonName: name, Organization: groups}, x509.ExtKeyUsageClientAuth, now.Add(-certgen.Backdate), now.Add(lifetime))
 	return generateKeyPair(name, ca.certifier(template, nil))
 }
 
@@ -74,7 +75,6 @@ func leafTemplate(subject pkix.Name, usage x509.ExtKeyUsage, notBefore, notAfter
 	}
 }
 
-// certifier creates the certificate for a key.
 type certifier func(key crypto.Signer) (*x509.Certificate, error)
 
 func selfSigner(config certgen.RootConfig) certifier {

@@ -18,29 +18,29 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// commonName is the name of an extra cluster entry and context in the kubeconfig. The name is the same for every server, so
+// fixedContextName is the name of an extra cluster entry and context in the kubeconfig. The name is the same for every server, so
 // scripts can rely on it.
-const commonName = "pinnace"
+const fixedContextName = "pinnace"
 
-// WriteKubeconfig writes an admin kubeconfig for the server at an https URL, replacing any existing file. The file
-// embeds the certificates and the key, and has mode 0600. trusted are PEM certificates to trust in addition to the
-// bundle's CA, such as a user-provided serving certificate.
-func (b *Bundle) WriteKubeconfig(path, serverURL string, trusted ...[]byte) error {
+// WriteKubeconfig writes an admin kubeconfig for the server at an https URL, replacing any existing file. The file embeds the
+// certificates and the key, and has mode 0600. extraCerts holds PEM certificates to trust in addition to the bundle's CA, such as
+// a user-provided serving certificate.
+func (b *Bundle) WriteKubeconfig(path, serverURL string, extraCerts ...[]byte) error {
 	if err := validateServer(serverURL); err != nil {
 		return fmt.Errorf("kubeconfig %s: server %q: %w", path, serverURL, err)
 	}
-	authorities := bytes.Join(append([][]byte{b.CA.CertPEM}, trusted...), []byte("\n"))
+	authorities := bytes.Join(append([][]byte{b.CA.CertPEM}, extraCerts...), []byte("\n"))
 	name := userfile.ClusterName(serverURL, b.CA.CertPEM, currentContext(path))
 	cluster := clientcmdv1.Cluster{Server: serverURL, CertificateAuthorityData: authorities}
 	user := clientcmdv1.AuthInfo{ClientCertificateData: b.Admin.CertPEM, ClientKeyData: b.Admin.KeyPEM}
 	content, err := yaml.Marshal(clientcmdv1.Config{
 		APIVersion: clientcmdv1.SchemeGroupVersion.String(),
 		Kind:       "Config",
-		Clusters:   []clientcmdv1.NamedCluster{{Name: name, Cluster: cluster}, {Name: commonName, Cluster: cluster}},
+		Clusters:   []clientcmdv1.NamedCluster{{Name: name, Cluster: cluster}, {Name: fixedContextName, Cluster: cluster}},
 		AuthInfos:  []clientcmdv1.NamedAuthInfo{{Name: adminName + "@" + name, AuthInfo: user}, {Name: adminName, AuthInfo: user}},
 		Contexts: []clientcmdv1.NamedContext{
 			{Name: name, Context: clientcmdv1.Context{Cluster: name, AuthInfo: adminName + "@" + name}},
-			{Name: commonName, Context: clientcmdv1.Context{Cluster: commonName, AuthInfo: adminName}},
+			{Name: fixedContextName, Context: clientcmdv1.Context{Cluster: fixedContextName, AuthInfo: adminName}},
 		},
 		CurrentContext: name,
 	})
@@ -56,7 +56,6 @@ func (b *Bundle) WriteKubeconfig(path, serverURL string, trusted ...[]byte) erro
 	return realEnv(clock.RealClock{}).write(path, content, keyMode)
 }
 
-// currentContext returns the current context of a kubeconfig, or "" if there is no readable one.
 func currentContext(path string) string {
 	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() {
 		return ""

@@ -12,8 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
-// servingSwitchLead is how long before a CA key is retired that the serving certificate is reissued with a newer CA key. It must
-// be longer than the interval between renewal checks.
+// servingSwitchLead sets when the serving certificate is reissued with a newer CA key: this long before the old key is retired.
+// It must be longer than the interval between renewal checks.
 const servingSwitchLead = 24 * time.Hour
 
 // withoutRotationRoots removes the roots that a rotation has added to ca.crt.
@@ -38,12 +38,12 @@ func (s *store) servingIssuer(ca pair) (pair, error) {
 	return ca, err
 }
 
-// loadLeaf is like load, but treats the certificate and key as missing if a different key of the same CA signed the certificate.
-// The leaf then gets a new key too, because the CA may have been rotated after the directory leaked. Only the certificate is
-// checked, and it is written last, so an interrupted replacement is repeated on the next run.
+// loadLeaf is like store.load, but treats the certificate and key as missing if a different key of the same CA signed the
+// certificate. The leaf then gets a new key too, because the CA may have been rotated in response to a leak of this directory.
+// The check looks only at the certificate, which is written last, so the next run repeats an interrupted replacement.
 func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	files := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
-	content, _ := readFile(files.certFile) // load reports all errors
+	content, _ := readFile(files.certFile) // errors are reported by s.load below
 	certificates, err := decodeCertificates(content)
 	if err == nil && len(certificates) == 1 && isOwnIssuer(certificates[0], ca) && certificates[0].CheckSignatureFrom(ca) != nil {
 		return files, nil
@@ -51,7 +51,8 @@ func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	return s.load(name)
 }
 
-// isOwnIssuer reports whether a certificate is safe to replace: its issuer is ca, or another key of Pinnace's generated CA.
+// isOwnIssuer reports whether a certificate is safe to replace. That is the case if it was issued by the given CA, or by another
+// key of the CA that Pinnace generated.
 func isOwnIssuer(certificate, ca *x509.Certificate) bool {
 	const authority = "pinnace"
 	return certificate.Issuer.String() == ca.Subject.String() ||

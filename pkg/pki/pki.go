@@ -69,7 +69,6 @@ func (c Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// nameErrors validates a DNS name, which may be a wildcard.
 func nameErrors(name string) []string {
 	if strings.HasPrefix(name, "*.") {
 		return validation.IsWildcardDNS1123Subdomain(name)
@@ -95,7 +94,7 @@ type Bundle struct {
 	ServingCertFile, ServingKeyFile string
 	AdminCertFile, AdminKeyFile     string
 
-	// CA signs Serving and Admin. Clients verify the server with it, and the server verifies client certificates with it.
+	// CA signs the serving and admin certificates. Clients use it to verify the server, and the server uses it to verify clients.
 	CA KeyPair
 	// Serving is the server's TLS certificate.
 	Serving KeyPair
@@ -103,7 +102,6 @@ type Bundle struct {
 	Admin KeyPair
 }
 
-// pair is a key pair and its files.
 type pair struct {
 	KeyPair
 	certFile, keyFile string
@@ -162,7 +160,6 @@ func ensure(ctx context.Context, config Config, env env) (_ *Bundle, err error) 
 	}, nil
 }
 
-// subjectAlternativeNames returns the serving certificate's DNS names and IP addresses, sorted and deduplicated.
 func subjectAlternativeNames(config Config, env env) ([]string, []net.IP) {
 	names := append([]string{"localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"}, config.Names...)
 	// Skip a host name that is unavailable or invalid; clients can use the other names.
@@ -184,7 +181,6 @@ func subjectAlternativeNames(config Config, env env) ([]string, []net.IP) {
 	return slices.Compact(names), slices.CompactFunc(ips, net.IP.Equal)
 }
 
-// ensureCA loads the CA, or generates it if there is none.
 func (s *store) ensureCA() (pair, error) {
 	found, err := s.loadCA()
 	if err != nil || found.Certificate != nil {
@@ -236,7 +232,6 @@ func (s *store) loadAuthority() (pair, error) {
 	return found, nil
 }
 
-// leaf describes the desired serving or admin certificate.
 type leaf struct {
 	file    string // the file name without its extension
 	subject pkix.Name
@@ -245,7 +240,6 @@ type leaf struct {
 	ips     []net.IP
 }
 
-// ensureLeaf loads a serving or admin certificate, and reissues it if it is missing or out of date.
 func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 	found, err := s.loadLeaf(want.file, ca.Certificate)
 	if err != nil {
@@ -266,13 +260,13 @@ func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 	return s.issue(found, ca.certifier(template, s.env.random))
 }
 
-// isCurrent reports whether cert needs no renewal: ca signed it, it matches want, and more than a third of its lifetime
-// remains.
+// isCurrent reports whether cert needs no renewal: the CA signed it, it matches the desired leaf, and more than a third of its
+// lifetime remains.
 func (s *store) isCurrent(ca pair, cert *x509.Certificate, want leaf) bool {
 	now := s.env.now()
 	left, life := cert.NotAfter.Sub(now), cert.NotAfter.Sub(cert.NotBefore)
 	return cert.CheckSignatureFrom(ca.Certificate) == nil &&
-		bytes.Equal(cert.RawIssuer, ca.Certificate.RawSubject) && // clients match the issuer byte for byte, and a name has several encodings
+		bytes.Equal(cert.RawIssuer, ca.Certificate.RawSubject) && // a name has several encodings, and clients compare the raw bytes
 		cert.Subject.String() == want.subject.String() &&
 		slices.Equal(cert.ExtKeyUsage, []x509.ExtKeyUsage{want.usage}) &&
 		slices.Equal(cert.DNSNames, want.names) &&
@@ -307,7 +301,6 @@ func (s *store) issue(found pair, certify certifier) (_ pair, err error) {
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// firstExisting returns the path of the first named file that exists, or "".
 func (s *store) firstExisting(names ...string) string {
 	for _, name := range names {
 		if path := filepath.Join(s.dir, name); datadir.Exists(path) {

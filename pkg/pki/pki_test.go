@@ -45,7 +45,6 @@ import (
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// fixture is a certificate directory with a fake clock and host name.
 type fixture struct {
 	config Config
 	clock  *testclock.FakePassiveClock
@@ -107,23 +106,23 @@ func TestEnsureCreatesAllFiles(t *testing.T) {
 			DNSNames: cert.DNSNames, IPAddresses: cert.IPAddresses,
 		}
 		if diff := cmp.Diff(tt.want, got); diff != "" {
-			t.Errorf("%s: %s", name, diff)
+			t.Errorf("%s differs (-want +got):\n%s", name, diff)
 		}
 		if want := start.Add(-5 * time.Minute); !cert.NotBefore.Equal(want) {
 			t.Errorf("%s: valid from %s, want %s", name, cert.NotBefore, want)
 		}
 		if bits := cert.SerialNumber.BitLen(); cert.SerialNumber.Sign() <= 0 || bits < 64 || bits > 128 {
-			t.Errorf("%s: serial number %s", name, cert.SerialNumber)
+			t.Errorf("%s: got serial number %s, want a positive number of 64 to 128 bits", name, cert.SerialNumber)
 		}
 		if !cert.BasicConstraintsValid || len(cert.SubjectKeyId) != 20 {
-			t.Errorf("%s: basic constraints %t, subject key identifier %x", name, cert.BasicConstraintsValid, cert.SubjectKeyId)
+			t.Errorf("%s: got basic constraints %t and subject key identifier %x, want true and 20 bytes", name, cert.BasicConstraintsValid, cert.SubjectKeyId)
 		}
 		if name != "ca" && !bytes.Equal(cert.AuthorityKeyId, bundle.CA.Certificate.SubjectKeyId) {
 			t.Errorf("%s: authority key identifier %x, want %x", name, cert.AuthorityKeyId, bundle.CA.Certificate.SubjectKeyId)
 		}
 		if key, ok := tt.pair.Key.(*ecdsa.PrivateKey); !ok || !bytes.HasPrefix(tt.pair.KeyPEM, []byte("-----BEGIN EC PRIVATE KEY")) ||
 			key.Curve != elliptic.P256() || !key.PublicKey.Equal(cert.PublicKey) {
-			t.Errorf("%s: key %T", name, tt.pair.Key)
+			t.Errorf("%s: got a %T, want the certificate's P-256 key", name, tt.pair.Key)
 		}
 		for file, want := range map[string]struct {
 			path    string
@@ -137,19 +136,19 @@ func TestEnsureCreatesAllFiles(t *testing.T) {
 			info, statErr := os.Stat(f.path(file))
 			require.NoError(t, errors.Join(err, statErr))
 			if want.path != f.path(file) || !bytes.Equal(content, want.content) || info.Mode() != want.mode {
-				t.Errorf("%s: path %s, mode %s, content\n%s", file, want.path, info.Mode(), content)
+				t.Errorf("%s: unexpected path, mode or content: %s, %s\n%s", file, want.path, info.Mode(), content)
 			}
 		}
 	}
 	info, err := os.Stat(f.config.Dir)
 	require.NoError(t, err)
 	if info.Mode().Perm() != 0o700 {
-		t.Errorf("directory: %s", info.Mode())
+		t.Errorf("got directory mode %s, want 0700", info.Mode())
 	}
 	entries, err := os.ReadDir(f.config.Dir)
 	require.NoError(t, err)
 	if len(entries) != 7 {
-		t.Errorf("files: %v", entries)
+		t.Errorf("got files %v, want 7 files", entries)
 	}
 	verify(t, bundle)
 	t.Run("openssl", func(t *testing.T) { verifyWithOpenSSL(t, f) })
@@ -177,18 +176,17 @@ func verify(t *testing.T, b *Bundle) {
 	for _, name := range []string{"localhost", "kubernetes.default.svc", "host.example.com", "a.example.com", "127.0.0.1", "::1", "192.0.2.1"} {
 		options := x509.VerifyOptions{Roots: roots, CurrentTime: start, DNSName: name, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
 		if _, err := b.Serving.Certificate.Verify(options); err != nil {
-			t.Errorf("serving %s: %v", name, err)
+			t.Errorf("verifying the serving certificate for %s: %v", name, err)
 		}
 	}
 	for usage, ok := range map[x509.ExtKeyUsage]bool{x509.ExtKeyUsageClientAuth: true, x509.ExtKeyUsageServerAuth: false} {
 		_, err := b.Admin.Certificate.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: start, KeyUsages: []x509.ExtKeyUsage{usage}})
 		if (err == nil) != ok {
-			t.Errorf("admin for usage %v: %v", usage, err)
+			t.Errorf("unexpected result of verifying the admin certificate for usage %v: %v", usage, err)
 		}
 	}
 }
 
-// verifyWithOpenSSL verifies the certificates with an independent implementation, if OpenSSL is installed.
 func verifyWithOpenSSL(t *testing.T, f *fixture) {
 	t.Helper()
 	openssl, err := exec.LookPath("openssl")
@@ -209,8 +207,8 @@ func verifyWithOpenSSL(t *testing.T, f *fixture) {
 	}
 }
 
-// changed names the files that differ between two bundles.
-func changed(before, after *Bundle) []string {
+// changedFiles returns the names of the files that differ between two bundles.
+func changedFiles(before, after *Bundle) []string {
 	names := []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}
 	var got []string
 	b, a := pems(before), pems(after)
@@ -261,14 +259,14 @@ func TestEnsureRenews(t *testing.T) {
 			before := f.ensure(t)
 			tt.change(t, f)
 			after := f.ensure(t)
-			if diff := cmp.Diff(tt.want, changed(before, after)); diff != "" {
+			if diff := cmp.Diff(tt.want, changedFiles(before, after)); diff != "" {
 				t.Error(diff)
 			}
 			roots := x509.NewCertPool()
 			roots.AddCert(after.CA.Certificate)
 			for _, pair := range []KeyPair{after.Serving, after.Admin} {
 				if _, err := pair.Certificate.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: f.clock.Now(), KeyUsages: pair.Certificate.ExtKeyUsage}); err != nil {
-					t.Errorf("%s: %v", pair.Certificate.Subject, err)
+					t.Errorf("verifying %s: %v", pair.Certificate.Subject, err)
 				}
 			}
 			for path, mode := range map[string]os.FileMode{f.path("admin.key"): 0o600, f.config.Dir: 0o700} {
@@ -279,7 +277,7 @@ func TestEnsureRenews(t *testing.T) {
 			if _, err := os.Stat(f.path(".tmp-1")); err == nil {
 				t.Error("the leftover temporary file was not removed")
 			}
-			if diff := cmp.Diff([]string(nil), changed(after, f.ensure(t))); diff != "" {
+			if diff := cmp.Diff([]string(nil), changedFiles(after, f.ensure(t))); diff != "" {
 				t.Errorf("the next run changes something again: %s", diff)
 			}
 		})
@@ -290,7 +288,7 @@ func TestEnsureRenews(t *testing.T) {
 func opensslCA(t *testing.T, f *fixture) {
 	openssl := exec.CommandContext(t.Context(), "openssl", "req", "-x509", "-key", f.path("ca.key"), "-subj", "/CN="+caName, "-days", "3650", "-out", f.path("ca.crt"))
 	if out, err := openssl.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+		t.Fatalf("running openssl: %v: %s", err, out)
 	}
 	f.clock.SetTime(time.Now())
 }
@@ -302,7 +300,6 @@ func removeAll(t *testing.T, f *fixture, names ...string) {
 	}
 }
 
-// otherAdmin replaces admin.crt with a certificate for another user.
 func otherAdmin(t *testing.T, f *fixture) {
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
 	require.NoError(t, err)
@@ -315,7 +312,7 @@ func otherAdmin(t *testing.T, f *fixture) {
 	require.NoError(t, errors.Join(err, store.close()))
 }
 
-// pkcs8Key writes the serving key in the form that openssl genpkey writes.
+// pkcs8Key rewrites the serving key in PKCS #8 format, which "openssl genpkey" uses.
 func pkcs8Key(t *testing.T, f *fixture) {
 	content, err := os.ReadFile(f.path("serving.key"))
 	require.NoError(t, err)
@@ -354,7 +351,7 @@ func TestEnsureAfterAKill(t *testing.T) {
 				return atomicfile.Write(path, content, mode)
 			}
 			if _, err := ensure(t.Context(), f.config, f.env); !errors.Is(err, killed) {
-				t.Fatalf("error: %v", err)
+				t.Fatalf("got error %v, want the injected error", err)
 			}
 			if diff := cmp.Diff(files[:n], order); diff != "" {
 				t.Error(diff)
@@ -441,20 +438,19 @@ IPs: "?01" is not an address`},
 			f := newFixture(t)
 			f.ensure(t)
 			tt.change(t, f)
-			before := snapshot(t, f.config.Dir)
+			before := readAllFiles(t, f.config.Dir)
 			_, err := ensure(t.Context(), f.config, f.env)
 			if want := strings.ReplaceAll(tt.want, "DIR", f.config.Dir); err == nil || err.Error() != want {
 				t.Errorf("error:\n%v\nwant:\n%s", err, want)
 			}
-			if diff := cmp.Diff(before, snapshot(t, f.config.Dir)); diff != "" {
+			if diff := cmp.Diff(before, readAllFiles(t, f.config.Dir)); diff != "" {
 				t.Errorf("files were changed: %s", diff)
 			}
 		})
 	}
 }
 
-// snapshot reads all files of a directory.
-func snapshot(t *testing.T, dir string) map[string]string {
+func readAllFiles(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
 	entries, _ := os.ReadDir(dir) // the directory may not exist
@@ -490,7 +486,6 @@ func foreign(name string) func(*testing.T, *fixture) {
 	}
 }
 
-// rsaKey replaces admin.key with an RSA key, and removes admin.crt.
 func rsaKey(t *testing.T, f *fixture) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	require.NoError(t, err)
@@ -516,7 +511,7 @@ func TestEnsureRejectsFilesOfAnotherUser(t *testing.T) {
 			f := newFixture(t)
 			f.ensure(t)
 			require.NoError(t, os.Chown(f.path(name), nobody, nobody))
-			before := snapshot(t, f.config.Dir)
+			before := readAllFiles(t, f.config.Dir)
 			_, err := ensure(t.Context(), f.config, f.env)
 			want := strings.ReplaceAll(what, "DIR", f.config.Dir) +
 				" belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner"
@@ -526,7 +521,7 @@ func TestEnsureRejectsFilesOfAnotherUser(t *testing.T) {
 			if _, err := LoadCA(f.config.Dir); err == nil || err.Error() != want {
 				t.Errorf("LoadCA returned:\n%v\nwant:\n%s", err, want)
 			}
-			if diff := cmp.Diff(before, snapshot(t, f.config.Dir)); diff != "" {
+			if diff := cmp.Diff(before, readAllFiles(t, f.config.Dir)); diff != "" {
 				t.Errorf("files were changed: %s", diff)
 			}
 			require.NoError(t, os.Chown(f.path(name), os.Geteuid(), os.Getegid()))
@@ -550,7 +545,7 @@ func TestEnsureRejectsSymlinkOfAnotherUser(t *testing.T) {
 	if want := "the link " + f.config.Dir + " belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner"; err == nil || err.Error() != want {
 		t.Errorf("error:\n%v\nwant:\n%s", err, want)
 	}
-	if info, err := os.Stat(victim); err != nil || info.Mode().Perm() != 0o755 || len(snapshot(t, victim)) > 0 {
+	if info, err := os.Stat(victim); err != nil || info.Mode().Perm() != 0o755 || len(readAllFiles(t, victim)) > 0 {
 		t.Errorf("the symlink's target was changed: %v %v", info.Mode(), err)
 	}
 }
@@ -585,7 +580,7 @@ func TestDecodeKey(t *testing.T) {
 		}
 	}
 	if _, err := decodeCertificates(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte("x")})); err == nil {
-		t.Error("a damaged certificate was read")
+		t.Error("decoding a damaged certificate succeeded, want an error")
 	}
 }
 
@@ -637,13 +632,13 @@ func TestEnsureFailures(t *testing.T) {
 			if want := strings.ReplaceAll(tt.want, "DIR", f.config.Dir); err == nil || err.Error() != want {
 				t.Errorf("error:\n%v\nwant:\n%s", err, want)
 			}
-			for file := range snapshot(t, f.config.Dir) {
+			for file := range readAllFiles(t, f.config.Dir) {
 				if strings.HasPrefix(file, ".tmp") {
-					t.Errorf("%s is left", file)
+					t.Errorf("temporary file %s was not removed", file)
 				}
 			}
 			f.env = newFixture(t).env
-			f.ensure(t) // the next run recovers
+			f.ensure(t)
 		})
 	}
 }
@@ -706,7 +701,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	info, err := os.Stat(path)
 	require.NoError(t, err)
 	if info.Mode().Perm() != 0o600 {
-		t.Errorf("mode %s", info.Mode())
+		t.Errorf("got mode %s, want 0600", info.Mode())
 	}
 	// An unchanged kubeconfig is not rewritten, so a full disk does not cause a failure.
 	require.NoError(t, bundle.WriteKubeconfig(path, server.URL))
@@ -731,7 +726,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	raw, err := clientcmd.LoadFromFile(path)
 	require.NoError(t, err)
 	if !strings.HasPrefix(raw.CurrentContext, "pinnace-127-0-0-1-") || raw.Clusters["pinnace"] == nil || raw.AuthInfos["kubernetes-admin"] == nil || raw.Contexts["pinnace"] == nil {
-		t.Errorf("kubeconfig: %+v", raw)
+		t.Errorf("got kubeconfig %+v, want the pinnace cluster and contexts and the admin user", raw)
 	}
 }
 

@@ -26,9 +26,9 @@ type AuthorityConfig struct {
 	Clock clock.PassiveClock
 }
 
-// EnsureAuthority loads the CA in a directory, or generates one that is valid for 10 years, by the rules in the package comment.
-// It differs from Ensure in two ways: the CA allows one level of intermediate CAs, and the caller must check whether the CA has
-// expired. If only ca.key exists, a new certificate is issued for it, which renews the CA without changing its key.
+// EnsureAuthority loads the CA in a directory, or generates one that is valid for 10 years. It follows the rules in the package
+// comment, but differs from Ensure in two ways: the CA allows one level of intermediate CAs, and the caller must check whether
+// the CA has expired. If only ca.key exists, a new certificate is issued for it, which renews the CA without changing its key.
 func EnsureAuthority(ctx context.Context, config AuthorityConfig) (_ KeyPair, err error) {
 	if config.Dir == "" || config.Name == "" {
 		return KeyPair{}, errors.New("a CA needs a directory and a name")

@@ -56,12 +56,12 @@ func TestEnsureAuthority(t *testing.T) {
 	// An expired CA is returned unchanged; the caller must check the expiry.
 	clock.SetTime(ca.Certificate.NotAfter)
 	if again, err := EnsureAuthority(t.Context(), config); err != nil || !again.Certificate.Equal(ca.Certificate) {
-		t.Errorf("loading an expired CA: %v, %v", again.Certificate, err)
+		t.Errorf("loading an expired CA returned %v and error %v, want the same certificate", again.Certificate, err)
 	}
 	// If ca.crt is removed, the same key gets a new certificate.
 	require.NoError(t, os.Remove(filepath.Join(config.Dir, "ca.crt")))
 	if again, err := EnsureAuthority(t.Context(), config); err != nil || string(again.KeyPEM) != string(ca.KeyPEM) || !again.Certificate.NotAfter.After(ca.Certificate.NotAfter) {
-		t.Errorf("after a renewal: %v, %v", again.Certificate, err)
+		t.Errorf("renewal returned %v and error %v, want the same key and a later expiration", again.Certificate, err)
 	}
 }
 

@@ -34,16 +34,15 @@ const (
 	lockTimeout = 10 * time.Second
 )
 
-// store is the locked certificate directory.
 type store struct {
 	dir  string
 	env  env
 	lock *os.File
-	// exposed lists the private key files that other users could access.
-	exposed []string
+	// exposedKeys lists the private key files that other users could access.
+	exposedKeys []string
 }
 
-// openStore creates and locks the directory, waiting if another process holds the lock. close unlocks it.
+// openStore creates and locks the directory, waiting if another process holds the lock. Call store.close to unlock it.
 func openStore(ctx context.Context, dir string, env env) (*store, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -66,7 +65,6 @@ func openStore(ctx context.Context, dir string, env env) (*store, error) {
 	return s, s.removeTempFiles()
 }
 
-// flock locks a file, and logs if it has to wait for another process.
 func flock(ctx context.Context, file *os.File, timeout time.Duration) error {
 	err := datadir.Flock(ctx, file, timeout, func() {
 		klog.FromContext(ctx).Error(nil, "Waiting for another process to unlock the certificate directory", "file", file.Name())
@@ -105,8 +103,8 @@ func restrictDir(dir string) error {
 	return nil
 }
 
-// checkOwner returns an error if a file belongs to another user, who could have planted a CA and issued any certificate with
-// it.
+// checkOwner returns an error if a file belongs to another user. That user could have planted a CA, and could then issue any
+// certificate.
 func checkOwner(what string, info fs.FileInfo) error {
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok && int(stat.Uid) != os.Geteuid() {
 		return fmt.Errorf("%s belongs to user %d, but this process runs as user %d: run it as that user, or change the owner",
@@ -149,11 +147,10 @@ func removeTempFiles(dir, prefix string) error {
 
 func (s *store) close() error { return s.lock.Close() }
 
-// logExposedKeys logs the private key files that other users could have read.
 func (s *store) logExposedKeys(ctx context.Context) {
-	if len(s.exposed) > 0 {
+	if len(s.exposedKeys) > 0 {
 		klog.FromContext(ctx).Error(nil, "Restricted private keys that other users could access; if they may have leaked, remove them and their certificates to regenerate them",
-			"files", s.exposed)
+			"files", s.exposedKeys)
 	}
 }
 
@@ -212,11 +209,11 @@ func (s *store) load(name string) (pair, error) {
 	return found, nil
 }
 
-// restrictKey restricts a private key file to mode 0600, and records it in exposed if it was more permissive.
+// restrictKey restricts a private key file to mode 0600. If the mode was more permissive, it adds the file to s.exposedKeys.
 func (s *store) restrictKey(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && info.Mode().Perm()&^keyMode != 0 {
-		s.exposed = append(s.exposed, path)
+		s.exposedKeys = append(s.exposedKeys, path)
 		err = os.Chmod(path, keyMode)
 	}
 	if err != nil {

@@ -54,7 +54,7 @@ func TestResourcesAreWellFormed(t *testing.T) {
 	s := newScheme(t)
 	forEachResource(t, func(t *testing.T, r servedResource) {
 		if r.Singular != strings.ToLower(r.Kind) || r.Plural != strings.ToLower(r.Plural) {
-			t.Errorf("names of %s are %s and %s", r.Kind, r.Singular, r.Plural)
+			t.Errorf("%s has singular %s and plural %s, want the lowercase kind and a lowercase plural", r.Kind, r.Singular, r.Plural)
 		}
 		if !slices.IsSorted(r.Verbs) || len(r.Verbs) == 0 {
 			t.Errorf("verbs = %v, want a non-empty sorted list", r.Verbs)
@@ -96,7 +96,7 @@ func TestResourcesAreWellFormed(t *testing.T) {
 	})
 }
 
-// options is a generic.RESTOptionsGetter that returns stub storage and err.
+// options is a generic.RESTOptionsGetter that returns stub storage and the error in its err field.
 type options struct {
 	err error
 }
@@ -118,7 +118,7 @@ type stubStorage struct {
 	storage.Interface
 }
 
-// deps returns the dependencies of a group's storage. Its RESTOptions fail with err, if that is not nil.
+// deps returns the dependencies of a group's storage. If err is not nil, the RESTOptions getter fails with that error.
 func deps(t *testing.T, group registry.Group, err error) registry.Deps {
 	t.Helper()
 	return registry.Deps{
@@ -162,7 +162,6 @@ func TestStorageHasEveryDeclaredEndpoint(t *testing.T) {
 	}
 }
 
-// checkNames checks the names and scope that an endpoint reports to discovery.
 func checkNames(t *testing.T, endpoint rest.Storage, singular string, shortNames, categories []string, namespaced bool) {
 	t.Helper()
 	if got := endpoint.(rest.SingularNameProvider).GetSingularName(); got != singular {

@@ -52,14 +52,12 @@ import (
 
 const objectsPerResource = 150
 
-// servedResource is a resource with its served version and its hub version.
 type servedResource struct {
 	resource.Resource
 	gv  schema.GroupVersion
 	hub schema.GroupVersion
 }
 
-// forEachResource runs body as a parallel subtest for each served resource.
 func forEachResource(t *testing.T, body func(*testing.T, servedResource)) {
 	t.Helper()
 	for _, group := range registry.Groups() {
@@ -73,11 +71,10 @@ func forEachResource(t *testing.T, body func(*testing.T, servedResource)) {
 	}
 }
 
-// upstream reports whether kube-apiserver serves the group. It asks client-go's scheme, because legacyscheme has only
-// the groups that this file imports.
+// upstream reports whether kube-apiserver serves the group. It uses client-go's scheme, because legacyscheme has only the groups
+// that this file imports.
 func (r servedResource) upstream() bool { return clientscheme.Scheme.IsGroupRegistered(r.gv.Group) }
 
-// mediaTypes returns the encodings that the resource supports.
 func (r servedResource) mediaTypes() []string {
 	types := []string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeCBOR}
 	if r.Protobuf() {
@@ -124,7 +121,7 @@ func (r servedResource) external(t *testing.T, seed int64) runtime.Object {
 	return obj
 }
 
-// random returns a random object like the external method does, but normalized and converted to the hub type.
+// random is like servedResource.external, but normalizes the object and converts it to the hub type.
 func (r servedResource) random(t *testing.T, seed int64) runtime.Object {
 	t.Helper()
 	obj := r.external(t, seed)
@@ -168,7 +165,7 @@ func TestRoundTrip(t *testing.T) {
 						t.Fatalf("seed %d: could not decode %s of a %s: %v", seed, mediaType, who, err)
 					}
 					if *gvk != r.gv.WithKind(r.Kind) {
-						t.Errorf("seed %d: type in %s is %s", seed, mediaType, gvk)
+						t.Errorf("seed %d: %s decoded as %s, want the served kind", seed, mediaType, gvk)
 					}
 					if !apiequality.Semantic.DeepEqual(want, got) {
 						t.Fatalf("seed %d: %s of a %s (-want +got):\n%s", seed, mediaType, who, cmp.Diff(want, got))
@@ -210,7 +207,6 @@ func TestRoundTripOfLists(t *testing.T) {
 	})
 }
 
-// storageCodec returns the protobuf storage codec that codecs provides for a resource.
 func storageCodec(t *testing.T, r servedResource, codecs serializer.CodecFactory) runtime.Codec {
 	t.Helper()
 	codec, _, err := serverstorage.NewStorageCodec(serverstorage.StorageCodecConfig{
@@ -301,12 +297,11 @@ func TestDecodedLikeKubeAPIServer(t *testing.T) {
 		}
 		// The comparison is meaningful only if most objects decode.
 		if refused > objectsPerResource/2 {
-			t.Errorf("%d of %d objects were refused", refused, objectsPerResource)
+			t.Errorf("%d of %d objects were refused, want at most half", refused, objectsPerResource)
 		}
 	})
 }
 
-// decodeAndEncode decodes a request body and returns the JSON and protobuf encodings of the result.
 func decodeAndEncode(t *testing.T, r servedResource, negotiated runtime.NegotiatedSerializer, body []byte) (map[string]any, error) {
 	t.Helper()
 	obj, _, err := negotiated.DecoderToVersion(info(t, negotiated, runtime.ContentTypeJSON).Serializer, r.hub).Decode(body, nil, nil)
@@ -327,7 +322,6 @@ func decodeAndEncode(t *testing.T, r servedResource, negotiated runtime.Negotiat
 	return out, nil
 }
 
-// partialBody returns the JSON of a random object with some fields removed.
 func partialBody(t *testing.T, r servedResource, seed int64) []byte {
 	t.Helper()
 	data, err := runtime.Encode(legacyscheme.Codecs.LegacyCodec(r.gv), r.external(t, seed))

@@ -79,7 +79,7 @@ func load(t *testing.T, g generator, c chain, policy signers.Signer) (*signing.S
 	return signing.New(t.Context(), config, signing.Options{})
 }
 
-// issueAndCheck requests a certificate for r, checks it and returns it. It returns nil if the signer refuses the request.
+// issueAndCheck requests a certificate, checks it and returns it. It returns nil if the signer refuses the request.
 func issueAndCheck(t *testing.T, signer *signing.Signer, c chain, policy signers.Signer, r request) *x509.Certificate {
 	result, err := signer.Issue(r.csr())
 	if refusal, ok := errors.AsType[*signing.Refusal](err); ok && refusal.Reason != "" && refusal.Message != "" {

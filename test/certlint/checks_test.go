@@ -23,7 +23,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// names are the expected names of a certificate. They are derived from the generator's choices, without Pinnace's parsers.
+// names holds the expected names of a certificate. They are derived from the generator's choices, without using Pinnace's
+// parsers.
 type names struct {
 	subject [][]string
 	sans    []san

@@ -29,7 +29,7 @@ func subset[T any](g generator, percent int, values ...T) []T {
 	return slices.DeleteFunc(slices.Clone(values), func(T) bool { return !g.chance(percent) })
 }
 
-// must returns value, or panics on error. Use it only for steps that cannot fail unless the test itself is wrong.
+// must panics if err is not nil. Use it only for steps that cannot fail unless the test itself is wrong.
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
@@ -37,7 +37,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// keys returns one key of each type for four levels: the first three are for CAs, and the last is for leaf certificates.
+// keys returns four key sets, each with one key of every type. The first three sets are for CAs, and the last is for leaves.
 var keys = sync.OnceValue(func() (levels [4][]crypto.Signer) {
 	for i := range levels {
 		levels[i] = []crypto.Signer{must(rsa.GenerateKey(cryptorand.Reader, 2048)), ed25519.NewKeyFromSeed(slices.Repeat([]byte{byte(i)}, ed25519.SeedSize))}

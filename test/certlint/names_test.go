@@ -155,7 +155,6 @@ func (s san) der() []byte {
 	return tlv(0xa0, must(asn1.Marshal(oid(s.kind))), tlv(0xa0, tlv(asn1.TagUTF8String, []byte(s.value))))
 }
 
-// encodeSANs returns the value of the subjectAltName extension, or nil if sans is empty.
 func encodeSANs(sans []san) []byte {
 	if len(sans) == 0 {
 		return nil

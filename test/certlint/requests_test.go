@@ -17,7 +17,8 @@ import (
 
 const (
 	signerName = "example.com/generated"
-	// forbidden is a name that every policy rejects. If a certificate contains it, the name was hidden from the policy rules.
+	// forbidden is a name that every policy rejects. If a certificate contains it, the CSR managed to hide the name from the
+	// policy rules.
 	forbidden = "forbidden.test"
 	rule      = `!csr.subject.dn.contains('forbidden') &&
 		(csr.dnsNames + csr.uris + csr.emailAddresses).all(name, !name.contains('forbidden')) &&

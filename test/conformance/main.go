@@ -28,14 +28,12 @@ const (
 	nodes = 2
 )
 
-// suite is a set of upstream tests with the cluster that they need.
 type suite struct {
 	name string
-	// apiServerArgs turn the tested group off in kube-apiserver, so only Pinnace can answer.
+	// apiServerArgs disables the tested API group in kube-apiserver, so that only Pinnace can serve it.
 	apiServerArgs []string
-	// controllers is the --controllers flag to pass to kube-controller-manager.
-	controllers string
-	ginkgoArgs  []string
+	controllers   string
+	ginkgoArgs    []string
 }
 
 func suites() []suite {
@@ -114,7 +112,7 @@ func (s suite) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, server.Stop(context.WithoutCancel(ctx))) }()
-	// The garbage collector would take 30 s to discover a group that appears after it has started.
+	// Start kube-controller-manager last. Its garbage collector would take 30 s to discover an API group that appears later.
 	if err := cluster.StartControllerManager(ctx, s.controllers); err != nil {
 		return err
 	}

@@ -60,7 +60,6 @@ func verifyIssued(sh *shell, get, name, ca string) {
 	}
 }
 
-// signNative creates and approves a certificates.k8s.io CSR, verifies the issued certificate, and returns the CSR's name.
 func signNative(sh *shell, kubectl string) string {
 	name := createCSR(sh, kubectl, "certificates.k8s.io", clientSigner)
 	sh.run(kubectl + ` certificate approve ` + name)

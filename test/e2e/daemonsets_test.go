@@ -8,7 +8,6 @@ import (
 	"strings"
 )
 
-// Arguments for kubectl.
 const (
 	agent       = " daemonsets.apps.pinnace.dev/agent -n demo "
 	nativeAgent = " daemonsets.apps/agent -n demo "
@@ -21,7 +20,8 @@ const (
 // The agent's readiness probe succeeds only on openPort.
 const openPort, closedPort = 8443, 1
 
-// awaitAgent waits for pods with the given sorted versions, and for Pinnace to copy their status to the source DaemonSet.
+// awaitAgent waits until the agent's pods run the given versions, which must be sorted. It also waits for Pinnace to copy their
+// status to the source DaemonSet.
 func awaitAgent(sh *shell, versions string, ready, updated int) {
 	sh.Helper()
 	sh.eventually(`kubectl get`+agentPods+`--sort-by=.metadata.labels.version -o 'jsonpath={..metadata.labels.version}'`, versions)
@@ -77,7 +77,7 @@ func updateOnDelete(sh *shell) {
 }
 
 func drainNode(sh *shell) {
-	// etcd's disruption budget blocks the drain of the worker that has two members.
+	// etcd's PodDisruptionBudget would block draining a worker node that runs two etcd members.
 	node := "$CLUSTER-worker"
 	if strings.Count(sh.run(`kubectl get pods -n pinnace-system -o name --field-selector=spec.nodeName=`+node), "pinnace-etcd") > 1 {
 		node += "2"
@@ -107,7 +107,7 @@ func requireNativePermission(sh *shell) {
 	sh.expect(`kubectl get daemonsets.apps -n default -o name`, "")
 }
 
-// deleteWithPodHeld deletes the agent, and calls check while a finalizer holds its last pod.
+// deleteWithPodHeld deletes the agent DaemonSet. It calls the check function while a finalizer blocks deletion of the last pod.
 func deleteWithPodHeld(sh *shell, cascade string, check func()) {
 	pod := sh.run(`kubectl get` + agentPods + `-o name --field-selector=spec.nodeName=$CLUSTER-worker`)
 	sh.run(`kubectl patch -n demo ` + pod + ` --patch='metadata: {finalizers: [example.com/hold]}'`)

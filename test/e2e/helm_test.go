@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// workloads is a script whose output changes if a native DaemonSet or pod in demo is replaced or deleted.
+// workloads is a script whose output changes if a native DaemonSet or pod in the "demo" namespace is replaced or deleted.
 const workloads = `kubectl get daemonsets.apps,pods -n demo` + uids
 
 // keysAndData is a script whose output must not change during an upgrade or a reinstallation.
@@ -30,7 +30,8 @@ func installTakeoverChart(sh *shell) {
 	signTakeover(sh)
 }
 
-// installWithExternalEtcd redeploys the previous step's etcd outside Helm, and installs the chart with it as an external etcd.
+// installWithExternalEtcd redeploys the previous step's etcd outside Helm. It then installs the chart, configured to use that
+// etcd.
 func installWithExternalEtcd(sh *shell) {
 	sh.retry(`kubectl apply -f testdata/agent.yaml`)
 	stopChart(sh)

@@ -27,7 +27,6 @@ func backUpAndRestore(sh *shell) {
 	})
 }
 
-// restartNode restarts the node of a Pinnace pod, and waits until the namespace's pods are ready again.
 func restartNode(sh *shell, namespace string) {
 	pod := sh.run(`kubectl get pods -l app.kubernetes.io/name=pinnace -o 'jsonpath={.items[0].metadata.name}' -n ` + namespace)
 	get := `kubectl get --request-timeout=10s pod ` + pod + ` -n ` + namespace
@@ -67,8 +66,8 @@ func uninstallOverlay(overlay string) func(*shell) {
 	}
 }
 
-// checkUninstalled checks that no Pinnace objects remain. It also deletes namespaces, which a leftover APIService or finalizer
-// would block.
+// checkUninstalled checks that no Pinnace objects remain. It also deletes namespaces, because a leftover APIService or finalizer
+// would make that deletion hang.
 func checkUninstalled(sh *shell) {
 	sh.expect(`kubectl get apiservices,clusterroles,clusterrolebindings,roles,rolebindings -A -l app.kubernetes.io/name=pinnace -o name`, "")
 	sh.run(`kubectl create namespace empty; kubectl delete namespace empty demo --ignore-not-found`)

@@ -9,7 +9,6 @@ const (
 	requestDevice    = `pinnace certificate request --signer=` + deviceSigner + ` --approve `
 )
 
-// revokeStandalone runs the README's first example, and revokes the certificate.
 func revokeStandalone(sh *shell) {
 	sh.run(`pinnace_standalone certificate request web --dns=web.example.test --approve`)
 	sh.expect(`openssl verify -CAfile web-ca.crt -purpose sslserver -verify_hostname web.example.test web.crt`, "web.crt: OK")
@@ -48,7 +47,6 @@ func rotateCA(sh *shell) {
 	awaitRevoked(sh, "lost")
 }
 
-// downloadCRL fetches the CRL of the retiring key from the Service's plain HTTP port.
 func downloadCRL(sh *shell) {
 	key := sh.retry(`kubectl get ` + devicesAuthority + ` -o 'jsonpath={.status.keys[0].id}'`)
 	sh.retry(`kubectl get --raw /api/v1/namespaces/pinnace-system/services/pinnace:crl/proxy/` + key + `.crl > retiring.der`)

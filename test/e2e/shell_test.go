@@ -87,7 +87,8 @@ func (sh *shell) try(script string) (string, error) {
 	return strings.TrimSpace(stdout.String()), err
 }
 
-// announce logs the action that is about to start, and then periodically logs the elapsed time until done is called.
+// announce logs the action that is about to start. It then logs the elapsed time periodically, until the returned function is
+// called.
 func (sh *shell) announce(what string) (done func()) {
 	fmt.Fprintln(sh.Output(), time.Now().Format(time.TimeOnly), what)
 	started, stop := time.Now(), make(chan struct{})
@@ -104,7 +105,6 @@ func (sh *shell) announce(what string) (done func()) {
 	return func() { stop <- struct{}{} }
 }
 
-// run returns the output of a script that must succeed.
 func (sh *shell) run(script string) string {
 	sh.Helper()
 	defer sh.announce("$ " + script)()
@@ -128,14 +128,13 @@ func (sh *shell) expectError(script, want string) {
 	}
 }
 
-// retry repeats a script until it succeeds, and returns its output.
 func (sh *shell) retry(script string) string {
 	sh.Helper()
 	defer sh.announce("waiting for success of $ " + script)()
 	return sh.poll(script, func(string) bool { return true })
 }
 
-// eventually repeats a script until it succeeds and prints want.
+// eventually repeats a script until it succeeds and prints the expected output.
 func (sh *shell) eventually(script, want string) {
 	sh.Helper()
 	defer sh.announce(fmt.Sprintf("waiting for %q from $ %s", want, script))()
@@ -155,7 +154,7 @@ func (sh *shell) poll(script string, accept func(string) bool) string {
 	}
 }
 
-// preserves fails if an action changes the output of a script.
+// preserves fails the test if the script's output differs before and after the action.
 func (sh *shell) preserves(script string, action func()) {
 	sh.Helper()
 	before := sh.run(script)
@@ -168,7 +167,7 @@ func (sh *shell) preserves(script string, action func()) {
 	}
 }
 
-// docs returns the nth sh block, counted from 1, under a second-level heading of a page.
+// docs returns the nth "sh" code block under a second-level heading of a documentation page. The first block is number 1.
 func (sh *shell) docs(page, heading string, n int) string {
 	sh.Helper()
 	text, err := os.ReadFile(filepath.Join(sh.root, "docs", page))
@@ -182,7 +181,6 @@ func (sh *shell) docs(page, heading string, n int) string {
 	return blocks[n-1][1]
 }
 
-// documented returns a step that runs a block of the documentation.
 func documented(page, heading string, n int) func(*shell) {
 	return func(sh *shell) { sh.run(sh.docs(page, heading, n)) }
 }

@@ -12,7 +12,6 @@ import (
 	"time"
 )
 
-// installPrevious installs the previous release from its own manifests.
 func installPrevious(sh *shell, overlay string) {
 	sh.run(`kind load docker-image pinnace:previous
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease + ` artifacts | tar -xf -
@@ -55,7 +54,7 @@ func underWrites(sh *shell, kubectl, group string, action func()) (longestOutage
 	return longestOutage
 }
 
-// rollOut runs a script that replaces the aggregated replicas. As documented, a write may need one retry.
+// rollOut runs a script that replaces the Pinnace pods in aggregated mode. As documented, a write may need one retry meanwhile.
 func rollOut(sh *shell, script string) {
 	old := strings.Join(strings.Fields(sh.run(`kubectl get -o name`+serverPods)), " ")
 	outage := underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
@@ -67,7 +66,8 @@ func rollOut(sh *shell, script string) {
 	}
 }
 
-// secretChecksum returns a script whose output changes when a Secret's data does. It keeps the keys out of the logs.
+// secretChecksum returns a script that prints a checksum of the Secrets' data. Using a checksum keeps private keys out of the
+// logs.
 func secretChecksum(names string) string {
 	return fmt.Sprintf(`kubectl get secrets -n pinnace-system %s -o 'jsonpath={..data}' | cksum`, names)
 }

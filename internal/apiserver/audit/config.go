@@ -23,7 +23,7 @@ import (
 
 // Config configures audit logging.
 type Config struct {
-	// Options.PolicyFile is read twice, so it must not be a pipe. options.OpenFiles ensures that.
+	// Options.PolicyFile is read twice, so it must not be a pipe. The options.OpenFiles function guarantees this.
 	Options genericoptions.AuditOptions
 	// StayReady omits the audit sink checks from /readyz, because an unready extension server breaks the cluster's discovery.
 	StayReady bool

@@ -40,7 +40,6 @@ func (c Config) loadPolicy(ctx context.Context) (*auditinternal.Policy, error) {
 	return p, err
 }
 
-// strict reports whether an enabled backend is in blocking-strict mode.
 func (c Config) strict() bool {
 	log, webhook := c.Options.LogOptions, c.Options.WebhookOptions
 	return log.Path != "" && log.BatchOptions.Mode == genericoptions.ModeBlockingStrict ||

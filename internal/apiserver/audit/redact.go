@@ -26,7 +26,6 @@ const (
 	omitPrivateKeys  = "private-keys"
 )
 
-// applyRedaction wraps the audit backend as the policy's omitAnnotation requests.
 func applyRedaction(config *genericapiserver.Config, p *auditinternal.Policy) error {
 	omit := p.Annotations[omitAnnotation]
 	if omit == "" {
@@ -47,7 +46,7 @@ func applyRedaction(config *genericapiserver.Config, p *auditinternal.Policy) er
 	return nil
 }
 
-// redactingBackend drops events for authorized reads and removes private keys from the others.
+// redactingBackend drops events for authorized reads, and removes private keys from the remaining events.
 type redactingBackend struct {
 	audit.Backend
 	grantedReads, privateKeys bool
@@ -111,8 +110,8 @@ func redactStatus(status *metav1.Status) *metav1.Status {
 	return redacted
 }
 
-// omitted replaces a value that contains a private key.
-const omitted = "(private key omitted)"
+// omittedValue replaces a value that contains a private key.
+const omittedValue = "(private key omitted)"
 
 // redactJSON replaces the values that contain a private key, and reports whether there were any.
 func redactJSON(document []byte) (redacted []byte, found bool) {
@@ -155,18 +154,18 @@ func redactValue(value any) (_ any, found bool) {
 func redactString(text string) (string, bool) {
 	const mark = "PRIVATE KEY-----"
 	if strings.Contains(text, mark) {
-		return omitted, true
+		return omittedValue, true
 	}
 	if strings.HasPrefix(text, "{") && json.Valid([]byte(text)) {
 		redacted, found := redactJSON([]byte(text))
 		return string(redacted), found
 	}
 	encoded := func(part string) bool {
-		decoded, _ := base64.StdEncoding.DecodeString(part) // a valid prefix is enough
+		decoded, _ := base64.StdEncoding.DecodeString(part) // on error, the part that was decoded is still searched
 		return bytes.Contains(decoded, []byte(mark))
 	}
 	if encoded(text) || slices.ContainsFunc(strings.FieldsFunc(text, isNotBase64), encoded) {
-		return omitted, true
+		return omittedValue, true
 	}
 	return text, false
 }

@@ -30,7 +30,7 @@ func TestRedactJSON(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 		if found != (test.document != test.want) {
-			t.Errorf("%s: found is %t", name, found)
+			t.Errorf("%s: got found=%t, want the opposite", name, found)
 		}
 	}
 }

@@ -13,8 +13,8 @@ func isAboutSecrets(event *auditinternal.Event) bool {
 	return event.ObjectRef != nil && event.ObjectRef.APIGroup == "" && event.ObjectRef.Resource == "secrets"
 }
 
-// isClientSecretAccess reports whether anyone but the server's own controllers accessed Secrets. Such reads are logged
-// even if other authorized reads are omitted.
+// isClientSecretAccess reports whether the event is about Secrets and comes from a client other than the server's own
+// controllers. Such reads are logged even if other authorized reads are omitted.
 func isClientSecretAccess(event *auditinternal.Event) bool {
 	return isAboutSecrets(event) && event.User.Username != user.APIServerUser
 }

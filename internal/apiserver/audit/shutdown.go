@@ -10,7 +10,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// flushTimeout limits the audit flush at shutdown. It is four times what a full webhook buffer needs at the default rate limit.
+// flushTimeout limits how long shutdown waits for audit events to be flushed. It is four times as long as it takes to send a full
+// webhook buffer at the default rate limit.
 const flushTimeout = 10 * time.Second
 
 // boundedShutdownBackend stops waiting for a blocked sink at shutdown, so that etcd can still stop cleanly.

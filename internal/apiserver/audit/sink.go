@@ -30,8 +30,8 @@ type monitoredSink struct {
 
 	mu      sync.Mutex
 	pending int
-	// progress is the time of the last successful write. It is also reset when a write starts on an idle sink.
-	progress time.Time
+	// lastProgress is the time of the last successful write. It is also reset when a write starts on an idle sink.
+	lastProgress time.Time
 }
 
 // ProcessEvents implements audit.Sink. A failed write rejects the request only in blocking-strict mode.
@@ -73,26 +73,25 @@ func (s *monitoredSink) begin() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.pending++; s.pending == 1 {
-		s.progress = time.Now()
+		s.lastProgress = time.Now()
 	}
 }
 
-// write sends events to the sink and ends the pending write that begin recorded.
+// write sends events to the sink and decrements the number of pending writes. The caller must have called s.begin.
 func (s *monitoredSink) write(events []*auditinternal.Event) bool {
 	ok := s.Backend.ProcessEvents(events...)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.pending--; ok {
-		s.progress = time.Now()
+		s.lastProgress = time.Now()
 	}
 	return ok
 }
 
-// state returns the number of pending writes, and an error if the sink is blocked.
 func (s *monitoredSink) state() (pending int, blocked error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if idle := time.Since(s.progress); s.pending > 0 && idle >= sinkTimeout {
+	if idle := time.Since(s.lastProgress); s.pending > 0 && idle >= sinkTimeout {
 		blocked = fmt.Errorf("the audit %s has accepted no event for %s", s.Backend, idle.Round(time.Second))
 	}
 	return s.pending, blocked

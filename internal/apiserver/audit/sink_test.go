@@ -42,7 +42,7 @@ func TestBlockedSink(t *testing.T) {
 				t.Errorf("%s: all requests together waited %s, want %s", mode, waited, sinkTimeout)
 			}
 			if sink.Check(nil) == nil {
-				t.Errorf("%s: a blocked sink is healthy", mode)
+				t.Errorf("%s: the health check passed, want it to fail for a blocked sink", mode)
 			}
 			close(backend.unblocked)
 			synctest.Wait()

@@ -32,7 +32,7 @@ import (
 
 // Config configures Services. All fields are required.
 type Config struct {
-	// Group is the name under which pki.pinnace.dev is served, and CSRGroup the name of certificates.k8s.io.
+	// Group and CSRGroup are the names under which pki.pinnace.dev and certificates.k8s.io are served.
 	Group, CSRGroup string
 	// ClientConfig returns a new loopback client config.
 	ClientConfig func() *restclient.Config
@@ -52,7 +52,8 @@ type Services struct {
 	revocations *revocation.Mirror
 	crls        *revocation.CRLs
 	cleaner     certrecords.Cleaner
-	// enforcer and clientCA are set by Enforce in standalone mode. In aggregated mode, kube-apiserver authenticates clients.
+	// enforcer and clientCA are set by the Enforce method, in standalone mode only. In aggregated mode, kube-apiserver
+	// authenticates clients.
 	enforcer *revocation.Enforcer
 	clientCA dynamiccertificates.CAContentProvider
 }
@@ -101,7 +102,8 @@ func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager,
 	return func(ctx context.Context) { ca.ReplaceRevokedAdmin(ctx, s.revocations) }
 }
 
-// ReadyCheck fails while this replica may have missed a revocation or the retirement of a CA key. It requires Enforce.
+// ReadyCheck returns a check that fails while this replica may have missed a revocation or the retirement of a CA key. Call
+// Enforce first.
 func (s *Services) ReadyCheck() healthz.HealthChecker { return s.enforcer.ReadyCheck() }
 
 // Filter wraps handler in the revocation check if Enforce was called.
@@ -135,8 +137,8 @@ func (s *Services) ExtendEndpoints(storage map[string]rest.Storage, config *gene
 	return nil
 }
 
-// PostStartHook starts to mirror and enforce revocations, and waits until they are loaded. A hook's context lasts until
-// requests have drained, so revocations keep taking effect during shutdown.
+// PostStartHook starts mirroring and enforcing revocations, and waits until they are loaded. The hook's context is not canceled
+// until requests have drained, so new revocations still take effect during shutdown.
 func (s *Services) PostStartHook(ctx genericapiserver.PostStartHookContext) error {
 	go s.revocations.Run(ctx)
 	if s.enforcer != nil {

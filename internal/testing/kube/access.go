@@ -46,7 +46,8 @@ func (c *Cluster) ServiceAccountToken(ctx context.Context, namespace, name strin
 	return &rest.Config{Host: c.host, QPS: -1, BearerToken: request.Status.Token, TLSClientConfig: rest.TLSClientConfig{CAData: c.bundle.CA.CertPEM}}, nil
 }
 
-// WriteKubeconfig writes a configuration from User or ServiceAccountToken to a kubeconfig file.
+// WriteKubeconfig writes a client configuration to a kubeconfig file. config must come from Cluster.User or
+// Cluster.ServiceAccountToken.
 func WriteKubeconfig(path string, config *rest.Config) error {
 	const name = "kube"
 	return clientcmd.WriteToFile(clientcmdapi.Config{
@@ -58,8 +59,8 @@ func WriteKubeconfig(path string, config *rest.Config) error {
 	}, path)
 }
 
-// Route lets an APIService that names this Service and port reach a local server on that port. It replaces the Service
-// with an ExternalName for localhost, creating the namespace if needed. The server's certificate must be valid for
+// Route points a Service at a server on localhost, so that an APIService can reach that server on the given port. It replaces the
+// Service with one of type ExternalName, and creates the namespace if needed. The server's certificate must be valid for
 // <service>.<namespace>.svc.
 func (c *Cluster) Route(ctx context.Context, namespace, service string, port int) error {
 	client, err := c.admin()
@@ -71,7 +72,7 @@ func (c *Cluster) Route(ctx context.Context, namespace, service string, port int
 		return fmt.Errorf("creating namespace %s: %w", namespace, err)
 	}
 	services := client.CoreV1().Services(namespace)
-	// Recreate the Service rather than update it, because one from a manifest has an immutable cluster IP.
+	// Recreate the Service instead of updating it, because a Service created from a manifest has an immutable cluster IP.
 	if err := services.Delete(ctx, service, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("replacing service %s/%s: %w", namespace, service, err)
 	}

@@ -7,7 +7,7 @@ package kube
 // disables a controller that would make the process exit at startup while that API is unavailable.
 const TakeoverControllers = "--controllers=*,bootstrapsigner,tokencleaner,-kube-apiserver-serving-clustertrustbundle-publisher-controller"
 
-// HostArgs returns the kube-apiserver authorization flags that kubeadm uses, followed by extra.
+// HostArgs returns the kube-apiserver authorization flags that kubeadm uses, followed by the extra flags.
 func HostArgs(extra ...string) []string {
 	return withArgs(extra, "--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction")
 }

@@ -106,10 +106,9 @@ type Cluster struct {
 	processes  []*process
 }
 
-// member is an etcd member's name, client URL and peer URL.
 type member struct{ name, client, peer string }
 
-// process is a child process. done is closed when it exits.
+// process is a child process. Its done channel is closed when it exits.
 type process struct {
 	name string
 	cmd  *exec.Cmd
@@ -150,7 +149,6 @@ func (c *Cluster) Start(ctx context.Context) (err error) {
 	return c.StartServer(ctx)
 }
 
-// provideEtcd starts etcd unless EtcdServers is set.
 func (c *Cluster) provideEtcd(ctx context.Context) error {
 	if c.EtcdServers != "" {
 		c.endpoint = c.EtcdServers
@@ -224,7 +222,6 @@ func (c *Cluster) StopEtcd(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// stopProcess stops one process and removes it from the list that Stop uses.
 func (c *Cluster) stopProcess(ctx context.Context, p *process) error {
 	c.processes = slices.DeleteFunc(c.processes, func(other *process) bool { return other == p })
 	return p.stop(ctx)
@@ -251,13 +248,13 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 	c.processes = append(c.processes, p)
 	go func() {
 		defer close(p.done)
-		// The error is ignored, because await reports an early exit together with the end of the process's log.
+		// Ignore the error. If the process exits early, process.await reports that, with the last lines of the log.
 		_ = p.cmd.Wait()
 	}()
 	return p, nil
 }
 
-// await retries check until it succeeds, the process exits or startTimeout passes.
+// await calls the check function until it succeeds, the process exits or startTimeout passes.
 func (p *process) await(ctx context.Context, check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("not ready within %s", startTimeout))
 	defer cancel()
@@ -328,7 +325,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 }
 
 func (p *process) stop(ctx context.Context) error {
-	// Signal fails only if the process has already exited.
+	// Ignore the error, which can only mean that the process has already exited.
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
 	select {
 	case <-p.done:
@@ -343,7 +340,7 @@ func (p *process) stop(ctx context.Context) error {
 	return nil
 }
 
-// freePort reserves an unused port until Stop.
+// freePort returns an unused port, which stays reserved until Stop is called.
 func (c *Cluster) freePort() (string, error) {
 	port, err := HoldPort()
 	if err != nil {

@@ -73,7 +73,7 @@ func TestCluster(t *testing.T) {
 		require.NoError(t, err)
 		_, err = client.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
 		if user.allowed && err != nil || !user.allowed && !apierrors.IsForbidden(err) {
-			t.Errorf("%s lists namespaces: %v", user.name, err)
+			t.Errorf("listing namespaces as %s: got %v, want success for an allowed user and Forbidden otherwise", user.name, err)
 		}
 	}
 	stored, err := cluster.Etcd().Get(t.Context(), "/registry/namespaces/default")
@@ -89,7 +89,7 @@ func TestCluster(t *testing.T) {
 		select {
 		case <-p.done:
 		default:
-			t.Errorf("%s runs after Stop", p.name)
+			t.Errorf("%s is still running after Stop", p.name)
 		}
 	}
 }
@@ -99,7 +99,7 @@ func TestEtcdOnly(t *testing.T) {
 	cluster := &Cluster{EtcdOnly: true, Dir: t.TempDir()}
 	require.NoError(t, cluster.Start(t.Context()))
 	if len(cluster.processes) != 1 {
-		t.Errorf("there are %d processes", len(cluster.processes))
+		t.Errorf("got %d processes, want 1", len(cluster.processes))
 	}
 	if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 		t.Error(err)
@@ -121,7 +121,7 @@ func TestSharedEtcd(t *testing.T) {
 	}()
 	members, err := first.Etcd().MemberList(t.Context())
 	if err != nil || len(members.Members) != 3 {
-		t.Errorf("etcd has the members %v: %v", members, err)
+		t.Errorf("got etcd members %v and error %v, want 3 members", members, err)
 	}
 	second := &Cluster{EtcdServers: first.EtcdEndpoint()}
 	require.NoError(t, second.Start(t.Context()))
@@ -143,9 +143,9 @@ func TestFailedStart(t *testing.T) {
 	cluster := &Cluster{Args: []string{"--no-such-flag"}}
 	err := cluster.Start(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "kube-apiserver exited: ") || !strings.Contains(err.Error(), "no-such-flag") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got error %v, want one that reports kube-apiserver's exit and the unknown flag", err)
 	}
 	if len(cluster.processes) != 0 {
-		t.Errorf("%d processes are left", len(cluster.processes))
+		t.Errorf("got %d running processes, want none", len(cluster.processes))
 	}
 }

@@ -23,8 +23,8 @@ import (
 // missingImage is an image whose pods never start on a simulated node. The upstream tests use it to stall a rollout.
 const missingImage = "foo:non-existent"
 
-// SimulateNodes registers Ready nodes, and acts as scheduler and kubelet for daemon pods until stop is called: it binds
-// them, reports them Ready and completes their deletion. No container runs. The nodes send no heartbeats, so
+// SimulateNodes registers Ready nodes and acts as the scheduler and kubelet for daemon pods. It binds the pods, reports them
+// Ready and completes their deletion, until the returned function is called. No container runs. The nodes send no heartbeats, so
 // kube-controller-manager must run without its node lifecycle controller.
 func (c *Cluster) SimulateNodes(ctx context.Context, count int) (stop func(), err error) {
 	client, err := c.admin()
@@ -69,7 +69,6 @@ func advancePods(ctx context.Context, client kubernetes.Interface, pods cache.St
 	wg.Wait()
 }
 
-// advancePod takes the next step in the lifecycle of a pod.
 func advancePod(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) error {
 	pods := client.CoreV1().Pods(pod.Namespace)
 	switch {
@@ -91,7 +90,6 @@ func advancePod(ctx context.Context, client kubernetes.Interface, pod *corev1.Po
 	return nil
 }
 
-// targetNode returns the node that the DaemonSet controller has pinned a pod to, if any.
 func targetNode(pod *corev1.Pod) string {
 	affinity := pod.Spec.Affinity
 	if affinity == nil || affinity.NodeAffinity == nil || affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {

@@ -5,5 +5,4 @@ package kube
 
 import "syscall"
 
-// dieWithParent makes the kernel kill the child when this process exits.
 func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

@@ -17,7 +17,7 @@ type Port struct {
 	socket int
 }
 
-// HoldPort reserves an unused port until Close.
+// HoldPort reserves an unused port until Port.Close is called.
 func HoldPort() (_ *Port, err error) {
 	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {

@@ -27,7 +27,8 @@ type frontProxy struct {
 	caFile, certFile, clientKey string
 }
 
-// makeFrontProxy creates the front proxy's credentials. They get their own CA, because its certificates can assert any identity.
+// makeFrontProxy creates the front proxy's credentials. They have a separate CA, because a front proxy certificate can assert any
+// identity.
 func makeFrontProxy(dir string) (out frontProxy, err error) {
 	bundle, err := pki.Ensure(pki.Config{Dir: dir})
 	if err != nil {

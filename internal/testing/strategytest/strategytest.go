@@ -20,13 +20,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy is accepted by rest.BeforeCreate and rest.BeforeUpdate.
+// Strategy is a strategy that can be passed to both rest.BeforeCreate and rest.BeforeUpdate.
 type Strategy interface {
 	rest.RESTCreateStrategy
 	rest.RESTUpdateStrategy
 }
 
-// Adapt wraps a typed strategy as generated storage does, with the declarative validation registered in scheme.
+// Adapt wraps a typed strategy in the same way as generated storage does. The result uses the declarative validation that is
+// registered in scheme.
 func Adapt[T strategy.Object](scheme *runtime.Scheme, namespaced bool, typed strategy.Interface[T]) Strategy {
 	return adapter[T]{rest.DeclarativeValidation{Scheme: scheme}, names.SimpleNameGenerator, namespaced, typed}
 }
@@ -74,7 +75,7 @@ func (a adapter[T]) AllowUnconditionalUpdate(ctx context.Context) bool {
 	return a.typed.AllowUnconditionalUpdate(ctx)
 }
 
-// TruncateMaps leaves at most one key in every map reachable from v. Upstream reports the errors of a map in random order.
+// TruncateMaps leaves at most one key in every map reachable from v, because upstream reports a map's errors in random order.
 func TruncateMaps(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:

@@ -20,9 +20,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// RegisterValidations registers the declarative validation of DaemonSets, their status, and ControllerRevisions. It
-// runs after the hand-written validation. Most of its rules are alpha, so they are only compared with the hand-written
-// errors and not enforced.
+// RegisterValidations registers the declarative validation of DaemonSets, their status, and ControllerRevisions. Declarative
+// validation runs after the hand-written validation. Most of its rules are alpha, so they are not enforced: their errors are only
+// compared with the hand-written ones.
 //
 // It matches pkg/apis/apps/v1/zz_generated.validations.go in k8s.io/kubernetes.
 func RegisterValidations(scheme *runtime.Scheme) error {

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// schemeWithValidations returns a scheme with only DaemonSet, ControllerRevision and their declarative validation.
 func schemeWithValidations(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -56,19 +55,19 @@ func TestRegisterValidations(t *testing.T) {
 		subresources []string
 		violations   int
 	}{
-		"valid DaemonSet":                          {obj: bare(nil)},
-		"bad metadata":                             {obj: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), violations: 2},
-		"too many responders":                      {obj: bare(responders(12)), violations: 1},
-		"too many responders and a bad toleration": {obj: bare(both(responders(12), toleration)), violations: 1},
-		"too many responders, unchanged":           {obj: bare(responders(12)), old: bare(responders(12))},
-		"one responder too many after the update":  {obj: bare(responders(11)), old: bare(responders(10)), violations: 1},
+		"valid DaemonSet":                          {obj: rawDaemonSet(nil)},
+		"bad metadata":                             {obj: rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), violations: 2},
+		"too many responders":                      {obj: rawDaemonSet(responders(12)), violations: 1},
+		"too many responders and a bad toleration": {obj: rawDaemonSet(both(responders(12), toleration)), violations: 1},
+		"too many responders, unchanged":           {obj: rawDaemonSet(responders(12)), old: rawDaemonSet(responders(12))},
+		"one responder too many after the update":  {obj: rawDaemonSet(responders(11)), old: rawDaemonSet(responders(10)), violations: 1},
 		"unchanged invalid template in a changed spec": {
-			obj: bare(both(responders(12), func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = 9 })), old: bare(responders(12)),
+			obj: rawDaemonSet(both(responders(12), func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = 9 })), old: rawDaemonSet(responders(12)),
 		},
-		"immutable metadata changed":             {obj: bare(nil), old: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = otherMeta }), violations: 2},
-		"unchanged invalid metadata":             {obj: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), old: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta })},
-		"/status applies the same rules":         {obj: bare(responders(12)), old: bare(nil), subresources: []string{"status"}, violations: 1},
-		"unknown subresource":                    {obj: bare(nil), subresources: []string{"scale"}, violations: 1},
+		"immutable metadata changed":             {obj: rawDaemonSet(nil), old: rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = otherMeta }), violations: 2},
+		"unchanged invalid metadata":             {obj: rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), old: rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta })},
+		"/status applies the same rules":         {obj: rawDaemonSet(responders(12)), old: rawDaemonSet(nil), subresources: []string{"status"}, violations: 1},
+		"unknown subresource":                    {obj: rawDaemonSet(nil), subresources: []string{"scale"}, violations: 1},
 		"valid ControllerRevision":               {obj: revision(nil)},
 		"a ControllerRevision with bad metadata": {obj: revision(func(r *appsv1.ControllerRevision) { r.ObjectMeta = badMeta }), violations: 2},
 		"unchanged invalid ControllerRevision": {

@@ -10,11 +10,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// defaultRevisionHistoryLimit is the default number of old ControllerRevisions to keep.
 const defaultRevisionHistoryLimit int32 = 10
 
-// SetDefaults_DaemonSet defaults the update strategy to RollingUpdate with maxUnavailable 1 and maxSurge 0,
-// revisionHistoryLimit to 10, and the pod template. Other update strategies get no rollingUpdate defaults.
+// SetDefaults_DaemonSet defaults the update strategy to RollingUpdate with maxUnavailable 1 and maxSurge 0, and
+// revisionHistoryLimit to 10. It also defaults the pod template. Other update strategies get no rollingUpdate defaults.
 //
 // It matches SetObjectDefaults_DaemonSet in pkg/apis/apps/v1 of k8s.io/kubernetes.
 func SetDefaults_DaemonSet(ds *appsv1.DaemonSet) {

@@ -27,12 +27,12 @@ func TestSetDefaults_DaemonSet(t *testing.T) {
 			limit: 10,
 		},
 		"maxSurge alone still gets a maxUnavailable": {
-			change: rolling(nil, percent("25%")),
+			change: withRollingUpdate(nil, percent("25%")),
 			want:   appsv1.DaemonSetUpdateStrategy{Type: "RollingUpdate", RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(1), MaxSurge: percent("25%")}},
 			limit:  10,
 		},
 		"explicit zeros stay": {
-			change: rolling(count(0), count(0)),
+			change: withRollingUpdate(count(0), count(0)),
 			want:   appsv1.DaemonSetUpdateStrategy{Type: "RollingUpdate", RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(0), MaxSurge: count(0)}},
 			limit:  10,
 		},
@@ -60,7 +60,7 @@ func TestSetDefaults_DaemonSet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, upstream := bare(test.change), bare(test.change)
+			got, upstream := rawDaemonSet(test.change), rawDaemonSet(test.change)
 			apps.SetDefaults_DaemonSet(got)
 			if diff := cmp.Diff(test.want, got.Spec.UpdateStrategy); diff != "" {
 				t.Errorf("update strategy (-want +got):\n%s", diff)

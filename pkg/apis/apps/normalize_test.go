@@ -59,7 +59,7 @@ func TestNormalizeDaemonSet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			input := bare(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.Spec.UpdateStrategy = test.annotations, test.strategy })
+			input := rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.Spec.UpdateStrategy = test.annotations, test.strategy })
 			got, before := *input, input.DeepCopy() // got is a shallow copy of input
 			err := apps.NormalizeDaemonSet(&got)
 			if !reflect.DeepEqual(before, input) {
@@ -76,7 +76,7 @@ func TestNormalizeDaemonSet(t *testing.T) {
 				return
 			}
 			if err != nil || upstreamErr != nil {
-				t.Fatalf("error %v, upstream's %v", err, upstreamErr)
+				t.Fatalf("got error %v and upstream error %v, want neither", err, upstreamErr)
 			}
 			if diff := cmp.Diff(test.wantAnnotations, got.Annotations); diff != "" {
 				t.Errorf("annotations (-want +got):\n%s", diff)
@@ -95,7 +95,6 @@ func TestNormalizeDaemonSet(t *testing.T) {
 	}
 }
 
-// roundTrip converts ds to kube-apiserver's internal type and back.
 func roundTrip(ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	inside, out := &upstream.DaemonSet{}, &appsv1.DaemonSet{}
 	if err := upstreamv1.Convert_v1_DaemonSet_To_apps_DaemonSet(ds.DeepCopy(), inside, nil); err != nil {

@@ -24,17 +24,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// daemonSet applies change to a minimal valid DaemonSet, and then defaults and normalizes it.
+// daemonSet returns a minimal valid DaemonSet that is modified by the change function, and then defaulted and normalized.
 func daemonSet(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	t.Helper()
-	ds := bare(change)
+	ds := rawDaemonSet(change)
 	apps.SetDefaults_DaemonSet(ds)
 	require.NoError(t, apps.NormalizeDaemonSet(ds))
 	return ds
 }
 
-// bare is like daemonSet without defaulting and normalization.
-func bare(change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
+// rawDaemonSet is like daemonSet, but skips defaulting and normalization.
+func rawDaemonSet(change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	ds := &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Name: "d", Namespace: "t", ResourceVersion: "1"},
 		Spec: appsv1.DaemonSetSpec{
@@ -51,8 +51,7 @@ func bare(change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	return ds
 }
 
-// rolling returns a function that sets a RollingUpdate strategy with the given values, which may be nil.
-func rolling(maxUnavailable, maxSurge *intstr.IntOrString) func(*appsv1.DaemonSet) {
+func withRollingUpdate(maxUnavailable, maxSurge *intstr.IntOrString) func(*appsv1.DaemonSet) {
 	return func(ds *appsv1.DaemonSet) {
 		ds.Spec.UpdateStrategy.Type = appsv1.RollingUpdateDaemonSetStrategyType
 		ds.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxUnavailable: maxUnavailable, MaxSurge: maxSurge}
@@ -65,22 +64,20 @@ func generation(n string) map[string]string {
 	return map[string]string{appsv1.DeprecatedTemplateGeneration: n}
 }
 
-// internal converts an object to kube-apiserver's internal type.
-func internal(t *testing.T, ds *appsv1.DaemonSet) *upstream.DaemonSet {
+func toInternal(t *testing.T, ds *appsv1.DaemonSet) *upstream.DaemonSet {
 	t.Helper()
 	out := &upstream.DaemonSet{}
 	require.NoError(t, upstreamv1.Convert_v1_DaemonSet_To_apps_DaemonSet(ds.DeepCopy(), out, nil))
 	return out
 }
 
-// upstreamErrors returns upstream's errors for an update, or for a create if old is nil.
 func upstreamErrors(t *testing.T, ds, old *appsv1.DaemonSet) field.ErrorList {
 	t.Helper()
-	current := internal(t, ds)
+	current := toInternal(t, ds)
 	if old == nil {
 		return upstreamvalidation.ValidateDaemonSet(current, pod.GetValidationOptionsFromPodTemplate(&current.Spec.Template, nil))
 	}
-	former := internal(t, old)
+	former := toInternal(t, old)
 	options := pod.GetValidationOptionsFromPodTemplate(&current.Spec.Template, &former.Spec.Template)
 	options.AllowInvalidLabelValueInSelector = options.AllowInvalidLabelValueInSelector || metav1validation.LabelSelectorHasInvalidLabelValue(former.Spec.Selector)
 	return upstreamvalidation.ValidateDaemonSetUpdate(current, former, options)
@@ -103,7 +100,7 @@ func describe(errs field.ErrorList) []string {
 	return out
 }
 
-// checkErrors checks that got has the messages in want and equals upstream's errors.
+// checkErrors checks that the actual errors have the expected messages and equal upstream's errors.
 func checkErrors(t *testing.T, want []string, got, upstream field.ErrorList) {
 	t.Helper()
 	if diff := cmp.Diff(want, messages(got)); diff != "" {

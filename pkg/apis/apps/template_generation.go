@@ -85,8 +85,8 @@ func RevealTemplateGeneration(ds *appsv1.DaemonSet) {
 	ds.SetSelfLink(selfLink)
 }
 
-// hiddenTemplateGeneration splits a selfLink written by HideTemplateGeneration into the annotation's value and the
-// original selfLink. It returns false if the annotation is present, so that a client cannot forge such a selfLink.
+// hiddenTemplateGeneration splits a selfLink written by HideTemplateGeneration into the annotation's value and the original
+// selfLink. It returns false if the annotation is present, so that a selfLink forged by a client has no effect.
 func hiddenTemplateGeneration(ds *appsv1.DaemonSet) (value, selfLink string, ok bool) {
 	if _, has := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; has {
 		return "", "", false
@@ -98,8 +98,8 @@ func hiddenTemplateGeneration(ds *appsv1.DaemonSet) (value, selfLink string, ok 
 	return strings.Cut(rest, ";")
 }
 
-// internalMetadata returns the metadata that upstream would validate, which lacks the template generation annotation. That
-// annotation is always valid, so it is removed only if the annotations exceed the size limit.
+// internalMetadata returns the metadata to validate. Upstream validates metadata without the template generation annotation. That
+// annotation affects only the size check, so it is removed only if the annotations exceed the size limit.
 func internalMetadata(ds *appsv1.DaemonSet) *metav1.ObjectMeta {
 	if apimachineryvalidation.ValidateAnnotationsSize(ds.Annotations) == nil {
 		return &ds.ObjectMeta

@@ -18,13 +18,11 @@ import (
 // limit is the maximum total size of an object's annotation keys and values, in bytes.
 const limit = 256 << 10
 
-// filled returns a filler annotation of exactly size bytes.
-func filled(size int) map[string]string {
+func annotationOfSize(size int) map[string]string {
 	return map[string]string{"filler": strings.Repeat("x", size-len("filler"))}
 }
 
-// with returns a copy of annotations with the template generation annotation set to value.
-func with(annotations map[string]string, value string) map[string]string {
+func withTemplateGeneration(annotations map[string]string, value string) map[string]string {
 	all := maps.Clone(annotations)
 	all[appsv1.DeprecatedTemplateGeneration] = value
 	return all
@@ -49,7 +47,7 @@ func TestTemplateGeneration(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ds := bare(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.SelfLink = test.annotations, test.selfLink })
+			ds := rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.SelfLink = test.annotations, test.selfLink })
 			if got := apps.TemplateGeneration(ds); got != test.want {
 				t.Errorf("got %d, want %d", got, test.want)
 			}
@@ -64,7 +62,7 @@ func TestSetTemplateGeneration(t *testing.T) {
 		want        map[string]string
 	}{
 		"no annotations":               {want: generation("4")},
-		"others stay":                  {annotations: map[string]string{"a": "b"}, want: with(map[string]string{"a": "b"}, "4")},
+		"others stay":                  {annotations: map[string]string{"a": "b"}, want: withTemplateGeneration(map[string]string{"a": "b"}, "4")},
 		"an old value is replaced":     {annotations: generation("3"), want: generation("4")},
 		"an invalid value is replaced": {annotations: generation("x"), want: generation("4")},
 		"the same one stays":           {annotations: generation("4"), want: generation("4")},
@@ -73,7 +71,7 @@ func TestSetTemplateGeneration(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			shared := maps.Clone(test.annotations)
-			ds := bare(func(ds *appsv1.DaemonSet) { ds.Annotations = shared })
+			ds := rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.Annotations = shared })
 			apps.SetTemplateGeneration(ds, 4)
 			if diff := cmp.Diff(test.want, ds.Annotations); diff != "" {
 				t.Errorf("annotations (-want +got):\n%s", diff)
@@ -87,15 +85,15 @@ func TestSetTemplateGeneration(t *testing.T) {
 
 func TestWithoutTemplateGeneration(t *testing.T) {
 	t.Parallel()
-	plain := bare(func(ds *appsv1.DaemonSet) { ds.Annotations = map[string]string{"a": "b"} })
+	plain := rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.Annotations = map[string]string{"a": "b"} })
 	if got := apps.WithoutTemplateGeneration(plain); got != plain {
 		t.Error("an object without the annotation was copied")
 	}
 
-	ds := bare(func(ds *appsv1.DaemonSet) { ds.Annotations = with(map[string]string{"a": "b"}, "4") })
+	ds := rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.Annotations = withTemplateGeneration(map[string]string{"a": "b"}, "4") })
 	before := ds.DeepCopy()
 	got := apps.WithoutTemplateGeneration(ds)
-	if diff := cmp.Diff(internal(t, ds).ObjectMeta, got.ObjectMeta); diff != "" {
+	if diff := cmp.Diff(toInternal(t, ds).ObjectMeta, got.ObjectMeta); diff != "" {
 		t.Errorf("not the metadata of upstream's internal type (-upstream +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(before.Spec, got.Spec); diff != "" {
@@ -114,21 +112,21 @@ func TestHideTemplateGeneration(t *testing.T) {
 		wantHidden  bool
 	}{
 		"small annotations hide nothing":                   {annotations: generation("5")},
-		"an object without the annotation hides nothing":   {annotations: filled(limit + 1)},
-		"not hidden if the total is at the limit":          {annotations: with(filled(limit-len(appsv1.DeprecatedTemplateGeneration)-1), "5")},
-		"hidden if the total is one byte over the limit":   {annotations: with(filled(limit-len(appsv1.DeprecatedTemplateGeneration)), "5"), wantHidden: true},
-		"hidden if the other annotations are at the limit": {annotations: with(filled(limit), "5"), wantHidden: true},
-		"the client's selfLink is preserved":               {annotations: with(filled(limit), "5"), selfLink: "a;b", wantHidden: true},
+		"an object without the annotation hides nothing":   {annotations: annotationOfSize(limit + 1)},
+		"not hidden if the total is at the limit":          {annotations: withTemplateGeneration(annotationOfSize(limit-len(appsv1.DeprecatedTemplateGeneration)-1), "5")},
+		"hidden if the total is one byte over the limit":   {annotations: withTemplateGeneration(annotationOfSize(limit-len(appsv1.DeprecatedTemplateGeneration)), "5"), wantHidden: true},
+		"hidden if the other annotations are at the limit": {annotations: withTemplateGeneration(annotationOfSize(limit), "5"), wantHidden: true},
+		"the client's selfLink is preserved":               {annotations: withTemplateGeneration(annotationOfSize(limit), "5"), selfLink: "a;b", wantHidden: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			shared := maps.Clone(test.annotations)
-			ds := bare(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.SelfLink = shared, test.selfLink })
+			ds := rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.SelfLink = shared, test.selfLink })
 			before, want := ds.DeepCopy(), apps.TemplateGeneration(ds)
 
 			apps.HideTemplateGeneration(ds)
 			if _, visible := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; test.wantHidden && visible {
-				t.Error("the annotation is still there")
+				t.Error("the template generation annotation is present, want it hidden")
 			}
 			if changed := !reflect.DeepEqual(before, ds); changed != test.wantHidden {
 				t.Errorf("object changed: %t, want %t", changed, test.wantHidden)
@@ -150,7 +148,7 @@ func TestHideTemplateGeneration(t *testing.T) {
 
 func TestRevealTemplateGenerationOfClientsSelfLink(t *testing.T) {
 	t.Parallel()
-	ds := bare(func(ds *appsv1.DaemonSet) {
+	ds := rawDaemonSet(func(ds *appsv1.DaemonSet) {
 		ds.Annotations, ds.SelfLink = generation("1"), "deprecated.daemonset.template.generation=9;x"
 	})
 	before := ds.DeepCopy()

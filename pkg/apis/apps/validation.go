@@ -36,7 +36,7 @@ func ValidateDaemonSet(ds *appsv1.DaemonSet) field.ErrorList {
 	return append(errs, validateDaemonSetSpec(ds, template, template.Options(nil))...)
 }
 
-// ValidateDaemonSetUpdate validates an update. Like upstream, it tolerates some errors that old already has. The
+// ValidateDaemonSetUpdate validates an update. Like upstream, it tolerates some errors that the old object already has. The
 // caller must have updated the template generation of ds.
 func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	template := podtemplate.Of(&ds.Spec.Template)
@@ -50,8 +50,6 @@ func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	return append(errs, validateDaemonSetSpec(ds, template, options)...)
 }
 
-// validateDaemonSetSpecChange checks that the selector is unchanged, and that the template generation increases if and only if
-// the pod template has changed.
 func validateDaemonSetSpecChange(ds, old *appsv1.DaemonSet) field.ErrorList {
 	var errs field.ErrorList
 	spec := field.NewPath("spec")
@@ -109,7 +107,6 @@ func validateDaemonSetSelector(spec *appsv1.DaemonSetSpec, path *field.Path, opt
 	return errs
 }
 
-// validateUpdateStrategy validates rollingUpdate only if the type is RollingUpdate.
 func validateUpdateStrategy(strategy *appsv1.DaemonSetUpdateStrategy, path *field.Path) field.ErrorList {
 	switch strategy.Type {
 	case appsv1.OnDeleteDaemonSetStrategyType:
@@ -144,12 +141,10 @@ func toInternalStrategy(strategy *appsv1.DaemonSetUpdateStrategy) internalStrate
 	return internal
 }
 
-// valuesOf returns maxUnavailable and maxSurge, with 0 for an unset value.
 func valuesOf(rolling *appsv1.RollingUpdateDaemonSet) (maxUnavailable, maxSurge intstr.IntOrString) {
 	return ptr.Deref(rolling.MaxUnavailable, intstr.IntOrString{}), ptr.Deref(rolling.MaxSurge, intstr.IntOrString{})
 }
 
-// validateRollingUpdate requires exactly one of maxUnavailable and maxSurge to be non-zero.
 func validateRollingUpdate(rolling *appsv1.RollingUpdateDaemonSet, path *field.Path) field.ErrorList {
 	maxUnavailable, maxSurge := valuesOf(rolling)
 	unavailablePath, surgePath := path.Child("maxUnavailable"), path.Child("maxSurge")
@@ -179,7 +174,7 @@ func validateCountOrPercent(value intstr.IntOrString, path *field.Path) field.Er
 			errs = append(errs, field.Invalid(path, value, reason))
 		}
 		return errs
-	default: // protobuf can carry any Type value; the message has a doubled percent sign, as upstream's does
+	default: // a protobuf request can contain any Type; the doubled percent sign matches upstream's message
 		return field.ErrorList{field.Invalid(path, value, "must be an integer or percentage (e.g '5%%')")}
 	}
 }
@@ -191,7 +186,7 @@ func validateAtMost100Percent(value intstr.IntOrString, path *field.Path) field.
 	return nil
 }
 
-// percentage returns the numeric part of a valid percentage. An overflow yields the largest int.
+// percentage returns the numeric part of a valid percentage. If the number overflows, it returns the largest int.
 func percentage(value intstr.IntOrString) (int, bool) {
 	if value.Type != intstr.String || len(validation.IsValidPercent(value.StrVal)) != 0 {
 		return 0, false

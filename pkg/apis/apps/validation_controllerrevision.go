@@ -39,7 +39,7 @@ func validateControllerRevision(revision *appsv1.ControllerRevision) field.Error
 	return append(errs, notNegative(revision.Revision, field.NewPath("revision"))...)
 }
 
-// validateRevisionData checks that data is a JSON object. In a protobuf request, data can contain arbitrary bytes.
+// validateRevisionData checks that a revision's data is a JSON object. A protobuf request can put arbitrary bytes there.
 func validateRevisionData(data runtime.RawExtension, path *field.Path) field.ErrorList {
 	if data.Raw == nil {
 		return field.ErrorList{field.Required(path, "data is mandatory")}

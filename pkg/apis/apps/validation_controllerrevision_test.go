@@ -19,7 +19,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// revision returns a valid ControllerRevision with change applied.
 func revision(change func(*appsv1.ControllerRevision)) *appsv1.ControllerRevision {
 	r := &appsv1.ControllerRevision{
 		ObjectMeta: metav1.ObjectMeta{Name: "r", Namespace: "t", ResourceVersion: "1"},

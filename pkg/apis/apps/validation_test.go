@@ -127,7 +127,7 @@ func TestValidateDaemonSet(t *testing.T) {
 		},
 		"a host port together with a surge passes": {change: func(ds *appsv1.DaemonSet) {
 			ds.Spec.Template.Spec.Containers[0].Ports = []corev1.ContainerPort{{ContainerPort: 8080, HostPort: 54323}}
-			rolling(count(0), count(1))(ds)
+			withRollingUpdate(count(0), count(1))(ds)
 		}},
 		"restart policy OnFailure": {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyOnFailure },
@@ -161,10 +161,10 @@ func TestValidateDaemonSet(t *testing.T) {
 		},
 		"revisionHistoryLimit 0": {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](0) }},
 		"the template generation does not count toward the annotation size limit": {change: func(ds *appsv1.DaemonSet) {
-			ds.Annotations = filled(limit)
+			ds.Annotations = annotationOfSize(limit)
 		}},
 		"other annotations over the size limit": {
-			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit + 1) },
+			change: func(ds *appsv1.DaemonSet) { ds.Annotations = annotationOfSize(limit + 1) },
 			want:   []string{"metadata.annotations: Too long: may not be more than 262144 bytes"},
 		},
 	} {
@@ -188,42 +188,42 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		change func(*appsv1.DaemonSet)
 		want   []string
 	}{
-		"one unavailable":      {change: rolling(count(1), count(0))},
-		"percents unavailable": {change: rolling(percent("100%"), percent("0%"))},
-		"a surge":              {change: rolling(count(0), percent("10%"))},
-		"no surge in percent":  {change: rolling(count(1), percent("0%"))},
-		"a huge number":        {change: rolling(count(2147483647), count(0))},
-		"both zero":            {change: rolling(count(0), count(0)), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
-		"both zero percent":    {change: rolling(percent("0%"), percent("0%")), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
-		"both non-zero":        {change: rolling(count(1), count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
-		"maxSurge conflicts with the default maxUnavailable":              {change: rolling(nil, count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
-		"a maxSurge percentage conflicts with the default maxUnavailable": {change: rolling(nil, percent("25%")), want: []string{rollingAt + "maxSurge: Invalid value: \"25%\": may not be set when maxUnavailable is non-zero"}},
-		"a negative number": {change: rolling(count(-1), count(0)), want: []string{rollingAt + "maxUnavailable: Invalid value: -1: must be greater than or equal to 0"}},
-		"a negative percentage": {change: rolling(percent("-1%"), count(1)), want: []string{
+		"one unavailable":      {change: withRollingUpdate(count(1), count(0))},
+		"percents unavailable": {change: withRollingUpdate(percent("100%"), percent("0%"))},
+		"a surge":              {change: withRollingUpdate(count(0), percent("10%"))},
+		"no surge in percent":  {change: withRollingUpdate(count(1), percent("0%"))},
+		"a huge number":        {change: withRollingUpdate(count(2147483647), count(0))},
+		"both zero":            {change: withRollingUpdate(count(0), count(0)), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
+		"both zero percent":    {change: withRollingUpdate(percent("0%"), percent("0%")), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
+		"both non-zero":        {change: withRollingUpdate(count(1), count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
+		"maxSurge conflicts with the default maxUnavailable":              {change: withRollingUpdate(nil, count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
+		"a maxSurge percentage conflicts with the default maxUnavailable": {change: withRollingUpdate(nil, percent("25%")), want: []string{rollingAt + "maxSurge: Invalid value: \"25%\": may not be set when maxUnavailable is non-zero"}},
+		"a negative number": {change: withRollingUpdate(count(-1), count(0)), want: []string{rollingAt + "maxUnavailable: Invalid value: -1: must be greater than or equal to 0"}},
+		"a negative percentage": {change: withRollingUpdate(percent("-1%"), count(1)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"-1%\": " + badPercent,
 		}},
-		"both over 100%": {change: rolling(percent("101%"), percent("150%")), want: []string{
+		"both over 100%": {change: withRollingUpdate(percent("101%"), percent("150%")), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"101%\": must not be greater than 100%",
 			rollingAt + "maxSurge: Invalid value: \"150%\": must not be greater than 100%",
 			rollingAt + "maxSurge: Invalid value: \"150%\": may not be set when maxUnavailable is non-zero",
 		}},
-		"percentage overflows an int": {change: rolling(percent("99999999999999999999%"), count(0)), want: []string{
+		"percentage overflows an int": {change: withRollingUpdate(percent("99999999999999999999%"), count(0)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"99999999999999999999%\": must not be greater than 100%",
 		}},
-		"a number in quotes counts as a number, and isn't valid": {change: rolling(percent("5"), count(1)), want: []string{
+		"a number in quotes counts as a number, and isn't valid": {change: withRollingUpdate(percent("5"), count(1)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"5\": " + badPercent,
 			rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero",
 		}},
-		"words": {change: rolling(percent("some"), percent("")), want: []string{
+		"words": {change: withRollingUpdate(percent("some"), percent("")), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"some\": " + badPercent,
 			rollingAt + "maxSurge: Invalid value: \"\": " + badPercent,
 			rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0",
 		}},
-		"neither a number nor a string": {change: rolling(&noType, count(1)), want: []string{
+		"neither a number nor a string": {change: withRollingUpdate(&noType, count(1)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: intstr.IntOrString{Type:7, IntVal:0, StrVal:\"x\"}: must be an integer or percentage (e.g '5%%')",
 		}},
 		"OnDelete ignores rollingUpdate": {change: func(ds *appsv1.DaemonSet) {
-			rolling(percent("150%"), count(-4))(ds)
+			withRollingUpdate(percent("150%"), count(-4))(ds)
 			ds.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 		}},
 		"an unknown type": {
@@ -232,7 +232,7 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		},
 		"an unknown type with numbers": {
 			change: func(ds *appsv1.DaemonSet) {
-				rolling(percent("5%"), nil)(ds)
+				withRollingUpdate(percent("5%"), nil)(ds)
 				ds.Spec.UpdateStrategy.Type = "onDelete"
 			},
 			want: []string{`spec.updateStrategy: Unsupported value: {"Type":"onDelete","RollingUpdate":{"MaxUnavailable":"5%","MaxSurge":0}}: supported values: "RollingUpdate", "OnDelete"`},
@@ -344,10 +344,10 @@ func TestValidateDaemonSetUpdate(t *testing.T) {
 			want:   []string{"metadata.resourceVersion: Invalid value: \"\": must be specified for an update"},
 		},
 		"the template generation does not count toward the annotation size limit": {
-			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit) },
+			change: func(ds *appsv1.DaemonSet) { ds.Annotations = annotationOfSize(limit) },
 		},
 		"annotations beyond the limit": {
-			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit + 1) },
+			change: func(ds *appsv1.DaemonSet) { ds.Annotations = annotationOfSize(limit + 1) },
 			want:   []string{"metadata.annotations: Too long: may not be more than 262144 bytes"},
 		},
 	} {
@@ -418,13 +418,13 @@ func TestValidateDaemonSetStatusUpdate(t *testing.T) {
 			want:   []string{"metadata.name: Invalid value: \"other\": field is immutable"},
 		},
 		"the template generation does not count toward the annotation size limit": {
-			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit) },
+			change: func(ds *appsv1.DaemonSet) { ds.Annotations = annotationOfSize(limit) },
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ds, old := daemonSet(t, test.change), daemonSet(t, test.old)
-			upstream := upstreamvalidation.ValidateDaemonSetStatusUpdate(internal(t, ds), internal(t, old))
+			upstream := upstreamvalidation.ValidateDaemonSetStatusUpdate(toInternal(t, ds), toInternal(t, old))
 			checkErrors(t, test.want, apps.ValidateDaemonSetStatusUpdate(ds, old), upstream)
 		})
 	}

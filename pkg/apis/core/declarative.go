@@ -29,7 +29,7 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 	return nil
 }
 
-// validateSecretDeclaratively checks the metadata and that the type is immutable. old is nil on create.
+// validateSecretDeclaratively validates the metadata and checks that the type has not changed. The old argument is nil on create.
 func validateSecretDeclaratively(ctx context.Context, op operation.Operation, secret, old *corev1.Secret) field.ErrorList {
 	metadata := field.NewPath("metadata")
 	if old == nil {

@@ -36,21 +36,21 @@ func TestDeclarativeRulesOfNamespace(t *testing.T) {
 		ns, old *corev1.Namespace // old is nil on create
 		wantAny bool
 	}{
-		"valid namespace":                      {ns: build()},
-		"a negative generation":                {ns: build(generation(-1)), wantAny: true},
-		"an owner without a name":              {ns: build(owner), wantAny: true},
-		"nothing changes":                      {ns: build(), old: build()},
-		"unchanged invalid metadata":           {ns: build(generation(-1), phase("x")), old: build(generation(-1))},
-		"unrelated change to invalid metadata": {ns: build(generation(-1), func(ns *corev1.Namespace) { ns.Labels = map[string]string{"a": "b"} }), old: build(generation(-1))},
-		"the generation becomes negative":      {ns: build(generation(-1)), old: build(), wantAny: true},
-		"another uid":                          {ns: build(func(ns *corev1.Namespace) { ns.UID = "v" }), old: build(), wantAny: true},
+		"valid namespace":                      {ns: validNamespace()},
+		"a negative generation":                {ns: validNamespace(generation(-1)), wantAny: true},
+		"an owner without a name":              {ns: validNamespace(owner), wantAny: true},
+		"nothing changes":                      {ns: validNamespace(), old: validNamespace()},
+		"unchanged invalid metadata":           {ns: validNamespace(generation(-1), phase("x")), old: validNamespace(generation(-1))},
+		"unrelated change to invalid metadata": {ns: validNamespace(generation(-1), func(ns *corev1.Namespace) { ns.Labels = map[string]string{"a": "b"} }), old: validNamespace(generation(-1))},
+		"the generation becomes negative":      {ns: validNamespace(generation(-1)), old: validNamespace(), wantAny: true},
+		"another uid":                          {ns: validNamespace(func(ns *corev1.Namespace) { ns.UID = "v" }), old: validNamespace(), wantAny: true},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ours, upstream := schemes(t)
 			for _, subresources := range [][]string{nil, {"status"}, {"finalize"}, {"elsewhere"}} {
-				run := func(s *runtime.Scheme) []rendered {
+				run := func(s *runtime.Scheme) []comparableError {
 					if tc.old == nil {
 						return render(s.Validate(t.Context(), nil, tc.ns, subresources...))
 					}
@@ -66,7 +66,7 @@ func TestDeclarativeRulesOfNamespace(t *testing.T) {
 				}
 				for _, err := range got {
 					if known && !err.Alpha {
-						t.Errorf("%v: %q is enforced", subresources, err.Text)
+						t.Errorf("%v: %q is enforced, want an alpha rule", subresources, err.Text)
 					}
 				}
 			}

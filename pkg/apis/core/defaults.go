@@ -5,8 +5,8 @@ package core
 
 import corev1 "k8s.io/api/core/v1"
 
-// SetDefaults_Namespace labels a namespace with its name, so that label selectors can match it (KEP-2161). With
-// generateName, the strategy's Canonicalize sets the label later.
+// SetDefaults_Namespace labels a namespace with its name, so that label selectors can match it (KEP-2161). If the name comes from
+// generateName, the strategy's Canonicalize method sets the label later.
 func SetDefaults_Namespace(ns *corev1.Namespace) {
 	if ns.Name != "" {
 		LabelWithName(ns)
@@ -20,7 +20,8 @@ func SetDefaults_NamespaceStatus(status *corev1.NamespaceStatus) {
 	}
 }
 
-// SetDefaults_ConfigMap defaults nil data to an empty map, so that both compare as equal when an immutable ConfigMap is updated.
+// SetDefaults_ConfigMap defaults nil data to an empty map. Otherwise, a change from nil to empty would count as a modification of
+// an immutable ConfigMap.
 func SetDefaults_ConfigMap(configMap *corev1.ConfigMap) {
 	if configMap.Data == nil {
 		configMap.Data = map[string]string{}

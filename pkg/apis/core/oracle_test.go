@@ -14,24 +14,23 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// internal returns a namespace in kube-apiserver's internal type.
-func internal(t *testing.T, ns *corev1.Namespace) *internalcore.Namespace {
+func toInternal(t *testing.T, ns *corev1.Namespace) *internalcore.Namespace {
 	t.Helper()
 	out := &internalcore.Namespace{}
 	require.NoError(t, upstreamv1.Convert_v1_Namespace_To_core_Namespace(ns.DeepCopy(), out, nil))
 	return out
 }
 
-// rendered holds the comparable parts of a field.Error.
-type rendered struct {
+// comparableError holds the parts of a field.Error that the tests compare.
+type comparableError struct {
 	Text, Origin   string
 	Covered, Alpha bool
 }
 
-func render(errs field.ErrorList) []rendered {
-	var out []rendered
+func render(errs field.ErrorList) []comparableError {
+	var out []comparableError
 	for _, err := range errs {
-		out = append(out, rendered{err.Error(), err.Origin, err.CoveredByDeclarative, err.IsAlpha()})
+		out = append(out, comparableError{err.Error(), err.Origin, err.CoveredByDeclarative, err.IsAlpha()})
 	}
 	return out
 }

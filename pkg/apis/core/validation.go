@@ -16,7 +16,7 @@ import (
 
 // The rules in this file match ValidateNamespace* in pkg/apis/core/validation of k8s.io/kubernetes.
 
-// ValidateNamespace validates a Namespace. Errors in spec.finalizers have no index in their path.
+// ValidateNamespace validates a Namespace. The field path of an error in spec.finalizers does not include the list index.
 func ValidateNamespace(ns *corev1.Namespace) field.ErrorList {
 	errs := objectmeta.Validate(&ns.ObjectMeta, false, apivalidation.ValidateNamespaceName, field.NewPath("metadata"))
 	for _, name := range ns.Spec.Finalizers {
@@ -44,7 +44,8 @@ func ValidateNamespaceStatusUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	return errs
 }
 
-// ValidateNamespaceFinalizeUpdate validates an update through /finalize. Errors in spec.finalizers include the index.
+// ValidateNamespaceFinalizeUpdate validates an update through /finalize. The field path of an error in spec.finalizers includes
+// the list index.
 func ValidateNamespaceFinalizeUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	errs := objectmeta.ValidateUpdate(&ns.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	path := field.NewPath("spec", "finalizers")
@@ -54,7 +55,6 @@ func ValidateNamespaceFinalizeUpdate(ns, old *corev1.Namespace) field.ErrorList 
 	return errs
 }
 
-// validateFinalizerName requires a domain-qualified name or a standard Kubernetes finalizer.
 func validateFinalizerName(name string, path *field.Path) field.ErrorList {
 	errs := apivalidation.ValidateFinalizerName(name, path)
 	if !strings.Contains(name, "/") && !standardFinalizer(name) {

@@ -38,7 +38,7 @@ func ValidateConfigMap(configMap *corev1.ConfigMap) field.ErrorList {
 	return errs
 }
 
-// ValidateConfigMapUpdate validates configMap as the replacement of old.
+// ValidateConfigMapUpdate validates an update to a ConfigMap.
 func ValidateConfigMapUpdate(configMap, old *corev1.ConfigMap) field.ErrorList {
 	errs := objectmeta.ValidateUpdate(&configMap.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	if ptr.Deref(old.Immutable, false) {
@@ -61,7 +61,7 @@ func ValidateSecret(secret *corev1.Secret) field.ErrorList {
 	return append(errs, validateSecretType(secret)...)
 }
 
-// ValidateSecretUpdate validates secret as the replacement of old.
+// ValidateSecretUpdate validates an update to a Secret.
 func ValidateSecretUpdate(secret, old *corev1.Secret) field.ErrorList {
 	errs := slices.Concat(
 		objectmeta.ValidateUpdate(&secret.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata")),
@@ -72,7 +72,6 @@ func ValidateSecretUpdate(secret, old *corev1.Secret) field.ErrorList {
 	return append(errs, ValidateSecret(secret)...)
 }
 
-// validateSecretType checks the requirements of the built-in types. Other types have none.
 func validateSecretType(secret *corev1.Secret) field.ErrorList {
 	switch secret.Type {
 	case corev1.SecretTypeTLS:
@@ -82,7 +81,7 @@ func validateSecretType(secret *corev1.Secret) field.ErrorList {
 	case corev1.SecretTypeDockerConfigJson:
 		return requireJSONObject(secret, corev1.DockerConfigJsonKey)
 	case corev1.SecretTypeBasicAuth:
-		// A basic-auth Secret needs a username or a password, but not both.
+		// A basic-auth Secret needs a username or a password. Either one is enough.
 		if missing := requireKeys(secret, corev1.BasicAuthUsernameKey, corev1.BasicAuthPasswordKey); len(missing) == 2 {
 			return missing
 		}
@@ -98,7 +97,6 @@ func validateSecretType(secret *corev1.Secret) field.ErrorList {
 	return nil
 }
 
-// requireKeys returns an error for each missing key. Values may be empty.
 func requireKeys(secret *corev1.Secret, keys ...string) field.ErrorList {
 	var errs field.ErrorList
 	for _, key := range keys {
@@ -113,7 +111,7 @@ func requireJSONObject(secret *corev1.Secret, key string) field.ErrorList {
 	if missing := requireKeys(secret, key); len(missing) > 0 {
 		return missing
 	}
-	var object map[string]any // decoding errors name this Go type
+	var object map[string]any // this Go type appears in decoding errors
 	if err := json.Unmarshal(secret.Data[key], &object); err != nil {
 		return field.ErrorList{field.Invalid(field.NewPath("data").Key(key), "<secret contents redacted>", err.Error())}
 	}

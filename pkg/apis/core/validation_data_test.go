@@ -61,7 +61,7 @@ func TestConfigMapValidationMatchesUpstream(t *testing.T) {
 	}
 }
 
-// secretCases combines every type of Secret with contents that are valid for some types.
+// secretCases returns a Secret for every combination of type and contents. Some combinations are invalid.
 func secretCases() map[string]*corev1.Secret {
 	allKeys := func(value string) map[string]string {
 		return map[string]string{".dockercfg": value, ".dockerconfigjson": value, "ssh-privatekey": value, "tls.crt": value, "tls.key": value}

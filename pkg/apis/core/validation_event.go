@@ -20,9 +20,9 @@ const (
 	maxEventMessage = 1024
 )
 
-// ValidateEvent applies the rules that both API groups share, on create and update. controllerField is the name of the
-// reporting controller field in the request's group. For a legacy Event without eventTime, only the namespace is
-// checked.
+// ValidateEvent applies the rules that the core and events.k8s.io groups share, on create and update. controllerField is the name
+// that the request's API group uses for the reporting controller field. For a legacy Event without eventTime, only the namespace
+// is checked.
 //
 // It matches legacyValidateEvent in pkg/apis/core/validation/events.go of k8s.io/kubernetes.
 func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList {

@@ -16,8 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 )
 
-// build returns a valid namespace with changes.
-func build(changes ...func(*corev1.Namespace)) *corev1.Namespace {
+func validNamespace(changes ...func(*corev1.Namespace)) *corev1.Namespace {
 	ns := &corev1.Namespace{
 		ObjectMeta: metav1.ObjectMeta{Name: "foo", UID: "u", ResourceVersion: "1"},
 		Spec:       corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{corev1.FinalizerKubernetes}},
@@ -49,40 +48,40 @@ func TestValidateNamespace(t *testing.T) {
 		ns   *corev1.Namespace
 		want []string
 	}{
-		"a plain namespace": {ns: build()},
-		"no finalizers":     {ns: build(finalizers())},
+		"a plain namespace": {ns: validNamespace()},
+		"no finalizers":     {ns: validNamespace(finalizers())},
 		"finalizers of Kubernetes and of a domain": {
-			ns: build(finalizers("kubernetes", "orphan", "foregroundDeletion", "example.com/x")),
+			ns: validNamespace(finalizers("kubernetes", "orphan", "foregroundDeletion", "example.com/x")),
 		},
 		"no name": {
-			ns:   build(func(ns *corev1.Namespace) { ns.Name = "" }),
+			ns:   validNamespace(func(ns *corev1.Namespace) { ns.Name = "" }),
 			want: []string{`metadata.name: Required value: name or generateName is required`},
 		},
 		"name is not a DNS label": {
-			ns:   build(func(ns *corev1.Namespace) { ns.Name = "a.b" }),
+			ns:   validNamespace(func(ns *corev1.Namespace) { ns.Name = "a.b" }),
 			want: []string{`metadata.name: Invalid value: "a.b": must not contain dots`},
 		},
 		"a name that is too long": {
-			ns:   build(func(ns *corev1.Namespace) { ns.Name = long }),
+			ns:   validNamespace(func(ns *corev1.Namespace) { ns.Name = long }),
 			want: []string{`metadata.name: Invalid value: "` + long + `": must be no more than 63 characters`},
 		},
 		"a prefix to generate from that ends with a dash": {
-			ns: build(func(ns *corev1.Namespace) { ns.Name, ns.GenerateName = "foo", "foo-" }),
+			ns: validNamespace(func(ns *corev1.Namespace) { ns.Name, ns.GenerateName = "foo", "foo-" }),
 		},
 		"a namespace within a namespace": {
-			ns:   build(func(ns *corev1.Namespace) { ns.Namespace = "x" }),
+			ns:   validNamespace(func(ns *corev1.Namespace) { ns.Namespace = "x" }),
 			want: []string{`metadata.namespace: Forbidden: not allowed on this type`},
 		},
 		"an unqualified finalizer in metadata": {
-			ns:   build(func(ns *corev1.Namespace) { ns.Finalizers = []string{"mine"} }),
+			ns:   validNamespace(func(ns *corev1.Namespace) { ns.Finalizers = []string{"mine"} }),
 			want: []string{`metadata.finalizers[0]: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified`},
 		},
 		"an unqualified finalizer in spec: no index": {
-			ns:   build(finalizers("kubernetes", "mine")),
+			ns:   validNamespace(finalizers("kubernetes", "mine")),
 			want: []string{`spec.finalizers: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified`},
 		},
 		"an empty finalizer returns three errors": {
-			ns: build(finalizers("")),
+			ns: validNamespace(finalizers("")),
 			want: []string{
 				`spec.finalizers: Invalid value: "": name part must be non-empty`,
 				"spec.finalizers: Invalid value: \"\": name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')",
@@ -90,10 +89,10 @@ func TestValidateNamespace(t *testing.T) {
 			},
 		},
 		"a finalizer of too many parts": {
-			ns:   build(finalizers("a/b/c")),
+			ns:   validNamespace(finalizers("a/b/c")),
 			want: []string{"spec.finalizers: Invalid value: \"a/b/c\": a valid label key must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]') with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"},
 		},
-		"the phase is not validated": {ns: build(phase("Odd"))},
+		"the phase is not validated": {ns: validNamespace(phase("Odd"))},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -107,7 +106,7 @@ func TestValidateNamespace(t *testing.T) {
 			if diff := cmp.Diff(tc.want, texts); diff != "" {
 				t.Errorf("errors (-want +got):\n%s", diff)
 			}
-			if diff := cmp.Diff(render(upstream.ValidateNamespace(internal(t, tc.ns))), render(got)); diff != "" {
+			if diff := cmp.Diff(render(upstream.ValidateNamespace(toInternal(t, tc.ns))), render(got)); diff != "" {
 				t.Errorf("errors differ from upstream's (-upstream +ours):\n%s", diff)
 			}
 			if diff := cmp.Diff(before, tc.ns); diff != "" {
@@ -124,40 +123,40 @@ func TestValidateNamespaceChanges(t *testing.T) {
 		// The expected errors of the main endpoint, /status and /finalize.
 		main, status, finalize []string
 	}{
-		"nothing": {ns: build(), old: build()},
+		"nothing": {ns: validNamespace(), old: validNamespace()},
 		"another name": {
-			ns: build(func(ns *corev1.Namespace) { ns.Name = "bar" }), old: build(),
+			ns: validNamespace(func(ns *corev1.Namespace) { ns.Name = "bar" }), old: validNamespace(),
 			main:     []string{`metadata.name: Invalid value: "bar": field is immutable`},
 			status:   []string{`metadata.name: Invalid value: "bar": field is immutable`},
 			finalize: []string{`metadata.name: Invalid value: "bar": field is immutable`},
 		},
 		"no resourceVersion": {
-			ns: build(func(ns *corev1.Namespace) { ns.ResourceVersion = "" }), old: build(),
+			ns: validNamespace(func(ns *corev1.Namespace) { ns.ResourceVersion = "" }), old: validNamespace(),
 			main:     []string{`metadata.resourceVersion: Invalid value: "": must be specified for an update`},
 			status:   []string{`metadata.resourceVersion: Invalid value: "": must be specified for an update`},
 			finalize: []string{`metadata.resourceVersion: Invalid value: "": must be specified for an update`},
 		},
 		"finalizer added while terminating": {
-			ns: build(deleted, phase("Terminating"), func(ns *corev1.Namespace) { ns.Finalizers = []string{"a.io/b"} }), old: build(deleted, phase("Terminating")),
+			ns: validNamespace(deleted, phase("Terminating"), func(ns *corev1.Namespace) { ns.Finalizers = []string{"a.io/b"} }), old: validNamespace(deleted, phase("Terminating")),
 			main:     []string{"metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"a.io/b\"}"},
 			status:   []string{"metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"a.io/b\"}"},
 			finalize: []string{"metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"a.io/b\"}"},
 		},
 		"Terminating without a deletionTimestamp": {
-			ns: build(phase("Terminating")), old: build(),
+			ns: validNamespace(phase("Terminating")), old: validNamespace(),
 			status: []string{"status.Phase: Invalid value: \"Terminating\": may only be 'Active' if `deletionTimestamp` is empty"},
 		},
 		"Active with a deletionTimestamp": {
-			ns: build(deleted), old: build(deleted),
+			ns: validNamespace(deleted), old: validNamespace(deleted),
 			status: []string{"status.Phase: Invalid value: \"Active\": may only be 'Terminating' if `deletionTimestamp` is not empty"},
 		},
-		"terminating and deleted": {ns: build(deleted, phase("Terminating")), old: build(deleted)},
+		"terminating and deleted": {ns: validNamespace(deleted, phase("Terminating")), old: validNamespace(deleted)},
 		"no phase": {
-			ns: build(phase("")), old: build(),
+			ns: validNamespace(phase("")), old: validNamespace(),
 			status: []string{"status.Phase: Invalid value: \"\": may only be 'Active' if `deletionTimestamp` is empty"},
 		},
 		"bad finalizers in spec: with index": {
-			ns: build(finalizers("a.io/b", "mine", "..")), old: build(),
+			ns: validNamespace(finalizers("a.io/b", "mine", "..")), old: validNamespace(),
 			finalize: []string{
 				`spec.finalizers[1]: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified`,
 				"spec.finalizers[2]: Invalid value: \"..\": name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')",
@@ -168,10 +167,10 @@ func TestValidateNamespaceChanges(t *testing.T) {
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ns, old := internal(t, tc.ns), internal(t, tc.old)
+			ns, old := toInternal(t, tc.ns), toInternal(t, tc.old)
 			for endpoint, results := range map[string]struct {
 				want            []string
-				ours, upstreams []rendered
+				ours, upstreams []comparableError
 			}{
 				"main":     {tc.main, render(core.ValidateNamespaceUpdate(tc.ns, tc.old)), render(upstream.ValidateNamespaceUpdate(ns, old))},
 				"status":   {tc.status, render(core.ValidateNamespaceStatusUpdate(tc.ns, tc.old)), render(upstream.ValidateNamespaceStatusUpdate(ns, old))},

@@ -29,7 +29,7 @@ import (
 const (
 	// awaitTimeout is long because it exists only to detect a hang. Most waits take a few seconds.
 	awaitTimeout = 5 * time.Minute
-	// attemptTimeout bounds one check of a condition, and is also the interval of progress messages.
+	// attemptTimeout is the timeout for one check of a condition. It is also the interval between progress messages.
 	attemptTimeout = 30 * time.Second
 )
 
@@ -49,7 +49,8 @@ type Config struct {
 type Cluster struct {
 	Config
 	Servers []*Server
-	// Endpoints has a client config for each of the Servers, in order, followed by one for kube-apiserver in aggregated mode.
+	// Endpoints holds one client config per server, in the same order as Servers. In aggregated mode, a config for kube-apiserver
+	// follows.
 	Endpoints []*rest.Config
 	// Etcd is nil if etcd is embedded.
 	Etcd *Etcd
@@ -67,7 +68,7 @@ type Server struct {
 	*Process
 	DataDir string
 	Admin   *rest.Config
-	// Link is the server's network path to etcd. It is nil unless the cluster was started with Linked.
+	// Link is the server's network path to etcd. It is nil unless the cluster was started by the Linked function.
 	Link *Link
 }
 
@@ -107,7 +108,7 @@ func Linked(t *testing.T, config Config) *Cluster {
 	return c
 }
 
-// startReplicas starts two servers with the same CA. Each gets one flag, which selects its etcd endpoints.
+// startReplicas starts two servers with the same CA. Each argument is the flag that selects one server's etcd endpoints.
 func (c *Cluster) startReplicas(first, second string) {
 	c.add(c.StartStandalone(c.NewDataDir(), first))
 	dataDir := c.NewDataDir()
@@ -126,7 +127,7 @@ func (c *Cluster) add(server *Server) {
 // NewDataDir returns a path that does not exist yet and is removed when the test ends.
 func (c *Cluster) NewDataDir() string { return filepath.Join(c.t.TempDir(), "data") }
 
-// StartStandalone starts a server and waits until it is ready. It does not add it to Servers.
+// StartStandalone starts a server and waits until it is ready. The server is not added to c.Servers.
 func (c *Cluster) StartStandalone(dataDir string, args ...string) *Server {
 	server := c.startServer("standalone", dataDir, c.reservePort(), slices.Concat(args, c.Flags)...)
 	c.Await(server.name+" to be ready", func(ctx context.Context) (err error) {

@@ -83,8 +83,8 @@ func (e *Etcd) KillLeader(i int) time.Duration {
 	return election
 }
 
-// Partition makes member 0 the leader and cuts it off from its peers, but not from replica 0. It returns once both sides
-// have noticed.
+// Partition makes member 0 the leader and cuts it off from its peers, but not from replica 0. It returns once member 0 has
+// stepped down and the other members have a new leader.
 func (e *Etcd) Partition() {
 	id := e.makeLeader(0)
 	e.network.isolate(e.members[0].proxyURL)
@@ -137,7 +137,6 @@ func (e *Etcd) Do(op clientv3.Op) {
 	})
 }
 
-// makeLeader transfers leadership to a member and returns its ID.
 func (e *Etcd) makeLeader(i int) (id uint64) {
 	target := e.members[i]
 	e.cluster.Await(target.name+" to lead", func(ctx context.Context) error {
@@ -158,7 +157,7 @@ func (e *Etcd) makeLeader(i int) (id uint64) {
 	return id
 }
 
-// awaitLeader waits until member i reports an acceptable leader ID, where 0 means none.
+// awaitLeader waits until the accept function returns true for the leader ID that member i reports. ID 0 means no leader.
 func (e *Etcd) awaitLeader(what string, i int, accept func(leader uint64) bool) {
 	m := e.members[i]
 	e.cluster.Await(what, func(ctx context.Context) error {

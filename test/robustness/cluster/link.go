@@ -19,7 +19,7 @@ type Link struct {
 	mu    sync.Mutex
 	conns []net.Conn
 	cut   bool
-	// flowing is closed unless the link is stalled.
+	// flowing is a closed channel while the link works normally, and an open channel while the link is stalled.
 	flowing chan struct{}
 }
 
@@ -50,14 +50,14 @@ func (l *Link) Cut() {
 	l.conns, l.cut = nil, true
 }
 
-// Stall holds back all data until Heal. As with dropped packets, neither side sees an error.
+// Stall holds back all data until Heal is called. As with dropped packets, neither side sees an error.
 func (l *Link) Stall() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.flowing = make(chan struct{})
 }
 
-// Heal undoes Cut and Stall.
+// Heal restores the link after a call to Cut or Stall.
 func (l *Link) Heal() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -87,7 +87,6 @@ func (l *Link) awaitFlow() {
 	<-flowing
 }
 
-// linkConn blocks while its link is stalled.
 type linkConn struct {
 	net.Conn
 	link *Link

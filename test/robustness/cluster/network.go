@@ -42,7 +42,7 @@ func (n *peerNetwork) startProxy(c *Cluster, peerURL string) string {
 	return server.URL
 }
 
-// track calls cancel when one of the members is or becomes isolated.
+// track arranges for the cancel function to be called as soon as any of the given members is isolated.
 func (n *peerNetwork) track(cancel context.CancelFunc, members ...string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -73,7 +73,8 @@ func (c *Cluster) startLoadBalancer(backends []string) int {
 	return c.listen(func(i int, client net.Conn) { forward(client, backends[i%len(backends)]) })
 }
 
-// listen serves each TCP connection, with its sequence number, in a new goroutine. It returns the port.
+// listen accepts TCP connections and returns the port. For each connection, it calls the serve function in a new goroutine, with
+// the connection's sequence number.
 func (c *Cluster) listen(serve func(int, net.Conn)) int {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	c.check(err)
@@ -90,7 +91,6 @@ func (c *Cluster) listen(serve func(int, net.Conn)) int {
 	return listener.Addr().(*net.TCPAddr).Port
 }
 
-// forward copies in both directions until either side closes or fails.
 func forward(client net.Conn, address string) {
 	defer client.Close()
 	backend, err := net.Dial("tcp", address)

@@ -46,7 +46,7 @@ func (c *Cluster) startProcess(name, program string, args ...string) *Process {
 // Start starts the program without waiting for it to be ready.
 func (p *Process) Start() {
 	command, exited := exec.Command(p.program, p.args...), make(chan struct{})
-	// Log through a pipe, which FailWrites does not affect.
+	// Log through a pipe, so that logging still works after FailWrites is called.
 	output := io.MultiWriter(p.log)
 	command.Stdout, command.Stderr = output, output
 	command.SysProcAttr = dieWithParent()
@@ -93,7 +93,6 @@ func (p *Process) running() bool {
 	}
 }
 
-// crashed returns an error if the process has exited unexpectedly.
 func (p *Process) crashed() error {
 	if p.mayExit || p.running() {
 		return nil

@@ -32,7 +32,7 @@ const (
 	Strategy
 	// Rules is an authorizer.RuleResolver.
 	Rules
-	// Authenticator is an authenticator.Request for bearer tokens, and Audiences are the server's token audiences.
+	// Authenticator is an authenticator.Request for bearer tokens. Audiences is the list of the server's token audiences.
 	Authenticator
 	Audiences
 )
@@ -55,8 +55,8 @@ type Constructor []Dependency
 type Package struct {
 	// Path is the import path and Name is the package name.
 	Path, Name string
-	// Strategy, Columns and Subresources are the parameters of NewStrategy, NewColumns and the subresource strategies'
-	// constructors. Subresources is in declaration order.
+	// Strategy holds the parameters of NewStrategy, and Columns holds those of NewColumns. Subresources holds the parameters of
+	// each subresource strategy's constructor, in declaration order.
 	Strategy     Constructor
 	Columns      Constructor
 	Subresources []Constructor
@@ -77,15 +77,15 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	}
 
 	c := checker{pkg: pkg, problems: problems}
-	c.unused(r)
+	c.checkUnused(r)
 	for _, hook := range hooks(r.Kind) {
 		if m, ok := r.Hooks[hook.name]; ok {
-			c.function(m, hook)
+			c.checkFunction(m, hook)
 		}
 	}
 	for _, f := range r.SelectableFields {
 		if f.Function != "" {
-			c.exported(f.Path.Marker, signature{f.Function, 1, 1, "func " + f.Function + "(*" + r.Kind + ") string"})
+			c.checkExportedFunction(f.Path.Marker, signature{f.Function, 1, 1, "func " + f.Function + "(*" + r.Kind + ") string"})
 		}
 	}
 	result := Package{Path: pkg.Path, Name: pkg.Name}
@@ -93,7 +93,8 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	if r.Review {
 		allowed = append(allowed, rulesType, requestType, audiencesType)
 	}
-	// Only a hand-written strategy can reset the declared fields, except for status fields if +pinnace:status is set.
+	// The default strategy can reset only status fields, and only if +pinnace:status is set. Any other reset field needs a
+	// hand-written strategy.
 	resets := slices.ContainsFunc(r.ResetFields, func(p declaration.FieldPath) bool { return !r.Status || p.Elements[0] != "status" })
 	result.DefaultStrategy = !r.Review && !resets && !c.defines("Strategy")
 	if !result.DefaultStrategy {
@@ -114,13 +115,13 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	return result
 }
 
-// defines reports whether the package declares the type name (exported or not) or the constructor "New" + name.
+// defines reports whether the package declares a type with the given name (exported or not), or the constructor "New" + name.
 func (c checker) defines(name string) bool {
 	_, ok := c.pkg.Func("New" + name)
 	return ok || c.pkg.Type(name) != nil || c.pkg.Type(strings.ToLower(name[:1])+name[1:]) != nil
 }
 
-// signature is the expected name of a function and its numbers of parameters and results.
+// signature describes an expected function: its name, its number of parameters and its number of results.
 type signature struct {
 	name            string
 	params, results int
@@ -128,7 +129,6 @@ type signature struct {
 	form string
 }
 
-// hooks returns the signatures of the hooks that call a hand-written function.
 func hooks(kind string) []signature {
 	return []signature{
 		{declaration.HookDelete, 3, 3, "func Delete(context.Context, *registry.Store, strategy.DeleteRequest) (runtime.Object, bool, error)"},
@@ -140,30 +140,30 @@ func hooks(kind string) []signature {
 func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem.List) {
 	c := checker{pkg: pkg, problems: problems}
 	c.defaults(group)
-	c.registration(group.ConversionsMarker, group, registration{
+	c.checkRegistration(group.ConversionsMarker, group, registration{
 		function: "RegisterConversions", key: "conversions", declared: group.Conversions,
 		form: "func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error", params: []string{schemePointer, groupVersion},
 	})
-	c.registration(group.ValidationsMarker, group, registration{
+	c.checkRegistration(group.ValidationsMarker, group, registration{
 		function: "RegisterValidations", key: "validations", declared: group.Validations,
 		form: "func RegisterValidations(*runtime.Scheme) error", params: []string{schemePointer},
 	})
 	for _, r := range group.Resources {
 		if name := r.Normalize; name != "" {
-			c.function(r.NormalizeMarker, signature{name, 1, 1, "func " + name + "(*" + r.Kind + ") error"})
+			c.checkFunction(r.NormalizeMarker, signature{name, 1, 1, "func " + name + "(*" + r.Kind + ") error"})
 		} else {
 			c.neverCalled("Normalize"+r.Kind, "normalize=Normalize"+r.Kind, "the declaration of "+r.Kind, r.ResourceMarker)
 		}
 		if name := r.New; name != "" {
-			c.exported(r.NewMarker, signature{name, 0, 1, "func " + name + "() *" + r.Kind})
+			c.checkExportedFunction(r.NewMarker, signature{name, 0, 1, "func " + name + "() *" + r.Kind})
 		} else {
 			c.neverCalled("New"+r.Kind, "new=New"+r.Kind, "the declaration of "+r.Kind, r.ResourceMarker)
 		}
 		if name := r.MetadataView; name != "" {
-			c.exported(r.MetadataViewMarker, signature{name, 1, 1, "func " + name + "(*" + r.Kind + ") *" + r.Kind})
+			c.checkExportedFunction(r.MetadataViewMarker, signature{name, 1, 1, "func " + name + "(*" + r.Kind + ") *" + r.Kind})
 		}
 		if name := r.FieldLabel; name != "" {
-			c.function(r.FieldLabelMarker, signature{name, 2, 3, "func " + name + "(label, value string) (string, string, error)"})
+			c.checkFunction(r.FieldLabelMarker, signature{name, 2, 3, "func " + name + "(label, value string) (string, string, error)"})
 		}
 		if m := r.ClientTypeMarker; r.ClientPackage != "" && !group.Conversions {
 			problems.Add(m.Pos, m.String(), "no conversion is registered between the two types; add %sconversions to %s", marker.Prefix, declaration.OnPackage)
@@ -196,7 +196,7 @@ func (c checker) defaults(group *declaration.Group) {
 	if _, byHand := c.pkg.Func("RegisterDefaults"); byHand {
 		return
 	}
-	const doc = "doc.go" // the only file whose package comment gengo reads
+	const doc = "doc.go" // gengo reads package comments only from this file
 	pos, ok := c.pkg.Comment("+k8s:defaulter-gen=")
 	switch m := group.DefaultsMarker; {
 	case !ok:
@@ -206,7 +206,6 @@ func (c checker) defaults(group *declaration.Group) {
 	}
 }
 
-// registration describes a function such as RegisterConversions and the marker that enables it.
 type registration struct {
 	function, key string
 	declared      bool
@@ -214,8 +213,7 @@ type registration struct {
 	params        []string
 }
 
-// registration reports a registration function that is missing, has the wrong signature, or lacks its marker.
-func (c checker) registration(m marker.Marker, group *declaration.Group, r registration) {
+func (c checker) checkRegistration(m marker.Marker, group *declaration.Group, r registration) {
 	if !r.declared {
 		c.neverCalled(r.function, r.key, declaration.OnPackage.String(), group.GroupMarker)
 		return
@@ -223,7 +221,7 @@ func (c checker) registration(m marker.Marker, group *declaration.Group, r regis
 	if c.pkg.HasFunc(source.GeneratedPrefix+"*.go", r.function) && r.key == "validations" {
 		return // written by validation-gen
 	}
-	f, ok := c.function(m, signature{r.function, len(r.params), 1, r.form})
+	f, ok := c.checkFunction(m, signature{r.function, len(r.params), 1, r.form})
 	if !ok {
 		return
 	}
@@ -236,17 +234,18 @@ func (c checker) registration(m marker.Marker, group *declaration.Group, r regis
 	}
 }
 
-// exported runs the checks of c.function, and also requires an exported name so that the generated storage can call it.
-func (c checker) exported(m marker.Marker, want signature) {
+// checkExportedFunction is like checkFunction, but also requires an exported name, because the generated storage calls the
+// function from another package.
+func (c checker) checkExportedFunction(m marker.Marker, want signature) {
 	if !token.IsExported(want.name) {
 		c.problems.Add(m.Pos, m.String(), "another package calls %s, so it must be exported", want.name)
 		return
 	}
-	c.function(m, want)
+	c.checkFunction(m, want)
 }
 
-// function reports a function that is missing or has the wrong number of parameters or results.
-func (c checker) function(m marker.Marker, want signature) (source.Func, bool) {
+// checkFunction reports a function that is missing or has the wrong number of parameters or results.
+func (c checker) checkFunction(m marker.Marker, want signature) (source.Func, bool) {
 	f, ok := c.pkg.Func(want.name)
 	switch {
 	case !ok:
@@ -259,8 +258,8 @@ func (c checker) function(m marker.Marker, want signature) (source.Func, bool) {
 	return f, true
 }
 
-// unused reports constructors and hooks that no marker enables, which generated code would silently ignore.
-func (c checker) unused(r declaration.Resource) {
+// checkUnused reports constructors and hooks that no marker enables. Generated code would silently ignore them.
+func (c checker) checkUnused(r declaration.Resource) {
 	declared := map[string]bool{"NewStrategy": true}
 	for _, sub := range r.Subresources {
 		declared["New"+sub.Title()+"Strategy"] = true
@@ -284,21 +283,21 @@ func (c checker) unused(r declaration.Resource) {
 	}
 }
 
-// neverCalled reports an error if the package defines function, which is never called without the marker named by missing. The
-// where and declared parameters tell the user where to add that marker.
-func (c checker) neverCalled(function, missing, where string, declared marker.Marker) {
-	if f, ok := c.pkg.Func(function); ok {
-		c.problems.Add(f.Pos, marker.Prefix+missing, "is missing, so %s is never called; add it to %s (%s:%d)",
-			function, where, declared.Pos.Filename, declared.Pos.Line)
+// neverCalled reports an error if the package defines funcName, because nothing calls that function without missingMarker. The
+// message tells the user to add the marker to the declaration that location describes, at the position of existingMarker.
+func (c checker) neverCalled(funcName, missingMarker, location string, existingMarker marker.Marker) {
+	if f, ok := c.pkg.Func(funcName); ok {
+		c.problems.Add(f.Pos, marker.Prefix+missingMarker, "is missing, so %s is never called; add it to %s (%s:%d)",
+			funcName, location, existingMarker.Pos.Filename, existingMarker.Pos.Line)
 	}
 }
 
-// constructor returns the parameters of the function "New" + name. It reports a missing function, a wrong result type, and
-// parameter types that are not in allowed.
+// constructor returns the parameters of the function "New" + name. It reports a missing function, a wrong result type, and any
+// parameter whose type is not listed in the allowed argument.
 func (c checker) constructor(m marker.Marker, name string, allowed []string) Constructor {
 	f, ok := c.pkg.Func("New" + name)
 	if !ok {
-		c.problems.Add(m.Pos, m.String(), "package %s has no constructor New%s; expected func New%s() %s, with optional parameters %s", c.pkg.Path, name, name, name, list(allowed))
+		c.problems.Add(m.Pos, m.String(), "package %s has no constructor New%s; expected func New%s() %s, with optional parameters %s", c.pkg.Path, name, name, name, joinShortNames(allowed))
 		return nil
 	}
 	if len(f.Results) != 1 || f.Results[0].Type != name {
@@ -333,11 +332,10 @@ func checkParam(param source.Param, allowed []string, seen map[string]bool) erro
 			return nil
 		}
 	}
-	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s", param.Source, list(allowed))
+	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s", param.Source, joinShortNames(allowed))
 }
 
-// list returns a comma-separated list of the types, each shortened to package.Name.
-func list(types []string) string {
+func joinShortNames(types []string) string {
 	short := make([]string, 0, len(types))
 	for _, t := range types {
 		short = append(short, t[strings.LastIndex(t, "/")+1:])

@@ -47,8 +47,8 @@ const (
 	other      = "example.com/other"
 )
 
-// storeOf returns an endpoint's store. It follows embedded Store fields and fields named store, which also unwraps metadata
-// views.
+// storeOf returns an endpoint's store. It finds the store by following embedded Store fields and fields named "store", so it also
+// works for endpoints that are wrapped in a metadata view.
 func storeOf(t *testing.T, endpoint rest.Storage) *genericregistry.Store {
 	t.Helper()
 	v := reflect.ValueOf(endpoint)
@@ -66,7 +66,6 @@ func storeOf(t *testing.T, endpoint rest.Storage) *genericregistry.Store {
 	return nil
 }
 
-// GetAttrs must return the same labels and fields as upstream's.
 func TestSelectableFields(t *testing.T) {
 	t.Parallel()
 	object := metav1.ObjectMeta{Name: "n", Labels: map[string]string{"l": "1"}}
@@ -110,10 +109,10 @@ func TestSelectableFields(t *testing.T) {
 			gotLabels, gotFields, err := c.ours(c.object)
 			require.NoError(t, err)
 			if diff := cmp.Diff(wantLabels, gotLabels) + cmp.Diff(wantFields, gotFields); diff != "" {
-				t.Errorf("-upstream +ours\n%s", diff)
+				t.Errorf("labels or fields differ (-upstream +ours):\n%s", diff)
 			}
 			if _, _, err := c.ours(c.foreign); err == nil {
-				t.Errorf("no error for a %T", c.foreign)
+				t.Errorf("GetAttrs accepted a %T, want an error", c.foreign)
 			}
 		})
 	}
@@ -132,25 +131,25 @@ func TestIndexConfiguration(t *testing.T) {
 			if !row.Stored() {
 				continue
 			}
-			opened := group.opened[row.Plural]
+			indexing := group.indexOptions[row.Plural]
 			store := storeOf(t, group.endpoints[row.Plural])
 			indexed := store.PredicateFunc(nil, nil).IndexFields
 			object, ok := withIndex[row.Plural]
 			if !ok {
-				if len(indexed) > 0 || opened.triggers != nil || opened.indexers != nil {
-					t.Errorf("%s has an index: %v, %v, %v", row.Plural, indexed, opened.triggers, opened.indexers)
+				if len(indexed) > 0 || indexing.triggers != nil || indexing.indexers != nil {
+					t.Errorf("%s must have no index, got fields %v, triggers %v, indexers %v", row.Plural, indexed, indexing.triggers, indexing.indexers)
 				}
 				continue
 			}
 			if diff := cmp.Diff([]string{signerName}, indexed); diff != "" {
 				t.Errorf("fields of the predicate, -want +got\n%s", diff)
 			}
-			if len(opened.triggers) != 1 || opened.triggers[signerName](object) != robot {
-				t.Errorf("triggers: %v", opened.triggers)
+			if len(indexing.triggers) != 1 || indexing.triggers[signerName](object) != robot {
+				t.Errorf("got triggers %v, want one that returns the signer name", indexing.triggers)
 			}
-			index := (*opened.indexers)[apistorage.FieldIndex(signerName)]
+			index := (*indexing.indexers)[apistorage.FieldIndex(signerName)]
 			if keys, err := index(object); err != nil || !cmp.Equal(keys, []string{robot}) {
-				t.Errorf("index keys: %v, %v", keys, err)
+				t.Errorf("got index keys %v and error %v, want only the signer name", keys, err)
 			}
 			if _, err := index("no object"); err == nil {
 				t.Error("the index function accepted a string, want an error")
@@ -222,7 +221,6 @@ func describe(event watch.Event) string {
 	return fmt.Sprintf("%s %s", event.Type, csr.Name)
 }
 
-// openCertificateSigningRequests returns CSR storage with a watch cache and a new embedded etcd.
 func openCertificateSigningRequests(t *testing.T) *certificatesstorage.REST {
 	t.Helper()
 	for _, group := range serve(t, native) {
@@ -281,7 +279,7 @@ func setSigner(ctx context.Context, t *testing.T, store *genericregistry.Store, 
 	require.NoError(t, err)
 }
 
-// fetched returns how many objects list requests have read from the signerName index so far.
+// fetched returns the total number of objects that list requests have read from the signerName index.
 func fetched(t *testing.T) float64 {
 	t.Helper()
 	families, err := legacyregistry.DefaultGatherer.Gather()

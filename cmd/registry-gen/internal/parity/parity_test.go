@@ -75,29 +75,29 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// served is a group with its endpoints, which have no storage backend.
-type served struct {
+// servedGroup is an API group with its endpoints, which have no storage backend.
+type servedGroup struct {
 	registry.Group
 	as        schema.GroupVersion
 	scheme    *scheme.Scheme
 	endpoints map[string]rest.Storage
-	// opened records the index options that each store was created with, by resource.
-	opened map[string]opened
+	// indexOptions records the index options that each store was created with, by resource.
+	indexOptions map[string]indexOptions
 }
 
-type opened struct {
+type indexOptions struct {
 	triggers apistorage.IndexerFuncs
 	indexers *cache.Indexers
 }
 
-// serve returns every group. rename maps a native group name to the served one.
-func serve(t *testing.T, rename func(string) string) []served {
+// serve builds the endpoints of every API group. The rename function maps a native group name to the name that is served.
+func serve(t *testing.T, rename func(string) string) []servedGroup {
 	t.Helper()
-	var groups []served
+	var groups []servedGroup
 	var names []scheme.Served
 	for _, group := range registry.Groups() {
 		as := schema.GroupVersion{Group: rename(group.Name), Version: group.Version}
-		groups = append(groups, served{Group: group, as: as, opened: map[string]opened{}})
+		groups = append(groups, servedGroup{Group: group, as: as, indexOptions: map[string]indexOptions{}})
 		names = append(names, scheme.Served{Group: group.Group, As: as})
 	}
 	s, err := scheme.New(names, scheme.Options{})
@@ -116,10 +116,9 @@ func serve(t *testing.T, rename func(string) string) []served {
 	return groups
 }
 
-// upstreams returns the groups that kube-apiserver also has.
-func upstreams(t *testing.T, rename func(string) string) []served {
+func upstreams(t *testing.T, rename func(string) string) []servedGroup {
 	t.Helper()
-	return slices.DeleteFunc(serve(t, rename), func(group served) bool { return !clientscheme.Scheme.IsGroupRegistered(group.Name) })
+	return slices.DeleteFunc(serve(t, rename), func(group servedGroup) bool { return !clientscheme.Scheme.IsGroupRegistered(group.Name) })
 }
 
 func native(name string) string { return name }
@@ -131,7 +130,7 @@ func renamed(name string) string {
 
 // getter returns RESTOptions without a storage backend, and records the index options of each store.
 type getter struct {
-	served *served
+	served *servedGroup
 }
 
 func (g getter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
@@ -151,13 +150,12 @@ func (g getter) GetRESTOptions(resource schema.GroupResource, example runtime.Ob
 		StorageConfig:  config.ForResource(resource),
 		ResourcePrefix: resource.Resource,
 		Decorator: func(_ *storagebackend.ConfigForResource, _ string, _ func(runtime.Object) (string, error), _, _ func() runtime.Object, _ apistorage.AttrFunc, triggers apistorage.IndexerFuncs, indexers *cache.Indexers) (apistorage.Interface, factory.DestroyFunc, error) {
-			g.served.opened[resource.Resource] = opened{triggers: triggers, indexers: indexers}
+			g.served.indexOptions[resource.Resource] = indexOptions{triggers: triggers, indexers: indexers}
 			return nil, func() {}, nil
 		},
 	}, nil
 }
 
-// upstream returns kube-apiserver's endpoints.
 func upstream() map[string]rest.Storage {
 	return map[string]rest.Storage{
 		"namespaces":                          &namespacestorage.REST{},
@@ -236,7 +234,7 @@ func TestEndpointInterfacesMatchUpstream(t *testing.T) {
 	}
 	for name := range theirs {
 		if !seen[name] {
-			t.Errorf("not served: %s", name)
+			t.Errorf("upstream's endpoint %s is not served", name)
 		}
 	}
 }
@@ -252,7 +250,7 @@ func TestDiscovery(t *testing.T) {
 				resources, _ := install(t, group)
 				for _, r := range resources {
 					if diff := gocmp.Diff(theirs[group.Name+"/"+r.Resource], r); diff != "" {
-						t.Errorf("%s, -upstream +ours\n%s", r.Resource, diff)
+						t.Errorf("discovery of %s differs (-upstream +ours):\n%s", r.Resource, diff)
 					}
 				}
 			}
@@ -263,7 +261,7 @@ func TestDiscovery(t *testing.T) {
 // Legacy discovery also contains storageVersionHash, which shows clients that two servers use the same storage version.
 func TestLegacyDiscovery(t *testing.T) {
 	t.Parallel()
-	documents := documents(t)
+	documents := upstreamDiscoveryDir(t)
 	for _, group := range upstreams(t, native) {
 		name := "apis__" + group.Name + "__v1.json"
 		if group.Name == "" {
@@ -275,24 +273,23 @@ func TestLegacyDiscovery(t *testing.T) {
 		recorder := httptest.NewRecorder()
 		container.ServeHTTP(recorder, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path.Join("/apis", group.as.String()), nil))
 		if err := json.Unmarshal(recorder.Body.Bytes(), &ours); err != nil {
-			t.Fatalf("%v: %s", err, recorder.Body)
+			t.Fatalf("decoding the discovery response: %v: %s", err, recorder.Body)
 		}
 		want := map[string]metav1.APIResource{}
 		for _, r := range theirs.APIResources {
 			want[r.Name] = r
 		}
 		if len(ours.APIResources) != len(group.endpoints) {
-			t.Errorf("%s: %d resources for %d endpoints", name, len(ours.APIResources), len(group.endpoints))
+			t.Errorf("%s: got %d resources, want one for each of the %d endpoints", name, len(ours.APIResources), len(group.endpoints))
 		}
 		for _, r := range ours.APIResources {
 			if diff := gocmp.Diff(want[r.Name], r); diff != "" {
-				t.Errorf("%s, -upstream +ours\n%s", r.Name, diff)
+				t.Errorf("legacy discovery of %s differs (-upstream +ours):\n%s", r.Name, diff)
 			}
 		}
 	}
 }
 
-// The generated resource table must match the endpoints' discovery and reset fields.
 func TestResourceTable(t *testing.T) {
 	t.Parallel()
 	for _, group := range serve(t, native) {
@@ -303,7 +300,7 @@ func TestResourceTable(t *testing.T) {
 		}
 		for _, row := range group.Resources {
 			if diff := gocmp.Diff(discovered[row.Plural], discoveryOf(row)); diff != "" {
-				t.Errorf("%s, -endpoint +table\n%s", row.Plural, diff)
+				t.Errorf("discovery of %s differs (-endpoint +table):\n%s", row.Plural, diff)
 			}
 			compareResetFields(t, group, row.Plural, row.ResetFields)
 			for _, sub := range row.Subresources {
@@ -313,7 +310,7 @@ func TestResourceTable(t *testing.T) {
 	}
 }
 
-func compareResetFields(t *testing.T, group served, endpoint string, paths []string) {
+func compareResetFields(t *testing.T, group servedGroup, endpoint string, paths []string) {
 	t.Helper()
 	var want map[fieldpath.APIVersion]*fieldpath.Set
 	if paths != nil {
@@ -383,7 +380,6 @@ func TestResetFieldsMatchUpstream(t *testing.T) {
 	}
 }
 
-// Field selector labels must convert as they do upstream, with the same error messages.
 func TestFieldLabels(t *testing.T) {
 	t.Parallel()
 	labels := []string{"metadata.name", "metadata.namespace", "name", "involvedObject.name", "source", "reportingComponent", "reportingController",
@@ -450,18 +446,17 @@ func TestDeletion(t *testing.T) {
 	}
 }
 
-// upstreamDiscovery reads the discovery documents of k8s.io/kubernetes by "group/resource".
 func upstreamDiscovery(t *testing.T) map[string]apidiscoveryv2.APIResourceDiscovery {
 	t.Helper()
 	resources := map[string]apidiscoveryv2.APIResourceDiscovery{}
 	add := func(group string, version apidiscoveryv2.APIVersionDiscovery) {
 		for _, r := range version.Resources {
 			if version.Version == "v1" {
-				resources[group+"/"+r.Resource] = normalized(r)
+				resources[group+"/"+r.Resource] = sortSubresources(r)
 			}
 		}
 	}
-	documents := documents(t)
+	documents := upstreamDiscoveryDir(t)
 	var groups apidiscoveryv2.APIGroupDiscoveryList
 	read(t, filepath.Join(documents, "aggregated_v2.json"), &groups)
 	for _, group := range groups.Items {
@@ -477,8 +472,7 @@ func upstreamDiscovery(t *testing.T) map[string]apidiscoveryv2.APIResourceDiscov
 	return resources
 }
 
-// documents returns the directory of upstream's discovery documents.
-func documents(t *testing.T) string {
+func upstreamDiscoveryDir(t *testing.T) string {
 	t.Helper()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
 	require.NoError(t, err)
@@ -493,7 +487,7 @@ func read(t *testing.T, file string, into any) {
 }
 
 // install registers the endpoints with k8s.io/apiserver, and returns their discovery and the HTTP handler.
-func install(t *testing.T, group served) ([]apidiscoveryv2.APIResourceDiscovery, *restful.Container) {
+func install(t *testing.T, group servedGroup) ([]apidiscoveryv2.APIResourceDiscovery, *restful.Container) {
 	t.Helper()
 	version := genericapi.APIGroupVersion{
 		Storage:                    group.endpoints,
@@ -517,12 +511,11 @@ func install(t *testing.T, group served) ([]apidiscoveryv2.APIResourceDiscovery,
 	resources, _, err := version.InstallREST(container)
 	require.NoError(t, err)
 	for i := range resources {
-		resources[i] = normalized(resources[i])
+		resources[i] = sortSubresources(resources[i])
 	}
 	return resources, container
 }
 
-// discoveryOf converts a row of the resource table to its discovery entry.
 func discoveryOf(row resource.Resource) apidiscoveryv2.APIResourceDiscovery {
 	kind := &metav1.GroupVersionKind{Kind: row.Kind}
 	scope := apidiscoveryv2.ScopeCluster
@@ -536,11 +529,10 @@ func discoveryOf(row resource.Resource) apidiscoveryv2.APIResourceDiscovery {
 	for _, sub := range row.Subresources {
 		d.Subresources = append(d.Subresources, apidiscoveryv2.APISubresourceDiscovery{Subresource: sub.Name, ResponseKind: kind, Verbs: sub.Verbs})
 	}
-	return normalized(d)
+	return sortSubresources(d)
 }
 
-// normalized sorts the subresources, whose order depends on map iteration.
-func normalized(r apidiscoveryv2.APIResourceDiscovery) apidiscoveryv2.APIResourceDiscovery {
+func sortSubresources(r apidiscoveryv2.APIResourceDiscovery) apidiscoveryv2.APIResourceDiscovery {
 	slices.SortFunc(r.Subresources, func(a, b apidiscoveryv2.APISubresourceDiscovery) int {
 		return cmp.Compare(a.Subresource, b.Subresource)
 	})

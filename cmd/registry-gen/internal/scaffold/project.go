@@ -87,7 +87,7 @@ func (p *Project) Package() string {
 	return name
 }
 
-// DataDirEnv is the variable from which the server's commands read the data directory.
+// DataDirEnv returns the name of the environment variable from which the server's commands read the data directory.
 func (p *Project) DataDirEnv() string {
 	return strings.ToUpper(strings.ReplaceAll(p.Name, "-", "_")) + "_DATA_DIR"
 }

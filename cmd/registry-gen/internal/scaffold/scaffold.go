@@ -57,8 +57,8 @@ func (p *Project) Files() (map[string][]byte, error) {
 	return files, nil
 }
 
-// moduleFiles creates go.mod and go.sum from Pinnace's own, so that the generators can run before "go mod tidy". That command
-// fails until the generated packages exist.
+// moduleFiles derives go.mod and go.sum from Pinnace's own files. "go mod tidy" cannot create them, because it fails until the
+// generators have run.
 func (p *Project) moduleFiles() (map[string][]byte, error) {
 	name := filepath.Join(p.Pinnace, "go.mod")
 	text, err := os.ReadFile(name)

@@ -17,15 +17,17 @@ type goawayConn struct {
 	*tls.Conn
 
 	mu sync.Mutex
-	// header holds the bytes written so far of the current frame's header. remaining counts the unwritten payload bytes.
-	header    []byte
-	remaining int
-	// started is set after the initial SETTINGS frame. continued is set while a header block is incomplete.
-	started, continued bool
-	// requested is true if a GOAWAY should be sent at the next frame boundary.
-	requested bool
-	// sent is true once any GOAWAY has been sent. None is inserted after that, because it could raise the last stream ID.
-	sent bool
+	// header holds the part of the current frame's header that has been written so far. payloadLeft is the number of payload
+	// bytes that have not been written yet.
+	header      []byte
+	payloadLeft int
+	// settingsSent is true after the initial SETTINGS frame. inHeaderBlock is true while a header block is incomplete.
+	settingsSent, inHeaderBlock bool
+	// goAwayRequested is true if a GOAWAY should be sent at the next frame boundary.
+	goAwayRequested bool
+	// goAwaySent is true once any GOAWAY has been sent. No GOAWAY is inserted after that, because it could announce a higher last
+	// stream ID than the first one did.
+	goAwaySent bool
 }
 
 const frameHeaderLen = 9
@@ -36,17 +38,17 @@ func (c *goawayConn) Write(data []byte) (int, error) {
 	defer c.mu.Unlock()
 	n, err := c.Conn.Write(data)
 	for rest := data[:n]; len(rest) > 0; {
-		if part := min(c.remaining, len(rest)); part > 0 {
-			c.remaining, rest = c.remaining-part, rest[part:]
+		if part := min(c.payloadLeft, len(rest)); part > 0 {
+			c.payloadLeft, rest = c.payloadLeft-part, rest[part:]
 			continue
 		}
 		part := min(frameHeaderLen-len(c.header), len(rest))
 		c.header, rest = append(c.header, rest[:part]...), rest[part:]
 		if len(c.header) == frameHeaderLen {
-			c.remaining = int(c.header[0])<<16 | int(c.header[1])<<8 | int(c.header[2])
+			c.payloadLeft = int(c.header[0])<<16 | int(c.header[1])<<8 | int(c.header[2])
 			frame := http2.FrameType(c.header[3])
-			c.sent = c.sent || frame == http2.FrameGoAway
-			c.started, c.continued = true, isContinued(frame, http2.Flags(c.header[4]))
+			c.goAwaySent = c.goAwaySent || frame == http2.FrameGoAway
+			c.settingsSent, c.inHeaderBlock = true, isContinued(frame, http2.Flags(c.header[4]))
 			c.header = c.header[:0]
 		}
 	}
@@ -70,16 +72,16 @@ func isContinued(frame http2.FrameType, flags http2.Flags) bool {
 func (c *goawayConn) goAway() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.requested = true
-	// The HTTP/2 server detects and closes a broken connection.
+	c.goAwayRequested = true
+	// Ignore the error, because the HTTP/2 server detects and closes a broken connection itself.
 	_ = c.sendGoAway()
 }
 
 func (c *goawayConn) sendGoAway() error {
-	if !c.requested || c.sent || !c.started || c.continued || c.remaining > 0 || len(c.header) > 0 {
+	if !c.goAwayRequested || c.goAwaySent || !c.settingsSent || c.inHeaderBlock || c.payloadLeft > 0 || len(c.header) > 0 {
 		return nil
 	}
-	c.sent = true
+	c.goAwaySent = true
 	const payload, noError = 8, 0
 	frame := make([]byte, 0, frameHeaderLen+payload)
 	frame = append(frame, 0, 0, payload, byte(http2.FrameGoAway), 0, 0, 0, 0, 0)

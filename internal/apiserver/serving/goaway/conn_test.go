@@ -52,7 +52,6 @@ func TestIdleConnectionIsClosed(t *testing.T) {
 	})
 }
 
-// GOAWAY must not be sent between a HEADERS frame and its CONTINUATION frames.
 func TestGoAwayWaitsForTheEndOfHeaders(t *testing.T) {
 	t.Parallel()
 	server, client := tlsPipe(servingConfig(t))
@@ -96,7 +95,6 @@ func servingConfig(t *testing.T) *tls.Config {
 	return &tls.Config{Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS12}
 }
 
-// tlsPipe returns both ends of an in-memory TLS connection.
 func tlsPipe(serving *tls.Config) (server, client *tls.Conn) {
 	ours, theirs := net.Pipe()
 	return tls.Server(ours, serving), tls.Client(theirs, &tls.Config{InsecureSkipVerify: true}) // no secret is sent

@@ -15,7 +15,6 @@ func (s *Server) SetMinAge(age time.Duration) { s.minAge = age }
 
 func (s *Server) Drain() { s.drain() }
 
-// WritePreface writes the HTTP/2 client connection preface.
 func WritePreface(connection io.Writer, framer *http2.Framer) error {
 	_, err := io.WriteString(connection, http2.ClientPreface)
 	return errors.Join(err, framer.WriteSettings())

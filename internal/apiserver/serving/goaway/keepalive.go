@@ -9,10 +9,10 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 )
 
-// keepAliveWriter removes "Connection: close" from responses to kube-aggregator. k8s.io/apiserver sets it for
-// unauthenticated requests, but the aggregator multiplexes all users over one connection.
+// keepAliveWriter removes "Connection: close" from responses to kube-aggregator. k8s.io/apiserver sets this header for
+// unauthenticated requests, but the aggregator sends all users' requests over one connection.
 //
-// The peer is verified per response, because it may connect before the front proxy CA has been loaded.
+// The peer's certificate is verified for each response, because the peer may connect before the front proxy CA has been loaded.
 type keepAliveWriter struct {
 	http.ResponseWriter
 	request    *http.Request

@@ -63,8 +63,8 @@ type Server struct {
 	open map[*goawayConn]struct{}
 }
 
-// New takes over the listener of generic, which must not be running yet. The Server drains connections halfway through
-// the shutdown delay, when new connections should no longer arrive. It reloads certificates until ctx is done.
+// New takes over the listener of the given GenericAPIServer, which must not be running yet. The Server drains connections halfway
+// through the shutdown delay, when new connections should no longer arrive. It reloads certificates until ctx is done.
 func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Config) (*Server, error) {
 	info := generic.SecureServingInfo
 	s := &Server{listener: info.Listener, chance: c.Chance, minAge: minAge, open: map[*goawayConn]struct{}{}}
@@ -101,7 +101,6 @@ func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Conf
 	return s, nil
 }
 
-// serveHTTP2 serves a connection until it is closed.
 func (s *Server) serveHTTP2(conn *tls.Conn, next http.Handler) {
 	c, opened := &goawayConn{Conn: conn}, time.Now()
 	s.track(c, true)
@@ -131,10 +130,11 @@ func (s *Server) track(c *goawayConn, open bool) {
 	}
 }
 
-// Serve accepts connections until the GenericAPIServer closes its listener. It calls fail on any other error.
-func (s *Server) Serve(fail func(error)) {
+// Serve accepts connections until the GenericAPIServer closes its listener. If serving stops for any other reason, Serve passes
+// the error to onError.
+func (s *Server) Serve(onError func(error)) {
 	if err := s.server.ServeTLS(s.listener, "", ""); !errors.Is(err, net.ErrClosed) && !errors.Is(err, http.ErrServerClosed) {
-		fail(fmt.Errorf("accepting connections: %w", err))
+		onError(fmt.Errorf("accepting connections: %w", err))
 	}
 }
 
@@ -148,18 +148,17 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return s.server.Close()
 }
 
-// drain sends GOAWAY on all HTTP/2 connections.
 func (s *Server) drain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.open {
-		// A client that does not read must not block the others.
+		// Use a goroutine, so that a client that has stopped reading does not block the other clients.
 		go c.goAway()
 	}
 }
 
-// placeholderListener is given to the GenericAPIServer. It never yields a connection, but closing it closes the
-// real listener, so the upstream shutdown sequence still applies.
+// placeholderListener replaces the GenericAPIServer's listener. It never accepts a connection. Closing it closes the real
+// listener, so the upstream shutdown sequence still works.
 type placeholderListener struct {
 	net.Listener
 	closed chan struct{}

@@ -41,7 +41,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// startUpstream starts an API server and returns its loopback client config. setup is called before it runs.
+// startUpstream starts an API server and returns its loopback client config. The setup function is called before the server runs.
 func startUpstream(t *testing.T, setup func(*genericapiserver.GenericAPIServer)) *rest.Config {
 	t.Helper()
 	o, err := options.NewStandalone()
@@ -63,7 +63,6 @@ func startUpstream(t *testing.T, setup func(*genericapiserver.GenericAPIServer))
 	return s.Generic.LoopbackClientConfig
 }
 
-// start starts an API server whose connections are handled by a goaway.Server.
 func start(t *testing.T, chance float64, proxies dynamiccertificates.CAContentProvider) (*goaway.Server, *http.Client, *rest.Config) {
 	t.Helper()
 	var s *goaway.Server
@@ -84,7 +83,7 @@ const (
 	namespaceBody   = `{"metadata":{"generateName":"a-"}}`
 )
 
-// TestRebalance checks that clients that receive a load-balancing GOAWAY reconnect without losing a request.
+// Clients that receive a load-balancing GOAWAY must reconnect without losing a request.
 func TestRebalance(t *testing.T) {
 	t.Parallel()
 	_, client, loopback := start(t, 1, nil)
@@ -105,7 +104,6 @@ func TestRebalance(t *testing.T) {
 	clients.Wait()
 }
 
-// TestDrain checks that no request is lost when a connection is drained while its clients are sending requests.
 func TestDrain(t *testing.T) {
 	t.Parallel()
 	s, client, loopback := start(t, 0, nil)
@@ -152,7 +150,6 @@ func TestMatchesUpstream(t *testing.T) {
 	}
 }
 
-// dumpResponse returns the response to a GET, without the headers that differ for each request.
 func dumpResponse(t *testing.T, config *rest.Config, path string) string {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
@@ -215,16 +212,16 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 			}
 			_ = response.Body.Close()
 			if response.StatusCode != http.StatusUnauthorized {
-				t.Errorf("%s: got %s", name, response.Status)
+				t.Errorf("%s: got %s, want 401", name, response.Status)
 			}
 		}
 		if staysOpen := len(connections) == 1; staysOpen != c.staysOpen {
-			t.Errorf("%s: three requests took %d connections", name, len(connections))
+			t.Errorf("%s: three requests used %d connections, want a single connection only for the aggregator", name, len(connections))
 		}
 	}
 }
 
-// newRoot returns a new root CA, and ca's certificate reissued as an intermediate under it.
+// newRoot creates a root CA and reissues the given CA's certificate as an intermediate under that root. It returns both.
 func newRoot(t *testing.T, ca pki.KeyPair) (root dynamiccertificates.CAContentProvider, intermediate []byte) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -249,7 +246,6 @@ type lateCA struct {
 	loaded atomic.Bool
 }
 
-// VerifyOptions implements dynamiccertificates.CAContentProvider.
 func (l *lateCA) VerifyOptions() (x509.VerifyOptions, bool) {
 	options, ok := l.CAContentProvider.VerifyOptions()
 	return options, ok && l.loaded.Load()
@@ -288,7 +284,6 @@ func handshake(t *testing.T, host string) []string {
 	}
 }
 
-// A client that ignores GOAWAY does not get a second one.
 func TestGoAwayIsSentOnce(t *testing.T) {
 	t.Parallel()
 	_, _, loopback := start(t, 1, nil)
@@ -336,8 +331,8 @@ func TestGoAwayIsSentOnce(t *testing.T) {
 	}
 }
 
-// send performs a request and returns the local address of its connection. It retries requests that failed before
-// anything was sent, which a server cannot prevent (golang/go#62450).
+// send performs a request and returns the local address of its connection. It retries a request that fails before anything is
+// sent, because a server cannot prevent such failures (golang/go#62450).
 func send(ctx context.Context, client *http.Client, url, body string) (connection string, err error) {
 	for {
 		var sent atomic.Bool
