@@ -11,9 +11,9 @@ import (
 	basecompatibility "k8s.io/component-base/compatibility"
 )
 
-// WithServer adds the name and version of a custom server to the build metadata of a version from Effective.
+// WithServer adds a custom server's name and version to the semver build metadata. The first argument must come from Effective.
 func WithServer(effective basecompatibility.EffectiveVersion, name, version string) basecompatibility.EffectiveVersion {
-	// kubectl fails on a version that is not valid semver.
+	// Keep only the characters that semver allows, because kubectl fails on an invalid version.
 	identifiers := regexp.MustCompile(`[0-9A-Za-z-]+`).FindAllString(strings.TrimSuffix(name+"-"+version, "-"), -1)
 	return serverVersion{effective, identifiers}
 }

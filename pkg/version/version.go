@@ -66,7 +66,7 @@ func from(build *debug.BuildInfo) Info {
 	for _, dep := range append([]*debug.Module{&build.Main}, build.Deps...) {
 		switch dep.Path {
 		case module:
-			info.Pinnace = strings.Trim(built(dep).Version, "()")
+			info.Pinnace = strings.Trim(replacementOrSelf(dep).Version, "()")
 		case kubernetesModule:
 			info.Kubernetes = releaseVersion(dep, kubernetesVersion)
 		case etcdModule:
@@ -87,27 +87,26 @@ func from(build *debug.BuildInfo) Info {
 	return info
 }
 
-// built returns dep's replacement if it has one, and otherwise dep.
-func built(dep *debug.Module) *debug.Module {
+func replacementOrSelf(dep *debug.Module) *debug.Module {
 	if dep.Replace != nil {
 		return dep.Replace
 	}
 	return dep
 }
 
-// releaseVersion returns the version of a dependency whose major version is at least 1. If the replacement is a directory or an
-// untagged commit, it falls back to the required version, and then to known.
-func releaseVersion(dep *debug.Module, known string) string {
-	for _, version := range []string{built(dep).Version, dep.Version} {
+// releaseVersion returns the first of these that is a release (v1.0.0 or later): the version of dep's replacement, or the version
+// that go.mod requires. A directory or an untagged commit is not a release. If neither is a release, it returns fallback.
+func releaseVersion(dep *debug.Module, fallback string) string {
+	for _, version := range []string{replacementOrSelf(dep).Version, dep.Version} {
 		if parsed, err := utilversion.ParseSemantic(version); err == nil && parsed.Major() > 0 {
 			return version
 		}
 	}
-	return known
+	return fallback
 }
 
-// effective reports the full Kubernetes version. k8s.io/component-base knows only the minor version unless it is set with -ldflags.
-type effective struct {
+// fullVersion reports the full Kubernetes version. Without -ldflags, k8s.io/component-base knows only the minor version.
+type fullVersion struct {
 	basecompatibility.EffectiveVersion
 	info Info
 }
@@ -115,23 +114,23 @@ type effective struct {
 // Effective wraps version so that /version reports the Kubernetes version, with the Pinnace version as semver build
 // metadata. kubectl ignores build metadata when it checks version skew.
 func Effective(version basecompatibility.EffectiveVersion) basecompatibility.EffectiveVersion {
-	return effective{EffectiveVersion: version, info: Get()}
+	return fullVersion{EffectiveVersion: version, info: Get()}
 }
 
-// BinaryVersion returns the Kubernetes version in this binary, or the wrapped version if that cannot be parsed.
-func (e effective) BinaryVersion() *utilversion.Version {
-	parsed, err := utilversion.ParseSemantic(e.info.Kubernetes)
+// BinaryVersion parses the Kubernetes version in this binary. If parsing fails, it falls back to the embedded EffectiveVersion.
+func (v fullVersion) BinaryVersion() *utilversion.Version {
+	parsed, err := utilversion.ParseSemantic(v.info.Kubernetes)
 	if err != nil {
-		return e.EffectiveVersion.BinaryVersion()
+		return v.EffectiveVersion.BinaryVersion()
 	}
 	return parsed
 }
 
 // Info returns the response of /version.
-func (e effective) Info() *apimachineryversion.Info {
-	out := *e.EffectiveVersion.Info()
-	out.GitVersion = e.info.Kubernetes + "+pinnace-" + strings.ReplaceAll(e.info.Pinnace, "+", ".")
-	out.GitCommit = e.info.Commit
+func (v fullVersion) Info() *apimachineryversion.Info {
+	out := *v.EffectiveVersion.Info()
+	out.GitVersion = v.info.Kubernetes + "+pinnace-" + strings.ReplaceAll(v.info.Pinnace, "+", ".")
+	out.GitCommit = v.info.Commit
 	out.GitTreeState = ""
 	out.BuildDate = ""
 	return &out

@@ -145,7 +145,8 @@ func TestGet(t *testing.T) {
 	}
 }
 
-// Not parallel: it sets the variables that the linker sets. "make test-install" checks a real binary.
+// This test is not parallel, because it changes the global variables that the linker sets. "make test-install" checks a real
+// binary.
 func TestGetPrefersStampedVersion(t *testing.T) {
 	stampedVersion, stampedCommit = "v1.2.3", "0123abc"
 	t.Cleanup(func() { stampedVersion, stampedCommit = "", "" })
@@ -189,7 +190,7 @@ func TestEffective(t *testing.T) {
 			t.Parallel()
 			upstream := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
 			before := *upstream.Info()
-			got := effective{EffectiveVersion: upstream, info: test.info}
+			got := fullVersion{EffectiveVersion: upstream, info: test.info}
 			want := apimachineryversion.Info{
 				Major: "1", Minor: "37", EmulationMajor: "1", EmulationMinor: "37", MinCompatibilityMajor: "1", MinCompatibilityMinor: "36",
 				GitVersion: test.want, GitCommit: test.commit,
@@ -222,7 +223,7 @@ func TestEffectiveBinaryVersion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			upstream := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
-			got := effective{EffectiveVersion: upstream, info: Info{Kubernetes: test.kubernetes}}
+			got := fullVersion{EffectiveVersion: upstream, info: Info{Kubernetes: test.kubernetes}}
 			if got.BinaryVersion().String() != test.want {
 				t.Errorf("got %s, want %s", got.BinaryVersion(), test.want)
 			}
@@ -233,7 +234,8 @@ func TestEffectiveBinaryVersion(t *testing.T) {
 	}
 }
 
-// Effective must change only Info. Feature gates and storage versions depend on the wrapped version.
+// Effective must change only the result of the Info method, because feature gates and storage versions depend on the other
+// methods.
 func TestEffectiveKeepsTheVersion(t *testing.T) {
 	t.Parallel()
 	upstream := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")

@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kubeconfig loads a kubeconfig, and the certificates, keys and tokens that it names, with package userfile.
+// Package kubeconfig loads a kubeconfig and the certificates, keys and tokens that it refers to. It reads all files through the
+// userfile package.
 package kubeconfig
 
 import (
@@ -26,8 +27,8 @@ import (
 
 // File is a loaded kubeconfig. Its paths are absolute, and the credentials of its current context are readable by client-go.
 //
-// A credential file that client-go can parse is still referenced by path, so that client-go reloads it. Any other credential file
-// is converted and embedded.
+// If client-go can parse a credential file, the kubeconfig keeps the file's path, so that client-go reloads it. Any other
+// credential file is converted and embedded in the kubeconfig.
 type File struct {
 	Config   *clientcmdapi.Config
 	Warnings userfile.Warnings
@@ -95,7 +96,7 @@ func (f *File) Context() clientcmdapi.Context {
 // RESTConfig returns the client configuration of the current context.
 func (f *File) RESTConfig() (*rest.Config, error) {
 	// The deferred loader falls back to the pod's service account, as kubectl and kube-apiserver do.
-	loader := loaded{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}
+	loader := staticLoader{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loader, f.overrides).ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
 		return nil, clientcmd.NewEmptyConfigError("kubeconfig is empty or has no current-context")
@@ -103,12 +104,12 @@ func (f *File) RESTConfig() (*rest.Config, error) {
 	return config, err
 }
 
-type loaded struct {
+type staticLoader struct {
 	clientcmd.ClientConfigLoader
 	config *clientcmdapi.Config
 }
 
-func (l loaded) Load() (*clientcmdapi.Config, error) { return l.config, nil }
+func (l staticLoader) Load() (*clientcmdapi.Config, error) { return l.config, nil }
 
 func (f *File) merge(path string, content []byte) error {
 	content, err := userfile.YAML(content)
@@ -137,7 +138,8 @@ func (f *File) merge(path string, content []byte) error {
 	return nil
 }
 
-// read returns the content of a kubeconfig field that is set as either a path or inline "-data". name identifies it in messages.
+// read returns the content of a kubeconfig field that holds either a file path or inline data, such as client-key or
+// client-key-data. It also returns a name for that content, for use in messages.
 func read(field, path string, data []byte) (name string, content []byte, err error) {
 	switch {
 	case path == "":

@@ -70,6 +70,6 @@ func TestLoad(t *testing.T) {
 
 	write("tls.crt", string(chain[:100])+"\n"+string(chain))
 	if _, err := Load(paths[0]); err == nil || !strings.Contains(err.Error(), "tls.crt: line 1: ") {
-		t.Errorf("truncated CA: got %v", err)
+		t.Errorf("truncated CA: got %v, want an error that names the file and line", err)
 	}
 }

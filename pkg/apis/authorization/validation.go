@@ -44,13 +44,14 @@ func ValidateLocalSubjectAccessReview(review *authorizationv1.LocalSubjectAccess
 		errs = append(errs, field.Invalid(field.NewPath("spec.resourceAttributes.namespace"), resource.Namespace, "must match metadata.namespace"))
 	}
 	if path := review.Spec.NonResourceAttributes; path != nil {
-		errs = append(errs, field.Invalid(field.NewPath("spec.nonResourceAttributes"), internal(path), "disallowed on this kind of request"))
+		errs = append(errs, field.Invalid(field.NewPath("spec.nonResourceAttributes"), toInternalType(path), "disallowed on this kind of request"))
 	}
 	return errs
 }
 
-// internal mirrors kube-apiserver's internal type, which has no JSON tags, so that error messages print the same JSON.
-func internal(path *authorizationv1.NonResourceAttributes) any {
+// toInternalType copies the attributes into a struct without JSON tags, like kube-apiserver's internal type. Error messages then
+// contain the same JSON as kube-apiserver's.
+func toInternalType(path *authorizationv1.NonResourceAttributes) any {
 	if path == nil {
 		return path
 	}
@@ -58,7 +59,7 @@ func internal(path *authorizationv1.NonResourceAttributes) any {
 }
 
 func isEmpty(meta metav1.ObjectMeta) bool {
-	// The request handler sets managedFields.
+	// Ignore managedFields, because the request handler sets them.
 	meta.ManagedFields = nil
 	return apiequality.Semantic.DeepEqual(metav1.ObjectMeta{}, meta)
 }
@@ -75,12 +76,12 @@ func validateSpec(spec *authorizationv1.SubjectAccessReviewSpec) field.ErrorList
 	return validateAction(spec.ResourceAttributes, spec.NonResourceAttributes, errs)
 }
 
-// validateAction validates the resource or non-resource attributes. subjectErrs are the caller's errors about the user and
-// groups. They are inserted into the result at the same position as in upstream's error list.
+// validateAction validates the resource or non-resource attributes. subjectErrs holds the errors that the caller found in the
+// user and groups. validateAction merges them into its result, so that the order of errors matches upstream's.
 func validateAction(resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes, subjectErrs field.ErrorList) field.ErrorList {
 	var errs field.ErrorList
 	if (resource == nil) == (path == nil) {
-		errs = append(errs, field.Invalid(field.NewPath("spec"), internal(path), "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
+		errs = append(errs, field.Invalid(field.NewPath("spec"), toInternalType(path), "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
 	}
 	errs = append(errs, subjectErrs...)
 	if resource == nil {
@@ -113,7 +114,6 @@ func validateAction(resource *authorizationv1.ResourceAttributes, path *authoriz
 	return errs
 }
 
-// validateForms requires exactly one of rawSelector and requirements.
 func validateForms(raw string, requirements int, at *field.Path) field.ErrorList {
 	switch {
 	case raw != "" && requirements > 0:

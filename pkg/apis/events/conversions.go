@@ -96,8 +96,8 @@ func convertAll[From, To any](items []From, convert func(*From, *To)) []To {
 	return out
 }
 
-// EventLabel converts a field selector of events.k8s.io to the field names of the stored core/v1 Event. This group
-// cannot select by source. It matches AddFieldLabelConversionsForEvent in pkg/apis/events/v1 of k8s.io/kubernetes.
+// EventLabel converts an events.k8s.io field selector to the field names of the stored core/v1 Event. Selecting by the "source"
+// field is not supported. EventLabel matches AddFieldLabelConversionsForEvent in pkg/apis/events/v1 of k8s.io/kubernetes.
 func EventLabel(label, value string) (string, string, error) {
 	switch label {
 	case "reason", "type", "metadata.namespace", "metadata.name":

@@ -27,7 +27,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/events"
 )
 
-// internal returns an Event in kube-apiserver's internal type.
 func internal(t *testing.T, event *corev1.Event) *internalcore.Event {
 	t.Helper()
 	if event == nil {
@@ -38,7 +37,6 @@ func internal(t *testing.T, event *corev1.Event) *internalcore.Event {
 	return out
 }
 
-// rendered holds the comparable parts of a field.Error.
 type rendered struct {
 	Text, Origin   string
 	Covered, Alpha bool
@@ -113,7 +111,6 @@ func valid() *corev1.Event {
 	}
 }
 
-// For random Events, the create and update errors of both API groups match kube-apiserver's.
 func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	source := rand.New(rand.NewPCG(1, 1))

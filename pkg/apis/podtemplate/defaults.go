@@ -19,11 +19,11 @@ func SetDefaults(t *corev1.PodTemplateSpec) {
 	*t = wrapper.Template
 }
 
-// Normalize converts t to kube-apiserver's internal type and back, so that further conversions succeed and change
-// nothing. It does not modify the memory that t points to, which may be shared.
+// Normalize converts t to kube-apiserver's internal type and back. Afterwards, further conversions succeed and change nothing.
+// Normalize overwrites *t, but does not modify the maps, slices and pointers inside it, which may be shared.
 //
-// In v1.37 the round trip changes nothing: the serviceAccount alias is now handled by defaulting, and the init
-// container annotations by DropDisabledFields. It still runs, because it costs only two struct copies.
+// In Kubernetes v1.37 the round trip changes nothing. Defaulting now handles the serviceAccount alias, and DropDisabledFields
+// handles the init container annotations. Normalize converts anyway, because that costs only two struct copies.
 func Normalize(t *corev1.PodTemplateSpec) error {
 	var internal core.PodTemplateSpec
 	if err := upstream.Convert_v1_PodTemplateSpec_To_core_PodTemplateSpec(t, &internal, nil); err != nil {

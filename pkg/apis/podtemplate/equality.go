@@ -14,8 +14,8 @@ import (
 // Equal reports whether two templates are equal according to Semantic.DeepEqual, which treats empty lists as absent
 // and compares quantities by value.
 //
-// Every update compares templates several times, and they are usually equal. Reflection dominates the cost of the
-// strategy, so Equal first compares the protobuf encodings, which takes a tenth of the time.
+// Every update compares templates several times, and they are usually equal. Semantic.DeepEqual uses reflection, which would
+// dominate the cost of the REST strategy. Equal therefore compares the protobuf encodings first, which is ten times faster.
 func Equal(a, b *corev1.PodTemplateSpec) bool {
 	return sameEncoding(a, b) || apiequality.Semantic.DeepEqual(a, b)
 }

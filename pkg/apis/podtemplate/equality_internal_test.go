@@ -33,25 +33,24 @@ func TestEqual(t *testing.T) {
 	}
 	now := time.Unix(1700000000, 0)
 	for name, test := range map[string]struct {
-		a, b corev1.PodTemplateSpec
-		want bool
-		// same is the expected result of sameEncoding.
-		same bool
+		a, b             corev1.PodTemplateSpec
+		want             bool
+		wantSameEncoding bool
 	}{
-		"nothing":                                 {want: true, same: true},
-		"the same":                                {a: cpu("1"), b: cpu("1"), want: true, same: true},
+		"nothing":                                 {want: true, wantSameEncoding: true},
+		"the same":                                {a: cpu("1"), b: cpu("1"), want: true, wantSameEncoding: true},
 		"another label":                           {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}}},
 		"another value":                           {a: cpu("1"), b: cpu("2")},
-		"empty and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Volumes: []corev1.Volume{}, NodeSelector: map[string]string{}}}, want: true, same: true},
+		"empty and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Volumes: []corev1.Volume{}, NodeSelector: map[string]string{}}}, want: true, wantSameEncoding: true},
 		"false and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostUsers: ptr.To(false)}}},
 		"an empty struct and no struct":           {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{SecurityContext: &corev1.PodSecurityContext{}}}},
 		"a quantity written in another way":       {a: cpu("1Ki"), b: cpu("1024"), want: true},
-		"a quantity written in thousandths":       {a: cpu("1"), b: cpu("1000m"), want: true, same: true},
+		"a quantity written in thousandths":       {a: cpu("1"), b: cpu("1000m"), want: true, wantSameEncoding: true},
 		"another fraction of a second":            {a: created(now), b: created(now.Add(time.Millisecond))},
 		"the same timestamp":                      {a: created(now), b: created(now), want: true},
 		"another fraction of a second in a claim": {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now.Add(1))))},
 		"the same timestamp in a claim":           {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now))), want: true},
-		"the same claim without a timestamp":      {a: claim(nil), b: claim(nil), want: true, same: true},
+		"the same claim without a timestamp":      {a: claim(nil), b: claim(nil), want: true, wantSameEncoding: true},
 		"managedFields can contain timestamps":    {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, b: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -62,8 +61,8 @@ func TestEqual(t *testing.T) {
 			if got := Equal(&test.b, &test.a); got != test.want {
 				t.Errorf("equal the other way round: %t, want %t", got, test.want)
 			}
-			if got := sameEncoding(&test.a, &test.b); got != test.same {
-				t.Errorf("same encoding: %t, want %t", got, test.same)
+			if got := sameEncoding(&test.a, &test.b); got != test.wantSameEncoding {
+				t.Errorf("same encoding: %t, want %t", got, test.wantSameEncoding)
 			}
 			if got := apiequality.Semantic.DeepEqual(&test.a, &test.b); got != test.want {
 				t.Errorf("Semantic.DeepEqual = %t, want %t", got, test.want)
@@ -90,7 +89,6 @@ func TestTimestampFieldsOfTemplate(t *testing.T) {
 	}
 }
 
-// timestampPaths returns the paths of all timestamp fields in a type.
 func timestampPaths(of reflect.Type, path string) []string {
 	switch of.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:

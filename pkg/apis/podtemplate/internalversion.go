@@ -76,7 +76,8 @@ func NewInternal(hub runtime.Object) runtime.Object {
 	return nil
 }
 
-// FromInternal converts internal, which must come from NewInternal(hub), into the empty object hub.
+// FromInternal converts an object of an internal type and stores the result in hub, which must be empty. The internal argument
+// must come from NewInternal(hub).
 func FromInternal(internal, hub runtime.Object) error {
 	switch in := internal.(type) {
 	case *apps.DaemonSet:

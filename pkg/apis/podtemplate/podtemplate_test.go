@@ -38,7 +38,7 @@ import (
 
 const randomTemplates = 150
 
-// valid returns a valid template without defaults, with change applied.
+// valid returns a valid template that has not been defaulted. The change callback customizes it.
 func valid(change func(*corev1.PodTemplateSpec)) *corev1.PodTemplateSpec {
 	t := &corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "x"}},
@@ -128,7 +128,6 @@ func byHand() map[string]*corev1.PodTemplateSpec {
 	return all
 }
 
-// byHandDefaulted returns a defaulted copy of each template.
 func byHandDefaulted(all map[string]*corev1.PodTemplateSpec) map[string]*corev1.PodTemplateSpec {
 	defaulted := map[string]*corev1.PodTemplateSpec{}
 	for name, t := range all {
@@ -146,8 +145,7 @@ func internalOf(t *testing.T, v1 *corev1.PodTemplateSpec) *core.PodTemplateSpec 
 	return internal
 }
 
-// texts formats errors with their declarative validation flags.
-func texts(errs field.ErrorList) []string {
+func formatErrors(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
 		out = append(out, fmt.Sprintf("%s %s origin=%q covered=%t level=%s", err.Type, err.Error(), err.Origin, err.CoveredByDeclarative, err.ValidationStabilityLevel))
@@ -189,7 +187,8 @@ func TestNormalize(t *testing.T) {
 	}
 }
 
-// pairs calls check for every template as a create, as a no-op update, and as an update from several other templates.
+// pairs calls the check function with each template and an old template. The pairs cover a create, a no-op update, and updates
+// from several other templates.
 func pairs(t *testing.T, check func(name string, template, old *corev1.PodTemplateSpec)) {
 	t.Helper()
 	all, olds := templates(t), slices.Sorted(maps.Keys(byHand()))
@@ -204,15 +203,13 @@ func pairs(t *testing.T, check func(name string, template, old *corev1.PodTempla
 	}
 }
 
-// view is like podtemplate.Of, but accepts nil.
-func view(t *corev1.PodTemplateSpec) *podtemplate.Template {
+func wrapOrNil(t *corev1.PodTemplateSpec) *podtemplate.Template {
 	if t == nil {
 		return nil
 	}
 	return podtemplate.Of(t)
 }
 
-// internalOrNil is like internalOf, but accepts nil and copies its input.
 func internalOrNil(t *testing.T, v1 *corev1.PodTemplateSpec) *core.PodTemplateSpec {
 	t.Helper()
 	if v1 == nil {
@@ -226,7 +223,7 @@ func TestDropDisabledFields(t *testing.T) {
 	dropped := 0
 	pairs(t, func(name string, template, old *corev1.PodTemplateSpec) {
 		got, internal, want := template.DeepCopy(), internalOf(t, template.DeepCopy()), &corev1.PodTemplateSpec{}
-		podtemplate.Of(got).DropDisabledFields(view(old.DeepCopy()))
+		podtemplate.Of(got).DropDisabledFields(wrapOrNil(old.DeepCopy()))
 		pod.DropDisabledTemplateFields(internal, internalOrNil(t, old))
 		require.NoError(t, upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internal, want, nil))
 		if !reflect.DeepEqual(want, got) {
@@ -260,7 +257,7 @@ func TestDropDisabledFieldsOfOneTemplate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := with(map[string]string{"pod.alpha.kubernetes.io/init-containers": "[]", "kept": "yes"})
-			podtemplate.Of(got).DropDisabledFields(view(test.old))
+			podtemplate.Of(got).DropDisabledFields(wrapOrNil(test.old))
 			if has := got.Spec.SchedulingGroup != nil; has != test.wantGroup {
 				t.Errorf("schedulingGroup is there: %t, want %t", has, test.wantGroup)
 			}
@@ -277,16 +274,16 @@ func TestValidate(t *testing.T) {
 	pairs(t, func(name string, template, old *corev1.PodTemplateSpec) {
 		for _, tolerant := range []bool{false, true} {
 			current := podtemplate.Of(template)
-			options := current.Options(view(old))
+			options := current.Options(wrapOrNil(old))
 			wantOptions := pod.GetValidationOptionsFromPodTemplate(internalOf(t, template), internalOrNil(t, old))
 			if options.AllowInvalidLabelValueInSelector != wantOptions.AllowInvalidLabelValueInSelector {
-				t.Errorf("%s: bad label values allowed: %t", name, options.AllowInvalidLabelValueInSelector)
+				t.Errorf("%s: AllowInvalidLabelValueInSelector = %t, want the same as upstream", name, options.AllowInvalidLabelValueInSelector)
 			}
 			if tolerant {
 				options.AllowInvalidLabelValueInSelector, wantOptions.AllowInvalidLabelValueInSelector = true, true
 			}
-			got := texts(current.Validate(path, options))
-			want := texts(corevalidation.ValidatePodTemplateSpec(internalOf(t, template), path, wantOptions))
+			got := formatErrors(current.Validate(path, options))
+			want := formatErrors(corevalidation.ValidatePodTemplateSpec(internalOf(t, template), path, wantOptions))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s (tolerant: %t): not upstream's errors (-want +got):\n%s", name, tolerant, diff)
 			}
@@ -339,7 +336,7 @@ func TestValidateOneTemplate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			template := podtemplate.Of(all[test.template])
-			options := template.Options(view(all[test.old]))
+			options := template.Options(wrapOrNil(all[test.old]))
 			if test.tolerant {
 				options.AllowInvalidLabelValueInSelector = true
 			}
@@ -358,7 +355,7 @@ func TestWarnings(t *testing.T) {
 	t.Parallel()
 	path, seen := field.NewPath("spec", "template"), map[string]bool{}
 	pairs(t, func(name string, template, old *corev1.PodTemplateSpec) {
-		got := podtemplate.Of(template).Warnings(t.Context(), path, view(old))
+		got := podtemplate.Of(template).Warnings(t.Context(), path, wrapOrNil(old))
 		want := pod.GetWarningsForPodTemplate(t.Context(), path, internalOf(t, template), internalOrNil(t, old))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: not upstream's warnings (-want +got):\n%s", name, diff)
@@ -383,8 +380,8 @@ func TestValidateDeclaratively(t *testing.T) {
 	pairs(t, func(name string, template, old *corev1.PodTemplateSpec) {
 		for _, kind := range []operation.Type{operation.Create, operation.Update} {
 			op := operation.Operation{Type: kind}
-			got := texts(podtemplate.ValidateDeclaratively(t.Context(), op, path, template, old))
-			want := texts(upstream.Validate_PodTemplateSpec(t.Context(), op, path, template, old))
+			got := formatErrors(podtemplate.ValidateDeclaratively(t.Context(), op, path, template, old))
+			want := formatErrors(upstream.Validate_PodTemplateSpec(t.Context(), op, path, template, old))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s: not upstream's errors (-want +got):\n%s", name, diff)
 			}

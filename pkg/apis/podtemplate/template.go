@@ -31,8 +31,8 @@ func Of(t *corev1.PodTemplateSpec) *Template {
 	return view
 }
 
-// DropDisabledFields removes the fields of disabled features from the v1 template, unless old already uses them. It
-// also removes the obsolete init container annotations. old is nil on create.
+// DropDisabledFields removes the fields of disabled features from the v1 template, unless the old template already uses them. It
+// also removes the obsolete init container annotations. On create, the old template is nil.
 //
 // It wraps DropDisabledTemplateFields in pkg/api/pod of k8s.io/kubernetes.
 func (t *Template) DropDisabledFields(old *Template) {
@@ -53,8 +53,8 @@ type Options struct {
 	others corevalidation.PodValidationOptions
 }
 
-// Options returns the validation options for an update from old, which is nil on create. It wraps
-// GetValidationOptionsFromPodTemplate in pkg/api/pod of k8s.io/kubernetes.
+// Options returns the validation options for an update from the old template to t. On create, the old template is nil. Options
+// wraps GetValidationOptionsFromPodTemplate in pkg/api/pod of k8s.io/kubernetes.
 func (t *Template) Options(old *Template) Options {
 	options := pod.GetValidationOptionsFromPodTemplate(&t.internal, old.orNil())
 	return Options{AllowInvalidLabelValueInSelector: options.AllowInvalidLabelValueInSelector, others: options}
@@ -71,13 +71,12 @@ func (t *Template) Validate(path *field.Path, options Options) field.ErrorList {
 	return corevalidation.ValidatePodTemplateSpec(&t.internal, path, all)
 }
 
-// Warnings returns the warnings for the template at path. old is nil on create; on update, some warnings apply only to
-// changed fields. It wraps GetWarningsForPodTemplate in pkg/api/pod of k8s.io/kubernetes.
+// Warnings returns the warnings for the template at path. On create, the old template is nil. On update, some warnings apply only
+// to changed fields. Warnings wraps GetWarningsForPodTemplate in pkg/api/pod of k8s.io/kubernetes.
 func (t *Template) Warnings(ctx context.Context, path *field.Path, old *Template) []string {
 	return pod.GetWarningsForPodTemplate(ctx, path, &t.internal, old.orNil())
 }
 
-// orNil returns the internal template, or nil if t is nil.
 func (t *Template) orNil() *core.PodTemplateSpec {
 	if t == nil {
 		return nil

@@ -25,9 +25,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Check converts a random object of each kind from the hub version to every other version and back, and from every other version
-// to the hub and back. It returns an error if an object changes. funcs are custom sigs.k8s.io/randfill functions for types that
-// can be converted only if their values are valid.
+// Check verifies that random objects of each kind survive two round trips: from the hub version through each other version, and
+// from each other version through the hub. It returns an error if an object changes. If a type can be converted only when its
+// values are valid, pass a custom sigs.k8s.io/randfill function for it in funcs.
 func Check(group resource.Group, seed int64, funcs ...any) error {
 	scheme := runtime.NewScheme()
 	if err := group.Install(scheme, group.GroupVersion()); err != nil {
@@ -104,7 +104,7 @@ func convert(scheme *runtime.Scheme, in runtime.Object, to schema.GroupVersionKi
 	return throughJSON(out)
 }
 
-// throughJSON encodes obj as JSON and decodes it again, to drop what would be lost in storage or in a response.
+// throughJSON encodes obj as JSON and decodes it again. This drops any data that storage or an API response would lose.
 func throughJSON(obj runtime.Object) (runtime.Object, error) {
 	data, err := json.Marshal(obj)
 	if err != nil {

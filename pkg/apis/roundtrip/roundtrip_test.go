@@ -25,8 +25,8 @@ type (
 	spoke = coordinationv1beta1.Lease
 )
 
-// leases returns a test group of Leases. Its conversion from v1 (hub) to v1beta1 (spoke) calls after as its last step.
-func leases(after func(*hub, *spoke)) resource.Group {
+// leases returns a test group of Leases. The conversion from v1 (hub) to v1beta1 (spoke) calls afterConversion as its last step.
+func leases(afterConversion func(*hub, *spoke)) resource.Group {
 	return resource.Group{
 		Name: coordinationv1.GroupName, Version: "v1",
 		Versions:  []resource.Version{{Name: "v1"}, {Name: "v1beta1"}},
@@ -37,7 +37,7 @@ func leases(after func(*hub, *spoke)) resource.Group {
 			err := scheme.AddConversionFunc(&hub{}, &spoke{}, func(a, b any, _ conversion.Scope) error {
 				in, out := a.(*hub), b.(*spoke)
 				out.ObjectMeta, out.Spec = in.ObjectMeta, coordinationv1beta1.LeaseSpec(in.Spec)
-				after(in, out)
+				afterConversion(in, out)
 				return nil
 			})
 			if err != nil {

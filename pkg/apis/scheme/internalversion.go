@@ -17,13 +17,11 @@ import (
 // differs from v1: metadata fields such as "name" are at the top level, next to "Spec" and "Status". To match, Pinnace
 // decodes such a body again into that type and converts the result to the hub.
 
-// internalTypes holds kube-apiserver's internal types for the kinds of a scheme.
 type internalTypes struct {
 	*runtime.Scheme
 	// decoders maps each decoder of the hub scheme to the equivalent decoder for internal types.
 	decoders map[runtime.Decoder]runtime.Decoder
-	// kinds maps each hub type to its internal GroupVersionKind.
-	kinds map[reflect.Type]schema.GroupVersionKind
+	kinds    map[reflect.Type]schema.GroupVersionKind
 }
 
 // newInternalTypes returns the internal types for the kinds in hub. Pass the same options that were used to create codecs.
@@ -50,37 +48,37 @@ func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, optio
 	return types
 }
 
-// kindOf returns the internal GroupVersionKind of the hub object into, or nil if it has no internal type. The result is the
-// default for a body without apiVersion and kind, because kube-apiserver derives that default from the internal type that it
-// decodes into. Only patched objects need this default; other bodies default to the request's kind.
-func (t internalTypes) kindOf(into runtime.Object) *schema.GroupVersionKind {
-	if into == nil {
+// kindOf returns the internal GroupVersionKind for target (a hub-version object), or nil if there is none. As in kube-apiserver,
+// this kind is the default for a patched object that lacks apiVersion and kind. Other request bodies default to the kind of the
+// request.
+func (t internalTypes) kindOf(target runtime.Object) *schema.GroupVersionKind {
+	if target == nil {
 		return nil
 	}
-	if kind, ok := t.kinds[reflect.TypeOf(into).Elem()]; ok {
+	if kind, ok := t.kinds[reflect.TypeOf(target).Elem()]; ok {
 		return &kind
 	}
 	return nil
 }
 
-// matches reports whether gvk has the version __internal and names the same kind as the hub object into.
-func (t internalTypes) matches(gvk *schema.GroupVersionKind, into runtime.Object) bool {
-	if gvk == nil || gvk.Version != runtime.APIVersionInternal || into == nil {
+// matches reports whether gvk has the version __internal and the same kind as target (a hub-version object).
+func (t internalTypes) matches(gvk *schema.GroupVersionKind, target runtime.Object) bool {
+	if gvk == nil || gvk.Version != runtime.APIVersionInternal || target == nil {
 		return false
 	}
-	internal := podtemplate.NewInternal(into)
+	internal := podtemplate.NewInternal(target)
 	return internal != nil && t.AllKnownTypes()[*gvk] == reflect.TypeOf(internal).Elem()
 }
 
-// decodeInternal decodes data as an internal type, converts the result, and stores it in the hub object into. If it returns a
-// strict decoding error, the object has still been filled in.
-func decodeInternal(decoder runtime.Decoder, data []byte, gvk *schema.GroupVersionKind, into runtime.Object) error {
+// decodeInternal decodes data as an internal type and converts the result to target (a hub-version object). It fills in target
+// even if it returns a strict decoding error.
+func decodeInternal(decoder runtime.Decoder, data []byte, gvk *schema.GroupVersionKind, target runtime.Object) error {
 	internal, _, strict := decoder.Decode(data, gvk, nil)
 	if strict != nil && !runtime.IsStrictDecodingError(strict) {
 		return strict
 	}
-	reflect.ValueOf(into).Elem().SetZero()
-	if err := podtemplate.FromInternal(internal, into); err != nil {
+	reflect.ValueOf(target).Elem().SetZero()
+	if err := podtemplate.FromInternal(internal, target); err != nil {
 		return err
 	}
 	return strict

@@ -19,7 +19,6 @@ import (
 // an object becomes a hub object: when a request is decoded (requestCodecs), when a patched or applied object is
 // converted (convertor), and when stored bytes are decoded (storageCodecs).
 
-// normalizers maps each hub pointer type to its normalizer.
 type normalizers map[reflect.Type]func(runtime.Object) error
 
 func (n normalizers) normalize(obj runtime.Object) error {
@@ -36,7 +35,6 @@ type requestCodecs struct {
 	internal    internalTypes
 }
 
-// DecoderToVersion returns a decoder into gv that normalizes what it has decoded.
 func (c requestCodecs) DecoderToVersion(decoder runtime.Decoder, gv runtime.GroupVersioner) runtime.Decoder {
 	return normalizingDecoder{Decoder: c.CodecFactory.DecoderToVersion(decoder, gv), codecs: c, internal: c.internal.decoders[decoder]}
 }
@@ -48,8 +46,8 @@ type normalizingDecoder struct {
 	internal runtime.Decoder
 }
 
-// Decode decodes and normalizes an object. It also normalizes the object returned with a strict decoding error,
-// because the caller may ignore that error.
+// Decode decodes and normalizes an object. It normalizes the object even after a strict decoding error, because the caller may
+// ignore that error.
 func (d normalizingDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	if defaults == nil && d.internal != nil {
 		defaults = d.codecs.internal.kindOf(into)
@@ -75,9 +73,8 @@ type convertor struct {
 	normalizers normalizers
 }
 
-// ConvertToVersion converts in to gv and normalizes the result when gv is the internal version.
 func (c convertor) ConvertToVersion(in runtime.Object, gv runtime.GroupVersioner) (runtime.Object, error) {
-	out, err := c.ObjectConvertor.ConvertToVersion(shallow(in), gv)
+	out, err := c.ObjectConvertor.ConvertToVersion(shallowCopy(in), gv)
 	if err != nil {
 		return nil, err
 	}
@@ -89,9 +86,9 @@ func (c convertor) ConvertToVersion(in runtime.Object, gv runtime.GroupVersioner
 	return out, nil
 }
 
-// shallow returns a shallow copy of obj. All versions share one Go type, so an unsafe conversion would otherwise set
-// apiVersion and kind on the caller's object, and a no-op update would look like a change.
-func shallow(obj runtime.Object) runtime.Object {
+// shallowCopy protects the caller's object from unsafe conversion. All versions share one Go type, so the conversion would set
+// apiVersion and kind on the original object. A no-op update would then look like a change.
+func shallowCopy(obj runtime.Object) runtime.Object {
 	from := reflect.ValueOf(obj)
 	if from.Kind() != reflect.Pointer || from.IsNil() {
 		return obj
@@ -101,15 +98,14 @@ func shallow(obj runtime.Object) runtime.Object {
 	return to.Interface().(runtime.Object)
 }
 
-// storageCodecs are codecs whose decoders normalize, because a stored object may have been written by an older
-// kube-apiserver. They also clear apiVersion and kind. Conversion to the internal version would do that, but decoding
-// into the same Go type skips conversion, and list items would then show both fields.
+// storageCodecs is a codec factory for objects in etcd. Its decoders normalize each object, because an older kube-apiserver may
+// have written it. They also clear apiVersion and kind, which would otherwise appear in list items. Conversion normally clears
+// both fields, but it is skipped when the stored version and the hub share a Go type.
 type storageCodecs struct {
 	serializer.CodecFactory
 	normalizers normalizers
 }
 
-// DecoderToVersion returns a decoder into gv that normalizes objects and clears their apiVersion and kind.
 func (c storageCodecs) DecoderToVersion(decoder runtime.Decoder, gv runtime.GroupVersioner) runtime.Decoder {
 	return storageDecoder{Decoder: c.CodecFactory.DecoderToVersion(decoder, gv), normalizers: c.normalizers}
 }
@@ -119,7 +115,6 @@ type storageDecoder struct {
 	normalizers normalizers
 }
 
-// Decode implements runtime.Decoder.
 func (d storageDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	obj, gvk, err := d.Decoder.Decode(data, defaults, into)
 	if runtime.IsNotRegisteredError(err) && gvk != nil && !kubegroups.Contains(gvk.Group) {

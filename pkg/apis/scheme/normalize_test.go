@@ -36,7 +36,6 @@ func unnormalized() *appsv1.DaemonSet {
 	}
 }
 
-// summarize returns the fields of a DaemonSet that normalization changes.
 func summarize(obj runtime.Object) string {
 	ds, ok := obj.(*appsv1.DaemonSet)
 	if !ok {
@@ -67,7 +66,6 @@ func serializer(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType
 	return info
 }
 
-// encoded serializes obj without conversion.
 func encoded(t *testing.T, s *scheme.Scheme, mediaType string, obj runtime.Object) []byte {
 	t.Helper()
 	data, err := runtime.Encode(serializer(t, s.Codecs, mediaType).Serializer, obj)
@@ -113,7 +111,7 @@ func TestRequestsAreNormalized(t *testing.T) {
 	}
 }
 
-// An update converts the stored object to v1 and later compares with that stored object, so conversion must not modify it.
+// Conversion must not modify its argument, because an update converts the stored object to v1 and then reuses the original.
 func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -122,10 +120,10 @@ func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 		converted, err := convertor.ConvertToVersion(live, appsV1)
 		require.NoError(t, err)
 		if kind := converted.GetObjectKind().GroupVersionKind(); kind != appsV1.WithKind("DaemonSet") {
-			t.Errorf("%s: converted to %s", name, kind)
+			t.Errorf("%s: converted to %s, want an apps/v1 DaemonSet", name, kind)
 		}
 		if kind := live.GroupVersionKind(); !kind.Empty() {
-			t.Errorf("%s: the argument became %s", name, kind)
+			t.Errorf("%s: the argument's kind was set to %s, want it to stay empty", name, kind)
 		}
 	}
 }
@@ -232,7 +230,7 @@ func TestOtherObjectsAreLeftAlone(t *testing.T) {
 	got, _, err = decoder.Decode([]byte(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"x"}}`), nil, nil)
 	require.NoError(t, err)
 	if got.(*corev1.Namespace).Name != "x" {
-		t.Errorf("decoded %v", got)
+		t.Errorf("decoded %v, want the Namespace x", got)
 	}
 }
 
@@ -308,7 +306,6 @@ func TestStoredObjects(t *testing.T) {
 	}
 }
 
-// As in kube-apiserver, a stored object that cannot be decoded or normalized is an error.
 func TestStoredObjectsThatAreBroken(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})

@@ -40,7 +40,6 @@ var (
 	csrKind       = schema.GroupKind{Group: "certificates.k8s.io", Kind: "CertificateSigningRequest"}
 )
 
-// The scheme decodes the same versions of each served kind as kube-apiserver.
 func TestVersionsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -83,7 +82,6 @@ func decodedJSON(t *testing.T, s *runtime.Scheme, negotiated runtime.NegotiatedS
 	return fmt.Sprintf("%s of %s, %v", out, gvk, err)
 }
 
-// compareDecoded checks that Pinnace and kube-apiserver decode body identically.
 func compareDecoded(t *testing.T, kind schema.GroupKind, body string) {
 	t.Helper()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -259,8 +257,8 @@ func kubeletRequests(t *testing.T) map[string][]byte {
 	return requests
 }
 
-// Conversion to an old version fails as "not registered", so the field manager drops managedFields entries in that
-// version.
+// Conversion to an old version must fail with a "not registered" error, which makes the field manager drop the managedFields
+// entries for that version.
 func TestConversionToOldVersionsFails(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})

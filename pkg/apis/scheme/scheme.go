@@ -4,9 +4,9 @@
 // Package scheme builds a runtime.Scheme and codecs from the declared API groups. There is no global scheme, because
 // one process can run several servers and each can rename its groups.
 //
-// Pass [New] the groups that registry-gen generated, wrapped by [Native] or renamed through [Served]. Each kind has
-// one Go type, the hub, which also acts as its internal version. The codecs and convertors of a [Scheme] normalize
-// objects as they become hub objects; see [resource.Resource].
+// Call [New] with the groups that registry-gen generated. Use [Native] to keep their names, or [Served] to rename them. Each kind
+// has one Go type, called the hub, which also acts as its internal version. The codecs and convertors of a [Scheme] normalize an
+// object whenever they decode or convert it to the hub; see [resource.Resource].
 package scheme
 
 import (
@@ -44,10 +44,10 @@ type Options struct {
 	CBOR bool
 }
 
-// Served is a group with the name that it is served under.
+// Served is an API group together with the name under which it is served.
 type Served struct {
 	resource.Group
-	// As is the served group name and the hub version. It equals Group.GroupVersion() unless the group is renamed.
+	// The As field holds the served group name and the hub version. It equals Group.GroupVersion() unless the group is renamed.
 	As schema.GroupVersion
 }
 

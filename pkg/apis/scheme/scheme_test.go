@@ -37,13 +37,11 @@ func newScheme(t *testing.T, served []scheme.Served, options scheme.Options) *sc
 	return s
 }
 
-// as returns group, renamed to name.
-func as(group resource.Group, name string) scheme.Served {
+func renameGroup(group resource.Group, name string) scheme.Served {
 	return scheme.Served{Group: group, As: schema.GroupVersion{Group: name, Version: group.Version}}
 }
 
-// types maps each registered GroupVersionKind of a scheme to the name of its Go type.
-func types(s *scheme.Scheme) map[string]string {
+func goTypeNames(s *scheme.Scheme) map[string]string {
 	out := map[string]string{}
 	for gvk, t := range s.AllKnownTypes() {
 		out[gvk.String()] = t.String()
@@ -51,7 +49,6 @@ func types(s *scheme.Scheme) map[string]string {
 	return out
 }
 
-// metaTypes returns the options and watch types that every served version has.
 func metaTypes(gv schema.GroupVersion) map[string]string {
 	out := map[string]string{}
 	for kind, goType := range map[string]string{
@@ -66,8 +63,7 @@ func metaTypes(gv schema.GroupVersion) map[string]string {
 	return out
 }
 
-// unversioned returns the types that all groups share.
-func unversioned() map[string]string {
+func unversionedTypes() map[string]string {
 	return map[string]string{
 		"/v1, Kind=Status": "v1.Status", "/v1, Kind=APIVersions": "v1.APIVersions", "/v1, Kind=APIGroup": "v1.APIGroup",
 		"/v1, Kind=APIGroupList": "v1.APIGroupList", "/v1, Kind=APIResourceList": "v1.APIResourceList",
@@ -124,7 +120,7 @@ func TestKnownTypes(t *testing.T) {
 		"native names": {
 			served: scheme.Native(groups()),
 			want: merged(
-				unversioned(),
+				unversionedTypes(),
 				metaTypes(schema.GroupVersion{Group: "apps", Version: "v1"}), hubTypes("apps", daemonSets),
 				metaTypes(schema.GroupVersion{Group: "certificates.k8s.io", Version: "v1"}), hubTypes("certificates.k8s.io", requests),
 				metaTypes(schema.GroupVersion{Version: "v1"}), hubTypes("", core),
@@ -142,9 +138,9 @@ func TestKnownTypes(t *testing.T) {
 			),
 		},
 		"a renamed group is registered only under its new name": {
-			served: []scheme.Served{as(certificates.Group(), "certificates.pinnace.dev")},
+			served: []scheme.Served{renameGroup(certificates.Group(), "certificates.pinnace.dev")},
 			want: merged(
-				unversioned(), metaTypes(schema.GroupVersion{Version: "v1"}),
+				unversionedTypes(), metaTypes(schema.GroupVersion{Version: "v1"}),
 				metaTypes(schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}),
 				hubTypes("certificates.pinnace.dev", requests),
 				map[string]string{
@@ -155,13 +151,13 @@ func TestKnownTypes(t *testing.T) {
 			),
 		},
 		"no groups": {
-			want: merged(unversioned(), metaTypes(schema.GroupVersion{Version: "v1"})),
+			want: merged(unversionedTypes(), metaTypes(schema.GroupVersion{Version: "v1"})),
 		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if diff := cmp.Diff(test.want, types(newScheme(t, test.served, scheme.Options{}))); diff != "" {
+			if diff := cmp.Diff(test.want, goTypeNames(newScheme(t, test.served, scheme.Options{}))); diff != "" {
 				t.Errorf("known types (-want +got):\n%s", diff)
 			}
 		})
@@ -204,15 +200,15 @@ func TestNewFails(t *testing.T) {
 		wraps  error
 	}{
 		"one group twice": {
-			served: []scheme.Served{as(core.Group(), ""), as(apps.Group(), "apps"), as(apps.Group(), "apps")},
+			served: []scheme.Served{renameGroup(core.Group(), ""), renameGroup(apps.Group(), "apps"), renameGroup(apps.Group(), "apps")},
 			want:   `group "apps" is served twice`,
 		},
 		"two groups under one name": {
-			served: []scheme.Served{as(apps.Group(), "pinnace.dev"), as(certificates.Group(), "pinnace.dev")},
+			served: []scheme.Served{renameGroup(apps.Group(), "pinnace.dev"), renameGroup(certificates.Group(), "pinnace.dev")},
 			want:   `group "pinnace.dev" is served twice`,
 		},
 		"a group whose installation fails": {
-			served: append(scheme.Native(groups()), as(installing(broken), "toys.pinnace.dev")),
+			served: append(scheme.Native(groups()), renameGroup(installing(broken), "toys.pinnace.dev")),
 			want:   `installing group "toys.pinnace.dev": broken`,
 			wraps:  broken,
 		},
@@ -252,9 +248,9 @@ func TestNative(t *testing.T) {
 func TestTwoSchemesShareNothing(t *testing.T) {
 	t.Parallel()
 	native := newScheme(t, scheme.Native(groups()), scheme.Options{})
-	before := types(native)
-	renamed := newScheme(t, []scheme.Served{as(apps.Group(), "apps.pinnace.dev")}, scheme.Options{})
-	if diff := cmp.Diff(before, types(native)); diff != "" {
+	before := goTypeNames(native)
+	renamed := newScheme(t, []scheme.Served{renameGroup(apps.Group(), "apps.pinnace.dev")}, scheme.Options{})
+	if diff := cmp.Diff(before, goTypeNames(native)); diff != "" {
 		t.Errorf("another scheme changed the known types (-before +after):\n%s", diff)
 	}
 	for name, test := range map[string]struct {
@@ -289,11 +285,10 @@ func TestTwoSchemesShareNothing(t *testing.T) {
 	}
 }
 
-// Objects of a renamed group are encoded with the new name, which clients use to find the API.
 func TestRenamedGroupIsWrittenUnderItsName(t *testing.T) {
 	t.Parallel()
 	gv := schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}
-	s := newScheme(t, []scheme.Served{as(certificates.Group(), gv.Group)}, scheme.Options{})
+	s := newScheme(t, []scheme.Served{renameGroup(certificates.Group(), gv.Group)}, scheme.Options{})
 	data, err := runtime.Encode(s.Codecs.LegacyCodec(gv), &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "x"}})
 	require.NoError(t, err)
 	if want := `{"kind":"CertificateSigningRequest","apiVersion":"certificates.pinnace.dev/v1","metadata":{"name":"x"},"spec":{"request":null,"signerName":""},"status":{}}` + "\n"; string(data) != want {
@@ -333,7 +328,7 @@ func TestParameterCodec(t *testing.T) {
 		var got metav1.ListOptions
 		require.NoError(t, s.ParameterCodec.DecodeParameters(map[string][]string{"limit": {"7"}, "labelSelector": {"a=b"}}, gv, &got))
 		if got.Limit != 7 || got.LabelSelector != "a=b" {
-			t.Errorf("decoded %+v", got)
+			t.Errorf("decoded %+v, want limit 7 and label selector a=b", got)
 		}
 	}
 }

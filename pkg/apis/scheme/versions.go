@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// WithVersion returns the served group name with a version.
+// WithVersion returns the GroupVersion that has the served group name and the given version.
 func (s Served) WithVersion(version string) schema.GroupVersion {
 	return schema.GroupVersion{Group: s.As.Group, Version: version}
 }
@@ -41,7 +41,7 @@ func (s *Scheme) StorageKind(group Served, r resource.Resource) schema.GroupVers
 	return group.As.WithKind(r.Kind)
 }
 
-// SupportsProtobuf reports whether kind is registered and has a protobuf encoding. Versions of one kind can differ in this.
+// SupportsProtobuf reports whether kind is registered and has a protobuf encoding. The result can differ between versions.
 func (s *Scheme) SupportsProtobuf(kind schema.GroupVersionKind) bool {
 	object, err := s.New(kind)
 	_, ok := object.(runtime.ProtobufMarshaller)

@@ -26,7 +26,7 @@ func versioned(storage string, versions ...resource.Version) scheme.Served {
 		s.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v3", Kind: "DaemonSet"}, &appsv1beta2.ReplicaSet{})
 		return apps.Install(s, gv)
 	}
-	return as(group, "example.com")
+	return renameGroup(group, "example.com")
 }
 
 func TestInvalidVersions(t *testing.T) {

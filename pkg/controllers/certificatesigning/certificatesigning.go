@@ -24,7 +24,7 @@ import (
 // Name is the controller's name in kube-controller-manager.
 const Name = "certificatesigningrequest-signing-controller"
 
-// workers is the number of CSRs that are signed concurrently. Each needs two writes, and concurrent writes share an fsync.
+// workers is the number of CSRs that are signed concurrently. Each CSR needs two writes, and concurrent writes share one fsync.
 const workers = 8
 
 // Controller signs CSRs.

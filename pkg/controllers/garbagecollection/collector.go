@@ -41,20 +41,16 @@ const (
 	// Name is the controller's name in kube-controller-manager.
 	Name = "garbage-collector-controller"
 
-	// manager is the field manager of the controller's writes. It matches upstream's, regardless of this binary's
-	// name.
-	manager = "kube-controller-manager"
+	// fieldManager matches upstream's field manager name, regardless of the name of this binary.
+	fieldManager = "kube-controller-manager"
 
-	// workers is the number of concurrent syncs.
 	workers = 4
 
 	// conflictRetries is the number of consecutive conflicts after which a delete may omit its resourceVersion precondition.
 	conflictRetries = 10
 
-	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
-	firstRetry, lastRetry = 5 * time.Millisecond, time.Minute
+	initialRetryDelay, maxRetryDelay = 5 * time.Millisecond, time.Minute
 
-	// discoveryPeriod is the interval between discovery attempts.
 	discoveryPeriod = 5 * time.Second
 )
 
@@ -71,8 +67,8 @@ type Collector struct {
 	sources []*source
 }
 
-// New returns a collector. Call Run to start it. It covers only the kinds that discovery reports at startup, and emits
-// an Event for a cross-namespace owner reference.
+// New returns a collector. Call Run to start it. The collector handles only the kinds that discovery reports at startup. It emits
+// an Event when it finds an owner reference that crosses namespaces.
 func New(discovery discovery.ServerResourcesInterfaceWithContext, metadata metadata.Interface, events corev1client.EventsGetter) *Collector {
 	return &Collector{discovery: discovery, metadata: metadata, client: events}
 }
@@ -93,7 +89,7 @@ func (c *Collector) Run(ctx context.Context) {
 	defer broadcaster.Shutdown()
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: c.client.Events("")})
 	c.events = broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: Name})
-	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[types.UID](firstRetry, lastRetry))
+	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[types.UID](initialRetryDelay, maxRetryDelay))
 	c.graph = newGraph(queue.Add)
 	var working sync.WaitGroup
 	defer working.Wait()
@@ -115,7 +111,6 @@ func (c *Collector) Run(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// watch starts a reflector for each watched kind.
 func (c *Collector) watch(ctx context.Context, working *sync.WaitGroup) {
 	for _, kind := range c.kinds {
 		if !kind.watched {
@@ -136,7 +131,6 @@ func (c *Collector) watch(ctx context.Context, working *sync.WaitGroup) {
 	}
 }
 
-// work processes the next object. It returns false when the queue has shut down.
 func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[types.UID]) bool {
 	uid, ended := queue.Get()
 	if ended {

@@ -41,8 +41,8 @@ type server struct {
 	apps appsv1client.AppsV1Interface
 }
 
-// collect starts a server and a collector. wrap intercepts the collector's requests.
-func collect(t *testing.T, wrap func(next http.RoundTripper) http.RoundTripper) server {
+// startCollector starts a server and a collector. The wrap function intercepts the collector's requests.
+func startCollector(t *testing.T, wrap func(next http.RoundTripper) http.RoundTripper) server {
 	t.Helper()
 	environment := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: require.Timeout}
 	config, err := environment.Start(t.Context())
@@ -90,7 +90,6 @@ func (s server) gone(name string) {
 	})
 }
 
-// awaitNotFound waits until get returns NotFound. Any other error stops the test.
 func (s server) awaitNotFound(name string, get func() error) {
 	s.Helper()
 	require.Until(s.T, "the deletion of "+name, func() bool {
@@ -115,7 +114,7 @@ func TestNothingIsCollectedBeforeAllKindsAreListed(t *testing.T) {
 	const enough = 3
 	var refused, written atomic.Int64
 	tried := make(chan struct{})
-	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			switch {
 			case strings.HasSuffix(r.URL.Path, "/daemonsets") && refused.Load() < enough:
@@ -140,7 +139,7 @@ func TestNothingIsCollectedBeforeAllKindsAreListed(t *testing.T) {
 func TestFailuresAreRetried(t *testing.T) {
 	t.Parallel()
 	var refused atomic.Int64
-	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			if r.Method != http.MethodGet && refused.Add(1) <= 3 {
 				return refuse(r), nil
@@ -158,7 +157,7 @@ func TestFailuresAreRetried(t *testing.T) {
 // If an object is updated constantly, every delete with a resourceVersion precondition fails. It must still be collected.
 func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	t.Parallel()
-	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			if r.Method != http.MethodDelete {
 				return next.RoundTrip(r)
@@ -181,7 +180,6 @@ func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	s.gone("garbage")
 }
 
-// pausedBody is a response body whose reads block while lock is held.
 type pausedBody struct {
 	io.ReadCloser
 	lock *sync.Mutex
@@ -197,7 +195,7 @@ func (l pausedBody) Read(buffer []byte) (int, error) {
 // Removing thousands of owner references from one object must succeed, although the server rejects expensive patches.
 func TestThousandsOfOwnersAreGone(t *testing.T) {
 	t.Parallel()
-	s := collect(t, func(next http.RoundTripper) http.RoundTripper { return next })
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper { return next })
 	const kind = "ControllerRevision"
 	owner := s.create("owner")
 	left := []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: kind, Name: owner.Name, UID: owner.UID}}
@@ -213,10 +211,10 @@ func TestThousandsOfOwnersAreGone(t *testing.T) {
 	})
 }
 
-// Foreground deletion also deletes non-blocking dependents, even while another finalizer keeps the owner.
+// Foreground deletion also deletes non-blocking dependents, even while another finalizer delays the owner's deletion.
 func TestForegroundDeletesNonBlockingDependents(t *testing.T) {
 	t.Parallel()
-	s := collect(t, func(next http.RoundTripper) http.RoundTripper { return next })
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper { return next })
 	owner := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "owner", Finalizers: []string{"example.com/held"}}, Revision: 1}
 	owner.Data.Raw = []byte(`{}`)
 	owner, err := s.apps.ControllerRevisions("default").Create(t.Context(), owner, metav1.CreateOptions{})
@@ -233,11 +231,10 @@ func TestForegroundDeletesNonBlockingDependents(t *testing.T) {
 	}
 }
 
-// A dependent is orphaned even if the collector's watch delivers it only after the owner is gone.
 func TestUnobservedDependentIsOrphaned(t *testing.T) {
 	t.Parallel()
 	var watchPause sync.Mutex
-	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			response, err := next.RoundTrip(r)
 			if err == nil && r.URL.Query().Get("watch") != "" && strings.HasSuffix(r.URL.Path, "/controllerrevisions") {

@@ -16,11 +16,10 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// phase is an object's deletion state.
 type phase int
 
 const (
-	// alive means that the object has no deletionTimestamp.
+	// The alive phase means that the object has no deletionTimestamp.
 	alive phase = iota
 	// terminating means that the object has a deletionTimestamp, but no garbage collection finalizer.
 	terminating
@@ -57,17 +56,15 @@ func newObject(k *kind, m *metav1.PartialObjectMetadata) *object {
 	return &object{kind: k, namespace: m.Namespace, name: m.Name, uid: m.UID, phase: phaseOf(m), owners: m.OwnerReferences, version: m.ResourceVersion}
 }
 
-// refersTo reports whether the object has a reference to owner.
 func (o *object) refersTo(owner types.UID) bool {
 	return slices.ContainsFunc(o.owners, func(r metav1.OwnerReference) bool { return r.UID == owner })
 }
 
-// blocks reports whether the object has a reference to owner with blockOwnerDeletion.
+// blocks reports whether the object has a reference to the given owner with blockOwnerDeletion set.
 func (o *object) blocks(owner types.UID) bool {
 	return slices.ContainsFunc(o.owners, func(r metav1.OwnerReference) bool { return r.UID == owner && ptr.Deref(r.BlockOwnerDeletion, false) })
 }
 
-// String implements fmt.Stringer.
 func (o *object) String() string {
 	if o.namespace == "" {
 		return o.name
@@ -75,18 +72,17 @@ func (o *object) String() string {
 	return o.namespace + "/" + o.name
 }
 
-// graph holds all watched objects and their owner references. dependents also has entries for owners that were never
-// observed.
+// graph holds all watched objects and their owner references. The dependents map also has entries for owners that no watch has
+// reported.
 type graph struct {
-	// enqueue is called for each object that may need processing.
 	enqueue func(types.UID)
 
 	// lock guards the fields below.
 	lock       sync.Mutex
 	objects    map[types.UID]*object
 	dependents map[types.UID]map[types.UID]struct{}
-	// unwatchedOwners holds the owners that are missing from objects because their kind, such as Event, is not watched. The
-	// collector polls these owners instead.
+	// unwatchedOwners holds the owners whose kind is not watched, such as Events. They are not in the objects map, so the collector
+	// polls them.
 	unwatchedOwners map[types.UID]*object
 }
 
@@ -94,14 +90,12 @@ func newGraph(enqueue func(types.UID)) *graph {
 	return &graph{enqueue: enqueue, objects: map[types.UID]*object{}, dependents: map[types.UID]map[types.UID]struct{}{}, unwatchedOwners: map[types.UID]*object{}}
 }
 
-// get returns an object, or nil if it is not in the graph.
 func (g *graph) get(uid types.UID) *object {
 	g.lock.Lock()
 	defer g.lock.Unlock()
 	return g.objects[uid]
 }
 
-// dependentsOf returns the objects that refer to an owner.
 func (g *graph) dependentsOf(uid types.UID) []*object {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -112,7 +106,6 @@ func (g *graph) dependentsOf(uid types.UID) []*object {
 	return found
 }
 
-// count returns the number of objects of a kind.
 func (g *graph) count(k *kind) int {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -125,7 +118,6 @@ func (g *graph) count(k *kind) int {
 	return n
 }
 
-// blocked reports whether any dependent blocks the foreground deletion of owner.
 func (g *graph) blocked(owner types.UID) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -137,9 +129,9 @@ func (g *graph) blocked(owner types.UID) bool {
 	return false
 }
 
-// owned reports whether the graph shows that o is not garbage: every owner of o is present, matches its owner reference, and is
-// not being deleted in the foreground.
-func (g *graph) owned(o *object) bool {
+// hasLiveOwners reports whether the graph shows that o is not garbage. That is the case if every owner of o is present, matches
+// its owner reference, and is not being deleted in the foreground.
+func (g *graph) hasLiveOwners(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
 	return !slices.ContainsFunc(o.owners, func(reference metav1.OwnerReference) bool {
@@ -149,9 +141,9 @@ func (g *graph) owned(o *object) bool {
 	})
 }
 
-// circular reports whether o is in a cycle of blocking owner references between objects in foreground deletion. Such a cycle is
-// detected when its last member enters foreground deletion, which is early enough to break it.
-func (g *graph) circular(o *object) bool {
+// inBlockingCycle reports whether o is in a cycle of objects that block each other's foreground deletion. The cycle is detected
+// only when its last member enters foreground deletion. That is early enough to break the cycle.
+func (g *graph) inBlockingCycle(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
 	seen := map[types.UID]bool{}
@@ -192,7 +184,6 @@ func (g *graph) unwatchedOwner(uid types.UID) *object {
 	return g.unwatchedOwners[uid]
 }
 
-// unwatchedOwnerGone forgets a polled owner that was deleted, and enqueues its dependents.
 func (g *graph) unwatchedOwnerGone(uid types.UID) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -201,27 +192,27 @@ func (g *graph) unwatchedOwnerGone(uid types.UID) {
 }
 
 // put adds or replaces an object, and enqueues the objects that the change affects. The caller holds the lock.
-func (g *graph) put(now *object) {
-	before := g.objects[now.uid]
-	if before != nil && before.phase == now.phase && apiequality.Semantic.DeepEqual(before.owners, now.owners) {
+func (g *graph) put(updated *object) {
+	before := g.objects[updated.uid]
+	if before != nil && before.phase == updated.phase && apiequality.Semantic.DeepEqual(before.owners, updated.owners) {
 		return
 	}
-	g.objects[now.uid] = now
-	delete(g.unwatchedOwners, now.uid)
+	g.objects[updated.uid] = updated
+	delete(g.unwatchedOwners, updated.uid)
 	if before != nil {
 		g.unlink(before)
 	}
-	for _, owner := range now.owners {
+	for _, owner := range updated.owners {
 		if g.dependents[owner.UID] == nil {
 			g.dependents[owner.UID] = map[types.UID]struct{}{}
 		}
-		g.dependents[owner.UID][now.uid] = struct{}{}
+		g.dependents[owner.UID][updated.uid] = struct{}{}
 	}
-	if len(now.owners) > 0 || now.phase == deletingDependents || now.phase == orphaning {
-		g.enqueue(now.uid)
+	if len(updated.owners) > 0 || updated.phase == deletingDependents || updated.phase == orphaning {
+		g.enqueue(updated.uid)
 	}
-	if now.phase == deletingDependents && (before == nil || before.phase != deletingDependents) {
-		g.enqueueDependents(now.uid)
+	if updated.phase == deletingDependents && (before == nil || before.phase != deletingDependents) {
+		g.enqueueDependents(updated.uid)
 	}
 }
 
@@ -234,7 +225,8 @@ func (g *graph) remove(uid types.UID) {
 	}
 }
 
-// unlink removes an object's references, and enqueues the owners whose foreground deletion it may have blocked.
+// unlink removes an object's owner references from the graph. It enqueues each owner whose foreground deletion the object may
+// have blocked.
 func (g *graph) unlink(before *object) {
 	for _, owner := range before.owners {
 		delete(g.dependents[owner.UID], before.uid)
@@ -257,15 +249,14 @@ func (g *graph) enqueueDependents(uid types.UID) {
 type source struct {
 	graph *graph
 	kind  *kind
-	// listed is closed after the first complete list.
-	listed chan struct{}
-	// reflector provides the last observed resourceVersion.
+	// The listed channel is closed after the first complete list.
+	listed    chan struct{}
 	reflector *cache.Reflector
 }
 
-// upTo reports whether the graph contains all changes to this source's kind up to the resourceVersion version. The
+// hasSyncedTo reports whether the graph contains every change to this source's kind up to the given resourceVersion. The
 // resourceVersion may come from an object of any kind.
-func (s *source) upTo(version string) bool {
+func (s *source) hasSyncedTo(version string) bool {
 	order, err := resourceversion.CompareResourceVersion(s.reflector.LastSyncResourceVersion(), version)
 	return err == nil && order >= 0
 }
@@ -282,10 +273,8 @@ func (s *source) Transformer() cache.TransformFunc {
 	}
 }
 
-// Add implements cache.ReflectorStore.
 func (s *source) Add(item any) error { return s.Update(item) }
 
-// Update implements cache.ReflectorStore.
 func (s *source) Update(item any) error {
 	o, err := s.object(item)
 	if err != nil {
@@ -297,7 +286,6 @@ func (s *source) Update(item any) error {
 	return nil
 }
 
-// Delete implements cache.ReflectorStore.
 func (s *source) Delete(item any) error {
 	o, err := s.object(item)
 	if err != nil {
@@ -342,7 +330,6 @@ func (s *source) Replace(items []any, _ string) error {
 	return nil
 }
 
-// Resync implements cache.ReflectorStore.
 func (s *source) Resync() error { return nil }
 
 func (s *source) object(item any) (*object, error) {

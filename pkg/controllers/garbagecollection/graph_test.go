@@ -111,7 +111,7 @@ func TestOwned(t *testing.T) {
 		"no owners": true, "live owner": true, "terminating owner": true,
 		"owner in foreground deletion": false, "unknown owner": false, "owner with a different name": false, "owner in another namespace": false,
 	} {
-		if got := graph.owned(graph.get(uid)); got != want {
+		if got := graph.hasLiveOwners(graph.get(uid)); got != want {
 			t.Errorf("%s: owned is %t, want %t", uid, got, want)
 		}
 	}

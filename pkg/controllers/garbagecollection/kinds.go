@@ -19,11 +19,9 @@ type kind struct {
 	schema.GroupVersionKind
 	resource   schema.GroupVersionResource
 	namespaced bool
-	// watched is true if the kind's objects are in the graph.
-	watched bool
+	watched    bool
 }
 
-// kinds holds the kinds that an owner reference can resolve to.
 type kinds map[schema.GroupVersionKind]*kind
 
 // discover returns the served kinds. Only the preferred version of each is watched.
@@ -42,7 +40,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 	}
 	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
 		k.watched = k.resource.Resource != "events" && // Events are numerous and expire on their own
-			k.Group != pkiv1alpha1.GroupName && // the server deletes these itself, and there is one record per certificate
+			k.Group != pkiv1alpha1.GroupName && // the server deletes these objects itself, and there is one per certificate
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k
 	})
@@ -63,7 +61,6 @@ func each(lists []*metav1.APIResourceList, do func(*kind, metav1.Verbs)) error {
 	return nil
 }
 
-// named returns the kind of an owner reference, or nil if it is not served.
-func (k kinds) named(reference metav1.OwnerReference) *kind {
+func (k kinds) forReference(reference metav1.OwnerReference) *kind {
 	return k[schema.FromAPIVersionAndKind(reference.APIVersion, reference.Kind)]
 }

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxOwnerGets is the number of owner references up to which each owner is always read with its own GET. Above it, the
-	// collector may list the owners instead, because thousands of GETs would starve other work.
+	// maxOwnerGets is a threshold for the number of owner references. Up to this number, the collector sends one GET per owner.
+	// Above it, the collector may list the owners instead, because thousands of GETs would delay other work.
 	maxOwnerGets = 20
 	// listedPerGet is roughly how many objects the server can list in the time of one GET.
 	listedPerGet = 20
@@ -26,21 +26,20 @@ const (
 // errUnresolvable means that the existence of an owner cannot be determined.
 var errUnresolvable = errors.New("owner reference cannot be resolved")
 
-// owners resolves the owner references of one object.
-type owners struct {
+type ownerResolver struct {
 	collector *Collector
 	dependent *metav1.PartialObjectMetadata
 	// lists caches the objects of each listed kind. A nil entry means that the kind's owners are read individually.
 	lists map[*kind]map[types.UID]*metav1.PartialObjectMetadata
 }
 
-func (c *Collector) newOwners(dependent *metav1.PartialObjectMetadata) *owners {
-	return &owners{collector: c, dependent: dependent, lists: map[*kind]map[types.UID]*metav1.PartialObjectMetadata{}}
+func (c *Collector) newOwners(dependent *metav1.PartialObjectMetadata) *ownerResolver {
+	return &ownerResolver{collector: c, dependent: dependent, lists: map[*kind]map[types.UID]*metav1.PartialObjectMetadata{}}
 }
 
 // find returns an owner, or nil if it does not exist.
-func (o *owners) find(ctx context.Context, reference metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
-	kind, namespace := o.collector.kinds.named(reference), o.dependent.Namespace
+func (o *ownerResolver) find(ctx context.Context, reference metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
+	kind, namespace := o.collector.kinds.forReference(reference), o.dependent.Namespace
 	if kind == nil || kind.namespaced && namespace == "" {
 		return nil, errUnresolvable
 	}
@@ -64,8 +63,7 @@ func (o *owners) find(ctx context.Context, reference metav1.OwnerReference) (*me
 	return nil, nil // nil means that the owner does not exist
 }
 
-// list returns all objects of a kind, or nil if reading the owners individually is cheaper.
-func (o *owners) list(ctx context.Context, kind *kind, namespace string) (map[types.UID]*metav1.PartialObjectMetadata, error) {
+func (o *ownerResolver) list(ctx context.Context, kind *kind, namespace string) (map[types.UID]*metav1.PartialObjectMetadata, error) {
 	references := len(o.dependent.OwnerReferences)
 	if references <= maxOwnerGets {
 		return nil, nil // nil means that listing is not worthwhile

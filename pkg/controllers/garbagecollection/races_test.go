@@ -25,8 +25,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// raceFixture is a collector without workers, whose watches deliver only the events that the test passes to observe.
-// It serves the kinds Owner and Dependent, in that order, and must run in a synctest bubble.
+// raceFixture is a collector without workers. Its watches deliver only the events that the test passes to the observe method. It
+// serves the kinds Owner and Dependent, in that order, and must run in a synctest bubble.
 type raceFixture struct {
 	*Collector
 	t        *testing.T
@@ -94,8 +94,8 @@ func (f *raceFixture) sync(uid types.UID) {
 	}
 }
 
-// beforeDelete makes the fake client call race before each delete of a Dependent, and then check the delete's resourceVersion
-// precondition.
+// beforeDelete registers a callback that runs before each delete of a Dependent. The fake client checks the delete's
+// resourceVersion precondition after the callback returns.
 func (f *raceFixture) beforeDelete(race func(attempt int)) (accepted *metav1.DeleteOptions) {
 	accepted, attempt := &metav1.DeleteOptions{}, 0
 	f.client.PrependReactor("delete", "dependents", func(action clienttesting.Action) (bool, runtime.Object, error) {

@@ -21,25 +21,24 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
-// process performs the action that an object needs, if any.
 func (c *Collector) process(ctx context.Context, o *object) error {
 	switch {
 	case o.phase == orphaning:
 		return c.orphan(ctx, o)
-	case o.phase == deletingDependents && c.graph.circular(o):
+	case o.phase == deletingDependents && c.graph.inBlockingCycle(o):
 		return c.unblock(ctx, o)
 	case o.phase == deletingDependents && !c.graph.blocked(o.uid):
 		return c.finishForeground(ctx, o)
-	case o.phase != alive || c.graph.owned(o):
+	case o.phase != alive || c.graph.hasLiveOwners(o):
 		return nil
 	}
 	return c.collect(ctx, o)
 }
 
-// finishForeground removes the foregroundDeletion finalizer from an owner that has no blocking dependents left. It first collects
-// the non-blocking dependents. Otherwise they would not be deleted while another finalizer keeps the owner in existence.
+// finishForeground removes the foregroundDeletion finalizer from an owner that has no blocking dependents left. It collects the
+// non-blocking dependents first. Otherwise they would survive for as long as another finalizer delays the owner's deletion.
 func (c *Collector) finishForeground(ctx context.Context, owner *object) error {
-	owner, err := c.confirm(ctx, owner)
+	owner, err := c.rereadOwner(ctx, owner)
 	if owner == nil || err != nil {
 		return err
 	}
@@ -67,7 +66,7 @@ func (c *Collector) finishForeground(ctx context.Context, owner *object) error {
 
 // orphan removes a terminating owner from its dependents' ownerReferences, then removes its finalizer.
 func (c *Collector) orphan(ctx context.Context, owner *object) error {
-	owner, err := c.confirm(ctx, owner)
+	owner, err := c.rereadOwner(ctx, owner)
 	if owner == nil || err != nil {
 		return err
 	}
@@ -85,9 +84,9 @@ func (c *Collector) orphan(ctx context.Context, owner *object) error {
 	return c.removeFinalizer(ctx, owner, metav1.FinalizerOrphanDependents)
 }
 
-// confirm rereads a terminating owner, because a second delete can change its propagation policy. It returns nil if
-// the owner is gone.
-func (c *Collector) confirm(ctx context.Context, owner *object) (*object, error) {
+// rereadOwner fetches a terminating owner again, because a second delete request can change its propagation policy. It returns
+// nil if the owner is gone.
+func (c *Collector) rereadOwner(ctx context.Context, owner *object) (*object, error) {
 	live, err := c.read(ctx, owner)
 	if live == nil || err != nil {
 		return nil, err
@@ -103,12 +102,12 @@ func staleGraphError(o *object) error {
 	return apierrors.NewConflict(o.kind.resource.GroupResource(), o.name, errors.New("the dependency graph is stale"))
 }
 
-// currentDependents returns an owner's dependents as of its resourceVersion or later. Kinds whose watch is behind that
-// version are listed from the server.
+// currentDependents returns an owner's dependents. The result is at least as recent as the owner's resourceVersion. If the watch
+// of a kind has not reached that version, the kind is listed from the server.
 func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[types.UID]*object, error) {
 	dependents := map[types.UID]*object{}
 	for _, source := range c.sources {
-		if source.upTo(owner.version) || owner.kind.namespaced && !source.kind.namespaced {
+		if source.hasSyncedTo(owner.version) || owner.kind.namespaced && !source.kind.namespaced {
 			continue
 		}
 		list, err := metadatalist.List(ctx, c.metadata.Resource(source.kind.resource).Namespace(owner.namespace))
@@ -121,7 +120,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			}
 		}
 	}
-	// Read the graph last. The result of upTo applies only to reads of the graph that happen after the call.
+	// Read the graph last, because hasSyncedTo says nothing about earlier reads of the graph.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {
 			dependents[dependent.uid] = dependent
@@ -140,7 +139,8 @@ func (c *Collector) collect(ctx context.Context, o *object) error {
 	return c.tryCollect(ctx, o, true)
 }
 
-// tryCollect makes one attempt at collect, after rereading the object and its owners. For contended, see Collector.delete.
+// tryCollect rereads the object and its owners, and makes one attempt to collect the object. Collector.delete describes the
+// contended argument.
 func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || live.DeletionTimestamp != nil || len(live.OwnerReferences) == 0 {
@@ -165,14 +165,14 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 			ownerWaits, dropped[reference.UID] = true, true
 		default:
 			remaining = append(remaining, reference)
-			c.graph.pollOwner(newObject(c.kinds.named(reference), owner))
+			c.graph.pollOwner(newObject(c.kinds.forReference(reference), owner))
 		}
 	}
 	policy := metav1.DeletePropagationBackground
 	switch {
 	case len(remaining) > 0 && len(dropped) > 0:
-		// Like upstream, remove every reference that has a dropped UID. Replace the whole list, because the server needs quadratic
-		// time for a strategic merge patch that removes the references individually.
+		// Like upstream, remove every reference whose UID is in the dropped set. Replace the whole list, because a strategic merge
+		// patch that removes the references individually takes quadratic time on the server.
 		remaining = slices.DeleteFunc(remaining, func(reference metav1.OwnerReference) bool { return dropped[reference.UID] })
 		return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "ownerReferences": remaining})
 	case len(remaining) > 0:
@@ -197,7 +197,6 @@ func (c *Collector) ownerMayExist(ctx context.Context, owner *object) bool {
 	return false
 }
 
-// reportCrossNamespaceOwner emits upstream's Event if the referenced owner exists in another namespace.
 func (c *Collector) reportCrossNamespaceOwner(o *object, reference metav1.OwnerReference) {
 	owner := c.graph.get(reference.UID)
 	if owner == nil || !owner.kind.namespaced || owner.namespace == o.namespace {
@@ -222,8 +221,8 @@ func (c *Collector) read(ctx context.Context, o *object) (*metav1.PartialObjectM
 	return live, nil
 }
 
-// delete deletes the object with its resourceVersion as a precondition. An object that is updated constantly would
-// always conflict. So if contended is set, delete falls back to a UID precondition, provided that the owners and
+// delete deletes the object with its resourceVersion as a precondition. That always conflicts for an object that is updated
+// constantly. If the contended argument is true, delete therefore falls back to a UID precondition, provided that the owners and
 // finalizers are unchanged.
 func (c *Collector) delete(ctx context.Context, o *object, live *metav1.PartialObjectMetadata, policy metav1.DeletionPropagation, contended bool) error {
 	options := metav1.DeleteOptions{
@@ -246,7 +245,6 @@ func (c *Collector) delete(ctx context.Context, o *object, live *metav1.PartialO
 	return ignoreNotFound(err)
 }
 
-// removeFinalizer removes a finalizer from a terminating object.
 func (c *Collector) removeFinalizer(ctx context.Context, o *object, finalizer string) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || !slices.Contains(live.Finalizers, finalizer) {
@@ -282,7 +280,7 @@ func (c *Collector) patch(ctx context.Context, o *object, patchType types.PatchT
 	if err != nil {
 		return err
 	}
-	_, err = c.resource(o).Patch(ctx, o.name, patchType, body, metav1.PatchOptions{FieldManager: manager})
+	_, err = c.resource(o).Patch(ctx, o.name, patchType, body, metav1.PatchOptions{FieldManager: fieldManager})
 	return ignoreNotFound(err)
 }
 

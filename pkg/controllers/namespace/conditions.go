@@ -15,11 +15,11 @@ import (
 )
 
 // updateStatus writes the result into the status of a terminating namespace, and reports whether that changed it.
-func (f *deletionResult) updateStatus(status *corev1.NamespaceStatus) (changed bool) {
+func (r *deletionResult) updateStatus(status *corev1.NamespaceStatus) (changed bool) {
 	if status.Phase != corev1.NamespaceTerminating {
 		status.Phase, changed = corev1.NamespaceTerminating, true
 	}
-	for _, now := range f.conditions() {
+	for _, now := range r.conditions() {
 		now.LastTransitionTime = metav1.Now()
 		i := slices.IndexFunc(status.Conditions, func(c corev1.NamespaceCondition) bool { return c.Type == now.Type })
 		if i < 0 {
@@ -37,8 +37,9 @@ func (f *deletionResult) updateStatus(status *corev1.NamespaceStatus) (changed b
 	return changed
 }
 
-// conditions returns upstream's deletion conditions, with its reasons and messages. True indicates a problem.
-func (f *deletionResult) conditions() []corev1.NamespaceCondition {
+// conditions returns the namespace deletion conditions, with upstream's reasons and messages. The status True indicates a
+// problem.
+func (r *deletionResult) conditions() []corev1.NamespaceCondition {
 	condition := func(kind corev1.NamespaceConditionType, problem, bad, good, message string) corev1.NamespaceCondition {
 		if problem != "" {
 			return corev1.NamespaceCondition{Type: kind, Status: corev1.ConditionTrue, Reason: bad, Message: problem}
@@ -46,15 +47,15 @@ func (f *deletionResult) conditions() []corev1.NamespaceCondition {
 		return corev1.NamespaceCondition{Type: kind, Status: corev1.ConditionFalse, Reason: good, Message: message}
 	}
 	return []corev1.NamespaceCondition{
-		condition(corev1.NamespaceDeletionDiscoveryFailure, discoveryProblem(f.discovery),
+		condition(corev1.NamespaceDeletionDiscoveryFailure, discoveryProblem(r.discoveryErr),
 			"DiscoveryFailed", "ResourcesDiscovered", "All resources successfully discovered"),
-		condition(corev1.NamespaceDeletionGVParsingFailure, text(f.parsing),
+		condition(corev1.NamespaceDeletionGVParsingFailure, text(r.parseErr),
 			"GroupVersionParsingFailed", "ParsedGroupVersions", "All legacy kube types successfully parsed"),
-		condition(corev1.NamespaceDeletionContentFailure, deletionProblem(f.deletion),
+		condition(corev1.NamespaceDeletionContentFailure, deletionProblem(r.deleteErrs),
 			"ContentDeletionFailed", "ContentDeleted", "All content successfully deleted, may be waiting on finalization"),
-		condition(corev1.NamespaceContentRemaining, formatCounts("Some resources are remaining: ", "%s has %d resource instances", f.objects),
+		condition(corev1.NamespaceContentRemaining, formatCounts("Some resources are remaining: ", "%s has %d resource instances", r.objects),
 			"SomeResourcesRemain", "ContentRemoved", "All content successfully removed"),
-		condition(corev1.NamespaceFinalizersRemaining, formatCounts("Some content in the namespace has finalizers remaining: ", "%s in %d resource instances", f.finalizers),
+		condition(corev1.NamespaceFinalizersRemaining, formatCounts("Some content in the namespace has finalizers remaining: ", "%s in %d resource instances", r.finalizers),
 			"SomeFinalizersRemain", "ContentHasNoFinalizers", "All content-preserving finalizers finished"),
 	}
 }
@@ -79,7 +80,6 @@ func deletionProblem(errs []error) string {
 	return fmt.Sprintf("Failed to delete all resource types, %d remaining: %s", len(errs), strings.Join(messages, ", "))
 }
 
-// formatCounts returns title followed by the sorted counts, or "" if there are none.
 func formatCounts(title, format string, counts map[string]int) string {
 	if len(counts) == 0 {
 		return ""

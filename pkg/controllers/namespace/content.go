@@ -18,30 +18,28 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
-// deletionResult is the outcome of one attempt to empty a namespace.
 type deletionResult struct {
-	// discovery and parsing are the errors from API discovery and from parsing its result. deletion holds the delete errors.
-	discovery, parsing error
-	deletion           []error
-	// objects counts the remaining objects by resource, and finalizers counts them by finalizer.
+	discoveryErr, parseErr error
+	deleteErrs             []error
+	// objects counts the remaining objects per resource. The finalizers map counts the same objects per finalizer.
 	objects, finalizers map[string]int
 }
 
 // err joins all errors. If there are any, the namespace may not be empty.
-func (f *deletionResult) err() error {
-	return errors.Join(f.discovery, f.parsing, errors.Join(f.deletion...))
+func (r *deletionResult) err() error {
+	return errors.Join(r.discoveryErr, r.parseErr, errors.Join(r.deleteErrs...))
 }
 
-// empty deletes all objects in a namespace and counts those that remain. A failure for one resource does not stop the
+// deleteContents deletes all objects in a namespace and counts those that remain. If one resource fails, it continues with the
 // others. Unlike upstream, it has no special handling for Pods, which Pinnace does not serve.
-func (c *Controller) empty(ctx context.Context, namespace instance) *deletionResult {
+func (c *Controller) deleteContents(ctx context.Context, namespace instance) *deletionResult {
 	result := &deletionResult{objects: map[string]int{}, finalizers: map[string]int{}}
 	var lists []*metav1.APIResourceList
-	lists, result.discovery = c.config.Discovery.ServerPreferredNamespacedResourcesWithContext(ctx)
+	lists, result.discoveryErr = c.config.Discovery.ServerPreferredNamespacedResourcesWithContext(ctx)
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
-			result.parsing = err
+			result.parseErr = err
 			continue
 		}
 		for _, resource := range list.APIResources {
@@ -54,7 +52,7 @@ func (c *Controller) empty(ctx context.Context, namespace instance) *deletionRes
 				err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace.name, name)
 			}
 			if err != nil {
-				result.deletion = append(result.deletion, err)
+				result.deleteErrs = append(result.deleteErrs, err)
 			}
 			result.count(name.GroupResource(), left)
 		}
@@ -62,13 +60,13 @@ func (c *Controller) empty(ctx context.Context, namespace instance) *deletionRes
 	return result
 }
 
-func (f *deletionResult) count(resource schema.GroupResource, left []metav1.PartialObjectMetadata) {
+func (r *deletionResult) count(resource schema.GroupResource, left []metav1.PartialObjectMetadata) {
 	if len(left) > 0 {
-		f.objects[resource.Resource+"."+resource.Group] += len(left)
+		r.objects[resource.Resource+"."+resource.Group] += len(left)
 	}
 	for _, object := range left {
 		for _, finalizer := range object.Finalizers {
-			f.finalizers[finalizer]++
+			r.finalizers[finalizer]++
 		}
 	}
 }
@@ -91,7 +89,8 @@ func (c *Controller) purge(ctx context.Context, namespace instance, resource sch
 	if err != nil || len(list.Items) == 0 {
 		return nil, err
 	}
-	// The first error stops further deletes but does not cancel those in flight, which the server would log as timeouts.
+	// After the first error, start no more deletes. Let the deletes in flight finish, because the server would log canceled
+	// requests as timeouts.
 	group, failed := errgroup.WithContext(ctx)
 	group.SetLimit(concurrentDeletes)
 	for i := 0; i < len(list.Items) && failed.Err() == nil; i++ {
@@ -108,16 +107,16 @@ func (c *Controller) purge(ctx context.Context, namespace instance, resource sch
 	return list.Items, nil
 }
 
-// needsDelete reports whether a delete would affect object. It would not if the object is already terminating and is waiting only
-// for finalizers that a delete does not remove.
+// needsDelete reports whether a delete request would affect the object. It returns false for a terminating object that waits only
+// for finalizers that a delete request does not remove.
 func needsDelete(object *metav1.PartialObjectMetadata) bool {
 	return object.DeletionTimestamp == nil || len(object.Finalizers) == 0 ||
 		slices.Contains(object.Finalizers, metav1.FinalizerOrphanDependents) || slices.Contains(object.Finalizers, metav1.FinalizerDeleteDependents)
 }
 
-// deleteObject deletes a listed object, without affecting a recreated namespace of the same name. It first checks that the
-// original namespace still exists, which proves that the object was listed in that namespace. The delete's preconditions then
-// protect an object that has since been written in a new namespace.
+// deleteObject deletes a listed object. It must not affect a recreated namespace of the same name, so it takes two precautions.
+// First, it checks that the original namespace still exists, which proves that the list came from that namespace. Second, it sets
+// preconditions, in case the namespace and the object are recreated after that check.
 func (c *Controller) deleteObject(ctx context.Context, namespace instance, client metadata.ResourceInterface, object *metav1.PartialObjectMetadata) error {
 	for _, preconditions := range []*metav1.Preconditions{
 		{UID: &object.UID, ResourceVersion: &object.ResourceVersion},

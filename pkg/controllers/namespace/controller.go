@@ -5,8 +5,8 @@
 // the same conditions and delays as kube-controller-manager (k8s.io/kubernetes/pkg/controller/namespace). It discovers
 // the namespaced resources on every attempt.
 //
-// It needs no leader election. Each delete follows a check of the namespace's UID and has preconditions, and each
-// update of a namespace carries the resourceVersion that was read.
+// The controller needs no leader election. It checks the namespace's UID before each delete, and sets preconditions on the
+// delete. Its namespace updates are conditional on the resourceVersion.
 package namespace
 
 import (
@@ -35,21 +35,17 @@ const (
 	// DefaultGrace is kube-controller-manager's delay before it empties a namespace.
 	DefaultGrace = 5 * time.Second
 
-	// manager is the field manager of the controller's writes. It matches upstream's, regardless of this binary's
-	// name.
-	manager = "kube-controller-manager"
+	// fieldManager matches upstream's field manager name, regardless of the name of this binary.
+	fieldManager = "kube-controller-manager"
 
-	// workers is the number of namespaces that are emptied concurrently.
 	workers = 4
 
-	// concurrentDeletes is the number of deletes in flight per namespace.
 	concurrentDeletes = 8
 
-	// finalizersPeriod is the delay before a namespace is checked again while finalizers keep objects in it.
+	// finalizersPeriod is the interval for rechecking a namespace whose remaining objects are waiting for finalizers.
 	finalizersPeriod = 8 * time.Second
 
-	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
-	firstRetry, lastRetry = 5 * time.Millisecond, time.Minute
+	initialRetryDelay, maxRetryDelay = 5 * time.Millisecond, time.Minute
 )
 
 // Config holds the controller's dependencies. All fields except Grace and Settle are required.
@@ -65,8 +61,8 @@ type Config struct {
 	// Grace is the delay between a namespace's deletion and the removal of its contents. Until other replicas observe
 	// the deletion, they may still admit new objects. Zero means no delay.
 	Grace time.Duration
-	// Settle, if set, waits until the writes in flight have finished or its context is canceled. It replaces the fixed
-	// delay, and Grace becomes its timeout. Leave it nil if other replicas can write.
+	// Settle is an optional function that waits until in-flight writes have finished or its context is canceled. If it is set, the
+	// controller calls it instead of sleeping for Grace, and uses Grace as the timeout. Leave it nil if other replicas can write.
 	Settle func(context.Context)
 }
 
@@ -87,7 +83,7 @@ func New(config Config) *Controller { return &Controller{config} }
 
 // Run processes namespaces until ctx is canceled, and waits for its workers to stop.
 func (c *Controller) Run(ctx context.Context) {
-	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[instance](firstRetry, lastRetry))
+	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[instance](initialRetryDelay, maxRetryDelay))
 	wait := c.config.Grace
 	if c.config.Settle != nil {
 		wait = 0
@@ -116,7 +112,6 @@ func (c *Controller) Run(ctx context.Context) {
 	working.Wait()
 }
 
-// work processes the next namespace. It returns false when the queue has shut down.
 func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[instance]) bool {
 	key, ended := queue.Get()
 	if ended {
@@ -139,8 +134,8 @@ func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimiting
 	return true
 }
 
-// reconcile empties a terminating namespace, updates its status, and finalizes it if nothing remains. It returns when
-// to check again, or zero if it is done.
+// reconcile empties a terminating namespace, updates its status, and finalizes it if nothing remains. It returns the delay until
+// the next check, or zero if no further check is needed.
 func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Duration, err error) {
 	namespace, err := c.get(ctx, key)
 	switch {
@@ -156,7 +151,7 @@ func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Du
 		c.config.Settle(settling)
 		cancel()
 	}
-	result := c.empty(ctx, key)
+	result := c.deleteContents(ctx, key)
 	if ctx.Err() != nil {
 		return 0, ctx.Err() // do not record the cancellation in the status
 	}
@@ -164,7 +159,7 @@ func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Du
 		return 0, nil
 	}
 	if result.updateStatus(&namespace.Status) {
-		namespace, err = c.config.Namespaces.UpdateStatus(ctx, namespace, metav1.UpdateOptions{FieldManager: manager})
+		namespace, err = c.config.Namespaces.UpdateStatus(ctx, namespace, metav1.UpdateOptions{FieldManager: fieldManager})
 		if err != nil {
 			return 0, ignoreNotFound(err)
 		}
@@ -177,11 +172,10 @@ func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Du
 	}
 	slices.Sort(namespace.Spec.Finalizers) // upstream also sorts them
 	namespace.Spec.Finalizers = slices.DeleteFunc(slices.Compact(namespace.Spec.Finalizers), func(f corev1.FinalizerName) bool { return f == corev1.FinalizerKubernetes })
-	_, err = c.config.Namespaces.Finalize(ctx, namespace, metav1.UpdateOptions{FieldManager: manager})
+	_, err = c.config.Namespaces.Finalize(ctx, namespace, metav1.UpdateOptions{FieldManager: fieldManager})
 	return 0, ignoreNotFound(err)
 }
 
-// get reads a namespace from the server, or returns errNamespaceGone.
 func (c *Controller) get(ctx context.Context, key instance) (*corev1.Namespace, error) {
 	namespace, err := c.config.Namespaces.Get(ctx, key.name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) || err == nil && namespace.UID != key.uid {

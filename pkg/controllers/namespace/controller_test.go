@@ -33,13 +33,12 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// discoveryFault modifies the result of discovery.
 type discoveryFault func([]*metav1.APIResourceList) ([]*metav1.APIResourceList, error)
 
 // responseFault replaces the response to a request, unless it returns nil.
 type responseFault func(*http.Request) *http.Response
 
-// faults injects failures into a controller's discovery and requests until cleared is set.
+// faults injects failures into a controller's discovery and requests. Setting the cleared field stops the failures.
 type faults struct {
 	discoveryFault discoveryFault
 	responseFault  responseFault
@@ -49,7 +48,6 @@ type faults struct {
 	next http.RoundTripper
 }
 
-// ServerPreferredNamespacedResources applies the discovery fault.
 func (t *faults) ServerPreferredNamespacedResources() ([]*metav1.APIResourceList, error) {
 	lists, err := t.DiscoveryInterface.ServerPreferredNamespacedResources()
 	if err != nil || t.discoveryFault == nil || t.cleared.Load() {
@@ -67,8 +65,7 @@ func (t *faults) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.next.RoundTrip(r)
 }
 
-// deletes returns a fault that responds to DaemonSet deletes with the given code and body.
-func deletes(code int, body string) responseFault {
+func daemonSetDeleteFault(code int, body string) responseFault {
 	return func(r *http.Request) *http.Response {
 		if r.Method != http.MethodDelete || !strings.Contains(r.URL.Path, "/daemonsets") {
 			return nil
@@ -99,9 +96,9 @@ func TestFaultsMatchUpstream(t *testing.T) {
 		"invalid group version": {problem: corev1.NamespaceDeletionGVParsingFailure, discoveryFault: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
 			return append(lists, &metav1.APIResourceList{GroupVersion: "a/b/c", APIResources: []metav1.APIResource{{Name: "odd", Verbs: metav1.Verbs{"delete"}}}}), nil
 		}},
-		"objects can't be deleted": {problem: corev1.NamespaceDeletionContentFailure, responseFault: deletes(http.StatusInternalServerError,
+		"objects can't be deleted": {problem: corev1.NamespaceDeletionContentFailure, responseFault: daemonSetDeleteFault(http.StatusInternalServerError,
 			`{"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": "the disk is full", "code": 500}`)},
-		"deletes succeed but objects remain": {problem: corev1.NamespaceDeletionContentFailure, responseFault: deletes(http.StatusOK, `{"kind": "Status", "apiVersion": "v1", "status": "Success"}`)},
+		"deletes succeed but objects remain": {problem: corev1.NamespaceDeletionContentFailure, responseFault: daemonSetDeleteFault(http.StatusOK, `{"kind": "Status", "apiVersion": "v1", "status": "Success"}`)},
 		"deletecollection is not supported": {discoveryFault: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
 			for _, list := range lists {
 				for i := range list.APIResources {
@@ -121,7 +118,7 @@ func TestFaultsMatchUpstream(t *testing.T) {
 				faulty.Wrap(func(next http.RoundTripper) http.RoundTripper { injected.next = next; return injected })
 				client := kubernetes.NewForConfigOrDie(faulty)
 				injected.DiscoveryInterface = client.Discovery()
-				in := deleted(t, config)
+				in := createAndDeleteNamespace(t, config)
 				again := run(t, faulty, injected, in)
 				if test.problem != "" {
 					reports[i] = strings.ReplaceAll(report(t, config, in, test.problem, again), in, "NAMESPACE")
@@ -147,7 +144,7 @@ func TestWaitsForWritesInFlight(t *testing.T) {
 		ask()
 		<-settled
 	}}
-	in := deleted(t, config)
+	in := createAndDeleteNamespace(t, config)
 	again := runOurs(t, config, injected, in)
 	<-asked
 	if _, err := client.AppsV1().DaemonSets(in).Get(t.Context(), "a", metav1.GetOptions{}); err != nil {
@@ -157,7 +154,6 @@ func TestWaitsForWritesInFlight(t *testing.T) {
 	gone(t, config, in, again)
 }
 
-// start starts a server without controllers.
 func start(t *testing.T) *rest.Config {
 	t.Helper()
 	server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: require.Timeout}
@@ -171,8 +167,8 @@ func start(t *testing.T) *rest.Config {
 	return config
 }
 
-// deleted creates a namespace with two DaemonSets and a ControllerRevision, deletes it, and returns its name.
-func deleted(t *testing.T, config *rest.Config) string {
+// createAndDeleteNamespace creates a namespace with two DaemonSets and a ControllerRevision, deletes it, and returns its name.
+func createAndDeleteNamespace(t *testing.T, config *rest.Config) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
 	made, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "trouble-"}}, metav1.CreateOptions{})
@@ -194,7 +190,8 @@ func deleted(t *testing.T, config *rest.Config) string {
 	return made.Name
 }
 
-// runOurs runs Pinnace's controller for one namespace. It retries on its own, so the returned function does nothing.
+// runOurs runs Pinnace's controller for one namespace. The returned retry function does nothing, because the controller retries
+// automatically.
 func runOurs(t *testing.T, config *rest.Config, injected *faults, name string) func() {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
@@ -219,7 +216,6 @@ func runOurs(t *testing.T, config *rest.Config, injected *faults, name string) f
 	return func() {}
 }
 
-// runUpstream returns a function that runs one attempt of upstream's deleter.
 func runUpstream(t *testing.T, config *rest.Config, injected *faults, name string) func() {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
@@ -234,7 +230,7 @@ func runUpstream(t *testing.T, config *rest.Config, injected *faults, name strin
 	}
 }
 
-// report waits until the namespace condition of type problem is True, and returns all conditions of the namespace.
+// report waits until the given condition type is True on the namespace, and returns all of the namespace's conditions.
 func report(t *testing.T, config *rest.Config, name string, problem corev1.NamespaceConditionType, again func()) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()

@@ -29,15 +29,15 @@ type roundTripperFunc func(*http.Request) (*http.Response, error)
 
 func (f roundTripperFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// interceptedController returns a controller that sends one request at a time. The before callback runs ahead of each request.
-func interceptedController(config *rest.Config, before func(*http.Request)) *namespace.Controller {
+// interceptedController returns a controller that sends one request at a time, and calls beforeRequest before each one.
+func interceptedController(config *rest.Config, beforeRequest func(*http.Request)) *namespace.Controller {
 	var mu sync.Mutex
 	intercepted := rest.CopyConfig(config)
 	intercepted.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripperFunc(func(r *http.Request) (*http.Response, error) {
 			mu.Lock()
 			defer mu.Unlock()
-			before(r)
+			beforeRequest(r)
 			return next.RoundTrip(r)
 		})
 	})
@@ -48,8 +48,8 @@ func interceptedController(config *rest.Config, before func(*http.Request)) *nam
 	})
 }
 
-// recreate force-finalizes a namespace that was set up by deleted(), and creates it again with three DaemonSets: "a" replaces the
-// old object of that name, "b" is applied over the old object, and "c" is new.
+// recreate force-finalizes a namespace from createAndDeleteNamespace, and creates it again with three DaemonSets. DaemonSet "a"
+// replaces the old object of that name, "b" is applied over the old object, and "c" is new.
 func recreate(ctx context.Context, client kubernetes.Interface, name string) error {
 	empty := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	old, err := client.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
@@ -89,7 +89,7 @@ func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 	config := start(t)
 	client := kubernetes.NewForConfigOrDie(config)
 	for step := 1; ; step++ {
-		old, err := client.CoreV1().Namespaces().Get(t.Context(), deleted(t, config), metav1.GetOptions{})
+		old, err := client.CoreV1().Namespaces().Get(t.Context(), createAndDeleteNamespace(t, config), metav1.GetOptions{})
 		require.NoError(t, err)
 		requests, interrupted := 0, ""
 		err = interceptedController(config, func(r *http.Request) {
@@ -126,7 +126,7 @@ func TestConstantlyUpdatedObjectDoesNotBlockDeletion(t *testing.T) {
 	t.Parallel()
 	config := start(t)
 	client := kubernetes.NewForConfigOrDie(config)
-	old, err := client.CoreV1().Namespaces().Get(t.Context(), deleted(t, config), metav1.GetOptions{})
+	old, err := client.CoreV1().Namespaces().Get(t.Context(), createAndDeleteNamespace(t, config), metav1.GetOptions{})
 	require.NoError(t, err)
 	updates := 0
 	require.NoError(t, interceptedController(config, func(*http.Request) {

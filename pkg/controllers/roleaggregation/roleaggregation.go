@@ -27,12 +27,11 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Name is the controller's name in kube-controller-manager. It is also the field manager of the aggregated rules, so
-// that both controllers can share an etcd without conflicts.
+// Name is the controller's name in kube-controller-manager. It is also the field manager of the aggregated rules, so this
+// controller and upstream's do not conflict if they share an etcd.
 const Name = "clusterrole-aggregation-controller"
 
-// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
-const firstRetry, lastRetry = 5 * time.Second, 5 * time.Minute
+const initialRetryDelay, maxRetryDelay = 5 * time.Second, 5 * time.Minute
 
 // Controller aggregates rules whenever a ClusterRole changes. It needs no leader election, because all replicas write
 // the same rules.
@@ -68,15 +67,15 @@ func (c *Controller) Run(ctx context.Context) {
 	if !cache.WaitForCacheSync(ctx.Done(), registration.HasSynced) {
 		return
 	}
-	retry := firstRetry
+	retry := initialRetryDelay
 	for {
 		var again <-chan time.Time
 		if err := c.aggregateAll(ctx); err == nil {
-			retry = firstRetry
+			retry = initialRetryDelay
 		} else if ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to aggregate ClusterRole rules; retrying", "after", retry)
 			again = time.After(retry)
-			retry = min(2*retry, lastRetry)
+			retry = min(2*retry, maxRetryDelay)
 		}
 		select {
 		case <-ctx.Done():
@@ -107,7 +106,8 @@ func (c *Controller) aggregateAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// aggregate returns the deduplicated rules of the ClusterRoles that role selects, in selector order and then in roles order.
+// aggregate returns the deduplicated rules of the ClusterRoles that the given role selects. The rules are ordered by selector
+// first, and then by the position of their ClusterRole in the roles slice.
 func aggregate(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.PolicyRule, error) {
 	var rules []rbacv1.PolicyRule
 	known := sets.New[string]()
@@ -131,7 +131,6 @@ func aggregate(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.
 	return rules, nil
 }
 
-// ruleKey returns a string that is equal for equal rules.
 func ruleKey(rule rbacv1.PolicyRule) string {
 	return fmt.Sprintf("%q", [][]string{rule.Verbs, rule.APIGroups, rule.Resources, rule.ResourceNames, rule.NonResourceURLs})
 }

@@ -42,7 +42,6 @@ func aggregating(r *rbacv1.ClusterRole, labels ...string) *rbacv1.ClusterRole {
 	return r
 }
 
-// awaitRules waits until a role's rules list these resources, in order.
 func awaitRules(t *testing.T, client kubernetes.Interface, name string, want ...string) {
 	t.Helper()
 	require.Poll(t, func() string {

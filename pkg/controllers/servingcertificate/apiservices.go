@@ -33,8 +33,8 @@ func (c *Controller) apiServices() dynamic.ResourceInterface {
 	return c.config.Dynamic.Resource(schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"})
 }
 
-// getAPIServices reads the APIServices. Problems are logged rather than returned, because they must not prevent serving.
-// An APIService that cannot be read is returned with only its name, which blocks a CA rotation.
+// getAPIServices reads the APIServices. It logs errors instead of returning them, because they must not prevent serving. If an
+// APIService cannot be read, the result contains a placeholder with only its name. Such a placeholder blocks CA rotation.
 func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.APIService {
 	var out []apiregistrationv1.APIService
 	for _, name := range c.config.APIServices {

@@ -15,20 +15,20 @@ import (
 // whole seconds, and the response takes time to arrive.
 const clockTolerance = time.Minute
 
-// ClusterClock follows kube-apiserver's clock to within a minute, because kube-apiserver is the client that validates
-// the certificates. Without it, a replica whose clock is months ahead and the other replicas would replace each other's
-// certificates forever. Until the first response arrives, it returns the local time.
+// ClusterClock stays within a minute of kube-apiserver's clock, because kube-apiserver is the client that validates the
+// certificates. With local clocks, replicas that disagree by months would replace each other's certificates forever. ClusterClock
+// reports the local time until the first response from kube-apiserver arrives.
 type ClusterClock struct {
 	clock.Clock
-	// ahead is how far kube-apiserver's clock is ahead of this machine's, in nanoseconds.
-	ahead atomic.Int64
+	// offset is kube-apiserver's time minus this machine's time, in nanoseconds.
+	offset atomic.Int64
 }
 
 // NewClusterClock returns a clock that starts at the local time. Use Wrap to synchronize it with kube-apiserver.
 func NewClusterClock(machine clock.Clock) *ClusterClock { return &ClusterClock{Clock: machine} }
 
 // Now implements clock.PassiveClock.
-func (c *ClusterClock) Now() time.Time { return c.Clock.Now().Add(time.Duration(c.ahead.Load())) }
+func (c *ClusterClock) Now() time.Time { return c.Clock.Now().Add(time.Duration(c.offset.Load())) }
 
 // Since implements clock.PassiveClock.
 func (c *ClusterClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
@@ -38,13 +38,11 @@ func (c *ClusterClock) Wrap(next http.RoundTripper) http.RoundTripper {
 	return &dateRoundTripper{next: next, clock: c}
 }
 
-// dateRoundTripper updates a ClusterClock from the Date header of responses.
 type dateRoundTripper struct {
 	next  http.RoundTripper
 	clock *ClusterClock
 }
 
-// RoundTrip implements http.RoundTripper.
 func (d *dateRoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := d.next.RoundTrip(r)
 	if err != nil {
@@ -53,7 +51,7 @@ func (d *dateRoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	if date, err := http.ParseTime(response.Header.Get("Date")); err == nil {
 		// Ignore small differences, or the clock would jump by up to a second with each response.
 		if differs := date.Sub(d.clock.Now()); differs.Abs() > clockTolerance {
-			d.clock.ahead.Store(int64(date.Sub(d.clock.Clock.Now())))
+			d.clock.offset.Store(int64(date.Sub(d.clock.Clock.Now())))
 		}
 	}
 	return response, nil

@@ -71,7 +71,6 @@ func TestOnKubeAPIServer(t *testing.T) {
 	}
 }
 
-// installation is a test's namespace, user and controller configuration.
 type installation struct {
 	admin       *kubernetes.Clientset
 	adminConfig *rest.Config
@@ -80,7 +79,7 @@ type installation struct {
 	clock       *testclock.FakeClock
 	// skewedClock is a clock that starts months ahead and is corrected by kube-apiserver's responses.
 	skewedClock *ClusterClock
-	// config authenticates as user. Its requests fail while unreachable is set.
+	// config authenticates as the test's user. Its requests fail while the unreachable field is true.
 	config      Config
 	unreachable atomic.Bool
 }
@@ -116,13 +115,11 @@ func install(t *testing.T, cluster *kube.Cluster, name string) *installation {
 	return i
 }
 
-// switchableTransport fails all requests while closed is set.
 type switchableTransport struct {
 	next   http.RoundTripper
 	closed *atomic.Bool
 }
 
-// RoundTrip implements http.RoundTripper.
 func (r switchableTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if r.closed.Load() {
 		return nil, errors.New("simulated outage")
@@ -179,7 +176,6 @@ func (i *installation) register(t *testing.T, port int) {
 	require.NoError(t, err)
 }
 
-// testWrongClock checks that a replica whose clock is months ahead does not change the Secret.
 func testWrongClock(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -234,7 +230,6 @@ func (i *installation) start(t *testing.T) *Controller {
 	return c
 }
 
-// serve serves handler with k8s.io/apiserver until the test ends.
 func serve(t *testing.T, c *Controller, listener net.Listener, handler http.Handler) {
 	t.Helper()
 	info := &genericapiserver.SecureServingInfo{Listener: listener, Cert: c, DisableHTTP2: true}

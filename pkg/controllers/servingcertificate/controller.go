@@ -10,7 +10,7 @@
 //   - get, create, update, patch and watch on the Secret
 //   - get, patch and watch on the APIServices
 //
-// All can be restricted with resourceNames. Without watch, changes are detected by polling every minute.
+// All these permissions can be restricted with resourceNames. Without the watch permission, the controller polls every minute.
 package servingcertificate
 
 import (
@@ -47,7 +47,6 @@ const (
 	reconcileTimeout = 30 * time.Second
 	startTimeout     = time.Minute
 
-	// maxConflictRetries limits the immediate retries after a conflict with another replica.
 	maxConflictRetries = 10
 
 	fieldManager = "pinnace"
@@ -72,11 +71,11 @@ type Config struct {
 	// Service is the name of the Service in Namespace through which kube-apiserver reaches this server. Required.
 	Service string
 
-	// APIServices names the APIServices whose caBundle is injected, provided that they refer to Service. One that does not
-	// exist yet gets its caBundle once it is created.
+	// APIServices lists the APIServices in which to set the caBundle. An APIService is skipped unless it refers to Service. If an
+	// APIService does not exist yet, its caBundle is set once it is created.
 	APIServices []string
-	// Optional lists the APIServices that the installed RBAC rules may not yet allow this server to read. If reading such an
-	// APIService is forbidden, it is treated as absent, so that it does not block a CA rotation.
+	// Optional lists the APIServices that this server may lack permission to read, because the installed RBAC rules are older. If
+	// reading one is forbidden, it is treated as absent, so that it does not block a CA rotation.
 	Optional []string
 
 	// Clock is used for certificate validity and for the resync timer. It defaults to the real clock.
@@ -102,8 +101,8 @@ type Controller struct {
 	secrets corev1client.SecretInterface
 	expiry  expiry.Gauge
 
-	// state is the last known content of the Secret. lastErrors holds the last logged error for each object. Only New, and
-	// then Run, use them, so they need no lock.
+	// state is the last known content of the Secret. lastErrors holds the last logged error for each object. These fields need no
+	// lock, because only New and Run use them, and never concurrently.
 	state      rotation.State
 	lastErrors map[string]string
 
@@ -180,8 +179,8 @@ func isPermanent(err error) bool {
 	return !errors.As(err, &unreachable) && !errors.Is(err, context.DeadlineExceeded)
 }
 
-// Run reconciles every minute, and whenever the Secret or an APIService changes, until ctx is done. Each error is
-// logged once, and the server keeps serving its current certificate.
+// Run reconciles every minute, and whenever the Secret or an APIService changes, until ctx is done. If a reconciliation fails,
+// Run logs the error once and the server keeps its current certificate.
 func (c *Controller) Run(ctx context.Context) {
 	changed := make(chan struct{}, 1)
 	var watching sync.WaitGroup
@@ -223,7 +222,6 @@ func (c *Controller) report(ctx context.Context, about string, err error) {
 	}
 }
 
-// reconcile updates the Secret, the APIServices and the certificate being served.
 func (c *Controller) reconcile(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
 	defer cancel()
@@ -242,7 +240,6 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	return err
 }
 
-// reconcileSecret reads the Secret, updates it if necessary, and starts serving its certificate.
 func (c *Controller) reconcileSecret(ctx context.Context, services []apiregistrationv1.APIService) error {
 	secret, err := c.secrets.Get(ctx, c.config.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
@@ -260,7 +257,7 @@ func (c *Controller) reconcileSecret(ctx context.Context, services []apiregistra
 		state = c.state
 	} else {
 		// Serve the stored certificate now, because it may remain valid even if writing its replacement fails.
-		c.use(state)
+		c.adoptState(state)
 	}
 	state, changes, err := state.Next(rotation.Inputs{Now: c.config.Clock.Now(), Names: c.config.ServingNames, Trusted: bundles(services), Lost: lost})
 	if err != nil {
@@ -276,7 +273,7 @@ func (c *Controller) reconcileSecret(ctx context.Context, services []apiregistra
 			logger.Error(nil, "Replaced an expired serving CA; kube-apiserver could not verify any replica while it was expired", "secret", c.Name())
 		}
 	}
-	c.use(state)
+	c.adoptState(state)
 	return nil
 }
 

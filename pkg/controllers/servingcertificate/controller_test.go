@@ -38,7 +38,6 @@ func TestConfigIsComplete(t *testing.T) {
 	}
 }
 
-// testConcurrentStartup checks that replicas that start concurrently agree on one certificate.
 func testConcurrentStartup(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -98,7 +97,6 @@ func testTwoSecrets(t *testing.T, i *installation) {
 	}
 }
 
-// testEdited covers manual changes to the Secret.
 func testEdited(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	replica := i.start(t)
@@ -150,16 +148,14 @@ type racingSecrets struct {
 	beforeUpdate func()
 }
 
-// Update implements corev1client.SecretInterface.
-func (o *racingSecrets) Update(ctx context.Context, secret *corev1.Secret, options metav1.UpdateOptions) (*corev1.Secret, error) {
-	if beforeUpdate := o.beforeUpdate; beforeUpdate != nil {
-		o.beforeUpdate = nil
+func (r *racingSecrets) Update(ctx context.Context, secret *corev1.Secret, options metav1.UpdateOptions) (*corev1.Secret, error) {
+	if beforeUpdate := r.beforeUpdate; beforeUpdate != nil {
+		r.beforeUpdate = nil
 		beforeUpdate()
 	}
-	return o.SecretInterface.Update(ctx, secret, options)
+	return r.SecretInterface.Update(ctx, secret, options)
 }
 
-// testWriteConflicts covers another replica writing the Secret between this replica's read and write.
 func testWriteConflicts(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	fast, slow := i.start(t), i.start(t)
@@ -194,20 +190,19 @@ type logRecorder struct {
 	lines []string
 }
 
-func (j *logRecorder) context(ctx context.Context) context.Context {
+func (l *logRecorder) context(ctx context.Context) context.Context {
 	return klog.NewContext(ctx, funcr.New(func(_, args string) {
-		j.lock.Lock()
-		defer j.lock.Unlock()
-		j.lines = append(j.lines, args)
+		l.lock.Lock()
+		defer l.lock.Unlock()
+		l.lines = append(l.lines, args)
 	}, funcr.Options{}))
 }
 
-// count returns the number of lines that contain all the given words.
-func (j *logRecorder) count(words ...string) int {
-	j.lock.Lock()
-	defer j.lock.Unlock()
+func (l *logRecorder) count(words ...string) int {
+	l.lock.Lock()
+	defer l.lock.Unlock()
 	n := 0
-	for _, line := range j.lines {
+	for _, line := range l.lines {
 		if !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(line, word) }) {
 			n++
 		}
@@ -271,7 +266,6 @@ func testWatch(t *testing.T, i *installation) {
 	})
 }
 
-// testOtherService checks that an APIService that refers to another Service is not modified.
 func testOtherService(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -294,7 +288,6 @@ func testOtherService(t *testing.T, i *installation) {
 	}
 }
 
-// testPermissions checks that errors name the missing permissions.
 func testPermissions(t *testing.T, i *installation) {
 	i.register(t, 443)
 	_, err := New(t.Context(), i.config)
@@ -326,7 +319,7 @@ func testOptional(t *testing.T, i *installation) {
 	i.config.Optional = i.config.APIServices
 	replica := i.start(t)
 	if awaited := replica.getAPIServices(t.Context()); len(awaited) > 0 {
-		t.Errorf("a rotation would wait for %v", awaited)
+		t.Errorf("a CA rotation would wait for the APIServices %v, want none", awaited)
 	}
 	i.allowAPIServices(t)
 	i.register(t, 443)
@@ -389,13 +382,13 @@ func TestExpiry(t *testing.T) {
 			state.NextPublished = now
 		}
 		now = now.Add(time.Hour)
-		c.use(state)
+		c.adoptState(state)
 		families, err := registry.Gather()
 		require.NoError(t, err)
 		var got []string
 		for _, family := range families {
 			if family.GetName() != "pinnace_serving_certificate_expiration_timestamp_seconds" {
-				t.Errorf("metric %s", family.GetName())
+				t.Errorf("unexpected metric %s", family.GetName())
 			}
 			for _, metric := range family.GetMetric() {
 				got = append(got, fmt.Sprintf("%s %.0f", metric.GetLabel()[0].GetValue(), metric.GetGauge().GetValue()))

@@ -15,7 +15,7 @@ import (
 
 var _ dynamiccertificates.CertKeyContentProvider = &Controller{}
 
-// Name implements dynamiccertificates.CertKeyContentProvider: the Secret's namespace and name.
+// Name implements dynamiccertificates.CertKeyContentProvider. It returns the Secret's namespace and name.
 func (c *Controller) Name() string { return c.config.Namespace + "/" + c.config.Name }
 
 // CurrentCertKeyContent implements dynamiccertificates.CertKeyContentProvider.
@@ -32,8 +32,8 @@ func (c *Controller) AddListener(listener dynamiccertificates.Listener) {
 	c.listeners = append(c.listeners, listener)
 }
 
-// use caches a state that is stored in the Secret, and starts serving its certificate.
-func (c *Controller) use(state rotation.State) {
+// adoptState caches the given state and starts serving its certificate. The state must already be stored in the Secret.
+func (c *Controller) adoptState(state rotation.State) {
 	c.state = state
 	for kind, certificate := range map[string]*x509.Certificate{
 		"serving": state.Serving.Certificate, "ca": state.CA.Certificate, "next-ca": state.NextCA.Certificate,

@@ -33,7 +33,6 @@ type cachedBundle struct {
 	until  time.Time
 }
 
-// reply is an HTTP response and the serving certificate that came with it.
 type reply struct {
 	status      int
 	body        string
@@ -54,7 +53,7 @@ func get(ctx context.Context, client *http.Client, url string) (reply, error) {
 	return reply{status: response.StatusCode, body: string(body), certificate: response.TLS.PeerCertificates[0].Raw}, err
 }
 
-// probe sends a request on a new connection that trusts bundle, and returns the serving certificate.
+// probe sends a request on a new connection that trusts the given CA bundle, and returns the serving certificate.
 func (i *installation) probe(t *testing.T, address, bundle string) []byte {
 	t.Helper()
 	roots := x509.NewCertPool()
@@ -69,8 +68,7 @@ func (i *installation) probe(t *testing.T, address, bundle string) []byte {
 	return got.certificate
 }
 
-// provided returns the controller's current certificate as DER.
-func provided(c *Controller) []byte {
+func currentCertDER(c *Controller) []byte {
 	cert, _ := c.CurrentCertKeyContent()
 	block, _ := pem.Decode(cert)
 	return block.Bytes
@@ -118,7 +116,7 @@ func testYears(t *testing.T, i *installation) {
 		t.Errorf("there were %d CAs in three years, want 3", len(authorities))
 	}
 	for n, address := range addresses {
-		require.Until(t, "the server to serve the latest certificate", func() bool { return bytes.Equal(i.probe(t, address, current), provided(replicas[n])) })
+		require.Until(t, "the server to serve the latest certificate", func() bool { return bytes.Equal(i.probe(t, address, current), currentCertDER(replicas[n])) })
 	}
 }
 
@@ -128,11 +126,9 @@ type backend struct {
 	closeConnections atomic.Bool
 	// connection is the remote address of the test's most recent request.
 	connection atomic.Value
-	// requests counts the test's requests per replica.
-	requests [2]atomic.Int64
+	requests   [2]atomic.Int64
 }
 
-// replica returns a handler that serves the discovery document.
 func (b *backend) replica(n int) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Has("test") {
@@ -172,7 +168,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 		serve(t, replica, listener, api.replica(n))
 		running.Go(func() { replica.Run(ctx) })
 	}
-	former := provided(replicas[0])
+	former := currentCertDER(replicas[0])
 
 	client, err := rest.HTTPClientFor(i.adminConfig)
 	require.NoError(t, err)
@@ -206,19 +202,19 @@ func testThroughAggregator(t *testing.T, i *installation) {
 		})
 	}
 	until("the next CA to be published", func(state rotation.State) bool { return !state.NextPublished.IsZero() })
-	// The simulated hour passes before kube-apiserver can load the new caBundle, so wait until it has. A new connection from
-	// kube-apiserver shows that the caBundle is loaded.
+	// Wait until kube-apiserver has loaded the new caBundle, because the simulated hour passes too quickly for that. kube-apiserver
+	// opens a new connection once it has loaded the caBundle.
 	require.Until(t, "kube-apiserver to load the new caBundle", func() bool { return api.connection.Load() != connection })
 	api.closeConnections.Store(true)
 	until("both replicas to have a certificate from the next CA", func(state rotation.State) bool {
 		return len(state.FormerCAs) == 1 && !slices.ContainsFunc(replicas, func(c *Controller) bool {
-			return !bytes.Equal(provided(c), state.Serving.Certificate.Raw) || bytes.Equal(provided(c), former)
+			return !bytes.Equal(currentCertDER(c), state.Serving.Certificate.Raw) || bytes.Equal(currentCertDER(c), former)
 		})
 	})
 	matches := 0
 	require.Until(t, "the replicas to serve the new certificate", func() bool {
 		matches++
-		if !bytes.Equal(i.probe(t, listener.Addr().String(), i.caBundle(t)), provided(replicas[0])) {
+		if !bytes.Equal(i.probe(t, listener.Addr().String(), i.caBundle(t)), currentCertDER(replicas[0])) {
 			matches = 0
 		}
 		return matches > 20

@@ -12,7 +12,6 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// objectWatch is a watch on a single object.
 type objectWatch struct {
 	name string
 	open func(context.Context, metav1.ListOptions) (watch.Interface, error)
@@ -20,9 +19,9 @@ type objectWatch struct {
 	notifyOnDelete bool
 }
 
-// run signals the changed channel for each event until ctx is done. It also signals the initial event of a new watch, because
-// earlier changes may have been missed. The watch only reduces latency: a failed watch is retried after resyncPeriod, and
-// Controller.Run polls at that interval anyway.
+// run signals the changed channel for each watch event until ctx is done. That includes the initial event of a new watch, because
+// earlier changes may have been missed. A failed watch is retried only after resyncPeriod. That delay is acceptable, because
+// Controller.Run also polls at that interval.
 func (w objectWatch) run(ctx context.Context, changed chan<- struct{}) {
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		events, err := w.open(ctx, metav1.SingleObject(metav1.ObjectMeta{Name: w.name}))

@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// maxChainBytes is the largest certificate chain that crypto/tls accepts from a peer. A larger one would be unusable, and
-// could push the CSR over etcd's size limit, so that the signer would retry forever.
+// maxChainBytes is the size of the largest certificate chain that crypto/tls accepts from a peer. A larger chain would be
+// unusable. It could also make the CSR too large for etcd, and the signer would then retry forever.
 const maxChainBytes = 256 << 10
 
 // authority is a validated CA. It applies no policy; Signer and PodSigner do that.
@@ -58,7 +58,7 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 	return a, nil
 }
 
-// add validates certificate i of the chain and records its constraints. The earlier ones must have been added.
+// add validates the certificate at index i of the chain and records its constraints. Call it in index order.
 func (a *authority) add(i int, certificate *x509.Certificate) error {
 	subject := subjectOf(certificate)
 	// The key usage extension is optional (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
@@ -112,7 +112,6 @@ func isRoot(certificate *x509.Certificate) bool {
 		certificate.CheckSignature(certificate.SignatureAlgorithm, certificate.RawTBSCertificate, certificate.Signature) == nil
 }
 
-// subjectOf returns a certificate's subject, formatted for use in messages.
 func subjectOf(certificate *x509.Certificate) string {
 	if subject, err := x509name.ParseDN(certificate.RawSubject); err == nil {
 		return quoted(subject.String())
@@ -120,9 +119,9 @@ func subjectOf(certificate *x509.Certificate) string {
 	return quoted(certificate.Subject.String())
 }
 
-// valid returns an error if a certificate in the chain is expired or not yet valid. The error is temporary: correcting
+// checkValidity returns an error if a certificate in the chain is expired or not yet valid. The error is temporary: correcting
 // the clock or renewing the CA resolves it.
-func (a *authority) valid(now time.Time) error {
+func (a *authority) checkValidity(now time.Time) error {
 	for _, certificate := range a.Chain {
 		switch {
 		case now.Before(certificate.NotBefore):
@@ -140,7 +139,7 @@ func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 // logExpiry logs a message if the CA cannot sign, or if a certificate in its chain is in the last tenth of its lifetime.
 func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 	logger := klog.FromContext(ctx).WithValues("authority", a.name)
-	if err := a.valid(now); err != nil {
+	if err := a.checkValidity(now); err != nil {
 		logger.Error(err, "CA cannot sign")
 		return
 	}
@@ -151,8 +150,9 @@ func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 	}
 }
 
-// issue signs a template for a public key, and returns the PEM chain. The CA's key is in memory and already validated,
-// so any error is caused by the request and is a *Refusal. With strict, the certificate must also pass verifyStrictly.
+// issue signs a template for a public key, and returns the PEM chain. Every error is a *Refusal: the CA's key is in memory and
+// already validated, so only the request can be at fault. If the strict argument is true, the certificate must also pass
+// verifyStrictly.
 func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) ([]byte, error) {
 	certificate, err := a.Sign(template, public)
 	if err != nil {

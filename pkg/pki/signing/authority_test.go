@@ -33,7 +33,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// openssl runs OpenSSL in dir, and skips the test if it is not installed.
 func openssl(t *testing.T, dir, args string) {
 	t.Helper()
 	program, err := exec.LookPath("openssl")
@@ -87,8 +86,8 @@ func TestGeneratedCAs(t *testing.T) {
 	}
 }
 
-// This covers every key format that OpenSSL writes, with two intermediate CAs, and with and without the root in the
-// file.
+// This test covers every key format that OpenSSL writes. The chain has two intermediate CAs, and is tested with and without the
+// root.
 func TestCAFromFiles(t *testing.T) {
 	t.Parallel()
 	for name, generate := range map[string]string{
@@ -135,7 +134,7 @@ signers: [{signerName: example.com/robots, authority: corporate}]`, "DIR", dir),
 }
 
 // The intermediate CA is appended to issued certificates, even for kubernetes.io signers. kube-controller-manager does not append
-// it, so clients there must be configured with the intermediate separately.
+// it, so its clients need the intermediate in their own configuration.
 func TestIntermediateIsAppended(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -240,7 +239,6 @@ func directoryConstraint(t *testing.T) pkix.Extension {
 	return pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Critical: true, Value: content}
 }
 
-// A CA is generated once, in a directory that only its owner can access.
 func TestGeneratedCAIsReused(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "authorities")
@@ -279,7 +277,6 @@ func TestGeneratedCAIsReused(t *testing.T) {
 	}
 }
 
-// Problems in a generated CA's directory are reported on the configuration field that refers to it.
 func TestGeneratedCAErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
@@ -364,7 +361,7 @@ func TestExpiringAuthority(t *testing.T) {
 					t.Error("got a permanent refusal, want a temporary error")
 				}
 			} else if certificates[0].NotAfter.After(end) {
-				t.Errorf("valid until %s, the CA until %s", certificates[0].NotAfter, end)
+				t.Errorf("the certificate expires at %s, want no later than the CA at %s", certificates[0].NotAfter, end)
 			}
 			want := strings.NewReplacer("END", end.Format(time.RFC3339), "BEGIN", own.Certificate.NotBefore.Format(time.RFC3339)).Replace(tt.error)
 			if diff := cmp.Diff(want, got); diff != "" {

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// readAuthority loads a CA from certificateFile and keyFile.
 func readAuthority(ctx context.Context, config signers.Authority, path *field.Path) (*authority, field.ErrorList) {
 	certificates, certificateErrs := readPEM(ctx, config.CertificateFile, userfile.Certificates, path.Child("certificateFile"))
 	key, keyErrs := readPEM(ctx, config.KeyFile, userfile.PrivateKey, path.Child("keyFile"))
@@ -30,7 +29,7 @@ func readAuthority(ctx context.Context, config signers.Authority, path *field.Pa
 	var a *authority
 	chain, others, err := userfile.OrderChain(certificates, key)
 	if err == nil {
-		// The remaining certificates must also extend the chain, as a cross-signed root does. Ignoring them would hide a missing
+		// Any leftover certificates, such as a cross-signed root, must continue the chain. Ignoring them would hide a missing
 		// intermediate CA.
 		a, err = newAuthority(config.Name, slices.Concat(chain, others), key)
 	}

@@ -19,9 +19,9 @@ type StoredCA struct{ Certificate, Key []byte }
 
 // CAStore stores generated CAs where all replicas can read them.
 type CAStore interface {
-	// Load calls use with the named CA; use validates it. If the CA does not exist, Load first calls generate and stores the
-	// result. Load never replaces an existing CA.
-	Load(ctx context.Context, name string, generate func() (StoredCA, error), use func(StoredCA) error) error
+	// Load passes the named CA to the validate callback. If the CA does not exist, Load first calls the generate callback and
+	// stores the result. Load never replaces an existing CA.
+	Load(ctx context.Context, name string, generate func() (StoredCA, error), validate func(StoredCA) error) error
 }
 
 func loadStoredAuthority(ctx context.Context, name string, wanted certgen.KeyType, o Options) (*authority, error) {

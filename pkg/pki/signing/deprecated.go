@@ -14,7 +14,6 @@ import (
 // Deprecated: Use LogExpiry.
 func (s *Signers) TellExpiry(ctx context.Context) { s.LogExpiry(ctx) }
 
-// clientCAs returns the CAs from both ClientCAs and its deprecated name, Believed.
 func (o Options) clientCAs() []*x509.Certificate {
 	var all []*x509.Certificate
 	for _, get := range []func() []*x509.Certificate{o.ClientCAs, o.Believed} {

@@ -6,9 +6,9 @@
 //
 // # Custom signers
 //
-// A certificate has the requested names that the signer allows, and CEL rules see exactly those names. Its usages come from spec.usages,
-// and it never outlives a CA in its chain. A CSR is refused if the certificate would violate RFC 5280 or the constraints of the chain.
-// The property test in test/certlint checks the results with Go, OpenSSL and zlint.
+// A certificate contains the requested names that the signer allows, and CEL rules see exactly those names. The certificate's
+// usages come from spec.usages, and it never outlives a CA in its chain. A CSR is refused if the certificate would violate RFC
+// 5280 or the constraints of the chain. The property test in test/certlint checks the results with Go, OpenSSL and zlint.
 //
 // # Kubernetes signers
 //

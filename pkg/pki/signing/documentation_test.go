@@ -39,7 +39,6 @@ func page(t *testing.T) (text string, examples []string) {
 	return text, examples
 }
 
-// Every example must be a valid signers configuration.
 func TestDocumentedFiles(t *testing.T) {
 	t.Parallel()
 	text, examples := page(t)
@@ -75,7 +74,6 @@ func TestDocumentedFiles(t *testing.T) {
 	}
 }
 
-// Every configuration field must appear in the full example.
 func TestDocumentedFields(t *testing.T) {
 	t.Parallel()
 	_, examples := page(t)
@@ -103,7 +101,6 @@ func TestDocumentedFields(t *testing.T) {
 	}
 }
 
-// The table of CEL variables must list exactly the declared variables.
 func TestDocumentedVariables(t *testing.T) {
 	t.Parallel()
 	text, _ := page(t)

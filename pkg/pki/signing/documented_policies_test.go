@@ -13,7 +13,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// documentedSigners loads the nth example of the reference page.
 func documentedSigners(t *testing.T, n int) *signing.Signers {
 	t.Helper()
 	_, examples := page(t)
@@ -24,7 +23,7 @@ func documentedSigners(t *testing.T, n int) *signing.Signers {
 	return newSigners(t, strings.NewReplacer("/etc/pinnace", dir, "keySize: 4096", "keySize: 2048").Replace(body), signing.Options{})
 }
 
-// disallowedChanges returns changes to a request that both device examples must reject.
+// disallowedChanges returns modifications to a request. Both documented policies for devices must reject each modified request.
 func disallowedChanges() map[string]func(*request) {
 	return map[string]func(*request){
 		"foreign CN":       func(r *request) { r.subject.CommonName = "www.example.com" },
@@ -55,7 +54,7 @@ func TestDocumentedServerPolicy(t *testing.T) {
 		r := valid
 		change(&r)
 		if _, err := sign(s, r.csr(t)); err == nil {
-			t.Errorf("%s: issued", name)
+			t.Errorf("%s: a certificate was issued, want a refusal", name)
 		}
 	}
 }
@@ -73,7 +72,7 @@ func TestDocumentedApproval(t *testing.T) {
 		approved, err := signer.Approvals()[0].Matches(r.csr(t))
 		require.NoError(t, err)
 		if approved != (name == "valid") {
-			t.Errorf("%s: approved is %t", name, approved)
+			t.Errorf("%s: approved = %t, want only the valid request to be approved", name, approved)
 		}
 		if _, err := signer.Sign(r.csr(t)); approved && err != nil {
 			t.Errorf("%s: %v", name, err)

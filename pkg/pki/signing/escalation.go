@@ -54,7 +54,8 @@ func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
 	return err == nil
 }
 
-// mayChainTo reports whether unknown intermediates, which a client can present, could link the CA to roots.
+// mayChainTo reports whether the CA could chain to one of the given roots through intermediate CAs that this server does not
+// know. A client can present such intermediates.
 func (a *authority) mayChainTo(roots []*x509.Certificate) bool {
 	between := len(a.Chain) + 1
 	return !isRoot(a.Root()) &&

@@ -36,14 +36,13 @@ func newCompiler(variables map[string]*apiservercel.DeclType) (compiler, error) 
 	return compiler{env}, err
 }
 
-// compiled is an expression that is ready to evaluate.
-type compiled struct {
+type compiledExpression struct {
 	cel.Program
 
 	testsOmittedExpiration bool
 }
 
-// testsOmittedExpiration reports whether an expression has "spec.expirationSeconds == 0" or "!= 0".
+// testsOmittedExpiration reports whether an expression compares spec.expirationSeconds with 0, using == or !=.
 func testsOmittedExpiration(ast *cel.Ast) bool {
 	isZero := func(e celast.Expr) bool { return e.Kind() == celast.LiteralKind && e.AsLiteral() == types.IntZero }
 	calls := celast.MatchDescendants(celast.NavigateAST(ast.NativeRep()), celast.KindMatcher(celast.CallKind))
@@ -62,7 +61,7 @@ func isExpirationTerm(e celast.Expr) bool {
 }
 
 // compile compiles an expression that must have the given result type. It returns nil for an empty expression.
-func (c compiler) compile(expression string, result *cel.Type, path *field.Path) (*compiled, field.ErrorList) {
+func (c compiler) compile(expression string, result *cel.Type, path *field.Path) (*compiledExpression, field.ErrorList) {
 	if expression == "" {
 		return nil, nil
 	}
@@ -81,11 +80,10 @@ func (c compiler) compile(expression string, result *cel.Type, path *field.Path)
 	if err != nil {
 		return nil, field.ErrorList{field.Invalid(path, expression, err.Error())}
 	}
-	return &compiled{Program: program, testsOmittedExpiration: testsOmittedExpiration(ast)}, nil
+	return &compiledExpression{Program: program, testsOmittedExpiration: testsOmittedExpiration(ast)}, nil
 }
 
-// evaluate runs a program that was compiled with result type T.
-func evaluate[T bool | string](program *compiled, variables map[string]any) (T, error) {
+func evaluate[T bool | string](program *compiledExpression, variables map[string]any) (T, error) {
 	var none T
 	value, _, err := program.Eval(variables)
 	if err != nil {

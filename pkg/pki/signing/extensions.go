@@ -32,7 +32,6 @@ const (
 	oidSubjectInfoAccess   = "1.3.6.1.5.5.7.1.11"
 )
 
-// findExtension returns the extension with the given OID, or nil if there is none.
 func findExtension(extensions []pkix.Extension, oid string) *pkix.Extension {
 	if i := slices.IndexFunc(extensions, func(e pkix.Extension) bool { return e.Id.String() == oid }); i >= 0 {
 		return &extensions[i]
@@ -110,7 +109,8 @@ func validateExtension(extension pkix.Extension, isCA bool) error {
 	return nil
 }
 
-// timestampingExtension returns the critical extended key usage that RFC 3161, 2.3, requires. crypto/x509 never marks it critical.
+// timestampingExtension returns an extended key usage extension that is marked critical, as RFC 3161, section 2.3, requires.
+// crypto/x509 never marks this extension critical.
 func timestampingExtension() (pkix.Extension, error) {
 	value, err := asn1.Marshal([]asn1.ObjectIdentifier{{1, 3, 6, 1, 5, 5, 7, 3, 8}})
 	return pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 37}, Critical: true, Value: value}, err

@@ -22,7 +22,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// forFuzzing returns signers with a permissive policy.
 func forFuzzing(f *testing.F) *signing.Signers {
 	f.Helper()
 	return newSigners(f, asUpstream+`
@@ -65,7 +64,6 @@ func checkSigned(t *testing.T, s *signing.Signers, csr *certificatesv1.Certifica
 	}
 }
 
-// FuzzSign signs arbitrary bytes in spec.request.
 func FuzzSign(f *testing.F) {
 	files, err := filepath.Glob("../../../internal/testing/parity/testdata/corpus/fixtures/*.csr.pem")
 	if err != nil || len(files) == 0 {
@@ -89,8 +87,8 @@ func FuzzSign(f *testing.F) {
 	})
 }
 
-// FuzzSignedRequest builds correctly signed requests from the input, so it gets past the signature check that stops
-// FuzzSign.
+// FuzzSignedRequest builds correctly signed requests from the fuzz input. Unlike the input of FuzzSign, they pass the signature
+// check.
 func FuzzSignedRequest(f *testing.F) {
 	subject, err := asn1.Marshal(pkix.Name{CommonName: "a", Organization: []string{"b"}}.ToRDNSequence())
 	require.NoError(f, err)

@@ -15,9 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// namePolicy selects the requested names that a signer puts in a certificate.
 type namePolicy struct {
-	// kubernetes selects kube-controller-manager's behavior, which rebuilds the subject from a pkix.Name.
+	// kubernetes is true if the policy follows kube-controller-manager, which rebuilds the subject from a pkix.Name.
 	kubernetes bool
 
 	extraAttributes, extraSANTypes sets.Set[string]
@@ -50,7 +49,8 @@ type identity struct {
 	droppedSANs       []x509name.SAN
 }
 
-// identity applies the policy to a request. It fails only if the names are malformed; check decides whether they may be signed.
+// identity applies the policy to a request. It fails only if the names are malformed. namePolicy.check decides whether they may
+// be signed.
 func (p *namePolicy) identity(request *x509.CertificateRequest) (*identity, error) {
 	id := &identity{}
 	var err error
@@ -88,9 +88,9 @@ func (p *namePolicy) filterSubject(request *x509.CertificateRequest) (der []byte
 	kept, dropped := requested.Filter(func(attribute x509name.Attribute) bool {
 		allowed := p.extraAttributes.Has(attribute.Type)
 		switch attribute.Type {
-		case x509name.CommonName: // a custom signer never drops a CN; check refuses extra CNs instead
+		case x509name.CommonName: // a custom signer never drops a CN; namePolicy.check refuses extra CNs instead
 			return !p.kubernetes || attribute.Value == request.Subject.CommonName
-		case x509name.SerialNumber: // by default keep only the last, which rules see as csr.subject.serialNumber
+		case x509name.SerialNumber: // by default, keep only the last one, which CEL rules see as csr.subject.serialNumber
 			serialNumbersLeft--
 			allowed = allowed || serialNumbersLeft == 0
 		case "O", "OU", "C", "ST", "L", "street", "postalCode":
@@ -106,7 +106,6 @@ func (p *namePolicy) filterSubject(request *x509.CertificateRequest) (der []byte
 	return der, dropped, err
 }
 
-// sanValues returns the SANs of the certificate by type.
 func (p *namePolicy) sanValues(request *x509.CertificateRequest, id *identity) map[string][]string {
 	values := map[string][]string{}
 	if !p.kubernetes {
@@ -132,12 +131,13 @@ func (p *namePolicy) check(id *identity) error {
 		return refuse("subject: %s has more than one CN, and this signer does not list CN in extraSubjectAttributes", quoted(id.subject.String()))
 	case id.criticalSAN && len(id.droppedSANs) > 0:
 		return refuse("subjectAltName: the extension is critical, and this signer's extraSANTypes do not allow %s", quoted(id.droppedSANs[0].String()))
-	case commonNames == 0 && len(id.sans) == 0 && id.dropped() != "":
-		return refuse("the certificate would have neither a CN nor a SAN: this signer's extraSubjectAttributes and extraSANTypes do not allow %s", id.dropped())
+	case commonNames == 0 && len(id.sans) == 0 && id.droppedNames() != "":
+		return refuse("the certificate would have neither a CN nor a SAN: this signer's extraSubjectAttributes and extraSANTypes do not allow %s", id.droppedNames())
 	case len(id.subject) == 0 && len(id.sans) == 0:
 		return refuse("the request has neither a subject nor a SAN")
 	case len(id.subject) == 0 && !slices.ContainsFunc(id.sans, x509name.SAN.IsStandard):
-		// Without a subject the SAN extension is critical, and Go rejects the certificate if it supports none of the SAN types.
+		// If there is no subject, the SAN extension is critical. Go rejects such a certificate unless it supports one of the SAN
+		// types.
 		return refuse("a request without a subject needs a DNS, IP, URI or email SAN")
 	}
 	if err := id.subject.Validate(); err != nil {
@@ -151,8 +151,8 @@ func (p *namePolicy) check(id *identity) error {
 	return nil
 }
 
-// dropped returns the requested names that the certificate omits, formatted for use in a message.
-func (id *identity) dropped() string {
+// droppedNames returns the requested names that the certificate omits, formatted for use in a message.
+func (id *identity) droppedNames() string {
 	var names []string
 	for _, attribute := range id.droppedAttributes {
 		names = append(names, shorten(attribute.String(), maxValueBytes))

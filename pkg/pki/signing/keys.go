@@ -21,7 +21,6 @@ func algorithmOf(key certgen.KeyType) signers.KeyAlgorithm {
 	return signers.KeyAlgorithm(key.Algorithm.String())
 }
 
-// configuredKeyType returns the key type of a generated CA.
 func configuredKeyType(config signers.Authority) certgen.KeyType {
 	switch config.KeyAlgorithm {
 	case signers.RSA:
@@ -34,14 +33,12 @@ func configuredKeyType(config signers.Authority) certgen.KeyType {
 	return certgen.KeyType{}
 }
 
-// isAllowed reports whether key matches one of the allowed algorithms and sizes.
 func isAllowed(key certgen.KeyType, allowed []signers.Key) bool {
 	return slices.ContainsFunc(allowed, func(entry signers.Key) bool {
 		return algorithmOf(key) == entry.Algorithm && (entry.Algorithm == signers.Ed25519 || entry.MinSize <= key.Bits && key.Bits <= entry.MaxSize)
 	})
 }
 
-// describe lists the allowed key types for an error message.
 func describe(allowed []signers.Key) string {
 	var words []string
 	for _, entry := range allowed {

@@ -83,8 +83,8 @@ func checkKubeletServing(request *x509.CertificateRequest, usages []certificates
 	return nil
 }
 
-// checkNodeUsages requires exactly "digital signature" and purpose. It also allows "key encipherment", which only RSA
-// keys need.
+// checkNodeUsages requires the "digital signature" usage and the given purpose. The only other allowed usage is "key
+// encipherment", which RSA keys need.
 func checkNodeUsages(usages []certificatesv1.KeyUsage, purpose certificatesv1.KeyUsage) error {
 	required := sets.New(certificatesv1.UsageDigitalSignature, purpose)
 	allowed := required.Clone().Insert(certificatesv1.UsageKeyEncipherment)

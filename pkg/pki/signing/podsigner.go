@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	// podBackdate allows for clock skew. kube-apiserver rejects a notBefore that is 5 minutes or more from its own time.
+	// podBackdate allows for clock skew. kube-apiserver rejects a notBefore that differs from its own time by 5 minutes or more.
 	podBackdate = 2 * time.Minute
 	// minPodLifetime is the shortest lifetime that kube-apiserver accepts, including the backdating.
 	minPodLifetime = time.Hour
@@ -46,7 +46,7 @@ type PodSigner struct {
 type PodCertificate struct {
 	// Chain is the certificate followed by the intermediate CAs, as PEM.
 	Chain []byte
-	// ID is the SPIFFE ID, the certificate's only name.
+	// ID is the SPIFFE ID. The certificate contains no other name.
 	ID string
 
 	NotBefore, BeginRefreshAt, NotAfter time.Time
@@ -138,15 +138,15 @@ func (s *PodSigner) checkDistrusts(signer string, ca *authority) error {
 	return nil
 }
 
-// Issue signs a PodCertificateRequest that kube-apiserver has validated. Returning a *Refusal denies the request permanently for
-// that pod, so problems with the CA are returned as ordinary errors, which the caller retries.
+// Issue signs a PodCertificateRequest that kube-apiserver has validated. A *Refusal denies the request permanently for that pod.
+// Problems with the CA are therefore returned as ordinary errors, which the caller retries.
 func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCertificate, error) {
 	public, err := s.admit(request)
 	if err != nil {
 		return PodCertificate{}, err
 	}
 	now := s.clock.Now()
-	if err := cmp.Or(s.authority.valid(now), s.checkNotClientCA()); err != nil {
+	if err := cmp.Or(s.authority.checkValidity(now), s.checkNotClientCA()); err != nil {
 		return PodCertificate{}, err
 	}
 	id := &url.URL{Scheme: "spiffe", Host: s.config.TrustDomain, Path: "/ns/" + request.Namespace + "/sa/" + request.Spec.ServiceAccountName}
@@ -171,7 +171,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	}
 	return PodCertificate{
 		Chain: chain, ID: id.String(), NotBefore: template.NotBefore, NotAfter: template.NotAfter,
-		// Refreshing halfway leaves half of the lifetime to survive an outage of the signer.
+		// Refresh at half of the lifetime, so that the pod can survive a signer outage during the other half.
 		BeginRefreshAt: template.NotBefore.Add(template.NotAfter.Sub(template.NotBefore) / 2),
 	}, nil
 }

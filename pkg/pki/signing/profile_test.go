@@ -34,7 +34,6 @@ func customSigner(t *testing.T, fields string) *signing.Signers {
 	return newSigners(t, "authorities: [{name: devices}]\nsigners: [{signerName: example.com/robots, authority: devices, "+fields+"}]", signing.Options{})
 }
 
-// opensslCSR creates a CSR from arguments of "openssl req".
 func opensslCSR(t *testing.T, subject, sans string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	dir := t.TempDir()
@@ -50,7 +49,8 @@ func opensslCSR(t *testing.T, subject, sans string) *certificatesv1.CertificateS
 	return csr
 }
 
-// checkRefusal expects a refusal that contains want, or no error if want is empty. It reports whether there is a certificate to inspect.
+// checkRefusal expects a refusal whose message contains the want string. If that string is empty, it expects no error. It reports
+// whether a certificate was issued.
 func checkRefusal(t *testing.T, err error, want string) bool {
 	t.Helper()
 	if want == "" {
@@ -74,8 +74,8 @@ func TestNames(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		signer, subject, sans string
-		wantSubject, wantSANs string // default: as requested
-		seen, refusal         string // seen is a CEL rule that must evaluate to true
+		wantSubject, wantSANs string // if empty, the requested values are expected
+		seen, refusal         string // the seen field is a CEL rule that must evaluate to true
 	}{
 		"RDN order":        {subject: "/CN=kiosk7/OU=East/O=Acme/C=DE"},
 		"repeated RDNs":    {subject: "/OU=b/OU=a/CN=Zoë"},

@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	// RefusalReason is the reason for a CSR that the signer's policy does not allow, as in kube-controller-manager.
+	// RefusalReason is the condition reason for a CSR that violates the signer's policy. kube-controller-manager uses the same one.
 	RefusalReason = "SignerValidationFailure"
-	// KeyCompromisedReason is the reason for a request whose key belongs to a certificate that was revoked for keyCompromise.
+	// KeyCompromisedReason is the condition reason for a request with a compromised key. A key is compromised if one of its
+	// certificates was revoked for keyCompromise.
 	KeyCompromisedReason = "KeyCompromised"
 )
 
@@ -48,7 +49,7 @@ const (
 	maxMessageBytes = 1024
 )
 
-// quoted truncates and quotes a value from a request for a message.
+// quoted truncates and quotes a user-supplied value, so that it can be included in a message.
 func quoted(value string) string { return fmt.Sprintf("%q", shorten(value, maxValueBytes)) }
 
 func shorten(text string, limit int) string {

@@ -26,7 +26,6 @@ func parseRequest(csr *certificatesv1.CertificateSigningRequest) (*x509.Certific
 	return request, nil
 }
 
-// read applies the signer's name policy to the result of parseRequest.
 func (s *Signer) read(csr *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) (*parsedCSR, error) {
 	id, err := s.names.identity(request)
 	if err != nil {

@@ -104,7 +104,6 @@ func (r request) csr(t testing.TB) *certificatesv1.CertificateSigningRequest {
 	return csr
 }
 
-// basicConstraints returns the extension with CA:TRUE or CA:FALSE.
 func basicConstraints(t testing.TB, isCA bool) pkix.Extension {
 	t.Helper()
 	value, err := asn1.Marshal(struct {
@@ -114,7 +113,6 @@ func basicConstraints(t testing.TB, isCA bool) pkix.Extension {
 	return pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 19}, Critical: true, Value: value}
 }
 
-// ownCA returns a CA like the one that a standalone server generates.
 func ownCA(t testing.TB) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.CertificateConfig{Name: "pinnace-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(10 * 365 * 24 * time.Hour)})
@@ -138,7 +136,6 @@ func newSigners(t testing.TB, text string, o signing.Options) *signing.Signers {
 	return s
 }
 
-// sign signs a CSR and returns the parsed chain.
 func sign(s *signing.Signers, csr *certificatesv1.CertificateSigningRequest) ([]*x509.Certificate, error) {
 	signer := s.Find(csr.Spec.SignerName)
 	if signer == nil {
@@ -172,8 +169,7 @@ func der(t testing.TB, request []byte) []byte {
 	return block.Bytes
 }
 
-// forged corrupts the signature of a PEM request.
-func forged(t testing.TB, request []byte) []byte {
+func corruptSignature(t testing.TB, request []byte) []byte {
 	t.Helper()
 	content := der(t, request)
 	content[len(content)-1] ^= 1

@@ -15,11 +15,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// rule is a compiled signers.Rule.
 type rule struct {
 	signers.Rule
 
-	program, message *compiled // message may be nil
+	program, message *compiledExpression // message may be nil
 }
 
 func (c compiler) compileRules(configured []signers.Rule, path *field.Path) (rules []rule, errs field.ErrorList) {
@@ -64,16 +63,16 @@ func (r rule) explain(input activation) string {
 type Approval struct {
 	// Name appears in the Approved condition.
 	Name string
-	// Subresource, if set, is a further condition that the caller must check: the requestor (spec.username, groups, uid, extra) must be
-	// authorized to create certificatesigningrequests/<subresource> in certificates.k8s.io.
+	// Subresource, if set, requires an authorization check by the caller. The CSR's requestor (spec.username, groups, uid and
+	// extra) must be allowed to create certificatesigningrequests/<subresource> in certificates.k8s.io.
 	Subresource signers.Subresource
 
 	signer  *Signer
-	program *compiled // nil if there is no expression
+	program *compiledExpression // nil if there is no expression
 }
 
-// Matches reports whether the rule applies to a CSR, apart from the authorization for Subresource. An error means that the rule could not be
-// evaluated; other rules may still match.
+// Matches reports whether the rule applies to a CSR. It does not perform the authorization check for Subresource. An error means
+// that this rule could not be evaluated; other rules may still match.
 func (a Approval) Matches(csr *certificatesv1.CertificateSigningRequest) (bool, error) {
 	request, err := parseRequest(csr)
 	if err != nil || a.Subresource != "" && !isNodeClient(a.Subresource, csr, request) {

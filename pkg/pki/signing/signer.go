@@ -52,7 +52,7 @@ func (s *Signer) Name() string { return s.config.SignerName }
 // Authority returns the name of the CA that signs.
 func (s *Signer) Authority() string { return s.config.Authority }
 
-// Approvals returns the auto-approval rules in order. One match is enough.
+// Approvals returns the auto-approval rules in order. A CSR needs to match only one of them.
 func (s *Signer) Approvals() []Approval { return s.approvals }
 
 // Result is the outcome of Issue.
@@ -112,5 +112,5 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 	if err != nil {
 		return Result{}, err
 	}
-	return Result{Chain: chain, DroppedNames: parsed.identity.dropped()}, nil
+	return Result{Chain: chain, DroppedNames: parsed.identity.droppedNames()}, nil
 }

@@ -28,7 +28,6 @@ func extension(critical bool, id ...int) pkix.Extension {
 	return pkix.Extension{Id: id, Critical: critical, Value: []byte{5, 0}}
 }
 
-// TestPolicies checks requests against the policy fields of a signer.
 func TestPolicies(t *testing.T) {
 	t.Parallel()
 	masters := pkix.Name{CommonName: "ann", Organization: []string{"developers", "system:masters"}}
@@ -170,7 +169,6 @@ func manyNames(n int) []string {
 	return names
 }
 
-// A certificate gets only the requested extensions that the configuration allows.
 func TestCopiedExtensions(t *testing.T) {
 	t.Parallel()
 	s := newSigners(t, `
@@ -286,7 +284,7 @@ func TestDefault(t *testing.T) {
 	require.NoError(t, err)
 	for _, signerName := range []string{apiServerClient, kubeletClient, kubeletServing} {
 		if signer := s.Find(signerName); signer == nil || signer.Authority() != "pinnace" || len(signer.Approvals()) != 0 {
-			t.Errorf("%s: %+v", signerName, signer)
+			t.Errorf("%s: got %+v, want a signer with the CA pinnace and no approval rules", signerName, signer)
 		}
 		if diff := cmp.Diff(signing.Retention{Pending: 24 * time.Hour, Denied: time.Hour, Failed: time.Hour, Issued: time.Hour, Unissued: 24 * time.Hour}, s.Retention(signerName)); diff != "" {
 			t.Errorf("%s: %s", signerName, diff)
@@ -296,7 +294,7 @@ func TestDefault(t *testing.T) {
 		t.Error("the default configuration has unexpected signers")
 	}
 	if len(s.Authorities()) != 1 || s.Authorities()[0].Name != "pinnace" {
-		t.Errorf("authorities: %v", s.Authorities())
+		t.Errorf("got CAs %v, want only pinnace", s.Authorities())
 	}
 }
 
@@ -329,7 +327,7 @@ func TestApprovals(t *testing.T) {
 			s := newSigners(t, "signers: [{signerName: "+csr.Spec.SignerName+", authority: pinnace, approval: [{name: x, "+fields+"}]}]", signing.Options{})
 			approvals := s.Find(csr.Spec.SignerName).Approvals()
 			if len(approvals) != 1 || approvals[0].Name != "x" || (approvals[0].Subresource != "") != strings.Contains(tt.approval, "subresource") {
-				t.Fatalf("approvals: %+v", approvals)
+				t.Fatalf("got approvals %+v, want only the configured rule x", approvals)
 			}
 			got, err := approvals[0].Matches(csr)
 			if message := fmt.Sprint(err); got != tt.want || (err != nil || tt.err != "") && message != tt.err {
@@ -377,7 +375,6 @@ func TestVariables(t *testing.T) {
 	}
 }
 
-// All configuration errors are reported together, each with its field path.
 func TestErrors(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte(`
@@ -439,7 +436,6 @@ func TestServerCAIssuesNoSubordinateCAs(t *testing.T) {
 	}
 }
 
-// BenchmarkSign signs in parallel with one CEL rule.
 func BenchmarkSign(b *testing.B) {
 	s := newSigners(b, "signers: [{signerName: example.com/*, authority: pinnace, rules: [{name: a, expression: csr.subject.commonName == request.username}]}]", signing.Options{})
 	csr := request{subject: pkix.Name{CommonName: "a"}, username: "a"}.csr(b)

@@ -30,11 +30,11 @@ type Options struct {
 	Dir string
 	// Store, if set, holds the generated CAs instead of Dir.
 	Store CAStore
-	// Own is the server's own CA, which signers refer to as "pinnace". If it is unset, a configuration that uses it is
-	// rejected.
+	// The Own field is the server's own CA, which signers refer to as "pinnace". If the field is unset, a configuration that refers
+	// to that CA is rejected.
 	Own pki.KeyPair
-	// ClientCAs, if set, returns the CAs other than Own that this server trusts for client authentication. Signers use them to
-	// refuse certificates that would escalate privileges.
+	// ClientCAs, if set, returns the CAs that this server trusts for client authentication, in addition to its own CA. Signers use
+	// them to refuse certificates that would escalate privileges.
 	ClientCAs func() []*x509.Certificate
 	// Believed is the former name of ClientCAs. If both are set, the CAs of both count.
 	//
@@ -42,8 +42,8 @@ type Options struct {
 	Believed func() []*x509.Certificate
 	// Compromised, if set, reports whether a key must not be certified.
 	Compromised func(crypto.PublicKey) bool
-	// Loaded, if set, is an earlier result of New for the same configuration. CAs that it loaded from files are reused instead of
-	// being read again.
+	// Loaded, if set, is the result of an earlier call to New with the same configuration. New reuses its CAs instead of reading
+	// their files again.
 	Loaded *Signers
 	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
@@ -149,8 +149,8 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	return s, nil
 }
 
-// openAuthorities returns the CAs by name. If complete is false, the configuration has errors and no CA is generated.
-func openAuthorities(ctx context.Context, config *signers.Configuration, o Options, complete bool) (map[string]*authority, field.ErrorList) {
+// openAuthorities returns the CAs by name. It generates missing CAs only if configValid is true.
+func openAuthorities(ctx context.Context, config *signers.Configuration, o Options, configValid bool) (map[string]*authority, field.ErrorList) {
 	all := map[string]*authority{}
 	var errs, problems field.ErrorList
 	if o.Own.Certificate != nil {
@@ -171,7 +171,7 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 		}
 	}
 	for i, configured := range config.Authorities {
-		if complete && len(errs) == 0 && configured.CertificateFile == "" {
+		if configValid && len(errs) == 0 && configured.CertificateFile == "" {
 			all[configured.Name], problems = ensureAuthority(ctx, configured, o, field.NewPath("authorities").Index(i))
 			errs = append(errs, problems...)
 		}
@@ -216,7 +216,7 @@ type Retention struct {
 	Pending, Denied, Failed, Issued, Unissued time.Duration
 }
 
-// Authorities returns the CAs of the configuration, and the server's own if a signer uses it.
+// Authorities returns the CAs in the configuration. It includes the server's own CA if a signer uses it.
 func (s *Signers) Authorities() []Authority {
 	var all []Authority
 	for _, a := range s.authorities {
@@ -225,7 +225,8 @@ func (s *Signers) Authorities() []Authority {
 	return all
 }
 
-// AuthorityKey returns the certificate chain and the key of one of Authorities, or nil for another name.
+// AuthorityKey returns the certificate chain and private key of the named CA. It returns nil if Authorities does not list that
+// CA.
 func (s *Signers) AuthorityKey(name string) ([]*x509.Certificate, crypto.Signer) {
 	if a := s.authority(name); a != nil {
 		return slices.Clone(a.Chain), a.Signer
@@ -253,7 +254,7 @@ func (s *Signers) LogExpiry(ctx context.Context) {
 	}
 }
 
-// Authority is a CA that signs.
+// Authority describes a CA that issues certificates.
 type Authority struct {
 	Name        string
 	Certificate *x509.Certificate

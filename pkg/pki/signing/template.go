@@ -19,12 +19,12 @@ import (
 const (
 	// backdate is subtracted from NotBefore to allow for clock skew. It must be less than the shortest certificate duration.
 	backdate = 5 * time.Minute
-	// short is the duration below which backdating extends a certificate's lifetime instead of shifting it, as in
-	// kube-controller-manager.
-	short = 8 * time.Hour
+	// shortLifetime is the threshold for short-lived certificates, as in kube-controller-manager. Backdating makes only their start
+	// earlier. For other certificates, it also makes the expiry earlier.
+	shortLifetime = 8 * time.Hour
 )
 
-// template returns the certificate for a request, without serial number and validity, or a *Refusal.
+// template returns the certificate template for a request, or a *Refusal. The serial number and validity period are not yet set.
 func (s *Signer) template(csr *parsedCSR) (*x509.Certificate, error) {
 	requested, unknown := newUsages(csr.spec.Usages)
 	switch key := certgen.KeyTypeOf(csr.request.PublicKey); {
@@ -43,7 +43,6 @@ func (s *Signer) template(csr *parsedCSR) (*x509.Certificate, error) {
 	return s.customTemplate(csr, requested)
 }
 
-// kubernetesTemplate returns the certificate that kube-controller-manager would issue.
 func kubernetesTemplate(request *x509.CertificateRequest, requested usages) *x509.Certificate {
 	return &x509.Certificate{
 		Subject:               request.Subject,
@@ -52,7 +51,7 @@ func kubernetesTemplate(request *x509.CertificateRequest, requested usages) *x50
 		EmailAddresses:        request.EmailAddresses,
 		URIs:                  request.URIs,
 		KeyUsage:              requested.key,
-		ExtKeyUsage:           requested.sorted(),
+		ExtKeyUsage:           requested.sortedExtended(),
 		BasicConstraintsValid: true,
 	}
 }
@@ -116,11 +115,11 @@ func (a *authority) setKeyIdentifiers(template *x509.Certificate, public crypto.
 
 // setValidity sets the validity period, capped at the CA chain's expiry. Errors are temporary: renewing the CA fixes them.
 func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now time.Time) error {
-	if err := s.authority.valid(now); err != nil {
+	if err := s.authority.checkValidity(now); err != nil {
 		return err
 	}
 	duration := s.duration(seconds)
-	if duration >= short {
+	if duration >= shortLifetime {
 		duration -= backdate
 	}
 	template.NotBefore, template.NotAfter = now.Add(-backdate), now.Add(duration)

@@ -151,15 +151,14 @@ func expiringCA(t *testing.T, left time.Duration) pki.KeyPair {
 	return ca
 }
 
-// outcome is the comparable result of signing: a certificate or a refusal.
 type outcome struct {
 	Subject, Issuer string // as DER
 	Extensions      []pkix.Extension
 	Signature       x509.SignatureAlgorithm
 	PublicKey       string
 	Certificates    int
-	// Life is the lifetime, and Begin the minutes since notBefore. Both are rounded, because the two implementations sign
-	// at slightly different times.
+	// Life is the certificate's lifetime. Begin is the number of minutes since notBefore. Both are rounded, because the two
+	// implementations sign at slightly different times.
 	Life         time.Duration
 	Begin        int
 	SerialNumber bool
@@ -185,7 +184,6 @@ func outcomeOf(content []byte, err error) outcome {
 	}
 }
 
-// files writes a CA to files for kube-controller-manager.
 func files(t *testing.T, ca pki.KeyPair) (certFile, keyFile string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -194,7 +192,6 @@ func files(t *testing.T, ca pki.KeyPair) (certFile, keyFile string) {
 	return certFile, keyFile
 }
 
-// signUpstream runs the controllers of kube-controller-manager over approved requests.
 func signUpstream(t *testing.T, ca pki.KeyPair, csrs map[string]*certificatesv1.CertificateSigningRequest) map[string]outcome {
 	t.Helper()
 	names := slices.Sorted(maps.Keys(csrs))
@@ -253,7 +250,9 @@ func TestRefusesWhereUpstreamRetries(t *testing.T) {
 			`unrecognized usage values: ["x"]`,
 		},
 		"invalid signature": {
-			func(csr *certificatesv1.CertificateSigningRequest) { csr.Spec.Request = forged(t, csr.Spec.Request) },
+			func(csr *certificatesv1.CertificateSigningRequest) {
+				csr.Spec.Request = corruptSignature(t, csr.Spec.Request)
+			},
 			"spec.request is not signed by its own key: x509: ",
 		},
 	} {

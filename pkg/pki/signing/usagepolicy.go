@@ -25,11 +25,11 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 		return nil, refuse(`usages: "timestamping" must be the only extended key usage (RFC 3161)`)
 	}
 	if len(requested.extended) > 0 || len(s.usages.extended) == 0 || s.usages.extended[x509.ExtKeyUsageAny] {
-		return requested.sorted(), nil
+		return requested.sortedExtended(), nil
 	}
 	// Requests for CA certificates rarely list extended key usages. Use the signer's list, because otherwise the new CA could
 	// issue certificates for more purposes than the signer itself.
-	inherited := slices.DeleteFunc(s.usages.sorted(), func(usage x509.ExtKeyUsage) bool { return s.authority.checkPurpose(usage) != nil })
+	inherited := slices.DeleteFunc(s.usages.sortedExtended(), func(usage x509.ExtKeyUsage) bool { return s.authority.checkPurpose(usage) != nil })
 	if len(inherited) == 0 {
 		return nil, refuse("usages: CA %q allows none of this signer's extended key usages", s.authority.name)
 	}
@@ -41,7 +41,7 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 // because a certificate without key usages is valid for all of them.
 func (s *Signer) grantKeyUsages(requested usages, algorithm signers.KeyAlgorithm) (x509.KeyUsage, error) {
 	if requested.isCA() {
-		if len(s.usages.extended) == 0 { // a signature usage would make the CA certificate also valid as a leaf for any purpose
+		if len(s.usages.extended) == 0 { // with a signature usage, the CA certificate would also be a valid leaf for any purpose
 			return requested.key & caUsages, nil
 		}
 		return requested.key & (signatureUsages | caUsages), nil
@@ -63,7 +63,7 @@ func (s *Signer) grantKeyUsages(requested usages, algorithm signers.KeyAlgorithm
 	if granted == 0 {
 		return 0, refuse("usages: the request has no key usage that applies to an %s key and its extended key usages", algorithm)
 	}
-	for _, purpose := range requested.sorted() {
+	for _, purpose := range requested.sortedExtended() {
 		if granted&keyUsagesForPurpose(purpose) == 0 {
 			return 0, refuse(`usages: clients would reject the certificate for %v; add "digital signature"`, purpose)
 		}

@@ -47,7 +47,6 @@ func extendedKeyUsages() map[certificatesv1.KeyUsage]x509.ExtKeyUsage {
 	}
 }
 
-// usages is a set of key usages and extended key usages.
 type usages struct {
 	key      x509.KeyUsage
 	extended map[x509.ExtKeyUsage]bool
@@ -70,18 +69,17 @@ func newUsages(names []certificatesv1.KeyUsage) (usages, []certificatesv1.KeyUsa
 	return known, unknown
 }
 
-// includes reports whether other is a subset of u.
-func (u usages) includes(other usages) bool {
-	for usage := range other.extended {
+func (u usages) includes(subset usages) bool {
+	for usage := range subset.extended {
 		if !u.extended[usage] {
 			return false
 		}
 	}
-	return other.key&^u.key == 0
+	return subset.key&^u.key == 0
 }
 
-// sorted returns the extended usages in the order in which upstream writes them.
-func (u usages) sorted() []x509.ExtKeyUsage { return slices.Sorted(maps.Keys(u.extended)) }
+// sortedExtended returns the extended key usages in the order in which upstream writes them.
+func (u usages) sortedExtended() []x509.ExtKeyUsage { return slices.Sorted(maps.Keys(u.extended)) }
 
 // names returns the sorted names of the usages, without aliases.
 func (u usages) names() []string {
@@ -102,8 +100,8 @@ func (u usages) names() []string {
 
 func (u usages) isCA() bool { return u.key&x509.KeyUsageCertSign != 0 }
 
-// isUnrestricted reports whether these are the usages of an end-entity certificate without extended key usages, which clients accept for
-// any purpose.
+// isUnrestricted reports whether u describes an end-entity certificate without extended key usages. Clients accept such a
+// certificate for any purpose.
 func (u usages) isUnrestricted() bool { return len(u.extended) == 0 && !u.isCA() }
 
 func join(names []certificatesv1.KeyUsage) string {

@@ -53,7 +53,8 @@ func newCSRCompiler() (compiler, error) {
 type activation struct {
 	variables map[string]any
 	spec      map[string]any // variables["spec"]
-	// defaultSeconds is the lifetime of the certificate if the CSR omits spec.expirationSeconds, and 0 otherwise.
+	// defaultSeconds is the certificate lifetime that applies if the CSR omits spec.expirationSeconds. It is 0 if the CSR sets that
+	// field.
 	defaultSeconds int64
 }
 
@@ -77,8 +78,8 @@ func (s *Signer) activation(csr *parsedCSR) activation {
 	return a
 }
 
-// usageVariables returns the CEL variables spec.usages and csr.usages. spec.usages includes the implied extended key
-// usages, so that a request cannot evade a rule by listing none.
+// usageVariables returns the values of the CEL variables spec.usages and csr.usages. The value of spec.usages includes the
+// implied extended key usages, so that a request cannot evade a rule by omitting them.
 func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
 	for _, usage := range csr.spec.Usages {
 		spec = append(spec, string(usage))
@@ -135,9 +136,10 @@ func last(values []string) string {
 
 // satisfies reports whether the CSR satisfies the expression of a rule or an approval.
 //
-// If spec.expirationSeconds is omitted, expressions see 0 but the certificate gets the longest lifetime. Such a CSR must not pass
-// "spec.expirationSeconds <= 3600", so the expression must also be true for the actual lifetime, unless it tests for 0.
-func (a activation) satisfies(program *compiled) (bool, error) {
+// If a CSR omits spec.expirationSeconds, expressions see the value 0, but the certificate gets the longest lifetime. Such a CSR
+// must not pass "spec.expirationSeconds <= 3600". The expression is therefore evaluated again with the actual lifetime, unless it
+// explicitly compares the field with 0.
+func (a activation) satisfies(program *compiledExpression) (bool, error) {
 	satisfied, err := evaluate[bool](program, a.variables)
 	if !satisfied || a.defaultSeconds == 0 || program.testsOmittedExpiration {
 		return satisfied, err

@@ -40,8 +40,8 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 			return err
 		}
 	}
-	// Verify treats the top certificate as a root and ignores its policy constraints. If the file omits the real root, clients
-	// see that certificate as an intermediate and enforce them.
+	// Verify treats the top certificate of the chain as a root and ignores its policy constraints. If the CA file omits the real
+	// root, clients treat the top certificate as an intermediate and do enforce those constraints.
 	top := a.Chain[last]
 	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.Chain)
 	if requiresPolicy && len(certificate.Policies) == 0 && !isRoot(top) {
@@ -50,7 +50,7 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	return nil
 }
 
-// verifyStrictly adds the checks for custom signers, mostly those in which OpenSSL is stricter than Go.
+// verifyStrictly runs the extra checks for custom signers. Most of them cover cases in which OpenSSL is stricter than Go.
 func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 	for _, purpose := range leaf.ExtKeyUsage {
 		if err := a.checkPurpose(purpose); err != nil {
@@ -110,7 +110,7 @@ func identifiesIssuer(child, ca *x509.Certificate) bool {
 	return keyMatches && (id.Serial == nil || id.Serial.Cmp(ca.SerialNumber) == 0)
 }
 
-// checkNameConstraints applies a CA's constraints to the certificates below it, of which the first is the leaf.
+// checkNameConstraints checks the certificates below a CA against that CA's name constraints. The slice starts with the leaf.
 func checkNameConstraints(ca *x509.Certificate, below []*x509.Certificate) error {
 	extension := findExtension(ca.Extensions, oidNameConstraints)
 	if extension == nil {

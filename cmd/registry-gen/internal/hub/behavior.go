@@ -17,9 +17,9 @@ import (
 
 // Behavior holds the Go fields that the status, scale and printColumn markers refer to.
 type Behavior struct {
-	// Versions are the versions that have the kind.
+	// Versions are the API versions that include the kind.
 	Versions []string
-	// NonStatusFields are the top-level fields, of all versions, that /status resets.
+	// NonStatusFields are the top-level fields that an update through /status cannot change. The list covers all versions.
 	NonStatusFields []string
 	// Conditions is status.conditions if that is a []metav1.Condition, and nil otherwise.
 	Conditions *Access
@@ -32,7 +32,7 @@ type Behavior struct {
 type Access struct {
 	// Selector is the field's Go selector, such as "Spec.Replicas".
 	Selector string
-	// Pointers are the prefixes of Selector, including Selector itself, that are pointers and can be nil.
+	// Pointers lists the pointer fields on the path to the field, including the field itself. Each is a prefix of Selector.
 	Pointers []string
 	// Type is the field's type, without the pointer.
 	Type *types.Type

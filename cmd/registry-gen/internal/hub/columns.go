@@ -15,11 +15,11 @@ import (
 // Column is a printer column with its fields resolved.
 type Column struct {
 	declaration.PrintColumn
-	// Field is the field to show. ListField and KeyField are set if it is in a list item.
+	// Field is the field to show. If the field is inside a list item, ListField and KeyField are also set.
 	Field, ListField, KeyField *Access
 	// Type is the column's OpenAPI type.
 	Type string
-	// Format is a format string that converts a Go expression for the field into an expression for the table cell.
+	// Format is a fmt format string. Applied to the field's Go expression, it yields the Go expression for the table cell.
 	Format      string
 	Description string
 }
@@ -52,7 +52,6 @@ func resolveColumn(object *types.Type, declared declaration.PrintColumn) (c Colu
 	return c, nil
 }
 
-// cellType returns Column.Type and Column.Format for the types that table.Field supports.
 func cellType(t *types.Type) (openAPIType, format string) {
 	switch t.Name.String() {
 	case "string":

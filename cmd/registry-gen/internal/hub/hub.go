@@ -4,8 +4,8 @@
 // Package hub checks declarations against their Go types: each type must be an API object with a list type, and the
 // fields named in markers must exist.
 //
-// The types are loaded with gengo. It resolves aliases and loses their comments and positions, so package declaration
-// parses the declarations separately.
+// The types are loaded with gengo, which resolves type aliases and discards their comments and positions. That is why the
+// declarations are parsed separately, by the declaration package.
 package hub
 
 import (
@@ -26,9 +26,8 @@ const metaPackage = "k8s.io/apimachinery/pkg/apis/meta/v1"
 // Types are the Go types of any number of packages.
 type Types struct {
 	universe types.Universe
-	// failed holds the load errors by import path.
-	failed map[string]error
-	// withoutGenerated is set if the types lack their generated methods.
+	// loadErrors is keyed by import path.
+	loadErrors       map[string]error
 	withoutGenerated bool
 }
 
@@ -41,14 +40,14 @@ func WithoutGenerated(universe types.Universe) *Types {
 // for each declaration that uses it. Concurrent calls are a data race: all gengo universes share Go's built-in types, and every
 // load writes to them.
 func Load(paths []string) (*Types, error) {
-	t := &Types{failed: map[string]error{}}
+	t := &Types{loadErrors: map[string]error{}}
 	p := parser.New()
 	if len(paths) > 0 && p.LoadPackages(paths...) != nil {
-		// One invalid package fails the whole load, so load them separately to identify it.
+		// One invalid package fails the whole load. Load each package separately to find out which one is invalid.
 		p = parser.New()
 		for _, path := range paths {
 			if err := p.LoadPackages(path); err != nil {
-				t.failed[path] = err
+				t.loadErrors[path] = err
 			}
 		}
 	}
@@ -72,7 +71,7 @@ type Field struct {
 // Check reports mismatches between a declaration and its Go type, and returns the selectable fields that it could resolve.
 func (t *Types) Check(r declaration.Resource, problems *problem.List) []Field {
 	m := r.ResourceMarker
-	if err := t.failed[r.TypePackage]; err != nil {
+	if err := t.loadErrors[r.TypePackage]; err != nil {
 		problems.Add(m.Pos, m.String(), "could not load %s: %s", r.TypePackage, oneLine(err))
 		return nil
 	}
@@ -126,10 +125,9 @@ func (t *Types) Check(r declaration.Resource, problems *problem.List) []Field {
 	return fields
 }
 
-// checkClientType reports a missing client-facing type or list type.
 func (t *Types) checkClientType(r declaration.Resource, problems *problem.List) {
 	m := r.ClientTypeMarker
-	if err := t.failed[r.ClientPackage]; err != nil {
+	if err := t.loadErrors[r.ClientPackage]; err != nil {
 		problems.Add(m.Pos, m.String(), "could not load %s: %s", r.ClientPackage, oneLine(err))
 		return
 	}
@@ -148,7 +146,7 @@ func checkPaths(object *types.Type, paths []declaration.FieldPath, problems *pro
 	}
 }
 
-// lookup returns a struct type, or nil. Universe.Type would create a missing one.
+// lookup returns the named struct type, or nil if there is none. Unlike Universe.Type, it never creates a missing type.
 func (t *Types) lookup(pkg, name string) *types.Type {
 	if p, ok := t.universe[pkg]; ok && p.Has(name) {
 		if found := p.Type(name); found.Kind == types.Struct {
@@ -177,7 +175,6 @@ type selector struct {
 	pointer string
 	// pointers are the Go selectors of all pointer fields in the path.
 	pointers []string
-	// comments are the comment lines of the last field.
 	comments []string
 }
 
@@ -194,9 +191,9 @@ func walk(object *types.Type, path []string) (selector, *types.Type, error) {
 		if len(members) == 0 {
 			return resolved, nil, fmt.Errorf("%s is not a struct; cannot resolve %s", strings.Join(path[:i], "."), strings.Join(path[:i+1], "."))
 		}
-		found, names := find(members, element)
+		found, names := findMember(members, element)
 		if found == nil {
-			return resolved, nil, missing(object, path[:i], element, names)
+			return resolved, nil, unknownFieldError(object, path[:i], element, names)
 		}
 		resolved.names = append(resolved.names, found.Name)
 		current, resolved.comments = found.Type, found.CommentLines
@@ -227,8 +224,8 @@ func members(t *types.Type) []types.Member {
 	return all
 }
 
-// find returns the member with the given JSON name. If there is none, it returns all JSON names instead.
-func find(members []types.Member, name string) (*types.Member, []string) {
+// findMember returns the member with the given JSON name. If there is none, it returns the JSON names of all members instead.
+func findMember(members []types.Member, name string) (*types.Member, []string) {
 	var names []string
 	for _, member := range members {
 		if jsonName(member) == name {
@@ -244,8 +241,8 @@ func jsonName(member types.Member) string {
 	return name
 }
 
-// missing returns the error for an unknown field, with the closest name as a suggestion.
-func missing(object *types.Type, before []string, element string, names []string) error {
+// unknownFieldError returns the error for an unknown field. The error suggests the most similar field name.
+func unknownFieldError(object *types.Type, before []string, element string, names []string) error {
 	path := strings.Join(append(before[:len(before):len(before)], element), ".")
 	text := fmt.Sprintf("%s has no field %s", object.Name.Name, path)
 	if nearest := marker.Nearest(element, names); nearest != "" {
@@ -254,7 +251,6 @@ func missing(object *types.Type, before []string, element string, names []string
 	return fmt.Errorf("%s", text)
 }
 
-// selectableType returns an error for a field that is not a string.
 func selectableType(path declaration.FieldPath, t *types.Type) error {
 	if t == types.String || (t.Kind == types.Alias && t.Underlying == types.String) {
 		return nil

@@ -31,7 +31,7 @@ func (r *Resource) SetBehavior(b hub.Behavior) {
 // Decorated reports whether generated code wraps or replaces the hand-written strategy of the main endpoint.
 func (r Resource) Decorated() bool { return r.Generation || r.Status || r.Package.DefaultStrategy }
 
-// HandWritten reports whether the resource's package has a strategy for a subresource.
+// HandWritten reports whether the resource's package has a hand-written strategy for the subresource s.
 func (r Resource) HandWritten(s declaration.Subresource) bool {
 	return !s.OnlyStatus || !r.Package.DefaultStatusStrategy
 }
@@ -88,7 +88,8 @@ func (r Resource) ValidationField() string {
 	return "DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme)"
 }
 
-// nilGuard returns a Go statement that returns nil if any pointer on the path from variable to the field is nil.
+// nilGuard returns a Go statement that guards access to a field of the named variable. The statement returns nil if any pointer
+// on the path to the field is nil.
 func nilGuard(variable string, a *hub.Access) string {
 	if len(a.Pointers) == 0 {
 		return ""
@@ -108,10 +109,10 @@ func fieldValue(variable string, a *hub.Access) string {
 	return variable + "." + a.Selector
 }
 
-// fieldOrZero returns a Go expression that yields a field of obj, or the zero argument if the field is nil.
-func fieldOrZero(a *hub.Access, zero string) string {
+// fieldOrZero returns a Go expression for a field of obj. If the field is nil, the expression evaluates to zeroValue.
+func fieldOrZero(a *hub.Access, zeroValue string) string {
 	if a.Pointer() {
-		return fmt.Sprintf("ptr.Deref(obj.%s, %s)", a.Selector, zero)
+		return fmt.Sprintf("ptr.Deref(obj.%s, %s)", a.Selector, zeroValue)
 	}
 	return "obj." + a.Selector
 }

@@ -44,8 +44,8 @@ func endpoints(t *testing.T) map[string]rest.Storage {
 	return all
 }
 
-// An update must not create an object through a subresource, or for a resource without the create verb. This applies even if the
-// strategy allows create on update or server-side apply forces it.
+// An update must not create an object if it goes through a subresource, or if the resource lacks the create verb. This applies
+// even to server-side apply, and to strategies that allow create on update.
 func TestUpdateDoesNotCreate(t *testing.T) {
 	t.Parallel()
 	endpoints := endpoints(t)

@@ -20,7 +20,7 @@ import (
 type Group struct {
 	*declaration.Group
 	Resources []Resource
-	// Registrations are the functions that --all generated in the packages of the group's types.
+	// Registrations are the functions that "registry-gen --all" generated in the packages that define the group's types.
 	Registrations []Registration
 	// RoundTripFuncs is set if the package's tests define roundTripFuncs.
 	RoundTripFuncs bool
@@ -31,7 +31,8 @@ func (g Group) Converts() bool {
 	return slices.ContainsFunc(g.Resources, func(r Resource) bool { return r.ClientPackage != "" })
 }
 
-// Extras lists what Install registers in addition to the types, as a phrase for its doc comment.
+// Extras returns a phrase for the doc comment of the generated Install function. The phrase lists what Install registers in
+// addition to the types.
 func (g Group) Extras() string {
 	var extras []string
 	for _, r := range g.Resources {
@@ -64,7 +65,7 @@ func (g Group) Extras() string {
 // Resource is the template data for a resource.
 type Resource struct {
 	declaration.Resource
-	// Group is the group that declares it.
+	// Group is the API group that declares the resource.
 	Group *declaration.Group
 	// Fields are the selectable fields.
 	Fields []Field
@@ -74,7 +75,7 @@ type Resource struct {
 	Declarative bool
 	// GeneratedValidation is set if the declarative validation rules are generated, or if they apply to several API versions.
 	GeneratedValidation bool
-	// Package is the resource's hand-written package. It is zero with --install-only.
+	// Package is the resource's hand-written package. It has the zero value if --install-only is set.
 	Package handwritten.Package
 }
 
@@ -105,7 +106,7 @@ func (r Resource) ClientType() string {
 	return typeAlias(r.ClientPackage) + "." + r.Kind
 }
 
-// ClientListType is ClientType for lists.
+// ClientListType returns the list type that corresponds to ClientType.
 func (r Resource) ClientListType() string { return r.ClientType() + "List" }
 
 // Declarations returns the import name of the declarations package.
@@ -119,7 +120,8 @@ func (r Resource) StoreType() string {
 	return "*metadataview.Store[" + r.Type() + ", *" + r.Type() + "]"
 }
 
-// Viewed wraps the Go expression store in the resource's metadata view, if it has one. The result has type StoreType.
+// Viewed takes a Go expression for a store. If the resource has a metadata view, Viewed wraps the expression in that view. The
+// resulting expression has the type StoreType.
 func (r Resource) Viewed(store string) string {
 	if r.MetadataView == "" {
 		return store
@@ -161,7 +163,8 @@ func (r Resource) ResetsFields() bool {
 	return resets
 }
 
-// Wrapped reports whether the endpoint wraps the store instead of embedding it, to hide verbs or to call a Delete hook.
+// Wrapped reports whether the endpoint wraps the store instead of embedding it. Wrapping is needed to hide verbs or to call a
+// Delete hook.
 func (r Resource) Wrapped() bool {
 	return len(r.Verbs) < len(declaration.AllVerbs()) || r.Hooked(declaration.HookDelete)
 }
@@ -189,7 +192,7 @@ func (r Resource) StrategyReused() bool {
 	return false
 }
 
-// Arguments returns the argument list for a call to a constructor from a Provider method.
+// Arguments returns the argument list that a generated Provider method passes to the constructor c.
 func (r Resource) Arguments(c handwritten.Constructor) string {
 	var arguments []string
 	for _, d := range c {
@@ -216,12 +219,11 @@ type Field struct {
 	hub.Field
 }
 
-// selectFrom returns a Go expression for the field of object.
 func (f Field) selectFrom(object string) string {
 	return object + "." + strings.TrimPrefix(f.Selector, "ObjectMeta.")
 }
 
-// Value returns a Go expression of type string for a selectable field of object.
+// Value returns a Go expression of type string that reads the selectable field f from the variable named by the object argument.
 func (r Resource) Value(f Field, object string) string {
 	if f.Function != "" {
 		return r.Package.Name + "." + f.Function + "(" + object + ")"

@@ -77,7 +77,6 @@ func TestWrapComments(t *testing.T) {
 	}
 }
 
-// A file starts with the header and imports only the packages that it uses, in three groups.
 func TestFile(t *testing.T) {
 	t.Parallel()
 	r := Renderer{Header: "// Header.", Module: "example.com/m", Support: "example.com/m/pkg"}

@@ -18,7 +18,7 @@ func (g Group) ListsVersions() bool {
 	return len(g.Versions) > 1 || len(g.Versions) == 1 && g.Versions[0].Deprecated
 }
 
-// ResourcesIn returns the resources that a spoke version has, with that version's Go types.
+// ResourcesIn returns the resources in a spoke (non-hub) version. They use the Go types of that version.
 func (g Group) ResourcesIn(version string) []Resource {
 	var resources []Resource
 	for _, r := range g.Resources {

@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// width is the maximum length of a comment line.
-const width = 118
+const maxLineLength = 118
 
-// wrapComments rewraps the comment paragraphs that have a line longer than width, which happens with long names.
+// wrapComments rewraps each comment paragraph that has a line longer than maxLineLength. Long type names cause such lines.
 func wrapComments(code []byte) []byte {
 	var out, paragraph []string
 	flush := func() {
@@ -42,7 +41,7 @@ func wrap(lines []string) []string {
 	for _, line := range lines {
 		text := strings.TrimLeft(line, "\t")
 		prefix = line[:len(line)-len(text)] + "//"
-		long = long || len(line) > width
+		long = long || len(line) > maxLineLength
 		words = append(words, strings.Fields(strings.TrimPrefix(text, "//"))...)
 	}
 	if !long {
@@ -51,7 +50,7 @@ func wrap(lines []string) []string {
 	var wrapped []string
 	current := prefix
 	for _, word := range words {
-		if current != prefix && len(current)+1+len(word) > width {
+		if current != prefix && len(current)+1+len(word) > maxLineLength {
 			wrapped = append(wrapped, current)
 			current = prefix
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// bufferSize is the number of pending bytes at which Write blocks. The bytes that are being sent do not count.
+	// bufferSize limits the pending bytes. Write blocks when this limit is reached. Data that is already being sent does not count.
 	bufferSize = 64 << 10
 	// lingerTimeout is how long a client may take to receive pending data after Close.
 	lingerTimeout = time.Minute
@@ -19,27 +19,23 @@ const (
 
 // conn is a net.Conn that buffers writes. A separate goroutine sends all buffered data in one batch.
 //
-// A send error is returned by the next Write. The write deadline applies to waiting for buffer space.
+// If sending fails, the next Write returns the error. The write deadline limits how long Write waits for buffer space.
 type conn struct {
 	net.Conn
-	buffers *sync.Pool // of *[]byte
-	// onClosed is called once the underlying connection is closed.
+	buffers  *sync.Pool // of *[]byte
 	onClosed func()
 
 	mu sync.Mutex
-	// pending is the unsent data, or nil. While it is not nil, sending is true.
-	pending *[]byte
-	sending bool
-	// full is true while a Write waits for buffer space.
-	full     bool
-	deadline time.Time
+	// pending holds the unsent data, or is nil if there is none. If pending is not nil, the sending field is true.
+	pending      *[]byte
+	sending      bool
+	writeBlocked bool
+	deadline     time.Time
 	// err, once set, is returned by every later Write.
 	err error
-	// closed is set by Close. lingers is true if the sending goroutine must close the underlying connection when it
-	// finishes.
-	closed, lingers bool
-	// cond wakes a blocked Write.
-	cond sync.Cond
+	// closed is set by Close. closeAfterSend tells the sending goroutine to close the underlying connection when it finishes.
+	closed, closeAfterSend bool
+	cond                   sync.Cond
 }
 
 func newConn(raw net.Conn, buffers *sync.Pool, onClosed func()) *conn {
@@ -66,14 +62,13 @@ func (c *conn) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// Read implements net.Conn.
 func (c *conn) Read(data []byte) (int, error) {
 	n, err := c.Conn.Read(data)
 	if err != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.closed {
-			err = net.ErrClosed // not the deadline error with which Close interrupted the read
+			err = net.ErrClosed // Close interrupts a read by setting a deadline, so hide the deadline error
 		}
 	}
 	return n, err
@@ -94,9 +89,9 @@ func (c *conn) waitForSpace() error {
 		if !c.deadline.IsZero() {
 			stop = time.AfterFunc(time.Until(c.deadline), c.wake).Stop
 		}
-		c.full = true
+		c.writeBlocked = true
 		c.cond.Wait()
-		c.full = false
+		c.writeBlocked = false
 		stop()
 	}
 }
@@ -107,7 +102,6 @@ func (c *conn) wake() {
 	c.cond.Broadcast()
 }
 
-// send writes to the underlying connection until nothing is pending.
 func (c *conn) send() {
 	if c.sendAll() {
 		_ = c.Conn.Close()
@@ -133,7 +127,7 @@ func (c *conn) sendAll() (last bool) {
 		}
 	}
 	c.sending = false
-	return c.lingers
+	return c.closeAfterSend
 }
 
 func (c *conn) fail(err error) {
@@ -143,7 +137,6 @@ func (c *conn) fail(err error) {
 	c.cond.Broadcast()
 }
 
-// SetWriteDeadline implements net.Conn.
 func (c *conn) SetWriteDeadline(t time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -152,7 +145,6 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 	return c.err
 }
 
-// SetDeadline implements net.Conn.
 func (c *conn) SetDeadline(t time.Time) error {
 	if err := c.SetReadDeadline(t); err != nil {
 		return err
@@ -168,11 +160,11 @@ func (c *conn) Close() error {
 		c.mu.Unlock()
 		return net.ErrClosed
 	}
-	c.closed, c.lingers = true, c.sending && !c.full
-	lingers := c.lingers
+	c.closed, c.closeAfterSend = true, c.sending && !c.writeBlocked
+	closeAfterSend := c.closeAfterSend
 	c.fail(net.ErrClosed)
 	c.mu.Unlock()
-	if !lingers {
+	if !closeAfterSend {
 		defer c.onClosed()
 		return c.Conn.Close()
 	}

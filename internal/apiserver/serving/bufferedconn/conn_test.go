@@ -18,7 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// withConn runs test on an unbuffered pipe with a fake clock, and then checks that Close releases everything.
+// withConn calls the test function with a conn over an unbuffered pipe, using a fake clock. It then checks that Close releases
+// all resources.
 func withConn(t *testing.T, test func(t *testing.T, c *conn, client net.Conn)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -29,7 +30,7 @@ func withConn(t *testing.T, test func(t *testing.T, c *conn, client net.Conn)) {
 		_, _ = c.Close(), client.Close()
 		synctest.Wait()
 		if _, err := server.Read(make([]byte, 1)); !errors.Is(err, io.ErrClosedPipe) || onClosed != 1 || c.isSending() {
-			t.Errorf("after Close, reading the connection gives %v, onClosed was called %d times, and something is sent: %t", err, onClosed, c.isSending())
+			t.Errorf("after Close: Read error = %v, onClosed calls = %d, sending = %t; want io.ErrClosedPipe, 1, false", err, onClosed, c.isSending())
 		}
 	})
 }
@@ -38,7 +39,7 @@ func put(t *testing.T, c *conn, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if n, err := c.Write([]byte(text)); n != len(text) || err != nil {
-			t.Fatalf("write %.10q: %d, %v", text, n, err)
+			t.Fatalf("Write(%.10q) = %d, %v; want a complete write", text, n, err)
 		}
 	}
 	synctest.Wait()
@@ -58,7 +59,7 @@ func TestWritesAreCoalesced(t *testing.T) {
 		}
 		put(t, c, "e")
 		if n, err := client.Read(make([]byte, 10)); n != 1 || err != nil {
-			t.Errorf("after a pause the client gets %d bytes and %v", n, err)
+			t.Errorf("Read after a pause = %d, %v; want 1 byte", n, err)
 		}
 	})
 }
@@ -76,7 +77,7 @@ func TestBackpressure(t *testing.T) {
 		}
 		go write()
 		if err := <-result; !errors.Is(err, os.ErrDeadlineExceeded) || time.Since(start) != time.Hour {
-			t.Errorf("with a full buffer, a write gets %v after %v", err, time.Since(start))
+			t.Errorf("Write to a full buffer returned %v after %v, want os.ErrDeadlineExceeded after 1h", err, time.Since(start))
 		}
 		if err := c.SetWriteDeadline(time.Time{}); err != nil {
 			t.Error(err)
@@ -98,7 +99,7 @@ func TestBackpressure(t *testing.T) {
 			t.Error(err)
 		}
 		if err := <-result; !errors.Is(err, net.ErrClosed) {
-			t.Errorf("closed while it is blocked, a write gets %v", err)
+			t.Errorf("blocked Write returned %v after Close, want net.ErrClosed", err)
 		}
 	})
 }
@@ -106,9 +107,8 @@ func TestBackpressure(t *testing.T) {
 func TestCloseDeliversPendingData(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		// after is the delay before the client reads.
-		after time.Duration
-		want  string
+		readDelay time.Duration
+		want      string
 	}{
 		"the client reads":                      {0, "response, close_notify"},
 		"the client pauses":                     {lingerTimeout - 1, "response, close_notify"},
@@ -129,19 +129,19 @@ func TestCloseDeliversPendingData(t *testing.T) {
 					t.Error(err)
 				}
 				if _, err := c.Write([]byte("late")); !errors.Is(err, os.ErrDeadlineExceeded) {
-					t.Errorf("a late write gets %v", err)
+					t.Errorf("Write after the deadline returned %v, want os.ErrDeadlineExceeded", err)
 				}
 				start := time.Now()
 				if err := c.Close(); err != nil || !c.isSending() {
-					t.Errorf("Close returns %v, and what was written is still sent: %t", err, c.isSending())
+					t.Errorf("Close() = %v, sending = %t; want nil, true", err, c.isSending())
 				}
 				if err := <-reading; !errors.Is(err, net.ErrClosed) || time.Since(start) > 0 {
-					t.Errorf("the reader gets %v after %v", err, time.Since(start))
+					t.Errorf("Read returned %v after %v, want net.ErrClosed immediately", err, time.Since(start))
 				}
 				if _, err := c.Write([]byte("later")); !errors.Is(err, net.ErrClosed) {
-					t.Errorf("after that, a write gets %v", err)
+					t.Errorf("Write after Close returned %v, want net.ErrClosed", err)
 				}
-				time.Sleep(test.after)
+				time.Sleep(test.readDelay)
 				if got, _ := io.ReadAll(client); string(got) != test.want {
 					t.Errorf("the client gets %q, want %q", got, test.want)
 				}
@@ -156,7 +156,7 @@ func TestSendErrorFailsNextWrite(t *testing.T) {
 		require.NoError(t, client.Close())
 		put(t, c, "lost")
 		if _, err := c.Write([]byte("next")); !errors.Is(err, io.ErrClosedPipe) {
-			t.Errorf("the next write gets %v", err)
+			t.Errorf("the next Write returned %v, want io.ErrClosedPipe", err)
 		}
 	})
 }
@@ -170,7 +170,7 @@ func TestDeadlineCanBeCleared(t *testing.T) {
 		put(t, c, "in time")
 		got := make([]byte, 10)
 		if n, err := client.Read(got); !bytes.Equal(got[:n], []byte("in time")) || err != nil {
-			t.Errorf("the client gets %q and %v", got[:n], err)
+			t.Errorf("the client read %q with error %v, want \"in time\"", got[:n], err)
 		}
 	})
 }

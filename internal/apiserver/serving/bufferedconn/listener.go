@@ -3,8 +3,8 @@
 
 // Package bufferedconn coalesces small writes to a connection into fewer system calls.
 //
-// Go's HTTP/2 server flushes each watch event separately. Buffering below TLS sends all events that are ready at
-// once. In exchange, write errors are reported late, and the process must call Flush before it exits.
+// Go's HTTP/2 server flushes each watch event separately. A buffer underneath the TLS layer lets one system call send all the
+// events that are ready. The drawback is that write errors are reported late, and the process must call Flush before it exits.
 package bufferedconn
 
 import (

@@ -79,7 +79,7 @@ func (g *Group) Decide(ctx context.Context, csr *certificatesv1.CertificateSigni
 	return csr, err
 }
 
-// ApproveArguments returns the arguments of the command that approves a CSR of this group.
+// ApproveArguments returns the command-line arguments that a user needs to approve the named CSR in this API group.
 func (g *Group) ApproveArguments(name string) string {
 	if g.hasPeers {
 		name += " --api-group=" + g.Name

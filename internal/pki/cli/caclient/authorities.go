@@ -20,8 +20,8 @@ import (
 
 // Authorities is a client for the CAs of one Pinnace installation.
 type Authorities struct {
-	// Reconnect, if set, reloads the kubeconfig. It lets a wait continue after the CA key that issued the user's credentials is
-	// removed.
+	// Reconnect, if set, reloads the kubeconfig. Removing a CA key can invalidate the user's credentials. Reconnect lets a method
+	// that is waiting for the server continue with new credentials.
 	Reconnect func(context.Context) (Authorities, error)
 
 	client *Client
@@ -114,7 +114,7 @@ func (a Authorities) CRL(ctx context.Context, name string) ([]byte, error) {
 	return result.Raw()
 }
 
-// KeyIDs returns the IDs of a CA's keys in a phase.
+// KeyIDs returns the IDs of the CA's keys that are in the given phase.
 func KeyIDs(authority *pkiv1alpha1.CertificateAuthority, phase pkiv1alpha1.KeyPhase) []string {
 	var ids []string
 	for _, key := range authority.Status.Keys {

@@ -20,8 +20,8 @@ import (
 
 const (
 	authorityPoll = 200 * time.Millisecond
-	// loginGrace is how long the server may take to write a new admin.kubeconfig after it has rejected the previous one.
-	loginGrace = 15 * time.Second
+	// newCredentialsTimeout is how long to wait for a new admin.kubeconfig after the server has rejected the previous one.
+	newCredentialsTimeout = 15 * time.Second
 	// noKeyID is a key ID that passes validation in a CertificateAuthority spec but matches no key.
 	noKeyID = "0000000000000000"
 )
@@ -30,7 +30,7 @@ const (
 // etcd restore. A rotation request that names outdated keys would wrongly appear to be complete.
 func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
 	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
-		// Toggle a key ID that matches no key. That increments metadata.generation and has no other effect.
+		// Add or remove the dummy ID noKeyID. This change increments metadata.generation and has no other effect.
 		if ids := &authority.Spec.RetireKeyIDs; slices.Contains(*ids, noKeyID) {
 			*ids = slices.DeleteFunc(*ids, func(id string) bool { return id == noKeyID })
 		} else {
@@ -62,17 +62,18 @@ func (a *Authorities) update(ctx context.Context, name string, change func(*pkiv
 	return authority, err
 }
 
-// await is like poll, but its error tells the user that the change to the spec stays in effect.
-func (a *Authorities) await(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, done func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
-	authority, err := a.poll(ctx, authority, goal, done)
+// await is like poll, but on failure it tells the user that the spec change remains in effect.
+func (a *Authorities) await(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, isDone func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
+	authority, err := a.poll(ctx, authority, goal, isDone)
 	if err != nil {
 		return nil, fmt.Errorf(`%w; the request stays in effect, so check its result with "pinnace ca list"`, err)
 	}
 	return authority, nil
 }
 
-// poll waits until the server has acted on an updated CA. It keeps waiting after an error, because the server retries.
-func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, done func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
+// poll waits until the server has observed the CA's latest spec and isDone returns true. It keeps waiting if the CA's status
+// reports an error, because the server retries.
+func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, isDone func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
 	name, generation := authority.Name, authority.Generation
 	var reported string
 	start := time.Now()
@@ -85,7 +86,7 @@ func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.Certifica
 		switch {
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("%w while waiting for the server to %s", context.Cause(ctx), goal)
-		case isRejected(err) && (a.Reconnect == nil || time.Since(accepted) > loginGrace):
+		case isRejected(err) && (a.Reconnect == nil || time.Since(accepted) > newCredentialsTimeout):
 			return nil, fmt.Errorf("the server no longer accepts your credentials, or has a new root (%w); "+
 				"a standalone server writes a new admin.kubeconfig to its data directory", err)
 		case isRejected(err):
@@ -96,7 +97,7 @@ func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.Certifica
 			}
 		case err != nil:
 			status += ": " + err.Error()
-		case authority.Status.ObservedGeneration >= generation && done(authority):
+		case authority.Status.ObservedGeneration >= generation && isDone(authority):
 			return authority, nil
 		case authority.Status.Message != "":
 			status += ": " + authority.Status.Message
@@ -112,8 +113,8 @@ func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.Certifica
 	}
 }
 
-// isRejected reports whether the client and the server no longer trust each other. Forbidden counts too: a TLS client sends no
-// certificate if the server does not accept its CA, so the request is anonymous.
+// isRejected reports whether err means that the client or the server no longer trusts the other side. This includes Forbidden
+// errors: if the server does not accept the CA of a client certificate, the client omits the certificate and becomes anonymous.
 func isRejected(err error) bool {
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	return untrusted || apierrors.IsUnauthorized(err) || apierrors.IsForbidden(err)

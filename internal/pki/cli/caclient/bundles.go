@@ -27,11 +27,13 @@ type Bundles struct {
 	// roots maps a signer name, or a domain wildcard such as "example.com/*", to its roots.
 	roots           map[string][]*x509.Certificate
 	resourceVersion string
-	// forbidden is set if the user may not list bundles. By default, only service accounts may list a cluster's native bundles.
+	// forbidden is the error from listing bundles if the user lacks permission. By default, a cluster allows only service accounts
+	// to list the bundles in certificates.k8s.io.
 	forbidden error
 }
 
-// Bundles reads the group's ClusterTrustBundles. There are none if the server lacks that kind, or the user may not read it.
+// Bundles reads the group's ClusterTrustBundles. The result is empty if the server does not serve that kind, or if the user may
+// not list it.
 func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	list, err := g.clientset.CertificatesV1().ClusterTrustBundles().List(ctx, metav1.ListOptions{})
 	if apierrors.IsNotFound(err) {
@@ -47,12 +49,13 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	for _, bundle := range list.Items {
 		signer := bundle.Spec.SignerName
 		if signer == "" {
-			continue // ignore bundles without a signer: anyone who may create bundles can write them
+			continue // a bundle without a signer is not trusted, because anyone who may create bundles can write one
 		}
 		if domain, ok := strings.CutSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath); ok {
 			signer = domain + "/*"
 		}
-		// Parse as leniently as the server validates, so that one unusual bundle does not break the commands for all signers.
+		// Use a parser that is as lenient as the server's validation. Otherwise one unusual bundle would break the commands for all
+		// signers.
 		roots, err := cert.ParseCertsPEM([]byte(bundle.Spec.TrustBundle))
 		if err != nil {
 			return Bundles{}, fmt.Errorf("ClusterTrustBundle %s: %w", bundle.Name, err)
@@ -76,7 +79,7 @@ func (g *Group) AwaitBundle(ctx context.Context, signer string) (Bundles, error)
 	}
 }
 
-// WatchBundles watches for changes since bundles was read. It returns nil if the bundles could not be listed.
+// WatchBundles watches for changes that happened after the given bundles were read. It returns nil if listing them had failed.
 func (g *Group) WatchBundles(ctx context.Context, bundles Bundles) (watch.Interface, error) {
 	if bundles.resourceVersion == "" {
 		return nil, nil
@@ -111,7 +114,7 @@ func (b Bundles) Missing(signer string) error {
 	return fmt.Errorf("no trust bundle is published for signer %s; these signers have one: %s", signer, strings.Join(b.Signers(), ", "))
 }
 
-// RootOf returns the root that signed a certificate of a chain, or nil. It ignores validity periods.
+// RootOf returns the root that signed any certificate in chain, or nil if there is none. It ignores validity periods.
 func RootOf(chain, roots []*x509.Certificate) *x509.Certificate {
 	for _, certificate := range chain {
 		for _, root := range roots {

@@ -39,21 +39,21 @@ type Client struct {
 	// InCluster reports whether the server is a kube-apiserver.
 	InCluster bool
 
-	// groups are the groups that serve CSRs, or only the one that --api-group names.
+	// groups are the API groups that serve CSRs. If --api-group is set, the list contains only that group.
 	groups []*Group
 	report Reporter
 }
 
-// New discovers a server's API groups. If the only argument is not empty, it names the single group to use for CSRs.
-func New(ctx context.Context, config *rest.Config, only string, report Reporter) (*Client, error) {
+// New discovers a server's API groups. If csrGroup is not empty, the client uses only that group for CSRs.
+func New(ctx context.Context, config *rest.Config, csrGroup string, report Reporter) (*Client, error) {
 	config = rest.CopyConfig(config)
 	config.WarningHandler = warningReporter(report)
 	api, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
 		return nil, err
 	}
-	// Unlike aggregated discovery, this list includes the groups of an unavailable extension server. If such a group were missed, its
-	// requests would go to certificates.k8s.io instead.
+	// Read the plain group list, because aggregated discovery omits the groups of an unavailable extension server. If the client
+	// missed such a group, it would send that group's requests to certificates.k8s.io.
 	var list metav1.APIGroupList
 	if err := api.RESTClient().Get().AbsPath("/apis").Do(ctx).Into(&list); err != nil {
 		if apierrors.IsUnauthorized(err) {
@@ -71,12 +71,12 @@ func New(ctx context.Context, config *rest.Config, only string, report Reporter)
 	if len(names) == 0 {
 		return nil, fmt.Errorf("%s does not serve CertificateSigningRequests", config.Host)
 	}
-	if only != "" && !slices.Contains(names, only) {
-		return nil, fmt.Errorf("--api-group must be a group that serves CSRs (%s), not %q", strings.Join(names, ", "), only)
+	if csrGroup != "" && !slices.Contains(names, csrGroup) {
+		return nil, fmt.Errorf("--api-group must be a group that serves CSRs (%s), not %q", strings.Join(names, ", "), csrGroup)
 	}
 	client := &Client{Config: config, InCluster: slices.Contains(served, "apiregistration.k8s.io"), report: report}
 	for _, name := range names {
-		if only != "" && name != only {
+		if csrGroup != "" && name != csrGroup {
 			continue
 		}
 		group, err := newGroup(config, name, pkiGroupOf(name, served), report)
@@ -106,7 +106,8 @@ func pkiGroupOf(csrGroup string, served []string) string {
 	name := pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
 	if csrGroup == certificatesv1.GroupName {
 		name = pkiv1alpha1.GroupName
-		// With the suffix pinnace.dev, the PKI group keeps its name but belongs to the renamed CSR group.
+		// If the groups were renamed with the suffix pinnace.dev, the PKI group's name is unchanged. That PKI group then belongs to
+		// the renamed CSR group, not to certificates.k8s.io.
 		if slices.Contains(served, csrPrefix+strings.TrimPrefix(name, pkiPrefix)) {
 			return ""
 		}
@@ -132,7 +133,7 @@ func (c *Client) GroupFor(signer string) (*Group, error) {
 	return onlyGroup(own, "several Pinnace installations serve CSRs")
 }
 
-// PKI returns the client for records, revocations and CAs.
+// PKI returns the client for IssuedCertificates, CertificateRevocations and CertificateAuthorities.
 func (c *Client) PKI() (pkiclient.Interface, error) {
 	candidates := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.pki == nil })
 	if len(candidates) == 0 {

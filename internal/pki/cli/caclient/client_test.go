@@ -20,7 +20,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// fakeServer serves discovery for groups. certificates.down.test is unavailable, and certificates.other.test has no CSRs.
+// fakeServer serves discovery for the given API groups. The group certificates.down.test is unavailable, and the group
+// certificates.other.test has no CSRs.
 func fakeServer(t *testing.T, groups string, others http.HandlerFunc) *rest.Config {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -95,7 +96,7 @@ func TestFindCSRDoesNotGuessWhileAGroupIsDown(t *testing.T) {
 	client, err := New(t.Context(), config, "", t.Logf)
 	require.NoError(t, err)
 	if _, _, err := client.FindCSR(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "in certificates.down.test") {
-		t.Errorf("error is %v", err)
+		t.Errorf("got error %v, want one that names certificates.down.test", err)
 	}
 }
 
@@ -158,6 +159,6 @@ func TestForbiddenBundlesAreMissing(t *testing.T) {
 	require.NoError(t, err)
 	bundles, err := client.groups[0].Bundles(t.Context())
 	if err != nil || !strings.Contains(bundles.Missing("example.com/a").Error(), "cannot be read") {
-		t.Errorf("got %+v, %v", bundles, err)
+		t.Errorf("got %+v, %v; want no error, and bundles that are reported as unreadable", bundles, err)
 	}
 }

@@ -62,7 +62,7 @@ func (c *Connection) Connect(ctx context.Context, report Reporter) (*Client, err
 	return client, nil
 }
 
-// load reads the files that kubectl would use, or else the fallback. It also returns the name of the cluster.
+// load reads the kubeconfig files that kubectl would use, or c.Fallback if there are none. It also returns the cluster name.
 func (c *Connection) load(report Reporter) (*rest.Config, string, error) {
 	// Report warnings only once, because "certificate renew --watch" reconnects many times.
 	if c.loaded {
@@ -101,8 +101,8 @@ func (c *Connection) load(report Reporter) (*rest.Config, string, error) {
 	return nil, "", errors.New("none found: set --kubeconfig or $KUBECONFIG, or start a standalone server")
 }
 
-// mayFallBack reports whether the local admin.kubeconfig may be used. It may not if the user has named a kubeconfig, a server or an
-// identity: a typo must not cause a request as the administrator, or send those credentials to another server.
+// mayFallBack reports whether the local admin.kubeconfig may be used. It returns false if the user has specified a kubeconfig, a
+// server or an identity. Otherwise a typo could send a request as the administrator, or leak those credentials to another server.
 func (c *Connection) mayFallBack() bool {
 	user := c.overrides.AuthInfo
 	named := os.Getenv(clientcmd.RecommendedConfigPathEnvVar) + c.overrides.ClusterInfo.Server + user.Token + user.ClientCertificate

@@ -24,7 +24,7 @@ type KeyCRL struct {
 	// KeyID is the key's ID in the CA's status. If the user may not read the status, it is a digest of the CRL's issuer.
 	KeyID string
 	DER   []byte
-	// Root is the subject of the root CA if the key belongs to an intermediate CA, and otherwise empty.
+	// Root is the subject of the root CA. It is empty unless the key belongs to an intermediate CA.
 	Root string
 }
 

@@ -23,7 +23,7 @@ type Group struct {
 	// pki is nil unless Pinnace serves the group.
 	pki     pkiclient.Interface
 	pkiName string
-	// hasPeers is set if the server has other groups with CSRs.
+	// hasPeers is true if the server also serves CSRs in other API groups.
 	hasPeers bool
 	report   Reporter
 }

@@ -21,7 +21,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group, or in certificates.k8s.io, where pod signers' bundles are.
+// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group or in certificates.k8s.io. Pod signers publish to the latter.
 type PublishedBundle struct {
 	// Ref is the bundle's RESOURCE/NAME, for use with kubectl.
 	Ref    string
@@ -66,8 +66,9 @@ func (a Authorities) PublishedBundles(ctx context.Context) (bundles []PublishedB
 	return bundles, nil
 }
 
-// CheckBundles returns an error that names each bundle that still trusts a key the CA has removed, now or earlier. The server cannot
-// update a user's own bundle, or the bundle of a pod signer that has moved to another CA.
+// CheckBundles returns an error that names each bundle that still trusts a removed CA key, including keys from earlier removals.
+// Such bundles exist because the server cannot update a user-created bundle, or the bundle of a pod signer that now uses another
+// CA.
 func (r Removal) CheckBundles(bundles []PublishedBundle) error {
 	removed := r.RemovedIDs()
 	var errs []error

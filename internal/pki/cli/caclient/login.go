@@ -21,8 +21,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// ServerRoots returns the current roots of a standalone server's own CA. It returns none if that CA did not issue the
-// certificate that the server presents, or if the user may not read them.
+// ServerRoots returns the current root certificates of a standalone server's own CA. The result is empty if that CA did not issue
+// the serving certificate, or if the user may not read the roots.
 func (c *Client) ServerRoots(ctx context.Context) ([]*x509.Certificate, error) {
 	if c.InCluster {
 		return nil, nil

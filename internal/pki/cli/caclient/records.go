@@ -33,11 +33,11 @@ type Filter struct {
 	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.
 	Name  string
 	State pkiv1alpha1.CertificateState
-	// Since selects certificates that were issued at most this long ago.
+	// Since is the maximum time since a certificate was issued.
 	Since time.Duration
-	// ExpiresWithin selects unexpired certificates that have at most this long left.
+	// ExpiresWithin is the maximum remaining lifetime of a certificate. Expired certificates do not match.
 	ExpiresWithin time.Duration
-	// Issuers are the subjects of the server's CA keys. If there are none, no certificate counts as StateRetired.
+	// Issuers are the subjects of the server's CA keys. If the list is empty, no certificate is reported as StateRetired.
 	Issuers []string
 }
 
@@ -85,7 +85,8 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 
 var internationalLabel = regexp.MustCompile(`xn--[a-z0-9-]+|[\pL\pM]*[^\x00-\x7f][\pL\pM]*`)
 
-// comparableName returns text in lowercase, with international labels in normalized Unicode and an address in canonical form.
+// comparableName normalizes a name for comparison. It lowercases the name, converts internationalized DNS labels to normalized
+// Unicode, and puts IP addresses in canonical form.
 func comparableName(text string) string {
 	if address, err := netip.ParseAddr(text); err == nil {
 		return address.Unmap().String()
@@ -98,7 +99,7 @@ func comparableName(text string) string {
 	})
 }
 
-// EachRecord calls visit for the matching records in the order of their names. It holds one page in memory.
+// EachRecord calls visit for each matching IssuedCertificate, in name order. It keeps only one page of results in memory.
 func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, visit func(*pkiv1alpha1.IssuedCertificate) error) error {
 	records := certrecords.Client{API: pki.IssuedCertificates()}
 	for record, err := range records.Scan(ctx, fields.Everything()) {
@@ -112,10 +113,10 @@ func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now
 	return nil
 }
 
-// ErrNoRecord means that a certificate has no record that the user may read.
+// ErrNoRecord means that a certificate has no IssuedCertificate object that the user may read.
 var ErrNoRecord = errors.New("the certificate has no record that you may read")
 
-// Record returns the record of a certificate.
+// Record returns the IssuedCertificate object for a certificate.
 func (g *Group) Record(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
 	if g.pki == nil {
 		return nil, ErrNoRecord

@@ -24,7 +24,8 @@ func (g *Group) MayListRecords(ctx context.Context) bool {
 	return err == nil
 }
 
-// IssuedFor scans the IssuedCertificates and returns the certificate that signer issued for the CSR with the given UID, or nil.
+// IssuedFor returns the certificate that the given signer issued for the CSR with the given UID, or nil if there is none. It
+// scans the IssuedCertificates to find it.
 func (g *Group) IssuedFor(ctx context.Context, signer string, uid types.UID) (*x509.Certificate, error) {
 	if g.pki == nil {
 		return nil, nil

@@ -19,10 +19,11 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// Renewal identifies the valid certificate that has replaced another.
+// Renewal identifies a valid certificate that has replaced an older certificate.
 type Renewal struct {
 	SerialNumber string `json:"serialNumber"`
-	// NewKey is true if the renewal has a different key. The match is then a guess: another host may hold that certificate.
+	// NewKey is true if the new certificate has a different key. In that case it is only a likely renewal, because it could belong
+	// to another host.
 	NewKey bool `json:"newKey,omitempty"`
 }
 
@@ -42,7 +43,6 @@ func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now t
 	return renewals, err
 }
 
-// issuance is the part of a record that is needed to find its renewal.
 type issuance struct {
 	name, serial, key, requester, request string
 	issued, notAfter                      time.Time
@@ -64,9 +64,9 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 	return i
 }
 
-// addRenewals links each certificate to its renewal, among certificates with the same signer and names. Several hosts
-// can hold such certificates, so each certificate counts as the renewal of at most one other. Otherwise one host's
-// renewal would hide another host's expiry.
+// addRenewals links each certificate to the certificate that renewed it. All the certificates have the same signer and names, but
+// they may belong to different hosts. Each one therefore renews at most one other, so that one host's renewal cannot hide another
+// host's expiry.
 func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	slices.SortFunc(issued, func(a, b issuance) int {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
@@ -103,13 +103,14 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	}
 }
 
-// maxHolders is how many earlier certificates are searched to find the one that a certificate with a new key renews.
+// maxHolders limits the search for the predecessor of a certificate that has a new key. It is a number of earlier certificates.
 const maxHolders = 1000
 
 // renewalSuffix matches the suffix that "certificate renew" appends to its NAME argument to form the CSR name.
 var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
 
-// mayReplace reports whether i, which has a new key, looks like a renewal of previous rather than another host's certificate.
+// mayReplace reports whether i looks like a renewal of the previous certificate with a new key. Otherwise i probably belongs to
+// another host.
 func (i issuance) mayReplace(previous issuance) bool {
 	if i.requester != previous.requester {
 		return false

@@ -35,7 +35,7 @@ func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.Certi
 	return revocation, false, nil
 }
 
-// explainInvalid reports a validation error without the kind and field path, which the user of the command never typed.
+// explainInvalid rewrites a validation error for command-line users. It omits the kind and the field path, which they never see.
 func explainInvalid(spec pkiv1alpha1.CertificateRevocationSpec, cause metav1.StatusCause) error {
 	reason := strings.TrimPrefix(strings.TrimPrefix(cause.Message, "Invalid value: "), `"`+spec.SerialNumber+`": `)
 	if cause.Type == metav1.CauseTypeFieldValueNotFound && cause.Field == "spec.authority" {

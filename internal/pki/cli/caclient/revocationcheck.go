@@ -63,7 +63,7 @@ func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certif
 	case noRevocation:
 		return nil
 	}
-	// The IssuedCertificate is updated only after the revocation is stored, so it can be stale. Check the CRL too.
+	// An IssuedCertificate can be stale, because it is updated only after the revocation is stored. Check the CRL too.
 	if err := g.checkCRL(ctx, chain); !errors.Is(err, ErrRevocationUnknown) {
 		return err
 	}
@@ -74,8 +74,8 @@ func checkFailed(err error) error {
 	return fmt.Errorf("cannot check whether the certificate is revoked: %w", err)
 }
 
-// checkCRL looks up the certificate in its issuer's CRL. It does not verify the CRL's signature, because the CRL comes from the
-// server over TLS and can at worst stop a renewal.
+// checkCRL looks up the certificate in its issuer's CRL. It does not verify the CRL's signature: the CRL comes from the server
+// over TLS, and a forged CRL could do no more than stop a renewal.
 func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 	authorities := Authorities{pki: g.pki}
 	list, err := authorities.List(ctx)
@@ -97,7 +97,7 @@ func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 		switch {
 		case crl != nil:
 			return findInCRL(crl, chain[0])
-		case apierrors.IsBadRequest(err): // a CA that may not sign CRLs must not block renewal
+		case apierrors.IsBadRequest(err): // the CA is not allowed to sign CRLs, which must not block renewal
 			unknown = fmt.Errorf("%w: %w", ErrRevocationUnknown, err)
 		case err != nil:
 			failure = checkFailed(fmt.Errorf("reading the CRL of CA %s: %w", authority.Name, err))

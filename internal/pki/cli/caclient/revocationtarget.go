@@ -21,14 +21,13 @@ import (
 var (
 	// serialSyntax matches serial numbers as tools print them. "openssl x509 -text" prints long numbers with colons and short ones
 	// as "4096 (0x1000)". Windows separates the bytes with spaces, and Vault with hyphens.
-	serialSyntax = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
-	// kubeconfigSyntax matches the key "users" in YAML or JSON.
+	serialSyntax     = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
 	kubeconfigSyntax = regexp.MustCompile(`(?m)^\s*users\s*:|"users"\s*:`)
 )
 
 // ParseSerial returns the canonical form of a hexadecimal serial number.
 func ParseSerial(text string) (string, bool) {
-	// The certificate dialog of Windows puts an invisible left-to-right mark before the number.
+	// The Windows certificate dialog puts an invisible left-to-right mark before the number.
 	match := serialSyntax.FindStringSubmatch(strings.ToLower(strings.Trim(text, " \t\r\n\u200e")))
 	if match == nil {
 		return "", false
@@ -40,7 +39,8 @@ func ParseSerial(text string) (string, bool) {
 	return certid.Serial(number), true
 }
 
-// RevocationTarget identifies the certificate that an argument names: a certificate file, a kubeconfig or a serial number.
+// RevocationTarget returns the revocation spec for a command-line argument. The argument is a certificate file, a kubeconfig file
+// or a serial number.
 func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, error) {
 	var spec pkiv1alpha1.CertificateRevocationSpec
 	serial, isSerial := ParseSerial(argument)
@@ -69,7 +69,7 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 	if err != nil {
 		return spec, fmt.Errorf("%s: %w", argument, err)
 	}
-	// Only the certificates are sent, never a private key in the same file.
+	// Send only the certificates, because the file may also contain a private key.
 	spec.Certificate = string(userfile.EncodeCertificates(certificates...))
 	return spec, nil
 }

@@ -16,7 +16,8 @@ import (
 )
 
 // Rotate requests a new CA key and waits until its root certificate is published. If a key is already pending, Rotate only
-// updates the time at which that key starts signing. A nil publishFor uses the server's default, or keeps the pending key's time.
+// updates the time at which that key starts signing. If publishFor is nil, a new key gets the server's default delay, and a
+// pending key keeps its start time.
 func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav1.Duration) (*pkiv1alpha1.CertificateAuthority, error) {
 	if _, err := a.Refresh(ctx, name); err != nil {
 		return nil, err
@@ -67,7 +68,7 @@ func (r Removal) RemovedIDs() (ids []string) {
 	return ids
 }
 
-// Retire distrusts the keys that no longer sign, and waits until no replica trusts them.
+// Retire removes the CA keys that are no longer used for signing, and waits until no replica trusts them.
 func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal, err error) {
 	if _, err := a.Refresh(ctx, name); err != nil {
 		return Removal{}, err
@@ -88,7 +89,7 @@ func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal,
 }
 
 // Replace asks the server to discard all keys of the given generated CAs. The CA objects must come from Refresh, so that their
-// key lists are current. Every key that remains after AwaitRemoval is then newly generated.
+// key lists are current. This guarantees that only newly generated keys remain after AwaitRemoval.
 func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.CertificateAuthority) (removals []Removal, _ error) {
 	withOwn := slices.ContainsFunc(authorities, func(authority *pkiv1alpha1.CertificateAuthority) bool { return authority.Name == signers.OwnAuthority })
 	requests := map[string][]string{}
@@ -116,7 +117,7 @@ func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.Ce
 	return removals, nil
 }
 
-// AwaitRemoval waits until no replica trusts the removed keys, and returns the removal with the CA's new status.
+// AwaitRemoval waits until no replica trusts the removed keys. It returns a Removal that has the CA's new status.
 func (a *Authorities) AwaitRemoval(ctx context.Context, removal Removal) (_ Removal, err error) {
 	ids, goal := removal.RemovedIDs(), fmt.Sprintf("remove the previous keys of CA %s from all trust bundles and replicas", removal.Name)
 	removal.CertificateAuthority, err = a.await(ctx, removal.CertificateAuthority, goal, func(authority *pkiv1alpha1.CertificateAuthority) bool {

@@ -67,7 +67,7 @@ func TestKeyChanges(t *testing.T) {
 	ca, err := a.Rotate(t.Context(), "web", nil)
 	check("Rotate", ca, err, "current Active", "new Pending")
 	if _, err := a.Retire(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "still signs") {
-		t.Errorf("Retire before the switch returned %v", err)
+		t.Errorf("Retire returned %v, want an error that the old key still signs", err)
 	}
 
 	a = fakeAuthority(t, true)
@@ -79,6 +79,6 @@ func TestKeyChanges(t *testing.T) {
 	check("Replace", removal.CertificateAuthority, err, "new Active")
 
 	if _, err := fakeAuthority(t, false).Rotate(t.Context(), "web", nil); err == nil || !strings.Contains(err.Error(), "comes from files") {
-		t.Errorf("Rotate of a user-provided CA returned %v", err)
+		t.Errorf("Rotate returned %v, want an error that the CA comes from files", err)
 	}
 }

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// firstPoll is the initial polling interval. Progress is not printed until it has passed, so fast issuance prints nothing.
+	// firstPoll is the initial polling interval. No progress is printed during this interval, so a fast operation prints nothing.
 	firstPoll = time.Second
 	maxPoll   = 30 * time.Second
 )
@@ -58,8 +58,8 @@ func Refusal(csr *certificatesv1.CertificateSigningRequest) *RefusedError {
 	return nil
 }
 
-// Wait returns the PEM certificate of a CSR once it is issued. It keeps waiting across server restarts. program is the name of this
-// binary, for the message that says how to approve the CSR.
+// Wait returns the PEM certificate of a CSR once it is issued. It keeps waiting across server restarts. The program argument is
+// the name of this binary, which appears in the instructions for approving the CSR.
 func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, program string) ([]byte, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -27,7 +27,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
-// signer returns a signer name that is unique to this run.
 func (s *script) signer() string { return "example.com/" + s.namespace }
 
 func subject() pkix.Name {
@@ -53,10 +52,9 @@ func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequ
 	}, nil
 }
 
-// testCA is a throwaway CA. signed counts the certificates that it has issued.
 type testCA struct {
 	certgen.CA
-	signed int64
+	issuedCount int64
 }
 
 func newTestCA() (*testCA, error) {
@@ -68,8 +66,8 @@ func newTestCA() (*testCA, error) {
 	return &testCA{CA: ca}, err
 }
 
-// sign issues a certificate that is backdated by age and valid for remaining. Backdating makes the client rotate it.
-func (a *testCA) sign(request []byte, age, remaining time.Duration) ([]byte, error) {
+// sign issues a certificate that became valid age ago and expires after timeLeft. An old certificate makes the client rotate it.
+func (ca *testCA) sign(request []byte, age, timeLeft time.Duration) ([]byte, error) {
 	block, _ := pem.Decode(request)
 	if block == nil {
 		return nil, errors.New("the request is not PEM")
@@ -78,19 +76,19 @@ func (a *testCA) sign(request []byte, age, remaining time.Duration) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	a.signed++
-	template := &x509.Certificate{SerialNumber: big.NewInt(a.signed), Subject: parsed.Subject, DNSNames: parsed.DNSNames,
-		NotBefore: time.Now().Add(-age), NotAfter: time.Now().Add(remaining),
+	ca.issuedCount++
+	template := &x509.Certificate{SerialNumber: big.NewInt(ca.issuedCount), Subject: parsed.Subject, DNSNames: parsed.DNSNames,
+		NotBefore: time.Now().Add(-age), NotAfter: time.Now().Add(timeLeft),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
-	issued, err := a.Sign(template, parsed.PublicKey)
+	issued, err := ca.Sign(template, parsed.PublicKey)
 	if err != nil {
 		return nil, err
 	}
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issued.Raw}), nil
 }
 
-// certificateManager runs client-go's certificate manager. It issues one certificate that is about to expire, and then
-// the replacement that the manager requests.
+// certificateManager runs client-go's certificate manager. The script first issues a certificate that is about to expire. It then
+// issues the replacement that the manager requests.
 func (s *script) certificateManager(ctx context.Context) (err error) {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
@@ -132,7 +130,7 @@ func (s *script) certificateManager(ctx context.Context) (err error) {
 	if err := s.issueForManager(ctx, client, ca, 0); err != nil {
 		return err
 	}
-	current, err := awaitSerial(ctx, manager, ca.signed)
+	current, err := awaitSerial(ctx, manager, ca.issuedCount)
 	if err != nil {
 		return err
 	}

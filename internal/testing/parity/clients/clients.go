@@ -23,7 +23,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// waitTimeout bounds each wait for a watch event.
 const waitTimeout = 20 * time.Second
 
 type script struct {
@@ -54,10 +53,10 @@ func Run(ctx context.Context, config *rest.Config, namespace string) (transcript
 		{"discovery", s.discovery},
 		{"typed clients with JSON", func(ctx context.Context) error { return s.typed(ctx, runtime.ContentTypeJSON) }},
 		{"typed clients with protobuf", func(ctx context.Context) error { return s.typed(ctx, runtime.ContentTypeProtobuf) }},
-		{"retries on conflict", s.retries},
+		{"retries on conflict", s.conflictRetries},
 		{"informers of DaemonSets", s.daemonSetInformer},
 		{"informers of CertificateSigningRequests", s.requestInformer},
-		{"pages and waits", s.pages},
+		{"pages and waits", s.paginatedLists},
 		{"the dynamic client", s.dynamic},
 		{"the metadata client", s.metadata},
 		{"the certificate manager", s.certificateManager},
@@ -74,7 +73,6 @@ func (s *script) logf(format string, args ...any) {
 	s.out.WriteString(s.masked(fmt.Sprintf(format, args...)) + "\n")
 }
 
-// logResult appends the result of an API call to the transcript: an object, a list or an error.
 func (s *script) logResult(what string, object any, err error) {
 	if err != nil {
 		s.logf("%s: %s", what, describe(err))
@@ -98,7 +96,6 @@ func (s *script) logResult(what string, object any, err error) {
 	s.logf("%s:\n  %s", what, strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", "\n  "))
 }
 
-// describe formats an error with its API status and causes.
 func describe(err error) string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) {
@@ -120,7 +117,7 @@ var (
 	fingerprintForm = regexp.MustCompile(`X509SHA256=[0-9a-f]{64}`)
 )
 
-// masked replaces values that legitimately differ between servers.
+// The masked method replaces the values that legitimately differ between servers.
 func (s *script) masked(text string) string {
 	text = strings.ReplaceAll(text, s.namespace, "<namespace>")
 	text = timeForm.ReplaceAllString(text, "<time>")
@@ -134,8 +131,8 @@ func (s *script) masked(text string) string {
 	})
 }
 
-// normalize masks the CSR, certificate, continue token and generated name in an object or list. It also sorts
-// managedFields without using timestamps, because two writes may or may not fall within the same second.
+// normalize masks the CSR, certificate, continue token and generated name in an object or list. It also sorts managedFields,
+// ignoring their timestamps, because two writes fall within the same second in some runs but not in others.
 func normalize(object map[string]any) {
 	items, _ := object["items"].([]any)
 	for _, item := range items {
@@ -165,7 +162,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// watchRecorder records whether informers list, watch, or watch with initial events.
+// watchRecorder records the types of request that informers send: list, watch, or watch with initial events.
 type watchRecorder struct {
 	mu   sync.Mutex
 	seen map[string]bool
@@ -191,7 +188,6 @@ func (w *watchRecorder) note(r *http.Request) {
 	w.seen[how] = true
 }
 
-// reset returns the recorded request types and clears them.
 func (w *watchRecorder) reset() map[string]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

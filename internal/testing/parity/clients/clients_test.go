@@ -37,7 +37,7 @@ func play(t *testing.T, config *rest.Config, namespace string) string {
 	return transcript
 }
 
-// startPinnace starts a server without controllers, to match kube-apiserver. Their writes would race with the script's writes.
+// startPinnace starts a server without controllers, like kube-apiserver. Writes by controllers would race with the script.
 func startPinnace(t *testing.T) *rest.Config {
 	t.Helper()
 	environment := &envtest.Environment{Args: []string{"--controllers="}}
@@ -98,9 +98,9 @@ func TestScriptStopsOnUnexpectedError(t *testing.T) {
 	config := startPinnace(t)
 	transcript, err := Run(t.Context(), config, "nowhere")
 	if err == nil || !strings.Contains(err.Error(), "typed clients with JSON: ") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got error %v, want one that names the failed step", err)
 	}
 	if !strings.Contains(transcript, `create: refused: 404 NotFound: namespaces "<namespace>" not found`) {
-		t.Errorf("the transcript is\n%s", transcript)
+		t.Errorf("want a NotFound error for the namespace in the transcript, got:\n%s", transcript)
 	}
 }

@@ -56,7 +56,7 @@ func (s *script) dynamic(ctx context.Context) error {
 		return err
 	}
 	factory.Start(informerCtx.Done())
-	if err := s.initial(ctx, informer, events, 1); err != nil {
+	if err := s.logInitialObjects(ctx, informer, events, 1); err != nil {
 		return err
 	}
 	if err := s.dynamicWrites(ctx, sets, created, events); err != nil {
@@ -132,7 +132,7 @@ func (s *script) metadata(ctx context.Context) error {
 		return err
 	}
 	factory.Start(informerCtx.Done())
-	if err := s.initial(ctx, informer, events, 1); err != nil {
+	if err := s.logInitialObjects(ctx, informer, events, 1); err != nil {
 		return err
 	}
 	object, err := sets.Get(ctx, "m", metav1.GetOptions{})

@@ -35,7 +35,6 @@ type informerEvent struct {
 	version string // the resource version before an update
 }
 
-// collectEvents adds an event handler and returns the events that it receives, in order.
 func collectEvents(informer cache.SharedIndexInformer) (<-chan informerEvent, error) {
 	out := make(chan informerEvent, 100)
 	_, err := informer.AddEventHandler(cache.ResourceEventHandlerDetailedFuncs{
@@ -80,8 +79,7 @@ func (s *script) logNextEvent(ctx context.Context, events <-chan informerEvent, 
 	return nil
 }
 
-// initial waits for the informer to sync and logs its initial objects, sorted by name.
-func (s *script) initial(ctx context.Context, informer cache.SharedIndexInformer, events <-chan informerEvent, count int) error {
+func (s *script) logInitialObjects(ctx context.Context, informer cache.SharedIndexInformer, events <-chan informerEvent, count int) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	if !cache.WaitForCacheSync(ctx.Done(), informer.HasSynced) {
@@ -127,7 +125,7 @@ func (s *script) daemonSetInformer(ctx context.Context) error {
 		return err
 	}
 	factory.Start(ctx.Done())
-	if err := s.initial(ctx, informer.Informer(), events, 2); err != nil {
+	if err := s.logInitialObjects(ctx, informer.Informer(), events, 2); err != nil {
 		return err
 	}
 	if err := s.changeSets(ctx, client, events); err != nil {
@@ -149,7 +147,6 @@ func (s *script) daemonSetInformer(ctx context.Context) error {
 	return s.logNextEvent(ctx, events, "delete all")
 }
 
-// changeSets makes a series of changes and logs the informer event for each.
 func (s *script) changeSets(ctx context.Context, client kubernetes.Interface, events <-chan informerEvent) error {
 	sets := client.AppsV1().DaemonSets(s.namespace)
 	patch := func(body string, subresources ...string) func() error {
@@ -184,7 +181,6 @@ func (s *script) changeSets(ctx context.Context, client kubernetes.Interface, ev
 	return nil
 }
 
-// requestInformer exercises a CSR informer with a field selector for this run's signer.
 func (s *script) requestInformer(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
@@ -213,7 +209,7 @@ func (s *script) requestInformer(ctx context.Context) error {
 		return err
 	}
 	factory.Start(ctx.Done())
-	if err := s.initial(ctx, informer, events, 1); err != nil {
+	if err := s.logInitialObjects(ctx, informer, events, 1); err != nil {
 		return err
 	}
 	request, err := requests.Get(ctx, name, metav1.GetOptions{})
@@ -235,8 +231,7 @@ func (s *script) requestInformer(ctx context.Context) error {
 	return s.logNextEvent(ctx, events, "delete")
 }
 
-// pages exercises paginated lists and a watch that starts from a list's resource version.
-func (s *script) pages(ctx context.Context) error {
+func (s *script) paginatedLists(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
 		return err

@@ -33,7 +33,6 @@ func isServed(resource string) bool {
 	return slices.Contains([]string{"daemonsets", "controllerrevisions", "certificatesigningrequests", "namespaces"}, name)
 }
 
-// discovery finds the served resources, and maps kinds to them.
 func (s *script) discovery(context.Context) error {
 	client, err := discovery.NewDiscoveryClientForConfig(s.config)
 	if err != nil {
@@ -246,8 +245,7 @@ func (s *script) namespaces(ctx context.Context, client kubernetes.Interface) er
 	return nil
 }
 
-// retries has several writers append to one annotation concurrently, retrying on conflict.
-func (s *script) retries(ctx context.Context) error {
+func (s *script) conflictRetries(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
 		return err

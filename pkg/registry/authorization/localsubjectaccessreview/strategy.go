@@ -26,7 +26,7 @@ type Strategy struct {
 	authorizer authorizer.Authorizer
 }
 
-// NewStrategy returns a strategy that checks access with a.
+// NewStrategy returns a strategy that uses the given authorizer.
 func NewStrategy(a authorizer.Authorizer) Strategy { return Strategy{authorizer: a} }
 
 // Validate validates the review.

@@ -59,7 +59,8 @@ func (Strategy) ValidateUpdate(_ context.Context, revocation, old *pkiv1alpha1.C
 	return errs
 }
 
-// validateLifetime forbids owner references and finalizers, so that only Delete controls when a revocation is removed.
+// validateLifetime forbids owner references and finalizers, so that only this package's Delete function controls when a
+// revocation is removed.
 func validateLifetime(revocation *pkiv1alpha1.CertificateRevocation) (errs field.ErrorList) {
 	metadata := field.NewPath("metadata")
 	if len(revocation.OwnerReferences) > 0 {
@@ -91,8 +92,8 @@ func ValidateSpec(spec pkiv1alpha1.CertificateRevocationSpec) field.ErrorList {
 	return errs
 }
 
-// Delete deletes a revocation only if its certificate has expired, regardless of the user. Unsafe deletion of a
-// corrupt object skips this check: it requires a separate authorization verb, and fails if the object is readable.
+// Delete deletes a revocation only if its certificate has expired. This applies to every user. The one exception is the unsafe
+// deletion of a corrupt object, which requires a separate authorization verb and fails if the object is readable.
 func Delete(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, bool, error) {
 	if o := request.Options; o != nil && ptr.Deref(o.IgnoreStoreReadErrorWithClusterBreakingPotential, false) {
 		return genericregistry.NewCorruptObjectDeleter(store).Delete(ctx, request.Name, request.Validate, o)

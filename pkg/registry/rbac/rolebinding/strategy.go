@@ -36,8 +36,8 @@ func (Strategy) ValidateUpdate(_ context.Context, binding, old *rbacv1.RoleBindi
 	return rbac.ValidateRoleBindingUpdate(binding, old)
 }
 
-// DeclarativeValidationConfig allows declarative validation to stop at "roleRef is immutable" while hand-written
-// validation also reports errors inside roleRef. Otherwise k8s.io/apiserver would log a mismatch.
+// DeclarativeValidationConfig stops k8s.io/apiserver from logging an expected mismatch. Declarative validation stops at the error
+// "roleRef is immutable", but hand-written validation also reports errors inside roleRef.
 func (Strategy) DeclarativeValidationConfig() rest.DeclarativeValidationConfig {
 	return rest.DeclarativeValidationConfig{ShortCircuitMismatch: true}
 }
