@@ -14,7 +14,7 @@ import (
 
 const (
 	kubernetesModule = "k8s.io/kubernetes"
-	// unpublished is the version at which k8s.io/kubernetes requires its staging modules.
+	// unpublished is the placeholder version that the go.mod of k8s.io/kubernetes lists for its staging modules.
 	unpublished = "v0.0.0"
 )
 
@@ -75,13 +75,14 @@ func checkInstallable(ours *modfile.File) []problem {
 	return problems
 }
 
-// requires reports whether go.mod lists the module directly. Module graph pruning can hide unlisted modules from importers.
+// requires reports whether go.mod has a require directive for the module. Without one, module graph pruning can hide the module
+// from projects that import Pinnace.
 func requires(file *modfile.File, path string) bool {
 	return slices.ContainsFunc(file.Require, func(r *modfile.Require) bool { return r.Mod.Path == path })
 }
 
-// checkVersion requires a module to be at least at the version that k8s.io/kubernetes requires. A staging module must match
-// exactly.
+// checkVersion checks that a module is no older than the version in the go.mod of k8s.io/kubernetes. For a staging module, the
+// versions must be equal.
 func checkVersion(path, required string, staging bool, used module) []problem {
 	version := used.Version
 	if used.Replace != nil {

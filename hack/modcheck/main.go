@@ -37,7 +37,8 @@ func main() {
 	}
 }
 
-// run prints the problems, fixes those that it can if fix is set, and returns how many remain.
+// run prints the problems in go.mod and returns the number of unfixed ones. If the fix argument is true, it fixes as many as it
+// can.
 func run(fix bool, out io.Writer) (int, error) {
 	modules, err := listModules()
 	if err != nil {
@@ -76,9 +77,8 @@ func run(fix bool, out io.Writer) (int, error) {
 	return len(problems) - len(edits), nil
 }
 
-// listModules returns the modules that the build uses.
 func listModules() (map[string]module, error) {
-	// Without -e, a staging module left at v0.0.0 would fail the listing before it can be reported.
+	// Without -e, "go list" would fail if a staging module is still at v0.0.0, and modcheck could not report that module.
 	cmd := exec.Command("go", "list", "-m", "-e", "-json", "all")
 	var problems strings.Builder
 	cmd.Stderr = &problems

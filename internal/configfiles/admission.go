@@ -23,7 +23,7 @@ func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, erro
 	}
 	var config apiserverv1.AdmissionConfiguration
 	if yaml.UnmarshalStrict(content, &config) != nil {
-		return c.static(path, content) // k8s.io/apiserver reads its legacy format, or reports the error
+		return c.static(path, content) // let k8s.io/apiserver parse the file in the legacy format, or report the error
 	}
 	dir, err := filepath.Abs(filepath.Dir(path))
 	if err != nil {

@@ -3,7 +3,7 @@
 
 package configfiles
 
-// BuiltIn writes content that is compiled into the binary to a private file, and returns its path. name is used in errors.
+// BuiltIn writes compiled-in content to a private file and returns the file's path. The name argument appears in error messages.
 func (c *Copies) BuiltIn(name string, content []byte) (string, error) {
 	file, err := c.create(name)
 	if err != nil {

@@ -24,9 +24,9 @@ type ReloadableCA interface {
 	Reload(ctx context.Context) error
 }
 
-// OwnCA returns the server's own CA as a client CA. If certFile is a chain, only the certificate that matches the key
-// is trusted: trusting its root would let every other CA under that root issue credentials. During a rotation,
-// the CA's other keys are trusted too.
+// OwnCA returns the server's own CA as a client CA. If certFile contains a chain, only the certificate that matches the key is
+// trusted. Trusting the root would let every other CA under that root issue credentials. During a rotation, the CA's other keys
+// are also trusted.
 func OwnCA(ctx context.Context, certFile, keyFile string) (ReloadableCA, error) {
 	return newCAProvider(ctx, "client-ca", func(string) ([]byte, userfile.Warnings, error) {
 		pair, err := userfile.ReadKeyPair(certFile, keyFile)
@@ -42,7 +42,7 @@ func OwnCA(ctx context.Context, certFile, keyFile string) (ReloadableCA, error) 
 	}, certFile)
 }
 
-// ClientCA replaces o.GetClientCAContentProvider. It returns nil if no CA is configured.
+// ClientCA is a replacement for the upstream method o.GetClientCAContentProvider. It returns nil if no CA is configured.
 func ClientCA(ctx context.Context, o genericoptions.ClientCertAuthenticationOptions) (dynamiccertificates.CAContentProvider, error) {
 	if o.CAContentProvider != nil || o.ClientCA == "" {
 		return o.CAContentProvider, nil
@@ -50,7 +50,8 @@ func ClientCA(ctx context.Context, o genericoptions.ClientCertAuthenticationOpti
 	return newCAProvider(ctx, "client-ca-bundle", userfile.ReadBundle, o.ClientCA)
 }
 
-// RequestHeader replaces o.ToAuthenticationRequestHeaderConfig. It returns nil if no CA is configured.
+// RequestHeader is a replacement for the upstream method o.ToAuthenticationRequestHeaderConfig. It returns nil if no CA is
+// configured.
 func RequestHeader(ctx context.Context, o genericoptions.RequestHeaderAuthenticationOptions) (*authenticatorfactory.RequestHeaderConfig, error) {
 	if o.ClientCAFile == "" {
 		return nil, nil

@@ -112,7 +112,7 @@ func TestAdmissionConfigChecksPluginFiles(t *testing.T) {
 	}
 	writeWithBOM(t, plugin, "a: !b")
 	if _, err := copies.AdmissionConfig(t.Context(), path); err == nil || !strings.HasPrefix(err.Error(), "plugins[0].path: line 1: ") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error for line 1 of plugins[0].path", err)
 	}
 }
 

@@ -38,8 +38,8 @@ func (c *Copies) YAML(_ context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// ReloadedYAML returns the path of a normalized copy of a YAML file that k8s.io/apiserver polls. While the original is invalid
-// the copy is empty, so that the reader counts a failed reload in its metrics and keeps its previous configuration.
+// ReloadedYAML returns the path of a normalized copy of a YAML file that k8s.io/apiserver polls. If the original becomes invalid,
+// the copy is emptied. k8s.io/apiserver then records a failed reload in its metrics and keeps its previous configuration.
 func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
 	return c.watched(ctx, func(_ context.Context, file privateFile) error {
 		content, err := userfile.ReadYAML(path)
@@ -74,8 +74,8 @@ func (c *Copies) CABundle(ctx context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// KeyPair returns the path of one file that combines a certificate and its key. That file is updated whenever the
-// originals hold a new matching pair.
+// KeyPair combines a certificate and its key in one file and returns that file's path. The file is updated whenever certFile and
+// keyFile contain a new matching pair.
 func (c *Copies) KeyPair(ctx context.Context, certFile, keyFile string) (string, error) {
 	return c.watched(ctx, func(ctx context.Context, file privateFile) error {
 		pair, err := userfile.ReadKeyPair(certFile, keyFile)
@@ -101,8 +101,8 @@ func (c *Copies) Close() error {
 	return errors.Join(errs...)
 }
 
-// static returns the path of a file that holds content. If the original file already has that content, static returns
-// the original path, so that errors name the user's file.
+// static writes content to a private file and returns that file's path. If the original file already has the same content, it
+// returns the original path instead, so that error messages name the user's file.
 func (c *Copies) static(path string, content []byte) (string, error) {
 	if original, err := userfile.Read(path); err == nil && bytes.Equal(original, content) && !userfile.IsPipe(path) {
 		return path, nil

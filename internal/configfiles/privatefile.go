@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 )
 
-// privateFile is a temporary file that other users cannot read.
 type privateFile interface {
 	path() string
 	// replace sets the content atomically.
@@ -16,7 +15,6 @@ type privateFile interface {
 	remove() error
 }
 
-// tempFile is a privateFile in a directory of its own.
 type tempFile struct{ dir string }
 
 func newTempFile() (privateFile, error) {

@@ -38,7 +38,7 @@ func newMemoryFile() (memoryFile, error) {
 func (f memoryFile) path() string  { return fmt.Sprintf("/proc/self/fd/%d", f.file.Fd()) }
 func (f memoryFile) remove() error { return f.file.Close() }
 
-// replace points the descriptor at a new file, so a reader that has the old one open still reads all of it.
+// replace makes the file descriptor refer to a new file. Readers that already opened the old file can still read all of it.
 func (f memoryFile) replace(content []byte) error {
 	next, err := newMemoryFile()
 	if err != nil {

@@ -18,22 +18,21 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
-// reloader calls load and notifies its listeners whenever one of the watched files changes.
+// reloader runs its load function and notifies its listeners whenever a watched file changes.
 type reloader struct {
 	logger klog.Logger
 	files  []follow.File
 
-	mu        sync.Mutex // serializes load and guards listeners
+	mu        sync.Mutex // serializes calls to the load function and guards the listeners
 	load      func(context.Context) error
 	listeners []dynamiccertificates.Listener
 }
 
 var _ dynamiccertificates.ControllerRunner = (*reloader)(nil)
 
-// init calls load for the first time.
 func (r *reloader) init(ctx context.Context, load func(context.Context) error, paths ...string) error {
 	r.logger, r.load = klog.FromContext(ctx), load
-	// Record each file's content before calling load, so that a change in between triggers a reload.
+	// Record each file's content before the first load, so that a change between the two steps triggers a reload.
 	for _, path := range slices.Compact(paths) {
 		content, err := userfile.Read(path)
 		if err != nil {
@@ -51,7 +50,8 @@ func (r *reloader) reload(ctx context.Context, _ []byte) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err := r.load(ctx); err != nil {
-		// An I/O error, such as a key that is not readable yet, can go away without a change of content.
+		// Retry after an I/O error, such as a key file that is not readable yet. Such errors can clear without the file's content
+		// changing.
 		if _, isIO := errors.AsType[*fs.PathError](err); isIO {
 			return fmt.Errorf("%w: %w", follow.ErrLater, err)
 		}
@@ -63,7 +63,6 @@ func (r *reloader) reload(ctx context.Context, _ []byte) error {
 	return nil
 }
 
-// AddListener implements dynamiccertificates.Notifier.
 func (r *reloader) AddListener(listener dynamiccertificates.Listener) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// ApplyServing replaces o.WithLoopback().ApplyToConfig, and loads the serving and SNI certificates itself.
+// ApplyServing is a replacement for o.WithLoopback().ApplyToConfig that loads the serving and SNI certificates itself.
 func ApplyServing(ctx context.Context, o genericoptions.SecureServingOptions, config *genericapiserver.Config) error {
 	if files := o.ServerCert.CertKey; files != (genericoptions.CertKey{}) {
 		provider, err := newKeyPairProvider(ctx, "serving-cert", files.CertFile, files.KeyFile)
@@ -36,7 +36,7 @@ func ApplyServing(ctx context.Context, o genericoptions.SecureServingOptions, co
 	if err := o.WithLoopback().ApplyToConfig(config); err != nil || config.SecureServing == nil {
 		return err
 	}
-	// The loopback certificate stays first, where it takes precedence.
+	// Append, so that the loopback certificate stays first in the list and takes precedence.
 	config.SecureServing.SNICerts = append(config.SecureServing.SNICerts, sni...)
 	return nil
 }

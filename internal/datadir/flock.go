@@ -14,19 +14,18 @@ import (
 
 const (
 	lockRetryInterval = 20 * time.Millisecond
-	// slowLockThreshold is how long Flock waits before it calls onSlow.
 	slowLockThreshold = time.Second
 )
 
 // ErrLocked means that another process still held a lock when the timeout expired.
 var ErrLocked = errors.New("locked by another process")
 
-// Flock takes an exclusive flock(2) on file. Closing the file or exiting releases it, so a crash leaves no stale lock.
-// It returns ErrLocked after timeout, and an error that wraps the context's cause if ctx is done first. If onSlow is
-// not nil, it is called once when the wait exceeds a second.
+// Flock takes an exclusive flock(2) on the file. The lock is released when the file is closed or the process exits, so a crash
+// leaves no stale lock. Flock returns ErrLocked if the timeout expires. If ctx is done first, the error wraps the context's
+// cause. If onSlow is not nil, it is called once when the wait exceeds a second.
 //
-// etcd's fileutil is not a substitute: on Linux it takes OFD locks, which do not conflict with the flocks held by
-// released versions of Pinnace.
+// etcd's fileutil package cannot be used instead. On Linux it takes open file description (OFD) locks, which do not conflict with
+// the flocks that released versions of Pinnace hold.
 func Flock(ctx context.Context, file *os.File, timeout time.Duration, onSlow func()) error {
 	for start := time.Now(); ; {
 		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)

@@ -43,7 +43,7 @@ func (e *InUseError) Error() string {
 	return fmt.Sprintf("data directory %s is in use by %s: stop that process, or choose another data directory", e.Dir, holder)
 }
 
-// lockHolder identifies a lock's holder from the lock file and from /proc, which takes precedence.
+// lockHolder identifies the process that holds a lock. It reads both the lock file and /proc, and prefers /proc if they disagree.
 func lockHolder(dir string, file *os.File) *InUseError {
 	held := &InUseError{Dir: dir}
 	if content, err := os.ReadFile(file.Name()); err == nil {
@@ -68,7 +68,7 @@ func lockHolder(dir string, file *os.File) *InUseError {
 	return held
 }
 
-// InUse returns the error for a data directory in which another process holds an flock on the file at path.
+// InUse returns an InUseError for dir. The error identifies the process that holds an flock on the file at path.
 func InUse(dir, path string) *InUseError {
 	pid := flockHolder(path)
 	return &InUseError{Dir: dir, PID: pid, Command: commandLine(pid)}
@@ -88,8 +88,8 @@ func flockHolder(path string) int {
 	return parseLocks(locks, fmt.Sprintf("%02x:%02x:%d", unix.Major(device), unix.Minor(device), stat.Ino))
 }
 
-// parseLocks returns the PID that holds an flock on file, given as "major:minor:inode", in the content of /proc/locks.
-// Each line looks like "1: FLOCK ADVISORY WRITE 4711 fe:00:1234 0 EOF"; see proc(5).
+// parseLocks searches the content of /proc/locks for an flock on the given file, and returns the holder's PID. The file is
+// identified as "major:minor:inode". Each line looks like "1: FLOCK ADVISORY WRITE 4711 fe:00:1234 0 EOF"; see proc(5).
 func parseLocks(locks []byte, file string) int {
 	scanner := bufio.NewScanner(bytes.NewReader(locks))
 	for scanner.Scan() {
@@ -107,7 +107,6 @@ func parseLocks(locks []byte, file string) int {
 	return 0
 }
 
-// commandLine returns a process's command line, or "" if unknown.
 func commandLine(pid int) string {
 	if pid <= 0 {
 		return ""

@@ -39,11 +39,11 @@ func TestParseLocks(t *testing.T) {
 func TestUnknownHolder(t *testing.T) {
 	t.Parallel()
 	if pid := flockHolder(filepath.Join(t.TempDir(), "missing")); pid != 0 {
-		t.Errorf("flockHolder: %d", pid)
+		t.Errorf("flockHolder = %d, want 0", pid)
 	}
 	for _, pid := range []int{0, -1, 1 << 30} {
 		if got := commandLine(pid); got != "" {
-			t.Errorf("commandLine(%d): %q", pid, got)
+			t.Errorf("commandLine(%d) = %q, want an empty string", pid, got)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func TestLockHolderWithStaleFile(t *testing.T) {
 	// The lock file names a process that has exited, while /proc/locks names this one.
 	require.NoError(t, os.WriteFile(filepath.Join(dir, LockName), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: gone\n"), FileMode))
 	if got := lockHolder(dir, lock.file); got.PID != os.Getpid() || got.Command != strings.Join(os.Args, " ") || !got.Since.IsZero() {
-		t.Errorf("holder: %+v", got)
+		t.Errorf("holder = %+v, want this process", got)
 	}
 	require.NoError(t, lock.Release())
 	// Without an entry in /proc/locks, the file is the only source.
@@ -69,6 +69,6 @@ func TestLockHolderWithStaleFile(t *testing.T) {
 	require.NoError(t, os.WriteFile(file.Name(), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: far away\n"), FileMode))
 	got := lockHolder(dir, file)
 	if got.PID != 1<<30 || got.Command != "far away" || got.Since.Year() != 2026 {
-		t.Errorf("holder: %+v", got)
+		t.Errorf("holder = %+v, want the process that the lock file names", got)
 	}
 }

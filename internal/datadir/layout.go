@@ -16,7 +16,8 @@ import (
 const (
 	EtcdDir = "etcd"
 	PKIDir  = "pki"
-	// AuthoritiesDir, in PKIDir, has a directory for each generated CA of the signers.
+	// AuthoritiesDir is a subdirectory of PKIDir. It contains one directory for each CA that the server generated for its
+	// signers.
 	AuthoritiesDir = "authorities"
 	// RunDir holds the backup socket and other state that needs no backup.
 	RunDir = "run"

@@ -45,7 +45,6 @@ func Acquire(ctx context.Context, dir string, timeout time.Duration) (*Lock, err
 	return lock, nil
 }
 
-// recordHolder writes this process's identity to the lock file, for InUseError.
 func (l *Lock) recordHolder(now time.Time) error {
 	if err := l.file.Truncate(0); err != nil {
 		return err

@@ -15,10 +15,10 @@ import (
 // StagingDir is where a new member directory is built before it is renamed into place.
 func StagingDir(dir string) string { return filepath.Join(dir, "restore.tmp") }
 
-// formerDir holds the old member directory during ReplaceMember.
+// formerDir returns the path to which ReplaceMember moves the old member directory.
 func formerDir(dir string) string { return filepath.Join(dir, "member.former") }
 
-// ReplaceMember replaces the etcd member directory in dir. RecoverMember cleans up after a crash.
+// ReplaceMember replaces the etcd member directory in dir. If the process crashes during the call, use RecoverMember to clean up.
 func ReplaceMember(dir, replacement string) error {
 	if err := os.Rename(etcddatadir.ToMemberDir(dir), formerDir(dir)); err != nil {
 		return err

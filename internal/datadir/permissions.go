@@ -45,9 +45,9 @@ func Prepare(logger klog.Logger, dir string) error {
 	return nil
 }
 
-// PrepareShared creates and checks a directory whose secrets are in private subdirectories. It may be readable by
-// others, or owned by root as a container volume is, but others must not be able to replace its entries. An empty
-// directory owned by the current user is made private.
+// PrepareShared creates a directory and checks its permissions. Use it for a directory that keeps its secrets in private
+// subdirectories. The directory may be readable by other users, and may be owned by root, like a container volume. Other users
+// must not be able to replace its entries. If it is empty and owned by the current user, it is made private.
 func PrepareShared(logger klog.Logger, dir string) error {
 	if err := os.MkdirAll(dir, DirMode); err != nil {
 		return fmt.Errorf("data directory %s cannot be created: %w", dir, StripPath(err))
@@ -76,7 +76,8 @@ func PrepareShared(logger klog.Logger, dir string) error {
 		return fmt.Errorf("data directory %s is world-writable (mode %04o): use a dedicated directory such as %s, or run chmod 700 on it",
 			dir, mode, filepath.Join(dir, "pinnace"))
 	case mode&0o020 != 0 && ok && !inGroup(int(stat.Gid)):
-		// Allow write access only for groups of this process, which is normal with user private groups and fsGroup volumes.
+		// A group-writable directory is accepted only if this process is a member of the group. That is the normal case with user
+		// private groups and fsGroup volumes.
 		return fmt.Errorf("data directory %s is writable by group %d, which this process is not a member of (mode %04o): use a dedicated directory such as %s, or run chmod 700 on it",
 			dir, stat.Gid, mode, filepath.Join(dir, "pinnace"))
 	}

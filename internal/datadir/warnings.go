@@ -15,13 +15,13 @@ import (
 // WALBytes is the usual size of etcd's write-ahead log: two segments, and a preallocated third.
 const WALBytes = 3 * 64_000_000
 
-// wasUsed reports whether a server has run in dataDir. A CA alone is no evidence, because users may provide one.
+// wasUsed reports whether a server has run in dataDir. It ignores the CA, because users may provide one before the first startup.
 func wasUsed(dataDir string) bool {
 	return HasDatabase(dataDir) || Exists(filepath.Join(dataDir, PKIDir, "admin.crt")) || Exists(filepath.Join(dataDir, "admin.kubeconfig"))
 }
 
-// WarnIfCAMissing logs that a used data directory has lost its CA. That is not an error, because removing the files is
-// the way to replace the CA.
+// WarnIfCAMissing logs a warning if a previously used data directory has no CA. This is not an error, because users replace the
+// CA by removing its files.
 func WarnIfCAMissing(logger klog.Logger, dataDir string) {
 	if wasUsed(dataDir) && !HasCA(dataDir) {
 		logger.Error(nil, "WARNING: The CA is missing from the data directory; generating a new one. Existing kubeconfigs and client certificates "+
@@ -29,8 +29,8 @@ func WarnIfCAMissing(logger klog.Logger, dataDir string) {
 	}
 }
 
-// WarnIfCAsUnused logs the CAs in the data directory that the server has not loaded, as after a restore without the
-// signers file.
+// WarnIfCAsUnused logs a warning if the data directory has CAs that the server has not loaded. This happens, for example, if a
+// backup is restored without the signers configuration file.
 func WarnIfCAsUnused(logger klog.Logger, dataDir string, isLoaded func(authority string) bool) {
 	if unused := slices.DeleteFunc(Authorities(dataDir), isLoaded); len(unused) > 0 {
 		logger.Error(nil, "WARNING: The data directory has CAs that are not in use; they sign no certificates and no CRLs. "+
@@ -38,7 +38,7 @@ func WarnIfCAsUnused(logger klog.Logger, dataDir string, isLoaded func(authority
 	}
 }
 
-// WarnIfDatabaseMissing logs that a used data directory has lost its database.
+// WarnIfDatabaseMissing logs a warning if a previously used data directory has no database.
 func WarnIfDatabaseMissing(logger klog.Logger, dataDir string) {
 	if wasUsed(dataDir) && !HasDatabase(dataDir) {
 		logger.Error(nil, "WARNING: The database is missing from the data directory; starting with an empty one. "+
@@ -49,7 +49,7 @@ func WarnIfDatabaseMissing(logger klog.Logger, dataDir string) {
 // WarnIfDiskTooSmall logs a warning if the disk would fill before the database reaches its quota. A full disk makes
 // etcd exit, whereas reaching the quota only rejects writes and is preceded by an alert.
 func WarnIfDiskTooSmall(logger klog.Logger, dataDir string, quota int64, freeBytes func(dir string) (uint64, error)) {
-	dir := filepath.Join(dataDir, EtcdDir) // may be a volume of its own
+	dir := filepath.Join(dataDir, EtcdDir) // this directory may be on a separate volume
 	free, err := freeBytes(dir)
 	if err != nil {
 		if free, err = freeBytes(dataDir); err != nil {

@@ -47,7 +47,8 @@ type Config struct {
 	// ConfigurationFile is the path of an optional AuthenticationConfiguration, which configures JWT issuers and anonymous access. Run
 	// reloads it when it changes.
 	ConfigurationFile string
-	// Anonymous authenticates requests without credentials as system:anonymous. The configuration file takes precedence.
+	// Anonymous, if true, authenticates requests without credentials as system:anonymous. The configuration file overrides this
+	// field.
 	Anonymous bool
 	// Audiences are this server's token audiences. A token that has none of them is rejected.
 	Audiences authenticator.Audiences
@@ -55,7 +56,7 @@ type Config struct {
 	ServerID string
 }
 
-// Authenticator authenticates requests. Close releases it.
+// Authenticator authenticates requests. Call Close when it is no longer needed.
 type Authenticator struct {
 	authenticator.Request
 
@@ -107,7 +108,6 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	return a, nil
 }
 
-// requestAuthenticator chains all configured authenticators in kube-apiserver's order.
 func (c Config) requestAuthenticator(token authenticator.Token, anonymousConfig apiserver.AnonymousAuthConfig) authenticator.Request {
 	var authenticators []authenticator.Request
 	if proxy := c.FrontProxy; proxy != nil {

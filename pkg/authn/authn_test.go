@@ -53,7 +53,6 @@ func newKey(t testing.TB) *ecdsa.PrivateKey {
 	return key
 }
 
-// sign issues a certificate for key from template, signed with parentKey.
 func sign(t testing.TB, template, parent *x509.Certificate, key, parentKey *ecdsa.PrivateKey) *x509.Certificate {
 	t.Helper()
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), parentKey)
@@ -63,8 +62,7 @@ func sign(t testing.TB, template, parent *x509.Certificate, key, parentKey *ecds
 	return certificate
 }
 
-// intermediate returns an intermediate CA signed by this one.
-func (a testCA) intermediate(t testing.TB, life time.Duration) testCA {
+func (c testCA) intermediate(t testing.TB, life time.Duration) testCA {
 	t.Helper()
 	key := newKey(t)
 	template := &x509.Certificate{
@@ -72,11 +70,11 @@ func (a testCA) intermediate(t testing.TB, life time.Duration) testCA {
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
-	return testCA{certificate: sign(t, template, a.certificate, key, a.key), key: key}
+	return testCA{certificate: sign(t, template, c.certificate, key, c.key), key: key}
 }
 
-// issue returns a client certificate that is valid for an hour. change, if set, modifies the template.
-func (a testCA) issue(t testing.TB, subject pkix.Name, change func(*x509.Certificate)) *x509.Certificate {
+// issue returns a client certificate that is valid for an hour. The optional change function modifies the template.
+func (c testCA) issue(t testing.TB, subject pkix.Name, change func(*x509.Certificate)) *x509.Certificate {
 	t.Helper()
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: subject,
@@ -86,24 +84,22 @@ func (a testCA) issue(t testing.TB, subject pkix.Name, change func(*x509.Certifi
 	if change != nil {
 		change(template)
 	}
-	return sign(t, template, a.certificate, newKey(t), a.key)
+	return sign(t, template, c.certificate, newKey(t), c.key)
 }
 
-func (a testCA) provider(t testing.TB) dynamiccertificates.CAContentProvider {
+func (c testCA) provider(t testing.TB) dynamiccertificates.CAContentProvider {
 	t.Helper()
-	bundle := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.certificate.Raw})
+	bundle := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.certificate.Raw})
 	provider, err := dynamiccertificates.NewStaticCAContent("client-ca", bundle)
 	require.NoError(t, err)
 	return provider
 }
 
-// runningAuthenticator is an Authenticator that is watching its files, and its log output.
 type runningAuthenticator struct {
 	*authn.Authenticator
 	log chan string
 }
 
-// newAuthenticator returns an authenticator that watches its files until the test ends.
 func newAuthenticator(t *testing.T, config authn.Config) runningAuthenticator {
 	t.Helper()
 	a, err := authn.New(t.Context(), config)
@@ -119,12 +115,11 @@ func newAuthenticator(t *testing.T, config authn.Config) runningAuthenticator {
 	return f
 }
 
-// awaitLog waits for a log line that contains text.
-func (f runningAuthenticator) awaitLog(t *testing.T, text string) {
+func (a runningAuthenticator) awaitLog(t *testing.T, text string) {
 	t.Helper()
 	for deadline := time.After(require.Timeout); ; {
 		select {
-		case line := <-f.log:
+		case line := <-a.log:
 			if strings.Contains(line, text) {
 				return
 			}
@@ -142,7 +137,8 @@ func TestClientCertificates(t *testing.T) {
 	tests := map[string]struct {
 		certificate *x509.Certificate
 		header      http.Header
-		// name and groups are the expected user. fails, if set, is a substring of the expected error.
+		// The name and groups fields describe the expected user. If the fails field is set, an error that contains it is
+		// expected.
 		name   string
 		groups []string
 		fails  string
@@ -264,16 +260,17 @@ func TestCachedCertificatesAreRechecked(t *testing.T) {
 	direct, indirect, short := ca.issue(t, bob, nil), intermediate.issue(t, bob, nil), ca.issue(t, bob, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(time.Minute) })
 	tests := map[string]struct {
 		presented []*x509.Certificate
-		// Each case sends two requests. The first uses the certificate chain in presented and must succeed. The test then calls
-		// change, and sends the second request with the chain in the "then" field, or with the same chain if that field is nil.
-		change func(*rotatingProvider)
-		then   []*x509.Certificate
-		fails  string // no error when empty
+		// Each case sends two requests. The first presents the initial certificate chain and must succeed. The test then calls
+		// the change function and sends the second request. That request presents secondChain, or the initial chain if
+		// secondChain is nil.
+		change      func(*rotatingProvider)
+		secondChain []*x509.Certificate
+		fails       string // no error when empty
 	}{
 		"nothing changes":                      {presented: []*x509.Certificate{direct}},
 		"nothing changes with an intermediate": {presented: []*x509.Certificate{indirect, intermediate.certificate}},
 		"the intermediate isn't presented": {
-			presented: []*x509.Certificate{indirect, intermediate.certificate}, then: []*x509.Certificate{indirect},
+			presented: []*x509.Certificate{indirect, intermediate.certificate}, secondChain: []*x509.Certificate{indirect},
 			fails: "certificate signed by unknown authority",
 		},
 		"the CA is replaced": {
@@ -282,17 +279,17 @@ func TestCachedCertificatesAreRechecked(t *testing.T) {
 		},
 		"the CA and the certificate are replaced": {
 			presented: []*x509.Certificate{direct}, change: func(p *rotatingProvider) { p.CAContentProvider = other.provider(t) },
-			then: []*x509.Certificate{other.issue(t, bob, nil)},
+			secondChain: []*x509.Certificate{other.issue(t, bob, nil)},
 		},
 		"the CA is reloaded": {
 			presented: []*x509.Certificate{direct}, change: func(p *rotatingProvider) { p.CAContentProvider = ca.provider(t) },
 		},
 		"the certificate expires": {
-			presented: []*x509.Certificate{short}, change: func(p *rotatingProvider) { p.later = 2 * time.Minute },
+			presented: []*x509.Certificate{short}, change: func(p *rotatingProvider) { p.clockOffset = 2 * time.Minute },
 			fails: "certificate has expired or is not yet valid",
 		},
 		"the intermediate expires": {
-			presented: []*x509.Certificate{expiring.issue(t, bob, nil), expiring.certificate}, change: func(p *rotatingProvider) { p.later = 2 * time.Minute },
+			presented: []*x509.Certificate{expiring.issue(t, bob, nil), expiring.certificate}, change: func(p *rotatingProvider) { p.clockOffset = 2 * time.Minute },
 			fails: "certificate has expired or is not yet valid",
 		},
 		"the required key usage changes": {
@@ -313,8 +310,8 @@ func TestCachedCertificatesAreRechecked(t *testing.T) {
 			if test.change != nil {
 				test.change(rotating)
 			}
-			if test.then != nil {
-				request.TLS = &tls.ConnectionState{PeerCertificates: test.then}
+			if test.secondChain != nil {
+				request.TLS = &tls.ConnectionState{PeerCertificates: test.secondChain}
 			}
 			response, ok, err := a.AuthenticateRequest(request)
 			if test.fails != "" {
@@ -341,17 +338,15 @@ func BenchmarkClientCertificate(b *testing.B) {
 	}
 }
 
-// rotatingProvider is a CA provider that a test can modify between requests.
 type rotatingProvider struct {
 	dynamiccertificates.CAContentProvider
-	// later is added to the current time when certificates are verified. usage is the required extended key usage.
-	later time.Duration
-	usage x509.ExtKeyUsage
+	// clockOffset is added to the current time when certificates are verified. usage is the required extended key usage.
+	clockOffset time.Duration
+	usage       x509.ExtKeyUsage
 }
 
-// VerifyOptions implements dynamiccertificates.CAContentProvider.
 func (p *rotatingProvider) VerifyOptions() (x509.VerifyOptions, bool) {
 	options, ok := p.CAContentProvider.VerifyOptions()
-	options.CurrentTime, options.KeyUsages = time.Now().Add(p.later), []x509.ExtKeyUsage{p.usage}
+	options.CurrentTime, options.KeyUsages = time.Now().Add(p.clockOffset), []x509.ExtKeyUsage{p.usage}
 	return options, ok
 }

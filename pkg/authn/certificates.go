@@ -29,34 +29,32 @@ const (
 // k8s.io/apiserver verifies the chain on every request, which is a fifth of the cost of a GET. Expiry and key usage are still checked
 // on every request, by k8s.io/apiserver.
 type certificateCache struct {
-	// delegate handles every request that the cache cannot authenticate successfully.
+	// The delegate handles every request that the cache cannot authenticate.
 	delegate authenticator.Request
 	roots    requestx509.VerifyOptionFunc
 	// newAuthenticator returns the authenticator to cache for a client certificate, or nil if the certificate must not be cached.
-	// leafOnly returns verification options in which the client certificate itself is the only trusted root.
+	// Its leafOnly argument provides verification options that trust only the client certificate itself.
 	newAuthenticator func(client *x509.Certificate, leafOnly requestx509.VerifyOptionFunc) authenticator.Request
-	// verified maps the SHA-256 hash of a certificate to its *verified entry. The *x509.Certificate cannot be the key, because
-	// crypto/tls parses the certificate again for each connection.
-	verified *lru.Cache
+	// The entries cache maps the SHA-256 hash of a certificate to its *cacheEntry. The *x509.Certificate pointer cannot be the
+	// key, because crypto/tls parses the certificate again for each connection.
+	entries *lru.Cache
 }
 
-// verified is the cache entry for a certificate with a valid signature.
-type verified struct {
-	// The entry applies only to the same CA pool and the same presented intermediates.
+type cacheEntry struct {
+	// The entry is valid only while the CA pool is unchanged and the client presents the same intermediate certificates.
 	roots             *x509.CertPool
 	intermediatesHash [sha256.Size]byte
-	// until is when the verified chain expires.
-	until   time.Time
-	request authenticator.Request
+	// expiresAt is when the verified chain expires.
+	expiresAt time.Time
+	request   authenticator.Request
 }
 
-// isValid reports whether the cached verification still applies.
-func (v *verified) isValid(options x509.VerifyOptions, intermediates []*x509.Certificate) bool {
+func (e *cacheEntry) isValid(options x509.VerifyOptions, intermediates []*x509.Certificate) bool {
 	now := options.CurrentTime
 	if now.IsZero() {
 		now = time.Now()
 	}
-	return v.roots == options.Roots && v.intermediatesHash == digest(intermediates) && !now.After(v.until)
+	return e.roots == options.Roots && e.intermediatesHash == digest(intermediates) && !now.After(e.expiresAt)
 }
 
 func digest(certificates []*x509.Certificate) (sum [sha256.Size]byte) {
@@ -71,15 +69,15 @@ func digest(certificates []*x509.Certificate) (sum [sha256.Size]byte) {
 	return sum
 }
 
-// WithCertificateCache returns an authenticator that gives the same results as next, but verifies the signature of each client
-// certificate only once. users provides the client CAs, and proxies may be nil. next must try front-proxy headers first and
-// client certificates second, as authenticatorfactory.DelegatingAuthenticatorConfig does.
-func WithCertificateCache(next authenticator.Request, users requestx509.VerifyOptionFunc, proxies *authenticatorfactory.RequestHeaderConfig) authenticator.Request {
-	direct := cacheUsers(next, users)
+// WithCertificateCache wraps an authenticator so that the signature of each client certificate is verified only once. The results
+// do not change. proxies may be nil. The delegate must try front-proxy headers first and client certificates second, as
+// authenticatorfactory.DelegatingAuthenticatorConfig does.
+func WithCertificateCache(delegate authenticator.Request, clientCAs requestx509.VerifyOptionFunc, proxies *authenticatorfactory.RequestHeaderConfig) authenticator.Request {
+	direct := cacheUsers(delegate, clientCAs)
 	if proxies == nil {
 		return direct
 	}
-	proxied := cacheProxies(next, proxies)
+	proxied := cacheProxies(delegate, proxies)
 	return authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
 		if slices.ContainsFunc(proxies.UsernameHeaders.Value(), func(header string) bool { return r.Header.Get(header) != "" }) {
 			return proxied.AuthenticateRequest(r)
@@ -88,9 +86,9 @@ func WithCertificateCache(next authenticator.Request, users requestx509.VerifyOp
 	})
 }
 
-// cacheUsers caches client certificates. Client certificate authentication must be the first method that next tries.
-func cacheUsers(next authenticator.Request, roots requestx509.VerifyOptionFunc) authenticator.Request {
-	return newCertificateCache(next, roots, func(client *x509.Certificate, leafOnly requestx509.VerifyOptionFunc) authenticator.Request {
+// cacheUsers caches the verification of client certificates. The delegate must try client certificates before any other method.
+func cacheUsers(delegate authenticator.Request, roots requestx509.VerifyOptionFunc) authenticator.Request {
+	return newCertificateCache(delegate, roots, func(client *x509.Certificate, leafOnly requestx509.VerifyOptionFunc) authenticator.Request {
 		identity, ok, err := group.NewAuthenticatedGroupAdder(authenticator.RequestFunc(func(*http.Request) (*authenticator.Response, bool, error) {
 			return requestx509.CommonNameUserConversion([]*x509.Certificate{client})
 		})).AuthenticateRequest(nil)
@@ -104,14 +102,14 @@ func cacheUsers(next authenticator.Request, roots requestx509.VerifyOptionFunc) 
 	})
 }
 
-// cacheProxies caches front-proxy certificates. Front-proxy authentication must be the first method that next tries.
-func cacheProxies(next authenticator.Request, proxies *authenticatorfactory.RequestHeaderConfig) authenticator.Request {
-	return newCertificateCache(next, proxies.CAContentProvider.VerifyOptions, func(_ *x509.Certificate, leafOnly requestx509.VerifyOptionFunc) authenticator.Request {
+// cacheProxies caches the verification of front-proxy certificates. The delegate must try the front proxy before any other
+// method.
+func cacheProxies(delegate authenticator.Request, proxies *authenticatorfactory.RequestHeaderConfig) authenticator.Request {
+	return newCertificateCache(delegate, proxies.CAContentProvider.VerifyOptions, func(_ *x509.Certificate, leafOnly requestx509.VerifyOptionFunc) authenticator.Request {
 		return group.NewAuthenticatedGroupAdder(headerAuthenticator(proxies, leafOnly))
 	})
 }
 
-// headerAuthenticator authenticates the user that a front proxy asserts in request headers.
 func headerAuthenticator(proxies *authenticatorfactory.RequestHeaderConfig, roots requestx509.VerifyOptionFunc) authenticator.Request {
 	return headerrequest.NewDynamicVerifyOptionsSecure(roots, proxies.AllowedClientNames,
 		proxies.UsernameHeaders, proxies.UIDHeaders, proxies.GroupHeaders, proxies.ExtraHeaderPrefixes)
@@ -119,10 +117,9 @@ func headerAuthenticator(proxies *authenticatorfactory.RequestHeaderConfig, root
 
 func newCertificateCache(next authenticator.Request, roots requestx509.VerifyOptionFunc,
 	newAuthenticator func(*x509.Certificate, requestx509.VerifyOptionFunc) authenticator.Request) authenticator.Request {
-	return &certificateCache{delegate: next, roots: roots, newAuthenticator: newAuthenticator, verified: lru.New(maxCacheEntries)}
+	return &certificateCache{delegate: next, roots: roots, newAuthenticator: newAuthenticator, entries: lru.New(maxCacheEntries)}
 }
 
-// AuthenticateRequest implements authenticator.Request.
 func (c *certificateCache) AuthenticateRequest(r *http.Request) (*authenticator.Response, bool, error) {
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 {
 		return c.delegate.AuthenticateRequest(r)
@@ -133,8 +130,8 @@ func (c *certificateCache) AuthenticateRequest(r *http.Request) (*authenticator.
 	}
 	client, intermediates := r.TLS.PeerCertificates[0], r.TLS.PeerCertificates[1:]
 	key := sha256.Sum256(client.Raw)
-	if found, ok := c.verified.Get(key); ok && found.(*verified).isValid(options, intermediates) {
-		if response, ok, err := found.(*verified).request.AuthenticateRequest(r); ok && err == nil {
+	if found, ok := c.entries.Get(key); ok && found.(*cacheEntry).isValid(options, intermediates) {
+		if response, ok, err := found.(*cacheEntry).request.AuthenticateRequest(r); ok && err == nil {
 			return response, true, nil
 		}
 		return c.delegate.AuthenticateRequest(r)
@@ -142,15 +139,15 @@ func (c *certificateCache) AuthenticateRequest(r *http.Request) (*authenticator.
 	response, ok, err := c.delegate.AuthenticateRequest(r)
 	if ok && err == nil && len(client.Raw) <= maxCachedCertificateSize {
 		if v := c.verify(options, client, intermediates); v != nil {
-			c.verified.Add(key, v)
+			c.entries.Add(key, v)
 		}
 	}
 	return response, ok, err
 }
 
-// verify returns a cache entry, or nil if the CAs did not issue the certificate. The delegate may have accepted the request for
-// another reason, such as a token.
-func (c *certificateCache) verify(options x509.VerifyOptions, client *x509.Certificate, intermediates []*x509.Certificate) *verified {
+// verify returns a cache entry, or nil if the CAs did not issue the certificate. This check is needed even though the delegate
+// accepted the request, because it may have used another credential, such as a token.
+func (c *certificateCache) verify(options x509.VerifyOptions, client *x509.Certificate, intermediates []*x509.Certificate) *cacheEntry {
 	chainOptions := options
 	if chainOptions.Intermediates == nil {
 		chainOptions.Intermediates = x509.NewCertPool()
@@ -172,7 +169,7 @@ func (c *certificateCache) verify(options x509.VerifyOptions, client *x509.Certi
 	if request == nil {
 		return nil
 	}
-	return &verified{roots: options.Roots, intermediatesHash: digest(intermediates), until: latestExpiry(chains), request: request}
+	return &cacheEntry{roots: options.Roots, intermediatesHash: digest(intermediates), expiresAt: latestExpiry(chains), request: request}
 }
 
 // latestExpiry returns when the longest-lived chain expires. A chain expires with its earliest-expiring certificate.

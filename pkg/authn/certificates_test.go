@@ -79,10 +79,8 @@ func TestCertificateCacheMatchesUpstream(t *testing.T) {
 	}
 }
 
-// now matches the timestamp in an x509 error.
-var now = regexp.MustCompile(`current time \S+`)
+var errorTimestamp = regexp.MustCompile(`current time \S+`)
 
-// authResult is everything that an authenticator returns or modifies.
 type authResult struct {
 	Response *authenticator.Response
 	OK       bool
@@ -100,7 +98,7 @@ func authenticate(t *testing.T, a authenticator.Request, certificate *x509.Certi
 	response, ok, err := a.AuthenticateRequest(r)
 	out = authResult{Response: response, OK: ok, Headers: r.Header}
 	if err != nil {
-		out.Err = now.ReplaceAllString(err.Error(), "now")
+		out.Err = errorTimestamp.ReplaceAllString(err.Error(), "now")
 	}
 	return out
 }
@@ -146,10 +144,10 @@ func TestCertificateCacheVerifiesOnce(t *testing.T) {
 		// crypto/tls parses the certificate again for each connection.
 		bob, proxy := parsed(t, bob.Raw), parsed(t, proxy.Raw)
 		if got := authenticate(t, cached, bob, nil); !got.OK || got.Response.User.GetName() != "bob" {
-			t.Errorf("bob is %+v", got)
+			t.Errorf("got %+v, want the user bob", got)
 		}
 		if got := authenticate(t, cached, proxy, http.Header{"X-Remote-User": {name}}); !got.OK || got.Response.User.GetName() != name {
-			t.Errorf("%s is %+v", name, got)
+			t.Errorf("got %+v, want the user %s", got, name)
 		}
 	}
 	if asked != 2 {

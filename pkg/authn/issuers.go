@@ -32,7 +32,7 @@ import (
 )
 
 const (
-	// keyFetchTimeout is how long a reload waits for the issuers' keys before it is retried later.
+	// keyFetchTimeout limits how long a reload waits for the issuers' keys. After a timeout, the reload is retried later.
 	keyFetchTimeout = time.Minute
 	keyPollInterval = 100 * time.Millisecond
 	// retireAfter is how long in-flight requests may keep using a replaced configuration. deleteMetricsAfter is the additional
@@ -88,7 +88,7 @@ func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.Authenti
 type issuers struct {
 	current atomic.Pointer[generation]
 	watcher *follow.File
-	// anonymous is the anonymous setting of the initial configuration. A reload must not change it.
+	// The anonymous field holds the anonymous access setting of the initial configuration. A reload must not change it.
 	anonymous *apiserver.AnonymousAuthConfig
 	serverID  string
 	build     func(*apiserver.AuthenticationConfiguration) (*generation, error)
@@ -160,7 +160,6 @@ func newGeneration(ctx context.Context, config Config, configuration *apiserver.
 	return g, nil
 }
 
-// AuthenticateToken implements authenticator.Token.
 func (i *issuers) AuthenticateToken(ctx context.Context, token string) (*authenticator.Response, bool, error) {
 	return i.current.Load().AuthenticateToken(ctx, token)
 }
@@ -192,7 +191,6 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 	return nil
 }
 
-// await waits until the keys of all issuers have been fetched.
 func (g *generation) await(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, keyFetchTimeout)
 	defer cancel()

@@ -35,8 +35,8 @@ var (
 
 // tokenParser reads kube-apiserver's token file format: token,user,uid[,"group,group"].
 //
-// Unlike kube-apiserver it trims spaces, and it skips lines that a person would not take for a credential, such as
-// comments and headers. It never grants a group from a column that kube-apiserver ignores.
+// Unlike kube-apiserver, it trims spaces and skips lines that are clearly not credentials, such as comments and headers. It never
+// reads groups from a column that kube-apiserver ignores.
 type tokenParser struct {
 	line     int
 	users    map[string]*user.DefaultInfo
@@ -156,8 +156,8 @@ func (p *tokenParser) add(fields []string) {
 	p.users[token] = info
 }
 
-// isHeader reports whether fields are a header row. At least three fields must look like column names, because a test credential
-// such as "token,user,1" already contains two.
+// isHeader reports whether a row is a header. At least three of its fields must look like column names. Two are not enough,
+// because "token,user,1" is a plausible test credential.
 func isHeader(fields []string) bool {
 	headings := 0
 	for _, field := range fields {
@@ -170,7 +170,6 @@ func isHeader(fields []string) bool {
 	return headings >= 3 && slices.ContainsFunc(fields, tokenHeading.MatchString)
 }
 
-// trim removes spaces and invisible formatting characters from both ends of s.
 func trim(s string) string {
 	return strings.TrimFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 }

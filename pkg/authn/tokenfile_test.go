@@ -54,7 +54,7 @@ func TestTokenFileForms(t *testing.T) {
 			a, err := authn.New(ctx, authn.Config{TokenFile: path})
 			require.NoError(t, err)
 			defer a.Close()
-			if got := who(a, request(t, "/apis", test.token)); got != test.want {
+			if got := describeUserOrError(a, request(t, "/apis", test.token)); got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 			if (log == "") != (test.warning == "") || !strings.Contains(log, test.warning) || strings.Contains(log, "s3c") {

@@ -29,7 +29,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// write replaces a file atomically, as the kubelet does.
 func write(t *testing.T, path, content string) {
 	t.Helper()
 	next := path + ".next"
@@ -37,7 +36,6 @@ func write(t *testing.T, path, content string) {
 	require.NoError(t, os.Rename(next, path))
 }
 
-// request returns a GET request, with a bearer token unless token is empty.
 func request(t *testing.T, path, token string) *http.Request {
 	t.Helper()
 	out := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "https://server"+path, nil)
@@ -48,8 +46,7 @@ func request(t *testing.T, path, token string) *http.Request {
 	return out
 }
 
-// who formats the authenticated user of a request, or the error.
-func who(a authenticator.Request, r *http.Request) string {
+func describeUserOrError(a authenticator.Request, r *http.Request) string {
 	response, ok, err := a.AuthenticateRequest(r)
 	switch {
 	case err != nil:
@@ -84,7 +81,7 @@ func TestTokenFile(t *testing.T) {
 		"an unknown token":      {"closed", invalid},
 		"no token":              {"", user.Anonymous + " groups=" + user.AllUnauthenticated},
 	} {
-		if got := who(a, request(t, "/apis", test.token)); got != test.want {
+		if got := describeUserOrError(a, request(t, "/apis", test.token)); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 	}
@@ -92,20 +89,20 @@ func TestTokenFile(t *testing.T) {
 	// A TokenReview can request specific audiences.
 	for audience, want := range map[string]string{"here": "bob uid=8" + authenticated, "elsewhere": invalid} {
 		ctx := authenticator.WithAudiences(t.Context(), authenticator.Audiences{audience})
-		if got := who(a, request(t, "/apis", "open").WithContext(ctx)); got != want {
+		if got := describeUserOrError(a, request(t, "/apis", "open").WithContext(ctx)); got != want {
 			t.Errorf("a token for %s: %s, want %s", audience, got, want)
 		}
 	}
 
 	write(t, path, "open,bob,8\nnew,carol,9\n")
 	require.Poll(t, func() string {
-		if got, want := who(a, request(t, "/apis", "new")), "carol uid=9"+authenticated; got != want {
+		if got, want := describeUserOrError(a, request(t, "/apis", "new")), "carol uid=9"+authenticated; got != want {
 			return fmt.Sprintf("a new token: %s, want %s", got, want)
 		}
 		return ""
 	})
-	if got := who(a, request(t, "/apis", "sesame")); got != invalid {
-		t.Errorf("a token that was removed: %s", got)
+	if got := describeUserOrError(a, request(t, "/apis", "sesame")); got != invalid {
+		t.Errorf("removed token: got %s, want a rejection", got)
 	}
 
 	// While the file is rewritten in place in several writes, unchanged tokens must keep working.
@@ -113,7 +110,7 @@ func TestTokenFile(t *testing.T) {
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_TRUNC, 0)
 		require.NoError(t, err)
 		for _, piece := range []string{"open,bo", "b,8\n", fmt.Sprintf("round%d,carol,9\n", round)} {
-			if got, want := who(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
+			if got, want := describeUserOrError(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
 				t.Errorf("while the file is written: %s, want %s", got, want)
 			}
 			if _, err := file.WriteString(piece); err != nil {
@@ -123,7 +120,7 @@ func TestTokenFile(t *testing.T) {
 		require.NoError(t, file.Close())
 	}
 	require.Poll(t, func() string {
-		if got := who(a, request(t, "/apis", "round4")); got != "carol uid=9"+authenticated {
+		if got := describeUserOrError(a, request(t, "/apis", "round4")); got != "carol uid=9"+authenticated {
 			return "the last token: " + got
 		}
 		return ""
@@ -132,14 +129,14 @@ func TestTokenFile(t *testing.T) {
 	// A file that stays empty removes all tokens.
 	write(t, path, "")
 	require.Poll(t, func() string {
-		if got := who(a, request(t, "/apis", "open")); got != invalid {
+		if got := describeUserOrError(a, request(t, "/apis", "open")); got != invalid {
 			return "a token of a file that was emptied: " + got
 		}
 		return ""
 	})
 	write(t, path, "open,bob,8\n")
 	require.Poll(t, func() string {
-		if got := who(a, request(t, "/apis", "open")); got != "bob uid=8"+authenticated {
+		if got := describeUserOrError(a, request(t, "/apis", "open")); got != "bob uid=8"+authenticated {
 			return "a token that came back: " + got
 		}
 		return ""
@@ -148,19 +145,18 @@ func TestTokenFile(t *testing.T) {
 	// If the new file is invalid, the previous tokens remain valid.
 	write(t, path, "half a line\n")
 	a.awaitLog(t, "must have at least 3 columns")
-	if got, want := who(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
+	if got, want := describeUserOrError(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
 		t.Errorf("after an invalid file: %s, want %s", got, want)
 	}
 	write(t, path, "fixed,dora,1")
 	require.Poll(t, func() string {
-		if got := who(a, request(t, "/apis", "fixed")); got != "dora uid=1"+authenticated {
+		if got := describeUserOrError(a, request(t, "/apis", "fixed")); got != "dora uid=1"+authenticated {
 			return "after the file was fixed: " + got
 		}
 		return ""
 	})
 }
 
-// configuration is an AuthenticationConfiguration with one issuer.
 func configuration(i *issuer.Issuer, rest string) string {
 	return fmt.Sprintf(`apiVersion: apiserver.config.k8s.io/v1
 kind: AuthenticationConfiguration
@@ -207,7 +203,7 @@ func TestConfigurationFile(t *testing.T) {
 	}
 	const ann = "jwt:ann uid=7 groups=jwt:developers," + user.AllAuthenticated + " tenant=[blue]"
 	require.Poll(t, func() string {
-		if got := who(a, request(t, "/apis", i.Token(t, claims(nil)))); got != ann {
+		if got := describeUserOrError(a, request(t, "/apis", i.Token(t, claims(nil)))); got != ann {
 			return fmt.Sprintf("a token: %s, want %s", got, ann)
 		}
 		return ""
@@ -226,7 +222,7 @@ func TestConfigurationFile(t *testing.T) {
 		"no token on a path that is open":     {path: "/livez", want: user.Anonymous + " groups=" + user.AllUnauthenticated},
 		"no token on another path":            {path: "/version", want: "nobody"},
 	} {
-		if got := who(a, request(t, test.path, test.token)); !strings.HasPrefix(got, test.want) {
+		if got := describeUserOrError(a, request(t, test.path, test.token)); !strings.HasPrefix(got, test.want) {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 	}
@@ -238,23 +234,23 @@ func TestConfigurationFile(t *testing.T) {
 	} {
 		write(t, path, wrong)
 		a.awaitLog(t, why)
-		if got := who(a, request(t, "/apis", i.Token(t, claims(map[string]any{"jti": why})))); got != ann {
+		if got := describeUserOrError(a, request(t, "/apis", i.Token(t, claims(map[string]any{"jti": why})))); got != ann {
 			t.Errorf("%s: a token: %s, want %s", why, got, ann)
 		}
-		if got := who(a, request(t, "/apis", other.Token(t, claims(nil)))); got != invalid {
-			t.Errorf("%s: a token of the issuer in the rejected file: %s", why, got)
+		if got := describeUserOrError(a, request(t, "/apis", other.Token(t, claims(nil)))); got != invalid {
+			t.Errorf("%s: token from the issuer in the invalid file: got %s, want a rejection", why, got)
 		}
 	}
 
 	write(t, path, configuration(other, mappings))
 	require.Poll(t, func() string {
-		if got := who(a, request(t, "/apis", other.Token(t, claims(nil)))); got != ann {
+		if got := describeUserOrError(a, request(t, "/apis", other.Token(t, claims(nil)))); got != ann {
 			return fmt.Sprintf("a token of the next issuer: %s, want %s", got, ann)
 		}
 		return ""
 	})
-	if got := who(a, request(t, "/apis", i.Token(t, claims(map[string]any{"id": "8"})))); got != invalid {
-		t.Errorf("a token of the former issuer: %s", got)
+	if got := describeUserOrError(a, request(t, "/apis", i.Token(t, claims(map[string]any{"id": "8"})))); got != invalid {
+		t.Errorf("token from the removed issuer: got %s, want a rejection", got)
 	}
 }
 
@@ -304,7 +300,6 @@ func TestNewFails(t *testing.T) {
 	}
 }
 
-// frontProxy returns a front-proxy configuration with the usual headers.
 func frontProxy(ca dynamiccertificates.CAContentProvider, names ...string) *authenticatorfactory.RequestHeaderConfig {
 	return &authenticatorfactory.RequestHeaderConfig{
 		CAContentProvider: ca, AllowedClientNames: headerrequest.StaticStringSlice(names),
@@ -348,7 +343,7 @@ func TestFrontProxy(t *testing.T) {
 				r.Header["X-Remote-Group"] = []string{"developers", "testers"}
 				r.Header["X-Remote-Extra-Example.com%2ftenant"] = []string{"blue"}
 			}
-			if got := who(test.authenticator, r); !strings.HasPrefix(got, test.want) {
+			if got := describeUserOrError(test.authenticator, r); !strings.HasPrefix(got, test.want) {
 				t.Errorf("%s, want %s", got, test.want)
 			}
 		})
@@ -366,7 +361,7 @@ func TestClose(t *testing.T) {
 	cancel()
 	a.Run(ctx)
 	a.Close()
-	if diff := cmp.Diff("b uid=c"+authenticated, who(a, request(t, "/", "a"))); diff != "" {
+	if diff := cmp.Diff("b uid=c"+authenticated, describeUserOrError(a, request(t, "/", "a"))); diff != "" {
 		t.Errorf("user after Close (-want +got):\n%s", diff)
 	}
 }

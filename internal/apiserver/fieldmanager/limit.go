@@ -26,14 +26,12 @@ func dropOversizedManagedFields(object runtime.Object) {
 // limitedSerializer drops oversized managedFields from request bodies and from the results of JSON patches and merge patches.
 type limitedSerializer struct{ runtime.NegotiatedSerializer }
 
-// DecoderToVersion implements runtime.NegotiatedSerializer.
-func (c limitedSerializer) DecoderToVersion(decoder runtime.Decoder, gv runtime.GroupVersioner) runtime.Decoder {
-	return limitedDecoder{c.NegotiatedSerializer.DecoderToVersion(decoder, gv)}
+func (s limitedSerializer) DecoderToVersion(decoder runtime.Decoder, gv runtime.GroupVersioner) runtime.Decoder {
+	return limitedDecoder{s.NegotiatedSerializer.DecoderToVersion(decoder, gv)}
 }
 
 type limitedDecoder struct{ runtime.Decoder }
 
-// Decode implements runtime.Decoder.
 func (d limitedDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	object, kind, err := d.Decoder.Decode(data, defaults, into)
 	dropOversizedManagedFields(object)
@@ -43,21 +41,20 @@ func (d limitedDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, i
 // limitedConvertor drops oversized managedFields from the results of strategic merge patches.
 type limitedConvertor struct{ runtime.ObjectConvertor }
 
-// ConvertToVersion implements runtime.ObjectConvertor.
 func (c limitedConvertor) ConvertToVersion(object runtime.Object, gv runtime.GroupVersioner) (runtime.Object, error) {
 	converted, err := c.ObjectConvertor.ConvertToVersion(object, gv)
 	dropOversizedManagedFields(converted)
 	return converted, err
 }
 
-// sizeLimitedConverter fails for objects above patchcost.MaxKeyed. An update then succeeds with managedFields unchanged.
-// kube-apiserver stops tracking at about twice that size, where managedFields no longer fit in etcd.
+// sizeLimitedConverter returns an error for an object that exceeds the patchcost.MaxKeyed limit. An update of such an object
+// still succeeds, but leaves managedFields unchanged. kube-apiserver stops tracking fields at about twice that size, when
+// managedFields no longer fit in etcd.
 type sizeLimitedConverter struct {
 	managedfields.TypeConverter
 	costs *patchcost.Estimator
 }
 
-// ObjectToTyped implements managedfields.TypeConverter.
 func (c sizeLimitedConverter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
 	items, err := c.costs.Keyed(object)
 	if err != nil {

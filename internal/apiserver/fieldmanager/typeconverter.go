@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// NewTypeConverter builds the field manager's type converter for groups from their OpenAPI schemas, and registers the schemas
-// with costs.
+// NewTypeConverter builds the field manager's type converter from the OpenAPI schemas of the given groups. It also registers
+// those schemas with the patch cost estimator.
 func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, costs *patchcost.Estimator) (managedfields.TypeConverter, error) {
 	var kinds []schema.GroupVersionKind
 	for _, group := range groups {
@@ -63,8 +63,8 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 	return sizeLimitedConverter{fast, costs}, nil
 }
 
-// trackedKinds returns the kinds that managedFields can refer to. They include unserved versions, because the field manager
-// drops the entries of a version that it has no schema for.
+// trackedKinds returns the kinds that managedFields can refer to. Unserved versions are included, because the field manager drops
+// an entry if it has no schema for the entry's version.
 func trackedKinds(s *scheme.Scheme, group scheme.Served) []schema.GroupVersionKind {
 	var kinds []schema.GroupVersionKind
 	for _, resource := range group.Resources {

@@ -37,7 +37,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// converters returns the server's type converter and the upstream one that it wraps.
 func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.TypeConverter) {
 	t.Helper()
 	s, err := scheme.New(native(), scheme.Options{})
@@ -50,7 +49,6 @@ func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.Ty
 	return s, ours, converter.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter
 }
 
-// randomObject returns an object of one of the kinds, valid or not.
 func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind) runtime.Object {
 	t.Helper()
 	switch kind.Kind {
@@ -122,7 +120,8 @@ type writeRequest struct {
 	manager   string
 }
 
-// write returns the resulting object and a string to compare: its managedFields without timestamps, or the error.
+// write performs a write request. It returns the resulting object and a string for comparison. The string holds either the error,
+// or the object's managedFields without timestamps.
 func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w writeRequest) (runtime.Object, string) {
 	next := w.next.DeepCopyObject()
 	live, _ := meta.Accessor(w.live)
@@ -200,7 +199,8 @@ func TestConflictWithDuplicateKeys(t *testing.T) {
 func TestBuiltInKindsSkipValidation(t *testing.T) {
 	t.Parallel()
 	s, ours, _ := converters(t)
-	// Wrap a deduced converter. Its schema differs from the real one, which reveals when the wrapped converter handles an object.
+	// Use a deduced converter as the fallback. Its schema differs from the real one, so the test can tell which converter was
+	// used.
 	fallback := managedfields.NewDeducedTypeConverter()
 	ours.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter = fallback
 	for _, group := range native() {
@@ -244,7 +244,6 @@ func BenchmarkManagedFields(b *testing.B) {
 	}
 }
 
-// native returns all built-in groups under their native names.
 func native() []scheme.Served {
 	var groups []resource.Group
 	for _, group := range registry.Groups() {

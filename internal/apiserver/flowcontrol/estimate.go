@@ -15,8 +15,8 @@ import (
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 )
 
-// Handle implements utilflowcontrol.Interface. It treats a LIST of one name as a GET, adjusts the seats of other LISTs,
-// and counts the LISTs that are queued.
+// Handle implements utilflowcontrol.Interface. It treats a LIST that selects a single object by name as a GET. For other LISTs,
+// it adjusts the number of seats and counts how many are queued.
 func (c *controller) Handle(
 	ctx context.Context, digest utilflowcontrol.RequestDigest,
 	note func(*flowcontrolv1.FlowSchema, *flowcontrolv1.PriorityLevelConfiguration, string),
@@ -50,9 +50,10 @@ func (c *controller) Handle(
 	c.Interface.Handle(ctx, digest, noteLevel, scaled, countQueued, execute)
 }
 
-// scaleByMemory multiplies the seats of a LIST as memory fills. By default six large LISTs run at once; this drops to
-// three at 25% of the memory limit and to one at 50%. Upstream estimates at most 1 MB for a LIST from the watch cache,
-// but a LIST of 100,000 CSRs uses 50 MB.
+// scaleByMemory increases the number of seats that a LIST occupies as memory usage grows. By default, six large LISTs can run at
+// once. Three can run at 25% of the memory limit, and one at 50%.
+//
+// The upstream estimate is too low: it assumes at most 1 MB for a LIST from the watch cache, but listing 100,000 CSRs uses 50 MB.
 func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcontrolrequest.WorkEstimate {
 	if c.memoryUsage == nil {
 		return work
@@ -66,15 +67,14 @@ func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcon
 	return work
 }
 
-// conservativeTracker makes a collection count as large until its size is known. Upstream counts it as empty, which
-// would admit too many LISTs just after a restart, when all clients relist.
+// conservativeTracker reports a collection as large until its size is known. The upstream tracker reports it as empty. That would
+// admit too many LISTs just after a restart, when all clients relist.
 type conservativeTracker struct {
 	flowcontrolrequest.StorageObjectCountTracker
-	// alwaysLarge treats a collection as large even if its size is known, because that size can be two minutes old.
+	// If alwaysLarge is true, a collection is reported as large even if its size is known. The known size can be two minutes old.
 	alwaysLarge bool
 }
 
-// Get implements StorageObjectCountTracker.
 func (t conservativeTracker) Get(resource string) (storage.Stats, error) {
 	stats, err := t.StorageObjectCountTracker.Get(resource)
 	if t.alwaysLarge || errors.Is(err, flowcontrolrequest.ObjectCountNotFoundErr) {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package flowcontrol runs the API Priority and Fairness of k8s.io/apiserver with a built-in configuration, for a server
-// that does not serve FlowSchemas and PriorityLevelConfigurations. policy.go holds that configuration.
+// Package flowcontrol runs API Priority and Fairness with a built-in configuration, which is defined in policy.go. It is for
+// servers that do not serve FlowSchemas and PriorityLevelConfigurations.
 package flowcontrol
 
 import (
@@ -19,13 +19,14 @@ import (
 
 // Config configures API Priority and Fairness.
 type Config struct {
-	// MemoryUsage returns the fraction of the memory limit in use. It is nil if there is no limit. If it is set, every
-	// LIST counts as large, and LISTs by system:masters, normally exempt, queue in a separate priority level.
+	// MemoryUsage returns the fraction of the memory limit that is in use. It is nil if there is no limit. Setting it has two
+	// effects. Every LIST is treated as large. LISTs by system:masters, which are normally exempt, are queued in their own
+	// priority level.
 	MemoryUsage func() float64
 }
 
-// ApplyTo sets config.FlowControl, with seats derived from the in-flight limits of config. The server must run the
-// returned hook, which completes once the configuration is in effect.
+// ApplyTo sets config.FlowControl. The number of seats is derived from the in-flight request limits in config. The server must
+// run the returned hook, which waits until the flow control configuration is in effect.
 func (c Config) ApplyTo(config *genericapiserver.Config) genericapiserver.PostStartHookFunc {
 	memoryLimited := c.MemoryUsage != nil
 	p := newPolicy(config.MaxRequestsInFlight, config.MaxMutatingRequestsInFlight, memoryLimited)
@@ -43,7 +44,6 @@ func (c Config) ApplyTo(config *genericapiserver.Config) genericapiserver.PostSt
 	return flowControl.waitForPolicy
 }
 
-// controller is the upstream controller with its own informers.
 type controller struct {
 	utilflowcontrol.Interface
 	informers   informers.SharedInformerFactory
@@ -52,7 +52,6 @@ type controller struct {
 	queuedLists map[string]*atomic.Int32
 }
 
-// Run implements utilflowcontrol.Interface.
 func (c *controller) Run(stop <-chan struct{}) error {
 	c.informers.Start(stop)
 	c.informers.WaitForCacheSync(stop) // upstream polls for this, which would add 100 ms to startup
@@ -62,7 +61,7 @@ func (c *controller) Run(stop <-chan struct{}) error {
 func (c *controller) waitForPolicy(ctx genericapiserver.PostStartHookContext) error {
 	// The poll fails only on shutdown. Ignore the error, because a failing post-start hook would crash the process.
 	_ = wait.PollUntilContextCancel(ctx, 5*time.Millisecond, true, func(context.Context) (bool, error) {
-		// The limit is positive once the built-in policy applies, because the initial catch-all level has no queues.
+		// The initial catch-all level has no queues, so GetMaxSeats returns 0 until the built-in policy is in effect.
 		return c.GetMaxSeats(flowcontrolv1.PriorityLevelConfigurationNameCatchAll) > 0, nil
 	})
 	return nil

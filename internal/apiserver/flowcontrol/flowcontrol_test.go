@@ -26,7 +26,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// newFilter wraps next as the server's handler chain does.
 func newFilter(t *testing.T, c Config, reads, writes int, next http.HandlerFunc) http.Handler {
 	t.Helper()
 	config := &genericapiserver.Config{
@@ -64,10 +63,10 @@ func TestConcurrency(t *testing.T) {
 		reads, writes int
 		user          *user.DefaultInfo
 		verb, path    string
-		// after is how long the test waits before it counts the running requests.
-		after   time.Duration
-		level   string
-		running int32
+		// countAfter is how long the test waits before it counts the running requests.
+		countAfter time.Duration
+		level      string
+		running    int32
 	}{
 		"get":                  {reads: 400, writes: 200, verb: "get", level: "reads", running: 360},
 		"discovery":            {reads: 400, writes: 200, verb: "get", path: "/apis", level: "reads", running: 360},
@@ -79,9 +78,9 @@ func TestConcurrency(t *testing.T) {
 		"list, full":           {config: using(1.1), reads: 400, verb: "list", level: "lists", running: 1},
 		"list, full, one seat": {config: using(1.1), reads: 1, verb: "list", level: "lists", running: 1},
 		"get, full":            {config: using(1.1), reads: 400, verb: "get", level: "reads", running: 360},
-		"lists do not borrow":  {reads: 400, writes: 200, verb: "list", after: 45 * time.Second, level: "lists", running: 6},
+		"lists do not borrow":  {reads: 400, writes: 200, verb: "list", countAfter: 45 * time.Second, level: "lists", running: 6},
 		"watch":                {reads: 400, writes: 200, verb: "watch", level: "watches", running: 10},
-		"stalled watch":        {reads: 400, writes: 200, verb: "watch", after: watchSeatTimeout, level: "watches", running: 20},
+		"stalled watch":        {reads: 400, writes: 200, verb: "watch", countAfter: watchSeatTimeout, level: "watches", running: 20},
 		"smallest limit":       {reads: 1, writes: 1, verb: "get", level: "reads", running: 1},
 		"huge limit":           {reads: 1<<31 - 1, writes: 1<<31 - 1, verb: "get", level: "reads", running: sent},
 		"no read limit":        {writes: 3, verb: "list", level: "exempt", running: sent},
@@ -109,7 +108,7 @@ func TestConcurrency(t *testing.T) {
 						responses[i] = send(t.Context(), handler, cmp.Or(test.user, &user.DefaultInfo{Name: "alice"}), test.verb, test.path)
 					})
 				}
-				time.Sleep(test.after)
+				time.Sleep(test.countAfter)
 				synctest.Wait()
 				if got := running.Load(); got != test.running {
 					t.Errorf("%d requests are running, want %d", got, test.running)

@@ -19,7 +19,7 @@ const (
 	// queueLength lets one user have 1,000 requests waiting in each priority level.
 	queueLength = 250
 
-	// unlimited is the number of seats that selects the exempt priority level.
+	// unlimited is a special seat count. It assigns requests to the exempt priority level.
 	unlimited = 0
 	// maxSeats caps the seats of a priority level, so that its concurrency shares fit in an int32.
 	maxSeats = 1 << 24
@@ -64,7 +64,8 @@ func newPolicy(reads, writes int, limitAdminLists bool) *policy {
 	return p
 }
 
-// add appends a flow schema and, unless seats is unlimited, a priority level of the same name.
+// add appends a flow schema and a priority level with the same name. If the seat count is unlimited, the schema uses the existing
+// exempt level instead.
 func (p *policy) add(name string, seats int, rules ...flowcontrolv1.PolicyRulesWithSubjects) {
 	level := flowcontrolv1.PriorityLevelConfigurationNameExempt
 	if seats != unlimited {
@@ -99,7 +100,8 @@ func (p *policy) addLevel(name string, spec flowcontrolv1.PriorityLevelConfigura
 	}
 }
 
-// objectMeta uses the name as the UID, because response headers carry only the UID and no API maps it to a name.
+// objectMeta sets the UID to the name, so that response headers are readable. The headers contain only UIDs, and this server has
+// no API for looking them up.
 func objectMeta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: name, UID: types.UID(name)}
 }

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// A response is stalled if its client takes longer than stallTimeout to accept stallChunk bytes. The timeout is
-	// short enough to free a seat several times during the 15 s that a request waits in a queue by default.
+	// A response is stalled if its client takes longer than stallTimeout to accept stallChunk bytes. By default, a queued request
+	// waits up to 15 s. stallTimeout is much shorter, so several stalled responses can be aborted during that wait.
 	stallTimeout = 4 * time.Second
 	stallChunk   = 128 << 10
 	stallRecheck = time.Second
@@ -49,14 +49,13 @@ type stallWriter struct {
 
 	mu    sync.Mutex
 	timer *time.Timer
-	// writing is true during a Write. The timer checks it to avoid using the response after the handler has returned.
+	// The writing field is true while Write runs. The timer checks it, so that it never uses the response after the handler
+	// returns.
 	writing, aborted bool
 }
 
-// Unwrap implements responsewriter.UserProvidedDecorator.
 func (w *stallWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// Write implements http.ResponseWriter.
 func (w *stallWriter) Write(data []byte) (written int, _ error) {
 	defer w.disarm()
 	for {

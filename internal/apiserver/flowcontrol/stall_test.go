@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// slowClient takes delay to accept each stallChunk bytes, and ignores write deadlines like a stalled HTTP/2 connection.
+// slowClient accepts stallChunk bytes at a time, with a delay for each chunk. Like a stalled HTTP/2 connection, it ignores write
+// deadlines.
 type slowClient struct {
 	http.ResponseWriter
 	delay  time.Duration

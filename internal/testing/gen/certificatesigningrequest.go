@@ -31,7 +31,6 @@ OPqnq/gCIQDKObw0TOaGtNl8doI7/AmiQxU4Kn4DETPsfvYKmpsxHg==
 -----END CERTIFICATE-----
 `
 
-// robotAuthority is the self-signed CA certificate that issued robotCertificate.
 const robotAuthority = `-----BEGIN CERTIFICATE-----
 MIIBWzCCAQGgAwIBAgIBATAKBggqhkjOPQQDAjAUMRIwEAYDVQQDEwlyb2JvdHMg
 Q0EwIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMBQxEjAQBgNVBAMT

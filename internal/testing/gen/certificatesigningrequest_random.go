@@ -61,7 +61,6 @@ func oneIn(random *rand.Rand, n int) bool { return random.IntN(n) == 0 }
 
 func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
 
-// changeMeta changes one field of the metadata.
 func changeMeta(random *rand.Rand, meta *metav1.ObjectMeta) {
 	changes := []func(){
 		func() {
@@ -98,7 +97,6 @@ func changeMeta(random *rand.Rand, meta *metav1.ObjectMeta) {
 	pick(random, changes...)()
 }
 
-// changeSpec changes one field of the spec.
 func changeSpec(random *rand.Rand, spec *certificatesv1.CertificateSigningRequestSpec) {
 	switch random.IntN(5) {
 	case 0:
@@ -138,7 +136,6 @@ func randomSigner(random *rand.Rand) string {
 		"a.io/"+strings.Repeat("b", 254), strings.Repeat("a.", 126)+"io/x", strings.Repeat("a.", 150)+"io/"+strings.Repeat("b.", 150)+"c")
 }
 
-// changeConditions adds, drops, moves or changes a condition.
 func changeConditions(random *rand.Rand, status *certificatesv1.CertificateSigningRequestStatus) {
 	last := len(status.Conditions) - 1
 	switch {

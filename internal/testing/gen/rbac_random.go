@@ -62,11 +62,11 @@ func RandomRBACUpdate(random *rand.Rand, kind string, old runtime.Object) runtim
 	return obj
 }
 
-// words picks up to two of the given words. An empty result may be nil or non-nil.
-func words(random *rand.Rand, of ...string) []string {
+// words returns up to two randomly chosen candidates. An empty result may be nil or non-nil.
+func words(random *rand.Rand, candidates ...string) []string {
 	var list []string
 	for range random.IntN(3) {
-		list = append(list, pick(random, of...))
+		list = append(list, pick(random, candidates...))
 	}
 	if list == nil && oneIn(random, 2) {
 		return []string{}

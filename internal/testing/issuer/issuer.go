@@ -55,7 +55,6 @@ func answer(w http.ResponseWriter, body any) {
 	_ = json.NewEncoder(w).Encode(body)
 }
 
-// webKey returns the public key as a JSON Web Key (RFC 7517).
 func (i *Issuer) webKey() map[string]any {
 	point, err := i.key.PublicKey.Bytes()
 	if err != nil {

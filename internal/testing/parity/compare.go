@@ -32,18 +32,18 @@ type Explanation struct {
 	Modes []string `yaml:"modes"`
 	// Paths are regular expressions, one of which must match the whole Difference.Path.
 	Paths []string `yaml:"paths"`
-	// Theirs and Ours are unanchored regular expressions for the values from kube-apiserver and Pinnace. An empty one
-	// matches anything.
+	// Theirs is a regular expression for kube-apiserver's value, and Ours is one for Pinnace's value. They are not anchored. An
+	// empty expression matches anything.
 	Theirs string `yaml:"theirs"`
 	Ours   string `yaml:"ours"`
 	// Rewrite, if set, is applied to both values, which must then be equal.
 	Rewrite *Rewrite `yaml:"rewrite"`
-	// Reason explains the cause of the difference. Better describes its effect on users.
+	// Reason explains the cause of the difference. The Better field describes how the difference affects users.
 	Reason string `yaml:"reason"`
 	Better string `yaml:"better"`
 }
 
-// Rewrite replaces each match of the regular expression From with To, as regexp.ReplaceAllString does.
+// Rewrite holds a regular expression (From) and its replacement (To), as used by regexp.ReplaceAllString.
 type Rewrite struct {
 	From string `yaml:"from"`
 	To   string `yaml:"to"`
@@ -101,9 +101,9 @@ func matches(pattern, name string) bool {
 func (c *Corpus) Compare(s *Scenario, theirs, ours Exchange) []Difference {
 	reference := theirs.Response
 	if !theirs.recorded {
-		reference = reference.reduced(ours.only)
+		reference = reference.selectParts(ours.only)
 	}
-	out := compareResponses(reference, ours.Response.reduced(ours.only))
+	out := compareResponses(reference, ours.Response.selectParts(ours.only))
 	for i := range out {
 		for _, e := range c.Explained {
 			if (len(e.Modes) == 0 || slices.Contains(e.Modes, c.Mode)) && e.covers(s.Name, ours.Name, out[i]) {
@@ -115,21 +115,21 @@ func (c *Corpus) Compare(s *Scenario, theirs, ours Exchange) []Difference {
 	return out
 }
 
-// reduced keeps only the parts of the body that the given JSON pointers select.
-func (a Response) reduced(only []string) Response {
-	if len(only) == 0 || len(a.Documents) == 0 {
-		return a
+// selectParts returns the response with its body reduced to the parts that the JSON pointers select.
+func (r Response) selectParts(pointers []string) Response {
+	if len(pointers) == 0 || len(r.Documents) == 0 {
+		return r
 	}
 	reduced := &Value{Kind: Object}
-	for _, pointer := range only {
-		part, err := a.Documents[0].Get(pointer)
+	for _, pointer := range pointers {
+		part, err := r.Documents[0].Get(pointer)
 		if err != nil || part == nil {
 			part = Text("<not there>")
 		}
 		reduced.Members = append(reduced.Members, Member{pointer, part})
 	}
-	a.Documents = []*Value{reduced}
-	return a
+	r.Documents = []*Value{reduced}
+	return r
 }
 
 func compareResponses(theirs, ours Response) []Difference {
@@ -232,7 +232,6 @@ func (v *Value) keys() []string {
 	return out
 }
 
-// keysIn returns the keys that v shares with other, in v's order.
 func (v *Value) keysIn(other *Value) []string {
 	return slices.DeleteFunc(v.keys(), func(key string) bool { return other.Field(key) == nil })
 }

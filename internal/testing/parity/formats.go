@@ -90,7 +90,6 @@ func encodeProtobuf(data []byte) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// newObject returns an empty object of a kind that can appear in a request or response.
 func newObject(kind schema.GroupVersionKind) (runtime.Object, error) {
 	if kind.Group == metav1.GroupName {
 		switch kind.Kind {
@@ -106,7 +105,8 @@ func newObject(kind schema.GroupVersionKind) (runtime.Object, error) {
 // protobufPrefix is the magic number at the start of a protobuf-encoded Kubernetes object.
 const protobufPrefix = "k8s\x00"
 
-// decodeProtobuf decodes one object or, if events is true, a stream of length-prefixed watch events.
+// decodeProtobuf decodes a single object. If the events argument is true, it decodes a stream of length-prefixed watch events
+// instead.
 func decodeProtobuf(data []byte, events bool) ([]*Value, error) {
 	if !events {
 		v, err := decodeEnvelope(data)
@@ -339,7 +339,7 @@ func (p *player) etcd(scope *scope, step *Step) error {
 		_, err := client.Delete(ctx, remove)
 		return err
 	}
-	response, err := stored(ctx, client, get, list)
+	response, err := readEtcd(ctx, client, get, list)
 	p.target.Renaming.restore(&response)
 	e.Response = response
 	p.out = append(p.out, e)
@@ -355,8 +355,8 @@ func compact(ctx context.Context, client *clientv3.Client) error {
 	return err
 }
 
-// stored returns the value of an etcd key or, if prefix is set, the keys with that prefix.
-func stored(ctx context.Context, client *clientv3.Client, key, prefix string) (Response, error) {
+// readEtcd returns the value of an etcd key. If prefix is set, it lists the keys that have that prefix instead.
+func readEtcd(ctx context.Context, client *clientv3.Client, key, prefix string) (Response, error) {
 	out := Response{Code: 200, Format: "text"}
 	if prefix != "" {
 		response, err := client.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly())
@@ -394,7 +394,6 @@ func stored(ctx context.Context, client *clientv3.Client, key, prefix string) (R
 	return out, nil
 }
 
-// objectPath returns the URL path of an item from a cluster-wide list.
 func objectPath(collection string, item *Value) string {
 	name := url.PathEscape(item.At("metadata", "name").plain())
 	if namespace := item.At("metadata", "namespace"); namespace != nil {

@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// normalization masks values that legitimately differ between servers, in all responses of a scenario. Each is documented by name
-// in testdata/corpus/README.md. The "etag" normalization and part of "address" run earlier, when a response is read.
+// A normalization masks one kind of value that is expected to differ between servers. testdata/corpus/README.md documents each
+// normalization by name. The "etag" normalization and part of the "address" normalization run earlier, when a response is read.
 type normalization struct {
 	name  string
 	apply func(n *normalizer)
@@ -64,8 +64,8 @@ func (n *normalizer) documents(visit func(*Value)) {
 	}
 }
 
-// texts applies replace to the headers, JSON strings and plain-text bodies of every response.
-func (n *normalizer) texts(replace func(string) string) {
+// replaceTexts rewrites the headers, JSON strings and plain-text bodies of every response with the given function.
+func (n *normalizer) replaceTexts(replace func(string) string) {
 	for i := range n.exchanges {
 		a := &n.exchanges[i].Response
 		for j := range a.Header {
@@ -82,16 +82,16 @@ func (n *normalizer) texts(replace func(string) string) {
 	}
 }
 
-// objects calls visit for every JSON object in v, parents before children.
-func (v *Value) objects(visit func(*Value)) {
+// eachObject calls the visit function for every JSON object in v. Parents are visited before their children.
+func (v *Value) eachObject(visit func(*Value)) {
 	if v.Kind == Object {
 		visit(v)
 	}
 	for _, m := range v.Members {
-		m.Value.objects(visit)
+		m.Value.eachObject(visit)
 	}
 	for _, item := range v.Items {
-		item.objects(visit)
+		item.eachObject(visit)
 	}
 }
 
@@ -99,7 +99,7 @@ var uidForm = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4
 
 func (n *normalizer) uids() {
 	known := map[string]string{}
-	n.texts(func(s string) string {
+	n.replaceTexts(func(s string) string {
 		return uidForm.ReplaceAllStringFunc(s, func(uid string) string {
 			if strings.Contains(n.source, uid) {
 				return uid
@@ -114,9 +114,9 @@ func (n *normalizer) uids() {
 
 var timeForm = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)`)
 
-// times masks timestamps but keeps their precision, which is part of a field's format.
+// times masks timestamps. It preserves their precision, so that a difference in precision is still detected.
 func (n *normalizer) times() {
-	n.texts(func(s string) string {
+	n.replaceTexts(func(s string) string {
 		return timeForm.ReplaceAllStringFunc(s, func(t string) string {
 			if strings.Contains(n.source, t) {
 				return t
@@ -129,8 +129,8 @@ func (n *normalizer) times() {
 	})
 }
 
-// managedFieldsOrder re-sorts managedFields without using timestamps, because two writes may or may not fall within the
-// same second. Entries that are not in the order of apimachinery's sortEncodedManagedFields are left unchanged.
+// managedFieldsOrder sorts managedFields again, ignoring timestamps, because two writes may or may not happen in the same second.
+// If the server did not sort the entries as apimachinery's sortEncodedManagedFields does, they are left unchanged.
 func (n *normalizer) managedFieldsOrder() {
 	compare := func(a, b *Value, fields ...string) int {
 		for _, field := range fields {
@@ -143,7 +143,7 @@ func (n *normalizer) managedFieldsOrder() {
 		return 0
 	}
 	n.documents(func(document *Value) {
-		document.objects(func(v *Value) {
+		document.eachObject(func(v *Value) {
 			entries := v.Field("managedFields")
 			if entries == nil || !slices.IsSortedFunc(entries.Items, func(a, b *Value) int {
 				return compare(a, b, "operation", "time", "manager", "apiVersion", "subresource")
@@ -168,7 +168,8 @@ func (n *normalizer) rulesOrder() {
 	})
 }
 
-// ruleKey returns a rule's sort key. Pinnace's extra pinnace:trust-viewer rules sort last, so that the shared rules line up.
+// ruleKey returns a rule's sort key. The pinnace:trust-viewer rules exist only in Pinnace. They sort last, so that the other
+// rules have the same index on both servers.
 func ruleKey(rule *Value) []byte {
 	text := rule.JSON()
 	if bytes.Contains(text, []byte(`"clustertrustbundles"`)) || bytes.Contains(text, []byte(`"certificateauthorities`)) {
@@ -180,15 +181,14 @@ func ruleKey(rule *Value) []byte {
 var credentialForm = regexp.MustCompile(`X509SHA256=[0-9a-f]{64}`)
 
 func (n *normalizer) credentialIDs() {
-	n.texts(func(s string) string { return credentialForm.ReplaceAllString(s, "X509SHA256=<fingerprint>") })
+	n.replaceTexts(func(s string) string { return credentialForm.ReplaceAllString(s, "X509SHA256=<fingerprint>") })
 }
 
-// generatedNames masks the random suffix of names that were created from generateName.
 func (n *normalizer) generatedNames() {
 	known := map[string]string{}
 	count := map[string]int{}
 	n.documents(func(document *Value) {
-		document.objects(func(v *Value) {
+		document.eachObject(func(v *Value) {
 			prefix, ok := v.Field("generateName").String()
 			name, _ := v.Field("name").String()
 			suffix, found := strings.CutPrefix(name, prefix)
@@ -211,7 +211,7 @@ func (n *normalizer) generatedNames() {
 		})
 	})
 	names := slices.Sorted(maps.Keys(known))
-	n.texts(func(s string) string {
+	n.replaceTexts(func(s string) string {
 		for _, name := range names {
 			s = strings.ReplaceAll(s, name, known[name])
 		}
@@ -229,7 +229,7 @@ func (n *normalizer) rejectedNames() {
 		}
 		form := regexp.MustCompile(regexp.QuoteMeta(prefix[:min(len(prefix), longestPrefix)]) + `[bcdfghjklmnpqrstvwxz2456789]{5}`)
 		one := &normalizer{exchanges: n.exchanges[i : i+1]}
-		one.texts(func(s string) string {
+		one.replaceTexts(func(s string) string {
 			return form.ReplaceAllStringFunc(s, func(name string) string { return name[:len(name)-5] + "<generated>" })
 		})
 	}
@@ -238,12 +238,11 @@ func (n *normalizer) rejectedNames() {
 // longestPrefix is the length to which k8s.io/apiserver/pkg/storage/names truncates generateName.
 const longestPrefix = 58
 
-// versionTexts matches resource versions in error messages.
 var versionTexts = regexp.MustCompile(
 	`(current: |ResourceVersion in object meta: |ResourceVersion in record \(|ResourceVersion in the precondition \(|revision=|too old resource version: \S+ \(|resourceVersion: "|resourceVersion\\*": ?\\*")\d+`)
 
-// versionOfList masks a resource version that may be newer than every object in the response. kube-apiserver makes
-// writes of its own, so the current etcd revision differs between the servers.
+// versionOfList is the placeholder for a resource version that reflects the current etcd revision, such as a list's. That
+// revision differs between the servers, because kube-apiserver makes writes of its own.
 const versionOfList = "<rv of list>"
 
 // resourceVersions replaces each object's resource version with its position in sorted order. The resource versions of lists and
@@ -270,7 +269,7 @@ func (n *normalizer) resourceVersions() {
 				case !list:
 					text = fmt.Sprintf("<rv %d>", at+1)
 					newest[watch] = max(newest[watch], version)
-				case version < owner.newest():
+				case version < owner.highestItemVersion():
 					text = "<rv of list, older than what is in it>"
 				case document.isBookmark() && version < before:
 					text = "<rv of bookmark, older than an event before it>"
@@ -279,7 +278,7 @@ func (n *normalizer) resourceVersions() {
 			})
 		}
 	}
-	n.texts(func(s string) string {
+	n.replaceTexts(func(s string) string {
 		return versionTexts.ReplaceAllStringFunc(s, func(match string) string {
 			if strings.Contains(n.source, match) {
 				return match
@@ -301,11 +300,12 @@ func (n *normalizer) resourceVersions() {
 
 var versionParameter = regexp.MustCompile(`resourceVersion=\d+`)
 
-// eachVersion calls visit for every object that has a resource version. list is true for lists, tables and bookmarks,
-// whose version is the current etcd revision. A table in a watch event has the version of its object instead.
+// eachVersion calls the visit function for every object that has a resource version. The list argument is true for lists, tables
+// and bookmarks, because their version is the current etcd revision. It is false for a table in a watch event, which has the
+// version of the changed object.
 func (v *Value) eachVersion(visit func(owner *Value, version uint64, list bool)) {
 	bookmark, event := v.isBookmark(), v.Field("type") != nil
-	v.objects(func(object *Value) {
+	v.eachObject(func(object *Value) {
 		text, ok := object.At("metadata", "resourceVersion").String()
 		version, err := strconv.ParseUint(text, 10, 64)
 		if !ok || err != nil {
@@ -315,8 +315,7 @@ func (v *Value) eachVersion(visit func(owner *Value, version uint64, list bool))
 	})
 }
 
-// newest returns the highest resource version among the items of a list or table.
-func (v *Value) newest() uint64 {
+func (v *Value) highestItemVersion() uint64 {
 	var out uint64
 	for _, item := range slices.Concat(v.Field("items").list(), v.Field("rows").list()) {
 		item.eachVersion(func(_ *Value, version uint64, _ bool) { out = max(out, version) })
@@ -343,18 +342,17 @@ func (n *normalizer) lateBookmarks() {
 		}
 		a := &n.exchanges[i].Response
 		a.Documents = slices.DeleteFunc(a.Documents, func(document *Value) bool {
-			return isLateBookmark(document) && document.bookmarked().At("metadata", "resourceVersion").orEmpty() == versionOfList
+			return isLateBookmark(document) && document.bookmarkObject().At("metadata", "resourceVersion").orEmpty() == versionOfList
 		})
 	}
 }
 
 // isLateBookmark reports whether an event is a bookmark other than the one that ends the initial events.
 func isLateBookmark(event *Value) bool {
-	return event.isBookmark() && event.bookmarked().At("metadata", "annotations", "k8s.io/initial-events-end") == nil
+	return event.isBookmark() && event.bookmarkObject().At("metadata", "annotations", "k8s.io/initial-events-end") == nil
 }
 
-// bookmarked returns the object that holds a bookmark's metadata.
-func (v *Value) bookmarked() *Value {
+func (v *Value) bookmarkObject() *Value {
 	object := v.Field("object")
 	if inner := object.Field("object"); inner != nil {
 		return inner // a protobuf event wraps the object in an envelope
@@ -369,7 +367,7 @@ var tokenVersion = regexp.MustCompile(`"rv":\d+`)
 
 func (n *normalizer) continueTokens() {
 	n.documents(func(document *Value) {
-		document.objects(func(v *Value) {
+		document.eachObject(func(v *Value) {
 			token, _ := v.Field("continue").String()
 			decoded, err := base64.RawURLEncoding.DecodeString(token)
 			if token == "" || err != nil {
@@ -380,11 +378,11 @@ func (n *normalizer) continueTokens() {
 	})
 }
 
-// addresses masks the server addresses in discovery documents. Target.maskAddress masks the address that the client
-// dialed.
+// addresses masks the server addresses in discovery documents. The address that the client dialed is masked separately, by
+// Target.maskAddress.
 func (n *normalizer) addresses() {
 	n.documents(func(document *Value) {
-		document.objects(func(v *Value) {
+		document.eachObject(func(v *Value) {
 			if v.Field("serverAddress") != nil {
 				v.setField("serverAddress", Text("<address>"))
 			}
@@ -400,12 +398,11 @@ var (
 	ageCell = regexp.MustCompile(`(?m)^(.*?  +)\d+[smhdy](?:\d+[smhd])?(?:( ) +|$)`)
 )
 
-// ages masks the Age column of Table responses and of kubectl output.
 func (n *normalizer) ages() {
 	// In a watch, only the first event has column definitions.
 	at := -1
 	n.documents(func(document *Value) {
-		document.objects(func(v *Value) {
+		document.eachObject(func(v *Value) {
 			if columns := v.Field("columnDefinitions").list(); len(columns) > 0 {
 				at = slices.IndexFunc(columns, func(column *Value) bool { return column.Field("name").plain() == "Age" })
 			}
@@ -475,7 +472,6 @@ func cell(cells []*Value, at int) *Value {
 	return cells[at]
 }
 
-// servedGroups maps each Kubernetes API group that Pinnace serves to its served resources.
 func servedGroups() map[string][]string {
 	groups := map[string][]string{}
 	for _, group := range registry.Groups() {
@@ -512,7 +508,7 @@ func (n *normalizer) servedKinds() {
 				return path == "api/v1" || version == "v1" && group != "api" && served[group] != nil
 			})
 		}
-		document.objects(func(v *Value) {
+		document.eachObject(func(v *Value) {
 			keep(v.Field("x-kubernetes-group-version-kind"), func(gvk *Value) bool { return served[gvk.Field("group").orEmpty()] != nil })
 		})
 	})
@@ -549,7 +545,6 @@ func (v *Value) keepDiscovery() {
 	}
 }
 
-// isServedPath reports whether an OpenAPI path belongs to a resource that Pinnace serves.
 func isServedPath(path string) bool {
 	parts := strings.Split(strings.Trim(path, "/"), "/")
 	group := ""
@@ -577,7 +572,7 @@ func (v *Value) keepOpenAPI() {
 	reached := map[string]bool{}
 	var follow func(*Value)
 	follow = func(from *Value) {
-		from.objects(func(object *Value) {
+		from.eachObject(func(object *Value) {
 			reference := object.Field("$ref").orEmpty()
 			name := reference[strings.LastIndex(reference, "/")+1:]
 			if name != "" && !reached[name] {

@@ -324,7 +324,7 @@ func TestExplanationsCover(t *testing.T) {
 		"different Pinnace value":        {"a/b", "one odd", Difference{Path: "/x/y", Theirs: "yes", Ours: "nono"}, false},
 	} {
 		if got := e.covers(test.scenario, test.exchange, test.difference); got != test.want {
-			t.Errorf("%s: got %t", name, got)
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
 }
@@ -342,7 +342,7 @@ func TestRewriteMustMakeValuesEqual(t *testing.T) {
 		"swapped values":                  {"an pear here", "an apple here", false},
 	} {
 		if got := e.covers("a", "b", Difference{Path: "/message", Theirs: test.theirs, Ours: test.ours}); got != test.want {
-			t.Errorf("%s: got %t", name, got)
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
 }
@@ -362,11 +362,11 @@ func TestRecordingRoundTrip(t *testing.T) {
 	read, err := Recorded(dir, s)
 	require.NoError(t, err)
 	if len(read) != len(exchanges) {
-		t.Fatalf("%d exchanges were read", len(read))
+		t.Fatalf("read %d exchanges, want %d", len(read), len(exchanges))
 	}
 	for i := range read {
 		if read[i].Name != exchanges[i].Name || read[i].Request != exchanges[i].Request {
-			t.Errorf("%d is %q %q", i, read[i].Name, read[i].Request)
+			t.Errorf("exchange %d is %q %q, want %q %q", i, read[i].Name, read[i].Request, exchanges[i].Name, exchanges[i].Request)
 		}
 		if diff := (&Corpus{}).Compare(s, exchanges[i], read[i]); len(diff) > 0 {
 			t.Errorf("%s: %v", read[i].Name, diff)

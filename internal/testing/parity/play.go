@@ -29,13 +29,15 @@ type Exchange struct {
 	// Request is a one-line summary of the request.
 	Request  string
 	Response Response
-	// only holds JSON pointers to the parts of the body to compare. Empty means the whole body.
+	// The "only" field holds JSON pointers that select the parts of the body to compare. If it is empty, the whole body is
+	// compared.
 	only []string
-	// recorded is true if the response was read from a recording, which contains only the parts listed in the "only" field.
+	// The recorded field is true if the response was read from a recording. A recording contains only the compared parts of the
+	// body.
 	recorded bool
 	// generateName is the metadata.generateName of the request body.
 	generateName string
-	// watch identifies the open watch that produced the events in Response. It is empty if Response is a complete HTTP response.
+	// The watch field identifies the open watch that produced the events. It is empty if Response is a complete HTTP response.
 	watch string
 	// bookmarks is true if the request set allowWatchBookmarks.
 	bookmarks bool
@@ -57,17 +59,14 @@ type Response struct {
 }
 
 const (
-	// requestTimeout keeps a scenario from hanging on a response that never arrives.
 	requestTimeout = 30 * time.Second
 	// eventTimeout bounds the wait for watch events.
 	eventTimeout = 10 * time.Second
 	// extraEventsWait is how long to wait for unexpected events before closing a watch.
 	extraEventsWait = 250 * time.Millisecond
-	// administrator is the default user for requests.
-	administrator = "admin"
+	administrator   = "admin"
 )
 
-// player runs one scenario against one server.
 type player struct {
 	ctx      context.Context // nil in a dry run
 	target   *Target         // nil in a dry run
@@ -89,7 +88,7 @@ func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exc
 	if err := target.makeNamespace(ctx, namespace); err != nil {
 		return nil, err
 	}
-	if s.NeedsKubectl() || uses(s.Steps, func(s *Step) bool { return !s.Files.IsZero() }) {
+	if s.NeedsKubectl() || anyStep(s.Steps, func(s *Step) bool { return !s.Files.IsZero() }) {
 		if p.dir, err = os.MkdirTemp("", "parity-"); err != nil {
 			return nil, err
 		}
@@ -104,7 +103,6 @@ func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exc
 	return p.out, err
 }
 
-// play runs all steps and then closes any open watches.
 func (p *player) play(scope *scope) error {
 	if err := p.steps(scope, p.scenario.Steps); err != nil {
 		return err
@@ -130,7 +128,6 @@ func (c *Corpus) dryRun(s *Scenario) ([]Exchange, error) {
 	return p.out, err
 }
 
-// check verifies that a scenario can run and that its exchange names are unique.
 func (c *Corpus) check(s *Scenario) error {
 	exchanges, err := c.dryRun(s)
 	if err != nil {
@@ -160,7 +157,7 @@ func (p *player) steps(scope *scope, steps []*Step) error {
 			return fmt.Errorf("%s: %w", step.Name, err)
 		}
 		for _, values := range cases {
-			inner := scope.with(values)
+			inner := scope.withVariables(values)
 			if len(cases) == 1 {
 				inner = scope
 				for name, value := range values {
@@ -189,9 +186,9 @@ func (p *player) step(scope *scope, step *Step) error {
 	case len(step.Steps) > 0:
 		return p.steps(scope, step.Steps)
 	case step.Do != "" && step.Together > 0:
-		return p.together(scope, step)
+		return p.sendConcurrently(scope, step)
 	case step.Do != "":
-		return p.one(scope, step)
+		return p.sendOne(scope, step)
 	case step.Events != "":
 		return p.events(scope, step)
 	case step.Close != "":
@@ -219,8 +216,7 @@ func (p *player) pause(d time.Duration) error {
 	}
 }
 
-// one sends a single request and records the response.
-func (p *player) one(scope *scope, step *Step) error {
+func (p *player) sendOne(scope *scope, step *Step) error {
 	if err := p.pause(p.pace); err != nil {
 		return err
 	}
@@ -246,12 +242,12 @@ func (p *player) one(scope *scope, step *Step) error {
 	return p.save(scope, step, e.Response)
 }
 
-// together sends several copies of a request concurrently. It sorts the responses, because any copy may win the race.
-func (p *player) together(scope *scope, step *Step) error {
+// sendConcurrently sends several copies of a request at once. It sorts the responses, because any copy may win the race.
+func (p *player) sendConcurrently(scope *scope, step *Step) error {
 	requests := make([]*preparedRequest, step.Together)
 	for i := range requests {
 		var err error
-		if requests[i], err = p.request(scope.with(map[string]*Value{"copy": Text(fmt.Sprint(i + 1))}), step); err != nil {
+		if requests[i], err = p.request(scope.withVariables(map[string]*Value{"copy": Text(fmt.Sprint(i + 1))}), step); err != nil {
 			return err
 		}
 	}
@@ -273,7 +269,6 @@ func (p *player) together(scope *scope, step *Step) error {
 	return nil
 }
 
-// save stores parts of a response in variables.
 func (p *player) save(scope *scope, step *Step, response Response) error {
 	for i := 0; i+1 < len(step.Save.Content); i += 2 {
 		name, pointer := step.Save.Content[i].Value, step.Save.Content[i+1].Value
@@ -306,7 +301,7 @@ type preparedRequest struct {
 	timeout                     time.Duration
 }
 
-// bookmarks reports whether the request sets allowWatchBookmarks, parsed as by apimachinery's
+// bookmarks reports whether the request sets allowWatchBookmarks. It parses the value in the same way as apimachinery's
 // Convert_Slice_string_To_bool.
 func (r *preparedRequest) bookmarks() bool {
 	_, query, _ := strings.Cut(r.path, "?")
@@ -316,7 +311,6 @@ func (r *preparedRequest) bookmarks() bool {
 	return len(asked) > 0 && asked[0] != "0" && !strings.EqualFold(asked[0], "false")
 }
 
-// mediaTypes maps the short names that scenarios use to media types.
 var mediaTypes = map[string]string{ //nolint:gochecknoglobals // a constant table
 	"json":         "application/json",
 	"yaml":         "application/yaml",
@@ -351,16 +345,15 @@ func (p *player) request(scope *scope, step *Step) (*preparedRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.path = join(r.path, query)
-	r.summary = join(scope.display(step.Do), shownQuery)
+	r.path = appendQuery(r.path, query)
+	r.summary = appendQuery(scope.display(step.Do), shownQuery)
 	if err := r.setBody(scope, step); err != nil {
 		return nil, err
 	}
 	return r, r.setHeader(scope, step)
 }
 
-// join appends a query string to a path, which may already contain a query.
-func join(path, query string) string {
+func appendQuery(path, query string) string {
 	if query == "" {
 		return path
 	}
@@ -370,7 +363,8 @@ func join(path, query string) string {
 	return path + "?" + query
 }
 
-// query encodes query parameters twice: for sending, and for display with saved variables left unexpanded.
+// query returns two encodings of the query parameters. The first is sent to the server. The second is for display, and does not
+// expand variables that were saved from responses.
 func (s *scope) query(node *yaml.Node) (sent, summary string, err error) {
 	if node.IsZero() {
 		return "", "", nil
@@ -475,7 +469,6 @@ func (r *preparedRequest) setBody(scope *scope, step *Step) error {
 	return err
 }
 
-// writeFiles writes files for the scripts that follow.
 func (p *player) writeFiles(scope *scope, node *yaml.Node) error {
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		name, content := node.Content[i].Value, node.Content[i+1]

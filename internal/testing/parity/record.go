@@ -11,7 +11,6 @@ import (
 	"strings"
 )
 
-// exchangeMark starts each exchange in a recording.
 const exchangeMark = "=== "
 
 // Record writes the normalized exchanges of a scenario.
@@ -36,7 +35,7 @@ func recordPath(dir string, s *Scenario) string {
 }
 
 func (e *Exchange) write(out *strings.Builder) {
-	a := e.Response.reduced(e.only)
+	a := e.Response.selectParts(e.only)
 	fmt.Fprintf(out, "\n%s%s\n> %s\n%d %s\n", exchangeMark, e.Name, clip(oneLine(e.Request), 300), a.Code, a.Format)
 	for _, line := range a.Header {
 		out.WriteString(line + "\n")
@@ -53,7 +52,6 @@ func (e *Exchange) write(out *strings.Builder) {
 
 func oneLine(s string) string { return strings.ReplaceAll(s, "\n", " ") }
 
-// clip truncates s to limit bytes and appends an ellipsis.
 func clip(s string, limit int) string {
 	if len(s) <= limit {
 		return s

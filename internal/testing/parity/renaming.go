@@ -26,7 +26,7 @@ const renamedSuffix = ".pinnace.dev"
 
 // NewRenaming returns the Renaming for the groups that pkg/envtest serves in aggregated mode.
 func NewRenaming() *Renaming {
-	// The patterns include context, so that other uses of the word "apps" are not replaced.
+	// The patterns include surrounding text, so that other uses of the word "apps" are not replaced.
 	pairs := []string{
 		`"apiVersion":"apps`, `"apiVersion":"apps` + renamedSuffix,
 		"apps/v1", "apps" + renamedSuffix + "/v1",
@@ -94,7 +94,6 @@ func (r *Renaming) body(data []byte) []byte {
 // cborPrefix is the self-described CBOR tag (RFC 8949, section 3.4.6).
 const cborPrefix = "\xd9\xd9\xf7"
 
-// renameStrings renames the groups in every string of a decoded object.
 func (r *Renaming) renameStrings(object any) any {
 	switch v := object.(type) {
 	case string:
@@ -165,18 +164,17 @@ func (r *Renaming) restore(a *Response) {
 	}
 }
 
-// eachGroupList calls found for every list that might hold discovery groups.
-func (v *Value) eachGroupList(found func(*Value)) {
-	v.objects(func(object *Value) {
+// eachGroupList calls the visit function for every list that might contain API groups from a discovery document.
+func (v *Value) eachGroupList(visit func(*Value)) {
+	v.eachObject(func(object *Value) {
 		for _, list := range []*Value{object.Field("groups"), object.Field("items")} {
 			if list != nil {
-				found(list)
+				visit(list)
 			}
 		}
 	})
 }
 
-// groupName returns the name of a discovery group, or "" if the value is not a group.
 func groupName(group *Value) string {
 	if group.Field("versions") == nil {
 		return ""
@@ -184,7 +182,8 @@ func groupName(group *Value) string {
 	return cmp.Or(group.Field("name"), group.At("metadata", "name")).orEmpty()
 }
 
-// nativeOrder returns a group's usual position in kube-apiserver's discovery. Renamed groups are listed last instead.
+// nativeOrder returns a group's position in kube-apiserver's discovery document. It is needed because renamed groups are listed
+// last.
 func nativeOrder(group *Value) int {
 	return slices.Index([]string{
 		"apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "certificates.k8s.io", "rbac.authorization.k8s.io", "coordination.k8s.io",

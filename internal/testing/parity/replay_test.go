@@ -87,7 +87,6 @@ func TestReplay(t *testing.T) {
 	t.Logf("%d exchanges of %d scenarios", exchanges, len(scenarios))
 }
 
-// startEtcd starts an in-process etcd that listens on loopback.
 func startEtcd(ctx context.Context) (_ *clientv3.Client, _ func(context.Context) error, err error) {
 	dir, err := os.MkdirTemp("", "parity-etcd-")
 	if err != nil {
@@ -169,7 +168,7 @@ func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
 		}
 	}
 	if exchanges < 1500 {
-		t.Errorf("there are %d exchanges", exchanges)
+		t.Errorf("got %d exchanges, want at least 1500", exchanges)
 	}
 	for _, section := range corpus.Sections {
 		for _, row := range section.Rows {

@@ -28,15 +28,15 @@ type Requirements struct {
 	Profile string
 	// Etcd requests direct access to the server's etcd.
 	Etcd bool
-	// Alone requests a server that runs only one scenario at a time.
+	// Alone is true if the server must run only one scenario at a time.
 	Alone bool
 }
 
 // Result is the outcome of a scenario.
 type Result struct {
 	Scenario *Scenario
-	// Theirs and Ours are the normalized exchanges of kube-apiserver and Pinnace. Their lengths are equal if Err is
-	// nil.
+	// Theirs holds the normalized exchanges of kube-apiserver, and Ours holds those of Pinnace. They have the same length if Err
+	// is nil.
 	Theirs, Ours []Exchange
 	Differences  map[int][]Difference // keyed by exchange index
 	// Took is the scenario's running time.
@@ -48,12 +48,12 @@ type Result struct {
 type Run struct {
 	Corpus    *Corpus
 	Scenarios []*Scenario
-	// Theirs starts kube-apiserver. If it is nil, responses are read from the Recordings directory.
+	// The Theirs field starts kube-apiserver. If it is nil, responses are read from the Recordings directory.
 	Theirs     Servers
 	Recordings string
-	// Ours starts Pinnace. If it is nil, only kube-apiserver runs.
+	// The Ours field starts Pinnace. If it is nil, only kube-apiserver runs.
 	Ours Servers
-	// Workers is how many scenarios run at once, at least one.
+	// Workers is the number of scenarios that run at once. At least one always runs.
 	Workers int
 	// Progress is called after each scenario.
 	Progress func(done, all int, r Result)
@@ -215,9 +215,9 @@ func (c *count) add(r Result) {
 	}
 }
 
-// WriteTable writes the report, with every row if whole is true and otherwise only the rows that ran. An exchange
-// counts toward each row that its scenario lists, and once toward the total.
-func (c *Corpus) WriteTable(out io.Writer, results []Result, whole bool) {
+// WriteTable writes the report. Rows for which no scenario ran are omitted, unless allRows is true. An exchange is counted in
+// every row that its scenario lists, but only once in the total.
+func (c *Corpus) WriteTable(out io.Writer, results []Result, allRows bool) {
 	counts := map[string]*count{}
 	var total count
 	for _, r := range results {
@@ -239,7 +239,7 @@ func (c *Corpus) WriteTable(out io.Writer, results []Result, whole bool) {
 	fmt.Fprintf(out, "  %-62s %6s %6s %10s %10s\n", "", "cases", "same", "different", "explained")
 	for _, section := range c.Sections {
 		rows := section.Rows
-		if !whole {
+		if !allRows {
 			rows = slices.DeleteFunc(slices.Clone(rows), func(row Row) bool { return counts[row.ID] == nil })
 		}
 		if len(rows) > 0 {

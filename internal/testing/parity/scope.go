@@ -19,10 +19,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// scope resolves the variables of a running scenario.
 type scope struct {
 	files fs.FS
-	// values holds the variables. saved marks those that came from a response and so differ between servers.
+	// The values map holds all variables. The saved map marks the variables that came from a response, which differ between
+	// servers.
 	values map[string]*Value
 	saved  map[string]bool
 	// placeholders is non-nil in a dry run. It marks the variables that a real run would have saved from a response.
@@ -64,8 +64,7 @@ func newScope(files fs.FS, s *Scenario) *scope {
 	return out
 }
 
-// with returns a copy of the scope with additional variables.
-func (s *scope) with(values map[string]*Value) *scope {
+func (s *scope) withVariables(values map[string]*Value) *scope {
 	out := *s
 	out.values = maps.Clone(s.values)
 	maps.Copy(out.values, values)
@@ -127,7 +126,7 @@ func (s *scope) expand(text string, allowUnknown bool) (string, error) {
 
 // display is like expand, but leaves saved variables unexpanded because their values differ between runs.
 func (s *scope) display(text string) string {
-	out := s.with(nil)
+	out := s.withVariables(nil)
 	for name := range s.saved {
 		out.values[name] = Text("{" + name + "}")
 	}
@@ -170,7 +169,7 @@ func (s *scope) resolve(v *Value) (*Value, error) {
 	return out, nil
 }
 
-// body builds a request body from its base, remove and set fields.
+// body builds a request body from the YAML fields "base", "remove" and "set".
 func (s *scope) body(node *yaml.Node) (*Value, error) {
 	raw, err := fromYAML(node)
 	if err != nil {
@@ -223,8 +222,8 @@ func (s *scope) body(node *yaml.Node) (*Value, error) {
 }
 
 // base loads the fixture, file or variable that a body is based on.
-func (s *scope) base(of *Value) (*Value, error) {
-	name, ok := of.String()
+func (s *scope) base(reference *Value) (*Value, error) {
+	name, ok := reference.String()
 	if !ok {
 		return nil, errors.New("base must be a name")
 	}
@@ -269,7 +268,8 @@ func (s *scope) base(of *Value) (*Value, error) {
 	return s.resolve(value)
 }
 
-// cases returns the variables for each repetition of a step. A step without for or forFiles has one empty case.
+// cases returns the variables for each repetition of a step. A step without a "for" or "forFiles" field runs once, with no
+// variables.
 func (s *scope) cases(step *Step) ([]map[string]*Value, error) {
 	if step.ForFiles != "" {
 		names, err := fs.Glob(s.files, path.Join("corpus", step.ForFiles))

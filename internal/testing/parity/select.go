@@ -26,13 +26,13 @@ func (c *Corpus) Select(pattern string) ([]*Scenario, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no scenario matches %q; available: %s", pattern, strings.Join(c.near(pattern), ", "))
+		return nil, fmt.Errorf("no scenario matches %q; available: %s", pattern, strings.Join(c.similarPatterns(pattern), ", "))
 	}
 	return out, nil
 }
 
-// near suggests valid patterns that share the longest possible prefix with pattern.
-func (c *Corpus) near(pattern string) []string {
+// similarPatterns returns valid patterns that share the longest possible prefix with the given pattern.
+func (c *Corpus) similarPatterns(pattern string) []string {
 	const maxSuggestions = 8
 	for prefix := strings.TrimRight(pattern, "*/"); ; prefix = prefix[:len(prefix)-1] {
 		var out []string

@@ -145,7 +145,6 @@ func (t *Target) maskAddress(a *Response) {
 	}
 }
 
-// withoutAddress returns a function that masks the server's address in a string.
 func (t *Target) withoutAddress() func(string) string {
 	config, err := t.config(administrator)
 	if err != nil {
@@ -154,7 +153,6 @@ func (t *Target) withoutAddress() func(string) string {
 	return strings.NewReplacer(config.Host[strings.LastIndex(config.Host, "/")+1:], "<address>").Replace
 }
 
-// walk calls visit for every scalar.
 func (v *Value) walk(visit func(*Value)) {
 	if v.Kind == Scalar {
 		visit(v)
@@ -167,41 +165,40 @@ func (v *Value) walk(visit func(*Value)) {
 	}
 }
 
-func (a *Response) decode(contentType string, data []byte) {
+func (r *Response) decode(contentType string, data []byte) {
 	media, parameters, _ := mime.ParseMediaType(contentType)
 	if len(data) == 0 {
-		a.Format = "none"
+		r.Format = "none"
 		return
 	}
 	var err error
 	switch {
 	case strings.HasSuffix(media, "json"):
-		a.Format = "json"
-		a.Documents, err = ParseJSON(data)
-		if err == nil && len(a.Documents) == 1 && bytes.Contains(data, []byte("\n  \"")) {
-			a.Format = "json, indented"
+		r.Format = "json"
+		r.Documents, err = ParseJSON(data)
+		if err == nil && len(r.Documents) == 1 && bytes.Contains(data, []byte("\n  \"")) {
+			r.Format = "json, indented"
 		}
 	case strings.HasSuffix(media, "yaml"):
-		a.Format = "yaml"
-		a.Documents, err = parseYAML(data)
+		r.Format = "yaml"
+		r.Documents, err = parseYAML(data)
 	case strings.HasSuffix(media, "cbor"), strings.HasSuffix(media, "cbor-seq"):
-		a.Format = "cbor"
-		a.Documents, err = decodeCBOR(data)
+		r.Format = "cbor"
+		r.Documents, err = decodeCBOR(data)
 	case strings.Contains(media, "protobuf"):
-		a.Format = "protobuf"
-		a.Documents, err = decodeProtobuf(data, parameters["stream"] != "")
+		r.Format = "protobuf"
+		r.Documents, err = decodeProtobuf(data, parameters["stream"] != "")
 	default:
-		a.Format, a.Text = "text", string(data)
+		r.Format, r.Text = "text", string(data)
 	}
 	if err != nil {
-		a.Format, a.Documents, a.Text = "text", nil, string(data)
+		r.Format, r.Documents, r.Text = "text", nil, string(data)
 	}
 }
 
-// stream is an open watch.
 type stream struct {
 	name string // the watch's name in the scenario
-	// exchange is the name of the exchange that opened the watch. Unlike name, it is unique.
+	// The exchange field names the exchange that opened the watch. It is unique, whereas watch names can be reused.
 	exchange  string
 	bookmarks bool // the request set allowWatchBookmarks
 	drained   bool // a step has read the stream to its end
@@ -211,7 +208,7 @@ type stream struct {
 	err    error // why the stream ended; valid once events is closed
 }
 
-func (w *stream) open(ctx context.Context, target *Target, r *preparedRequest) Response {
+func (s *stream) open(ctx context.Context, target *Target, r *preparedRequest) Response {
 	ctx, cancel := context.WithCancel(ctx)
 	response, err := target.do(ctx, r)
 	if err != nil {
@@ -227,43 +224,41 @@ func (w *stream) open(ctx context.Context, target *Target, r *preparedRequest) R
 		}
 		return target.parseResponse(response, data)
 	}
-	w.stop, w.events = cancel, make(chan *Value, 1000)
-	go w.read(ctx, response)
+	s.stop, s.events = cancel, make(chan *Value, 1000)
+	go s.read(ctx, response)
 	return Response{Code: response.StatusCode, Header: headerLines(response.Header), Format: "none"}
 }
 
-// read sends decoded events to w.events until the stream ends.
-func (w *stream) read(ctx context.Context, response *http.Response) {
-	defer close(w.events)
+func (s *stream) read(ctx context.Context, response *http.Response) {
+	defer close(s.events)
 	defer func() { _ = response.Body.Close() }()
 	var body io.Reader = response.Body
 	if response.Header.Get("Content-Encoding") == "gzip" {
 		reader, err := gzip.NewReader(body)
 		if err != nil {
-			w.err = err
+			s.err = err
 			return
 		}
 		body = reader
 	}
-	next := frames(response.Header.Get("Content-Type"), body)
+	next := newEventDecoder(response.Header.Get("Content-Type"), body)
 	for {
 		event, err := next()
 		if err != nil {
 			if !errors.Is(err, io.EOF) && ctx.Err() == nil {
-				w.err = err
+				s.err = err
 			}
 			return
 		}
 		select {
-		case w.events <- event:
+		case s.events <- event:
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// frames returns a function that decodes the next watch event from body.
-func frames(contentType string, body io.Reader) func() (*Value, error) {
+func newEventDecoder(contentType string, body io.Reader) func() (*Value, error) {
 	media, _, _ := mime.ParseMediaType(contentType)
 	if strings.Contains(media, "protobuf") {
 		return func() (*Value, error) { return readProtobufEvent(body) }
@@ -273,7 +268,6 @@ func frames(contentType string, body io.Reader) func() (*Value, error) {
 	return func() (*Value, error) { return readValue(decoder) }
 }
 
-// events waits for events of a watch.
 func (p *player) events(scope *scope, step *Step) error {
 	e := Exchange{Name: scope.display(step.Name), Request: fmt.Sprintf("%d events of %s", step.Count, step.Events), only: step.Only}
 	if step.Count == 0 {
@@ -293,27 +287,27 @@ func (p *player) events(scope *scope, step *Step) error {
 	return p.save(scope, step, e.Response)
 }
 
-// take waits for count events, or for the end of the stream if count is 0. Periodic bookmarks are returned but not
-// counted.
-func (w *stream) take(ctx context.Context, count int) Response {
+// take waits for the given number of events. If count is 0, it waits for the end of the stream. Periodic bookmarks are returned
+// but not counted.
+func (s *stream) take(ctx context.Context, count int) Response {
 	out := Response{Code: http.StatusOK, Format: "json"}
-	if w.events == nil {
+	if s.events == nil {
 		out.Failure = "the watch was refused"
 		return out
 	}
 	timeout := time.After(eventTimeout)
 	for n := 0; count == 0 || n < count; {
 		select {
-		case event, ok := <-w.events:
+		case event, ok := <-s.events:
 			if !ok {
-				w.drained = true
-				if count > 0 || w.err != nil {
-					out.Failure = fmt.Sprintf("the watch ended after %d events: %v", n, cmp.Or(w.err, io.EOF))
+				s.drained = true
+				if count > 0 || s.err != nil {
+					out.Failure = fmt.Sprintf("the watch ended after %d events: %v", n, cmp.Or(s.err, io.EOF))
 				}
 				return out
 			}
 			out.Documents = append(out.Documents, event)
-			if !w.bookmarks || !isLateBookmark(event) {
+			if !s.bookmarks || !isLateBookmark(event) {
 				n++
 			}
 		case <-timeout:
@@ -327,8 +321,8 @@ func (w *stream) take(ctx context.Context, count int) Response {
 	return out
 }
 
-// close ends the selected watches, and records a failure for each watch that has unread events. Scenarios read all events that
-// kube-apiserver sends, so this detects extra events from Pinnace.
+// close ends the selected watches and records a failure for each one that has unread events. Every scenario reads all events that
+// kube-apiserver sends, so an unread event means that Pinnace sent an extra one.
 func (p *player) close(wanted func(*stream) bool) error {
 	if !slices.ContainsFunc(p.watches, wanted) {
 		return nil
@@ -350,26 +344,27 @@ func (p *player) close(wanted func(*stream) bool) error {
 	return nil
 }
 
-func (w *stream) end() {
-	if w.stop != nil {
-		w.stop()
+func (s *stream) end() {
+	if s.stop != nil {
+		s.stop()
 	}
 }
 
-// unconsumed describes the events, and the end of the stream, that no step consumed. It returns "" if there are none.
-func (w *stream) unconsumed() string {
+// unconsumed describes what no step has read from the watch: remaining events, or the end of the stream. It returns "" if nothing
+// is left.
+func (s *stream) unconsumed() string {
 	var left []string
 	for {
 		select {
-		case event, ok := <-w.events:
+		case event, ok := <-s.events:
 			if ok {
-				if !w.bookmarks || !isLateBookmark(event) {
+				if !s.bookmarks || !isLateBookmark(event) {
 					left = append(left, string(event.JSON()))
 				}
 				continue
 			}
-			if !w.drained {
-				left = append(left, fmt.Sprintf("the end: %v", cmp.Or(w.err, io.EOF)))
+			if !s.drained {
+				left = append(left, fmt.Sprintf("the end: %v", cmp.Or(s.err, io.EOF)))
 			}
 		default:
 		}
@@ -409,12 +404,12 @@ func (t *Target) sendJSON(ctx context.Context, method, path string, body *Value)
 	return t.send(ctx, r)
 }
 
-func (a *Response) bodyText() string {
+func (r *Response) bodyText() string {
 	var parts []string
-	for _, document := range a.Documents {
+	for _, document := range r.Documents {
 		parts = append(parts, document.Format())
 	}
-	return strings.Join(append(parts, a.Text), "\n")
+	return strings.Join(append(parts, r.Text), "\n")
 }
 
 // Clear deletes all CSRs, DaemonSets and ControllerRevisions, for scenarios that list or watch them cluster-wide.
@@ -442,7 +437,7 @@ func (t *Target) Clear(ctx context.Context) error {
 	return nil
 }
 
-// list lists a collection once the server's watch cache has caught up. That can take a while if an earlier scenario
+// list returns a collection after waiting for the server's watch cache to catch up. The wait can be long if an earlier scenario
 // stored corrupt data.
 func (t *Target) list(ctx context.Context, collection string) (*Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)

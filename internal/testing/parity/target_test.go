@@ -32,7 +32,6 @@ func (w fakeWatch) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// blockingReader blocks until its context is canceled.
 type blockingReader struct{ ctx context.Context }
 
 func (s blockingReader) Read([]byte) (int, error) {
@@ -97,20 +96,20 @@ func TestUnconsumedEventsAreReported(t *testing.T) {
 	}
 }
 
-// recovering is a server that returns 429 a few times, as it does while its watch cache initializes.
-type recovering struct {
+// initializingServer responds with 429 a few times, like a server whose watch cache is initializing.
+type initializingServer struct {
 	t        *testing.T
 	failures int
 }
 
-func (r *recovering) RoundTrip(request *http.Request) (*http.Response, error) {
+func (s *initializingServer) RoundTrip(request *http.Request) (*http.Response, error) {
 	response := &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Request: request}
 	body := `{"metadata":{"resourceVersion":"7"},"items":[]}`
-	if version := request.URL.Query().Get("resourceVersion"); version != "" && r.failures > 0 {
+	if version := request.URL.Query().Get("resourceVersion"); version != "" && s.failures > 0 {
 		if version != "7" {
-			r.t.Errorf("asked for version %s", version)
+			s.t.Errorf("requested resource version %s, want 7", version)
 		}
-		r.failures--
+		s.failures--
 		response.StatusCode, body = http.StatusTooManyRequests, `{"kind":"Status"}`
 	}
 	response.Body = io.NopCloser(strings.NewReader(body))
@@ -130,12 +129,12 @@ func TestClearWaitsForTheCache(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				server := &recovering{t: t, failures: test.failures}
+				server := &initializingServer{t: t, failures: test.failures}
 				target := &Target{User: func(string, ...string) (*rest.Config, error) {
 					return &rest.Config{Host: "http://server", Transport: server}, nil
 				}}
 				if err := target.Clear(t.Context()); (err != nil) != test.fails {
-					t.Errorf("the error is %v", err)
+					t.Errorf("got error %v, want failure: %t", err, test.fails)
 				}
 				if server.failures > 0 && !test.fails {
 					t.Errorf("the cache was not waited for: %d", server.failures)
@@ -145,17 +144,16 @@ func TestClearWaitsForTheCache(t *testing.T) {
 	}
 }
 
-// unreachable is a transport that fails every request with "connection refused".
-type unreachable struct{}
+type unreachableTransport struct{}
 
-func (unreachable) RoundTrip(r *http.Request) (*http.Response, error) {
+func (unreachableTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return nil, errors.New("dial tcp " + r.URL.Host + ": connection refused")
 }
 
 func TestFailureHasNoAddress(t *testing.T) {
 	t.Parallel()
 	target := &Target{User: func(string, ...string) (*rest.Config, error) {
-		return &rest.Config{Host: "https://127.0.0.1:6443", Transport: unreachable{}}, nil
+		return &rest.Config{Host: "https://127.0.0.1:6443", Transport: unreachableTransport{}}, nil
 	}}
 	const want = `Get "https://<address>/x": dial tcp <address>: connection refused`
 	if got := target.sendJSON(t.Context(), http.MethodGet, "/x", nil).Failure; got != want {

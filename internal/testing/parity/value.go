@@ -46,7 +46,6 @@ func Text(s string) *Value {
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
-	// A string can always be encoded.
 	_ = encoder.Encode(s)
 	return &Value{Text: strings.TrimSuffix(out.String(), "\n")}
 }
@@ -319,7 +318,6 @@ func (v *Value) format(out *strings.Builder, indent string) {
 	out.WriteString("\n" + indent + shut)
 }
 
-// pointerKeys splits a JSON pointer (RFC 6901).
 func pointerKeys(pointer string) ([]string, error) {
 	if pointer == "" {
 		return nil, nil
@@ -416,7 +414,6 @@ func (v *Value) set(pointer string, keys []string, value *Value) error {
 	return child.set(pointer, keys[1:], value)
 }
 
-// emptyFor returns an empty list if key is a list index, and otherwise an empty object.
 func emptyFor(key string) *Value {
 	if key == "-" || key == "0" {
 		return &Value{Kind: List}

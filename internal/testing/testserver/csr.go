@@ -91,15 +91,16 @@ func Issue(t *testing.T, name string) Response {
 	}, http.StatusOK)
 }
 
-// Condition returns a CSR condition. form is "Type" (with status True) or "Type=Status"; more holds key-value pairs.
-func Condition(form string, more ...string) map[string]any {
-	kind, status, found := strings.Cut(form, "=")
+// Condition returns a CSR condition. spec is either "Type=Status", or just "Type" for the status True. extraFields holds
+// alternating keys and values.
+func Condition(spec string, extraFields ...string) map[string]any {
+	kind, status, found := strings.Cut(spec, "=")
 	if !found {
 		status = "True"
 	}
 	out := map[string]any{"type": kind, "status": status}
-	for i := 0; i+1 < len(more); i += 2 {
-		out[more[i]] = more[i+1]
+	for i := 0; i+1 < len(extraFields); i += 2 {
+		out[extraFields[i]] = extraFields[i+1]
 	}
 	return out
 }
@@ -160,7 +161,7 @@ func WantCSRInvalid(t *testing.T, resp Response, name string, causes ...string) 
 	}
 }
 
-// WantCSRUnchanged checks that the stored CSR equals before, including its resourceVersion.
+// WantCSRUnchanged checks that the stored CSR is the same as in an earlier response, including its resourceVersion.
 func WantCSRUnchanged(t *testing.T, name string, before Response) {
 	t.Helper()
 	if diff := cmp.Diff(before.Object, GetCSR(t, name).Object); diff != "" {

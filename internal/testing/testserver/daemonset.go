@@ -40,7 +40,7 @@ spec:
 `), changes...)
 }
 
-// CreateDaemonSet creates the object that DaemonSet returns.
+// CreateDaemonSet builds an object with [DaemonSet] and creates it on the server.
 func CreateDaemonSet(t *testing.T, namespace, name string, changes ...Mutation) Response {
 	t.Helper()
 	return MustSend(t, Request{Method: http.MethodPost, Path: DaemonSetsPath(namespace), Body: DaemonSet(t, name, changes...)}, http.StatusCreated)

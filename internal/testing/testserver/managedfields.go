@@ -24,7 +24,7 @@ func ManagedFields(t *testing.T, resp Response) []any {
 	return entries
 }
 
-// ManagedFieldsEntry returns an expected entry for an apps/v1 object. fields is YAML.
+// ManagedFieldsEntry returns an expected managedFields entry for an apps/v1 object. The fields argument is YAML.
 func ManagedFieldsEntry(t *testing.T, manager, operation, subresource, fields string) any {
 	t.Helper()
 	out := map[string]any{
@@ -45,7 +45,8 @@ func WantManagedFields(t *testing.T, resp Response, code int, want ...any) {
 	}
 }
 
-// Ownership maps "manager Operation [subresource]" to the sorted paths that the entry owns.
+// Ownership returns the sorted field paths that each managedFields entry owns. The map keys are "manager Operation
+// [subresource]".
 func Ownership(resp Response) map[string][]string {
 	entries, _ := resp.Field("metadata.managedFields").([]any)
 	out := map[string][]string{}

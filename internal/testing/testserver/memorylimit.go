@@ -15,8 +15,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// StartWithMemoryLimit is like StartProcess, but uses a cgroup with a memory limit. If it cannot create a cgroup, it sets
-// GOMEMLIMIT to 85% of the limit, as the server would. The test fails if the process's anonymous memory exceeds the limit.
+// StartWithMemoryLimit is like StartProcess, but runs the server in a cgroup with a memory limit. If no cgroup can be created, it
+// sets GOMEMLIMIT to 85% of the limit, as the server does in a cgroup. The test fails if the server's anonymous memory exceeds
+// the limit.
 func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...string) *Process {
 	t.Helper()
 	SkipUnlessLinux(t, "/proc")

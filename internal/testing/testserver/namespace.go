@@ -32,13 +32,13 @@ func NewNamespace(t *testing.T) string {
 	return name
 }
 
-// CreateNamespace creates the object that Namespace returns.
+// CreateNamespace builds an object with [Namespace] and creates it on the server.
 func CreateNamespace(t *testing.T, name string, changes ...Mutation) Response {
 	t.Helper()
 	return MustSend(t, Request{Method: http.MethodPost, Path: NamespacesPath, Body: Namespace(t, name, changes...)}, http.StatusCreated)
 }
 
-// FinalizeNamespace sends the object that Namespace returns to the finalize subresource.
+// FinalizeNamespace builds an object with [Namespace] and sends it to the finalize subresource.
 func FinalizeNamespace(t *testing.T, name, query string, changes ...Mutation) Response {
 	t.Helper()
 	return Send(t, Request{Method: http.MethodPut, Path: NamespacePath(name) + "/finalize" + query, Body: Namespace(t, name, changes...)})
@@ -56,7 +56,7 @@ func Terminating() Mutation {
 	return Merge("{metadata: {deletionTimestamp: TIME}, status: {phase: Terminating}}")
 }
 
-// WantNamespace compares the response with a defaulted minimal Namespace that has the mutations applied.
+// WantNamespace checks that the response is a minimal Namespace with the server's defaults and the given mutations applied.
 func WantNamespace(t *testing.T, resp Response, code int, name string, changes ...Mutation) {
 	t.Helper()
 	WantCode(t, resp, code)

@@ -28,7 +28,7 @@ func Mutate(t *testing.T, object map[string]any, changes ...Mutation) map[string
 	return object
 }
 
-// Merge returns a mutation that applies text, a merge patch in YAML, to the whole object.
+// Merge returns a mutation that applies a merge patch, written in YAML, to the whole object.
 func Merge(text string) Mutation { return MergeAt(text) }
 
 // Metadata is like Merge for the object's metadata.
@@ -58,18 +58,19 @@ func NestedMap(t *testing.T, object map[string]any, path ...string) map[string]a
 	return object
 }
 
-// MergeInto merges patch into a map: nested maps are merged, nil deletes a key, and other values replace.
-func MergeInto(into, patch map[string]any) {
+// MergeInto applies a merge patch to target. Nested maps are merged, a nil value deletes the key, and any other value overwrites
+// it.
+func MergeInto(target, patch map[string]any) {
 	for key, value := range patch {
 		inner, isMap := value.(map[string]any)
-		target, hasMap := into[key].(map[string]any)
+		nested, hasMap := target[key].(map[string]any)
 		switch {
 		case value == nil:
-			delete(into, key)
+			delete(target, key)
 		case isMap && hasMap:
-			MergeInto(target, inner)
+			MergeInto(nested, inner)
 		default:
-			into[key] = value
+			target[key] = value
 		}
 	}
 }

@@ -107,7 +107,7 @@ func (p *Process) CreateNamespace(t *testing.T, name string) error {
 // RunFailing runs pinnace, which must fail within 15 seconds, and returns its exit code and standard error.
 func RunFailing(t *testing.T, args ...string) (int, string) {
 	t.Helper()
-	binary := Binary(t) // may build it, which must not count toward the timeout
+	binary := Binary(t) // this may build the binary, so call it before the timeout starts
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 	defer cancel()
 	command := exec.CommandContext(ctx, binary, args...)

@@ -5,7 +5,8 @@ package testserver
 
 import "regexp"
 
-// WithoutProgress removes the lines that the certificate commands print only if the server takes over a second.
+// WithoutProgress removes the "Waiting for ..." lines from a certificate command's output. They appear only if the server is
+// slow.
 func WithoutProgress(output string) string {
 	return regexp.MustCompile(`(?m)^Waiting for (signer|the server to) .*\n`).ReplaceAllString(output, "")
 }

@@ -20,7 +20,7 @@ const ContentProtobuf = "application/vnd.kubernetes.protobuf"
 var ProtobufMagic = []byte("k8s\x00") //nolint:gochecknoglobals // Go has no constant slices.
 
 // FromProtobuf decodes a protobuf response, which must have the given apiVersion and kind.
-func FromProtobuf(t *testing.T, resp Response, apiVersion, kind string, into interface{ Unmarshal([]byte) error }) {
+func FromProtobuf(t *testing.T, resp Response, apiVersion, kind string, target interface{ Unmarshal([]byte) error }) {
 	t.Helper()
 	raw, found := bytes.CutPrefix(resp.Raw, ProtobufMagic)
 	if contentType := resp.Header.Get("Content-Type"); !found || contentType != ContentProtobuf {
@@ -31,5 +31,5 @@ func FromProtobuf(t *testing.T, resp Response, apiVersion, kind string, into int
 	if diff := cmp.Diff(runtime.TypeMeta{APIVersion: apiVersion, Kind: kind}, unknown.TypeMeta); diff != "" {
 		t.Fatalf("the kind differs (-want +got):\n%s", diff)
 	}
-	require.NoError(t, into.Unmarshal(unknown.Raw))
+	require.NoError(t, target.Unmarshal(unknown.Raw))
 }

@@ -49,7 +49,8 @@ func Patch(contentType, path string, body any) Request {
 	return Request{Method: http.MethodPatch, Path: path, ContentType: contentType, Body: body}
 }
 
-// Apply returns a server-side apply request. managerAndMore is the field manager, optionally followed by "&" and more parameters.
+// Apply returns a server-side apply request. managerAndMore is the field manager's name. It may be followed by more query
+// parameters, as in "kubectl&force=true".
 func Apply(path, managerAndMore string, body any) Request {
 	return Patch(ApplyPatch, path+"?fieldManager="+managerAndMore, body)
 }
@@ -69,7 +70,8 @@ func Send(t *testing.T, req Request) Response {
 	return out
 }
 
-// MustSend is like Send, but stops the test unless the status is one of codes (by default, any 2xx).
+// MustSend is like Send, but stops the test unless the response has one of the given status codes. By default, any 2xx is
+// accepted.
 func MustSend(t *testing.T, req Request, codes ...int) Response {
 	t.Helper()
 	resp := Send(t, req)

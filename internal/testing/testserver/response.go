@@ -122,7 +122,7 @@ func WantCode(t *testing.T, resp Response, code int) {
 	}
 }
 
-// WantField compares the value at path with want, which is YAML. "null" also matches a missing field.
+// WantField checks that the field at path has the expected value, given as YAML. "null" also matches a missing field.
 func WantField(t *testing.T, resp Response, path, want string) {
 	t.Helper()
 	if diff := cmp.Diff(ValueFromYAML(t, want), resp.Field(path)); diff != "" {

@@ -44,18 +44,19 @@ func Scrub(t *testing.T, object map[string]any) map[string]any {
 	return out
 }
 
-// ScrubField replaces in[key], if present, with a placeholder. The test fails unless ok accepts the value.
-func ScrubField(t *testing.T, in map[string]any, key, placeholder string, ok func(string) bool) {
+// ScrubField replaces object[key], if present, with a placeholder. The test fails if isValid returns false for the original
+// value.
+func ScrubField(t *testing.T, object map[string]any, key, placeholder string, isValid func(string) bool) {
 	t.Helper()
-	value, found := in[key]
+	value, found := object[key]
 	if !found {
 		return
 	}
 	text, _ := value.(string)
-	if !ok(text) {
+	if !isValid(text) {
 		t.Errorf("%s has a malformed value: %v", key, value)
 	}
-	in[key] = placeholder
+	object[key] = placeholder
 }
 
 // IsRecent reports whether text is a timestamp within an hour of now, which allows for a remote server's clock skew.

@@ -28,7 +28,7 @@ func (resp Response) Status() StatusSummary {
 	return StatusSummary{Code: resp.Code, Reason: resp.Text("reason"), Message: resp.Message()}
 }
 
-// WantStatus checks that the response is a failure that matches want. $NAME in the message is replaced by name.
+// WantStatus checks that the response is the expected error. In want.Message, $NAME stands for the name argument.
 func WantStatus(t *testing.T, resp Response, name string, want StatusSummary) {
 	t.Helper()
 	want.Message = strings.NewReplacer(`"$NAME"`, strconv.Quote(name), "$NAME", name).Replace(want.Message)
@@ -114,7 +114,6 @@ func Invalid(t *testing.T, kind, name string, causes ...string) Failure {
 	}
 }
 
-// causeReasons maps the start of a cause's message to its reason.
 func causeReasons() map[string]string {
 	return map[string]string{
 		"Required value":    "FieldValueRequired",

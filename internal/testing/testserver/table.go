@@ -32,7 +32,8 @@ func Row(object any, cells ...any) any {
 	return map[string]any{"cells": cells, "object": object}
 }
 
-// WantTable compares a whole Table. The cell at index ageAt must be an age in seconds, and is compared as "AGE".
+// WantTable compares a whole Table. In each row, the cell at index ageAt must be an age in seconds. It is replaced with "AGE"
+// before the comparison.
 func WantTable(t *testing.T, table map[string]any, columns []any, ageAt int, rows ...any) {
 	t.Helper()
 	got := ToObject(t, table)

@@ -103,8 +103,8 @@ func WatchAs(t *testing.T, path, accept string) *Watcher {
 	return StartWatch(t, Request{Path: path, Accept: accept})
 }
 
-// PrimeSharedWatch opens a watch and ignores its events. The server starts sharing a watch between clients at the second
-// identical request, so the caller's next watch uses the shared code path, as most real clients do.
+// PrimeSharedWatch opens a watch and ignores its events. The server shares a watch between clients only from the second identical
+// request onward. After this call, the test's own watch therefore uses the shared code path, like most real watches.
 func PrimeSharedWatch(t *testing.T, req Request) {
 	t.Helper()
 	first := Open(t, req)
@@ -157,14 +157,14 @@ func (w *Watcher) Drain(t *testing.T) []WatchEvent {
 	}
 }
 
-// Until reads events until found returns true, and returns all events that it read, including the last.
-func (w *Watcher) Until(t *testing.T, found func(WatchEvent) bool) []WatchEvent {
+// Until reads events until isLast returns true for one. It returns all events that it read, including that one.
+func (w *Watcher) Until(t *testing.T, isLast func(WatchEvent) bool) []WatchEvent {
 	t.Helper()
 	var out []WatchEvent
 	for {
 		e := w.Next(t)
 		out = append(out, e)
-		if found(e) {
+		if isLast(e) {
 			return out
 		}
 	}

@@ -33,8 +33,8 @@ func Register(plugins *admission.Plugins) {
 	plugins.Register(PluginName, func(io.Reader) (admission.Interface, error) { return New(), nil })
 }
 
-// Plugin implements admission.MutationInterface, so that it rejects requests before validation, as upstream's does. It
-// never modifies an object.
+// Plugin never modifies an object. Like the upstream plugin, it implements admission.MutationInterface so that it can reject
+// requests before validation.
 type Plugin struct{ *admission.Handler }
 
 var _ admission.MutationInterface = &Plugin{}

@@ -24,7 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// sendToBoth sends a request for a native group and the same one for the renamed group, and checks that the responses match.
+// sendToBoth sends the same request to a native group and to its renamed group, and checks that the responses match.
 func sendToBoth(t *testing.T, config *rest.Config, c call) reply {
 	t.Helper()
 	native := send(t, config, c)
@@ -34,7 +34,6 @@ func sendToBoth(t *testing.T, config *rest.Config, c call) reply {
 	return ours
 }
 
-// nativeDaemonSet returns a minimal valid apps/v1 DaemonSet with the given labels.
 func nativeDaemonSet(name, labels string) string {
 	return "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: " + name + ", labels: {" + labels + "}}, spec: {selector: {matchLabels: {app: x}}, " +
 		"template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: 'img:1'}]}}}}"
@@ -46,7 +45,6 @@ func nativeDaemonSetsPath(namespace string) string {
 	return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets"
 }
 
-// install creates objects and deletes them when the test ends.
 func install(t *testing.T, path string, objects ...string) {
 	t.Helper()
 	config := admin(t)
@@ -64,16 +62,15 @@ func install(t *testing.T, path string, objects ...string) {
 	}
 }
 
-// Objects cannot be created in a host namespace that is missing or terminating.
 func TestNamespaceLifecycle(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	create := call{method: http.MethodPost, path: nativeDaemonSetsPath(in + "-missing"), body: nativeDaemonSet("a", "")}
 	if a := sendToBoth(t, config, create); a.code != http.StatusNotFound {
-		t.Errorf("missing namespace: got %d: %s", a.code, a.raw)
+		t.Errorf("missing namespace: got %d, want 404: %s", a.code, a.raw)
 	}
 	create.path = nativeDaemonSetsPath(in)
 	if a := sendToBoth(t, config, create); a.code != http.StatusCreated {
-		t.Errorf("existing namespace: got %d: %s", a.code, a.raw)
+		t.Errorf("existing namespace: got %d, want 201: %s", a.code, a.raw)
 	}
 	// The namespace stays terminating, because no kube-controller-manager runs.
 	mustSend(t, config, call{method: http.MethodDelete, path: "/api/v1/namespaces/" + in})
@@ -83,7 +80,7 @@ func TestNamespaceLifecycle(t *testing.T) {
 		dry.path = renamed(dry.path) + "?dryRun=All"
 		dry.body = renamed(dry.body)
 		if a := send(t, config, dry); a.code != http.StatusForbidden {
-			return fmt.Errorf("got %d: %s", a.code, a.raw)
+			return fmt.Errorf("got %d, want 403: %s", a.code, a.raw)
 		}
 		return nil
 	})
@@ -98,7 +95,6 @@ const admissionAPI = "/apis/admissionregistration.k8s.io/v1/"
 const rules = "[{apiGroups: [apps, apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], operations: [CREATE, UPDATE]}, " +
 	"{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], apiVersions: [v1], resources: [certificatesigningrequests], operations: [CREATE]}]"
 
-// The host's admission policies apply to the renamed kinds.
 func TestPolicies(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	matching := "matchConstraints: {objectSelector: {matchLabels: {test: " + in + "}}, resourceRules: " + rules + "}"
@@ -122,7 +118,7 @@ func TestPolicies(t *testing.T) {
 	awaitBoth(t, config, slow, "at most 5")
 	awaitBoth(t, config, call{method: http.MethodPost, path: slow.path, body: nativeDaemonSet("a", label)}, `"seen":"DaemonSet"`)
 	if a := sendToBoth(t, config, slow); a.code != http.StatusUnprocessableEntity {
-		t.Errorf("got %d: %s", a.code, a.raw)
+		t.Errorf("got %d, want 422: %s", a.code, a.raw)
 	}
 	a := sendToBoth(t, config, call{method: http.MethodPost, path: nativeDaemonSetsPath(in), body: nativeDaemonSet("a", label)})
 	if a.text("metadata.labels.seen") != "DaemonSet" || a.text("metadata.annotations.by") != "admin" {
@@ -187,12 +183,11 @@ func newAdmissionWebhook(t *testing.T) *admissionWebhook {
 	return r
 }
 
-// take returns the requests received since the last call.
-func (r *admissionWebhook) take() []any {
-	r.lock.Lock()
-	defer r.lock.Unlock()
-	out := r.reviewed
-	r.reviewed = nil
+func (h *admissionWebhook) take() []any {
+	h.lock.Lock()
+	defer h.lock.Unlock()
+	out := h.reviewed
+	h.reviewed = nil
 	return out
 }
 
@@ -232,10 +227,10 @@ func TestWebhooks(t *testing.T) {
 	server.Close()
 	create.body = nativeDaemonSet("b", label)
 	if a := sendToBoth(t, config, create); a.code != http.StatusInternalServerError || !strings.Contains(a.text("message"), "failed calling webhook") {
-		t.Errorf("without the webhook: got %d: %s", a.code, a.raw)
+		t.Errorf("without the webhook: got %d, want 500 with the expected message: %s", a.code, a.raw)
 	}
 	if a := sendToBoth(t, config, call{method: http.MethodPost, path: nativeDaemonSetsPath(in), body: nativeDaemonSet("c", "")}); a.code != http.StatusCreated {
-		t.Errorf("object that the webhook does not match: got %d: %s", a.code, a.raw)
+		t.Errorf("object that the webhook does not match: got %d, want 201: %s", a.code, a.raw)
 	}
 }
 
@@ -277,8 +272,8 @@ func TestPriorityAndFairness(t *testing.T) {
 	end()
 }
 
-// startCreate starts a request whose body stays open until the returned function is called. It returns once the server reads the
-// body.
+// startCreate starts a create request and returns once the server begins to read the body. The body stays open until the caller
+// calls the returned function.
 func startCreate(t *testing.T, config *rest.Config, header http.Header) (end func(), err error) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
@@ -369,12 +364,11 @@ func TestSignerPermissions(t *testing.T) {
 		a := sendToBoth(t, user(t, "bob"), call{method: http.MethodPost, path: nativeCSRsPath,
 			body: signingRequest(name, "kubernetes.io/kube-apiserver-client", "", requestOf(t, "system:masters"))})
 		if a.code != http.StatusForbidden || !strings.Contains(a.text("message"), "system:masters") {
-			t.Errorf("got %d: %s", a.code, a.raw)
+			t.Errorf("got %d, want 403 with the expected message: %s", a.code, a.raw)
 		}
 	})
 }
 
-// requestOf returns a client certificate request for a member of the given group.
 func requestOf(t *testing.T, group string) []byte {
 	t.Helper()
 	return gen.RequestFor(t, pkix.Name{CommonName: "bob", Organization: []string{group}})

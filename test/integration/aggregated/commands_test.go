@@ -36,7 +36,8 @@ func TestCertificateCommands(t *testing.T) {
 		}
 	})
 	require.NoError(t, cluster.StartControllerManager(t.Context(), "--controllers=certificatesigningrequest-signing-controller"))
-	// try runs a command line, checks its exit code, matches pattern against stderr followed by stdout, and returns stdout.
+	// try runs a command line and returns its stdout. It checks the exit code, and checks that stderr plus stdout matches the
+	// pattern.
 	try := func(code int, line, pattern string) ([]byte, error) {
 		var stdout, stderr bytes.Buffer
 		got := app.Execute(t.Context(), append(strings.Fields(line), "--kubeconfig="+cluster.Kubeconfig()), &stdout, &stderr)
@@ -61,7 +62,7 @@ func TestCertificateCommands(t *testing.T) {
 	require.NoError(t, err)
 	review := mustSend(t, ada, creation("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}"))
 	if got := review.text("status.userInfo.username"); got != "ada" {
-		t.Errorf("the kubeconfig authenticates as %q", got)
+		t.Errorf("the kubeconfig authenticates as %q, want ada", got)
 	}
 
 	files := filepath.Join(dir, "ada")

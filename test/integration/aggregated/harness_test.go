@@ -42,12 +42,10 @@ const (
 type call struct {
 	method, path        string
 	contentType, accept string
-	// body is YAML.
-	body   string
-	header http.Header
+	body                string
+	header              http.Header
 }
 
-// reply is the response to a call.
 type reply struct {
 	code   int
 	header http.Header
@@ -56,7 +54,6 @@ type reply struct {
 	object map[string]any
 }
 
-// open sends c as the user of config. The caller closes the body.
 func open(t *testing.T, config *rest.Config, c call) *http.Response {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
@@ -84,7 +81,6 @@ func open(t *testing.T, config *rest.Config, c call) *http.Response {
 	return response
 }
 
-// send sends c as the user of config and returns the response, whatever its status code.
 func send(t *testing.T, config *rest.Config, c call) reply {
 	t.Helper()
 	response := open(t, config, c)
@@ -99,7 +95,6 @@ func send(t *testing.T, config *rest.Config, c call) reply {
 	return out
 }
 
-// mustSend is like send, but stops the test unless the request succeeds.
 func mustSend(t *testing.T, config *rest.Config, c call) reply {
 	t.Helper()
 	a := send(t, config, c)
@@ -109,15 +104,14 @@ func mustSend(t *testing.T, config *rest.Config, c call) reply {
 	return a
 }
 
-// post creates an object in the shared cluster.
 func post(t *testing.T, path, object string) reply {
 	t.Helper()
 	return mustSend(t, admin(t), call{method: http.MethodPost, path: path, body: object})
 }
 
 // field returns the value at a path such as spec.containers.0.name, or nil.
-func (a reply) field(path string) any {
-	var value any = a.object
+func (r reply) field(path string) any {
+	var value any = r.object
 	for key := range strings.SplitSeq(path, ".") {
 		switch in := value.(type) {
 		case map[string]any:
@@ -135,9 +129,8 @@ func (a reply) field(path string) any {
 	return value
 }
 
-// text returns the string at path.
-func (a reply) text(path string) string {
-	text, _ := a.field(path).(string)
+func (r reply) text(path string) string {
+	text, _ := r.field(path).(string)
 	return text
 }
 
@@ -148,7 +141,6 @@ func orDefault(value, fallback string) string {
 	return value
 }
 
-// admin returns an administrator's client config for the shared cluster.
 func admin(t *testing.T) *rest.Config {
 	t.Helper()
 	return user(t, "admin", "system:masters")
@@ -170,13 +162,11 @@ func direct(t *testing.T) *rest.Config {
 		CAData: decodeBase64(t, ca), ServerName: service["name"].(string) + "." + service["namespace"].(string) + ".svc"}}
 }
 
-// randomName returns a name that is unique, even if the test runs repeatedly.
 func randomName(t *testing.T) string {
 	t.Helper()
 	return unique(t) + "-" + utilrand.String(5)
 }
 
-// namespace creates a namespace in the shared cluster for one test.
 func namespace(t *testing.T) string {
 	t.Helper()
 	name := randomName(t)
@@ -191,7 +181,6 @@ func decodeBase64(t *testing.T, text string) []byte {
 	return data
 }
 
-// cleanupContext returns the test's context without cancellation, for use in Cleanup functions.
 func cleanupContext(t *testing.T) context.Context {
 	t.Helper()
 	return context.WithoutCancel(t.Context())
@@ -235,8 +224,8 @@ func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	return &rest.Config{Host: s.URL(), QPS: -1, TLSClientConfig: rest.TLSClientConfig{CAData: files.CA.CertPEM}}, s.WaitReady(ready)
 }
 
-// grant binds users to an RBAC rule cluster-wide and waits until kube-apiserver enforces it. Pinnace caches denials for several
-// seconds, so call it before the user's first request.
+// grant gives users cluster-wide RBAC permissions and waits until kube-apiserver enforces them. Call it before a user's first
+// request, because Pinnace caches denials for several seconds.
 func grant(t *testing.T, rules string, users ...string) {
 	t.Helper()
 	config := admin(t)

@@ -31,8 +31,8 @@ const (
 	hostService   = "pinnace"
 )
 
-// host is a cluster whose components tests may stop. Its kube-controller-manager has the default permissions. One Pinnace server
-// has taken over certificates.k8s.io/v1, and two replicas that share an etcd serve the renamed groups.
+// host is a cluster in which tests may stop components. Its kube-controller-manager has the default permissions. One Pinnace
+// server has taken over certificates.k8s.io/v1. Two more replicas share an etcd and serve the renamed groups.
 type host struct {
 	cluster  *kube.Cluster
 	takeover *envtest.Environment
@@ -123,7 +123,6 @@ func (h *host) recheckAvailability(ctx context.Context) error {
 	return nil
 }
 
-// discover runs discovery for each group of the replicas, and for all groups of kube-apiserver.
 func (h *host) discover() error {
 	client, err := discovery.NewDiscoveryClientForConfig(h.config)
 	if err != nil {
@@ -198,7 +197,6 @@ func (h *host) stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// awaitCode repeats a request until it gets the given status code, and returns the response.
 func (h *host) awaitCode(t *testing.T, code int, c call) (last reply) {
 	t.Helper()
 	require.Eventually(t, func() error {

@@ -107,7 +107,6 @@ func TestInformers(t *testing.T) {
 	}
 }
 
-// recorder records a client's requests.
 type recorder struct {
 	lock    sync.Mutex
 	queries []url.Values
@@ -122,7 +121,6 @@ func (r *recorder) record(next http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// kinds returns the type of each recorded request, in order.
 func (r *recorder) kinds() []string {
 	r.lock.Lock()
 	defer r.lock.Unlock()

@@ -14,7 +14,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// kubectl runs kubectl as an administrator of the shared cluster and returns its output. The command must succeed.
 func kubectl(t *testing.T, home, stdin string, arguments ...string) string {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), shared.cluster.Kubectl(), arguments...)

@@ -85,7 +85,6 @@ func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string)
 	return server, err
 }
 
-// openAPI returns a cluster's /openapi/v2 document.
 func openAPI(ctx context.Context, cluster *kube.Cluster) ([]byte, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {
@@ -106,7 +105,6 @@ func stop(ctx context.Context, cluster *kube.Cluster, server *envtest.Environmen
 	return serverErr
 }
 
-// needCluster skips the test if the Kubernetes binaries are missing.
 func needCluster(t *testing.T) {
 	t.Helper()
 	if shared.missing != nil {
@@ -114,7 +112,6 @@ func needCluster(t *testing.T) {
 	}
 }
 
-// user returns the client config of a user of the shared cluster.
 func user(t *testing.T, name string, groups ...string) *rest.Config {
 	t.Helper()
 	needCluster(t)
@@ -123,7 +120,6 @@ func user(t *testing.T, name string, groups ...string) *rest.Config {
 	return config
 }
 
-// unique returns a name that no other test uses.
 func unique(t *testing.T) string {
 	t.Helper()
 	name := strings.ToLower(strings.Map(func(r rune) rune {

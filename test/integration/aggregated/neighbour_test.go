@@ -53,7 +53,6 @@ const (
 // daemonSetRest is the part of a DaemonSet manifest that follows the metadata.
 const daemonSetRest = ", spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}"
 
-// create creates an object with the given YAML metadata and returns it.
 func (h *host) create(t *testing.T, collection, metadata string) reply {
 	t.Helper()
 	body := "{metadata: {" + metadata + "}"
@@ -65,7 +64,6 @@ func (h *host) create(t *testing.T, collection, metadata string) reply {
 	return mustSend(t, h.config, call{method: http.MethodPost, path: collection, body: body})
 }
 
-// newNamespace creates a namespace for one test.
 func (h *host) newNamespace(t *testing.T) string {
 	t.Helper()
 	return h.create(t, namespaces, "generateName: neighbour-").text("metadata.name")
@@ -118,7 +116,6 @@ func (h *host) testQuota(t *testing.T) {
 	require.Eventually(t, func() error { return used("1") })
 }
 
-// testGarbageCollection deletes an owner and checks what happens to its dependent.
 func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents string) {
 	t.Parallel()
 	in := h.newNamespace(t)
@@ -129,8 +126,8 @@ func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents st
 			name, owner.text("apiVersion"), owner.text("kind"), uid)
 	}
 	h.create(t, dependents, "finalizers: [example.com/hold], "+owned("dependent", owner.text("metadata.uid")))
-	// Create an object with a missing owner. Once the garbage collector deletes it, the collector has also seen the earlier
-	// dependent.
+	// Create a second dependent whose owner does not exist. Once the garbage collector has deleted it, the collector must also
+	// have seen the first dependent.
 	h.create(t, dependents, owned("garbage", "nobody"))
 	h.awaitCode(t, http.StatusNotFound, call{path: dependents + "/garbage"})
 	owners, dependents = owners+"/owner", dependents+"/dependent"
@@ -158,7 +155,6 @@ func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents st
 	h.awaitCode(t, http.StatusNotFound, call{path: owners})
 }
 
-// directTo returns an administrator's client config for one replica.
 func (h *host) directTo(t *testing.T, r *replica) *rest.Config {
 	t.Helper()
 	client, err := dynamic.NewForConfig(h.config)
@@ -172,7 +168,6 @@ func (h *host) directTo(t *testing.T, r *replica) *rest.Config {
 	return config
 }
 
-// testSharedStorage writes through one replica and reads from the other.
 func (h *host) testSharedStorage(t *testing.T) {
 	in := h.newNamespace(t)
 	one, other := h.directTo(t, h.replicas[0]), h.directTo(t, h.replicas[1])
@@ -269,8 +264,8 @@ func (h *host) testRollingRestart(t *testing.T) {
 	}
 }
 
-// testEtcdOutage stops the replicas' etcd. They must report the outage quickly and keep serving discovery, which the host's garbage
-// collector needs.
+// testEtcdOutage stops the replicas' etcd. The replicas must report the outage quickly. They must also keep serving discovery,
+// because the host's garbage collector needs it.
 func (h *host) testEtcdOutage(t *testing.T) {
 	in, emptied := h.newNamespace(t), h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
@@ -285,7 +280,7 @@ func (h *host) testEtcdOutage(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				if a := send(t, h.config, c); a.code != http.StatusServiceUnavailable || !strings.HasPrefix(a.text("message"), "etcd can't be reached") {
-					t.Errorf("%d: %s", a.code, a.raw)
+					t.Errorf("got %d, want 503 with the expected message: %s", a.code, a.raw)
 				}
 			})
 		}

@@ -35,7 +35,7 @@ type projectionCluster struct {
 	*kube.Cluster
 	admin             *rest.Config
 	pinnaceKubeconfig string
-	// auditLog has Pinnace's writes to native DaemonSets.
+	// auditLog is the path of the audit log that records Pinnace's writes to native DaemonSets.
 	auditLog string
 }
 
@@ -114,7 +114,8 @@ func (c *projectionCluster) kubectl(t *testing.T, stdin string, args ...string) 
 	return string(out)
 }
 
-// user returns a new user who, in the namespace "agents", has all verbs on Pinnace DaemonSets and nativeVerbs on apps/v1 ones.
+// user returns the client config of a new user with permissions in the namespace "agents". The user may do anything with Pinnace
+// DaemonSets, but only nativeVerbs with apps/v1 DaemonSets.
 func (c *projectionCluster) user(t *testing.T, nativeVerbs string) *rest.Config {
 	t.Helper()
 	const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/agents/"
@@ -141,7 +142,6 @@ func (c *projectionCluster) awaitPermission(t *testing.T, config *rest.Config, a
 	})
 }
 
-// await polls path until done accepts the response.
 func (c *projectionCluster) await(t *testing.T, path, what string, done func(reply) bool) (last reply) {
 	t.Helper()
 	require.Eventually(t, func() error {
@@ -239,7 +239,6 @@ func (d daemonSetRef) create(metadata string) {
 	d.do(call{method: http.MethodPost, path: d.collection(), body: d.manifest(metadata)})
 }
 
-// start creates the Pinnace DaemonSet and waits for its pods.
 func (d daemonSetRef) start() {
 	d.t.Helper()
 	d.create("")
@@ -316,7 +315,7 @@ func (d daemonSetRef) awaitEvent(reason, message string) {
 	d.cluster.await(d.t, path, message, func(a reply) bool { return strings.Contains(a.text("items.0.message"), message) })
 }
 
-// expect checks the DaemonSet's image and generation. The generation reveals a change that was reverted, or a deletion.
+// expect checks the DaemonSet's image and generation. Checking the generation detects a reverted change or a deletion.
 func (d daemonSetRef) expect(image string, generation int64) {
 	d.t.Helper()
 	ds := d.get()

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
-// prepareRestarts creates the DaemonSets for the later test phases. For some of them, it saves the etcd value in backup and then
-// changes the DaemonSet, so that the backup is outdated.
+// prepareRestarts creates the DaemonSets for the later test phases. For some DaemonSets, it saves the etcd value in the backup
+// map and then changes the object, which makes the backup outdated.
 func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]string) {
 	sources := []daemonSetRef{c.source(t, "agent").in("deleted-disabled"), c.source(t, "agent").in("deleted-uninstalled")}
 	for _, name := range []string{"untouched", "edited", "deleted-unchecked", "outdated", "outdated-deleted", "resurrected"} {
@@ -45,7 +45,6 @@ func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]stri
 	disowned.awaitRollout()
 }
 
-// stored returns the raw etcd value of a Pinnace DaemonSet.
 func (d daemonSetRef) stored() string {
 	d.t.Helper()
 	response, err := d.cluster.Etcd().Get(d.t.Context(), d.etcdKey())
@@ -55,8 +54,8 @@ func (d daemonSetRef) stored() string {
 	return string(response.Kvs[0].Value)
 }
 
-// testDisabled runs Pinnace without --daemonset-namespaces. Like a replica of an older release, the server then stores whatever a
-// user of the renamed group sends. testRestored checks that those writes do not affect native DaemonSets.
+// testDisabled runs Pinnace without --daemonset-namespaces. The server then stores DaemonSets of the renamed group without
+// projection checks, as an older release would. testRestored later checks that those writes do not affect native DaemonSets.
 func (c *projectionCluster) testDisabled(t *testing.T) {
 	c.serve(t)
 	terminating := c.source(t, "agent").in("deleted-disabled")
@@ -79,7 +78,7 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 	mustSend(t, unprivileged, call{method: http.MethodDelete, path: c.source(t, "deleted-unchecked").path()})
 }
 
-// testRestored writes backup to etcd, and restarts Pinnace with projection enabled and all admission plugins disabled.
+// testRestored writes the backup to etcd. It then restarts Pinnace with projection enabled and all admission plugins disabled.
 func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string) {
 	for key, value := range backup {
 		if _, err := c.Etcd().Put(t.Context(), key, value); err != nil {
@@ -121,7 +120,8 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:1", 1)
 		},
 		"outdated": func(_ *testing.T, source daemonSetRef) {
-			// The source stays outdated even after its generation exceeds the generation from which the native DaemonSet was copied.
+			// The restored source must still be treated as outdated after its generation passes the one recorded on the native
+			// DaemonSet.
 			for limit := range 3 {
 				source.resync()
 				source.awaitProblem("SourceOutdated", "restore")

@@ -199,7 +199,8 @@ func testAdoptingOtherSelector(_ *testing.T, source daemonSetRef) {
 	native.expect("agent:1", 1)
 }
 
-// awaitPolicy waits until an admission policy applies to d, that is, until the response to a dry-run create contains effect.
+// awaitPolicy waits until an admission policy applies to d. It repeats a dry-run create until the response contains the given
+// text.
 func (d daemonSetRef) awaitPolicy(effect string) {
 	d.t.Helper()
 	manifest := strings.Replace(d.manifest(""), "agent:1", "agent:2", 1)

@@ -26,7 +26,6 @@ const (
 	pkiGroup            = "pki.pinnace.dev"
 )
 
-// renamed replaces the native group names in a kube-apiserver response with the renamed ones.
 func renamed(text string) string {
 	return strings.NewReplacer(
 		"group=certificates.k8s.io", "group=certificates.k8s.io", // field descriptions keep upstream's text
@@ -40,7 +39,6 @@ func renamed(text string) string {
 	).Replace(text)
 }
 
-// withoutVolatileFields removes the values that differ between any two responses.
 func withoutVolatileFields(t *testing.T, text string) any {
 	t.Helper()
 	text = regexp.MustCompile(`"(uid|resourceVersion|creationTimestamp|deletionTimestamp|time|lastUpdateTime|lastTransitionTime|storageVersionHash)": ?"[^"]+"`).
@@ -53,7 +51,6 @@ func withoutVolatileFields(t *testing.T, text string) any {
 	return out
 }
 
-// wantSame fails the test unless Pinnace's response matches kube-apiserver's for the native group.
 func wantSame(t *testing.T, native, ours reply) {
 	t.Helper()
 	if native.code != ours.code {
@@ -89,8 +86,8 @@ func TestRenamedResponses(t *testing.T) {
 		return `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a}, spec: {selector: {matchLabels: {app: x}}, ` + change +
 			`template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: "img:1"}]}}}}`
 	}
-	// The field manager names sort in the order of the writes, so the order of managedFields is the same whether or not two writes
-	// happen in the same second.
+	// The field managers' names are in the same alphabetical order as their writes. This keeps the order of managedFields stable,
+	// whether or not two writes happen in the same second.
 	for _, step := range []struct {
 		what string
 		code int
@@ -192,13 +189,11 @@ func withoutShortNames(resources []any) []any {
 	return resources
 }
 
-// filterItems returns the list items for which keep accepts the value of field.
 func filterItems(list any, field string, keep func(string) bool) []any {
 	all, _ := list.([]any)
 	return slices.DeleteFunc(slices.Clone(all), func(item any) bool { return !keep(reply{object: item.(map[string]any)}.text(field)) })
 }
 
-// encoded wraps an object in a response.
 func encoded(t *testing.T, object any) reply {
 	t.Helper()
 	raw, err := json.Marshal(object)
@@ -208,7 +203,6 @@ func encoded(t *testing.T, object any) reply {
 	return out
 }
 
-// groupVersionKinds is the OpenAPI extension that lists the kinds of a definition.
 const groupVersionKinds = "x-kubernetes-group-version-kind"
 
 // Pinnace's OpenAPI definitions must have their own names and leave the host's definitions unchanged. kube-aggregator merges

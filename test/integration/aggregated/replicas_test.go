@@ -21,16 +21,15 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// replica is one of several servers behind one Service.
 type replica struct {
 	address string
-	// signal starts a graceful shutdown, like SIGTERM. ended is closed when the server has stopped, and err is its result.
+	// Calling signal starts a graceful shutdown, like SIGTERM. The ended channel is closed when the server has stopped, and err
+	// then holds the server's result.
 	signal context.CancelFunc
 	ended  chan struct{}
 	err    error
 }
 
-// startReplica starts a server with flags of "pinnace aggregated", and adds it to a Service.
 func startReplica(ctx context.Context, service *endpoints, args ...string) (*replica, error) {
 	o, err := options.NewAggregated()
 	if err != nil {
@@ -143,7 +142,6 @@ func (e *endpoints) isReady(r *replica) bool {
 	return err == nil && response.StatusCode == http.StatusOK
 }
 
-// await waits until the set of ready replicas meets a condition.
 func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	late := false
 	timer := time.AfterFunc(require.Timeout, func() {
@@ -164,7 +162,6 @@ func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	return nil
 }
 
-// pick returns the next ready replica in round-robin order, or nil if none is ready.
 func (e *endpoints) pick() *replica {
 	e.lock.Lock()
 	defer e.lock.Unlock()

@@ -68,7 +68,6 @@ func signerKubeconfig(t *testing.T, ns string) string {
 	return path
 }
 
-// awaitText waits until a field of an object is set and contains want.
 func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a reply) {
 	t.Helper()
 	require.Eventually(t, func() error {
@@ -98,7 +97,7 @@ type signingServer struct {
 	group, namespace string
 }
 
-// as returns a copy of s that authenticates to Pinnace with the client certificate of user, a user of the host cluster.
+// as returns a copy of s that authenticates to Pinnace with the client certificate of the given host cluster user.
 func (s signingServer) as(user *rest.Config) signingServer {
 	s.server = rest.CopyConfig(s.server)
 	s.server.CertData, s.server.KeyData = user.CertData, user.KeyData
@@ -113,7 +112,6 @@ func (s signingServer) creation(t *testing.T, signer string, groups ...string) c
 		signer, base64.StdEncoding.EncodeToString(request)))
 }
 
-// request creates a CSR and returns its path.
 func (s signingServer) request(t *testing.T, signer string, groups ...string) string {
 	t.Helper()
 	c := s.creation(t, signer, groups...)
@@ -175,7 +173,7 @@ podSigners:
 			}
 		})
 		replicas = append(replicas, r)
-		awaitText(t, admin(t), lease, "spec.holderIdentity", "") // so that the first replica leads
+		awaitText(t, admin(t), lease, "spec.holderIdentity", "") // wait until the first replica is the leader
 	}
 	s := signingServer{host: admin(t), group: renamedCertificates, namespace: ns, server: &rest.Config{
 		Host: "https://" + replicas[1].address, TLSClientConfig: rest.TLSClientConfig{CAData: serving.CA.CertPEM},
@@ -252,7 +250,7 @@ func requestPodCertificate(t *testing.T, ns, account string) string {
 	kubelet := user(t, "system:node:"+node, "system:nodes")
 	require.Eventually(t, func() error { // retry, because admission reads from informer caches that may lag
 		if a := send(t, kubelet, c); a.code != http.StatusCreated {
-			return fmt.Errorf("%d: %s", a.code, a.raw)
+			return fmt.Errorf("got %d, want 201: %s", a.code, a.raw)
 		}
 		return nil
 	})

@@ -44,7 +44,7 @@ const (
 // TestTakeover checks that CSR clients, approvers and signers work with Pinnace as they do with kube-apiserver, both before and
 // after kube-apiserver restarts.
 func TestTakeover(t *testing.T) {
-	t.Parallel() // the other tests that use ownHost must stay serial, because this one restarts it
+	t.Parallel() // this test restarts ownHost, so the other tests that use ownHost must not be parallel
 	h := needHost(t)
 	// These bindings enable kubelet TLS bootstrapping.
 	const asks, isApproved = "system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
@@ -68,7 +68,6 @@ func (h *host) certificates(t *testing.T) {
 	t.Run("cleaned", h.testCleaner)
 }
 
-// pemRequest returns a PEM-encoded certificate request and its key.
 func pemRequest(t *testing.T, name string, groups ...string) (request, key []byte) {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -81,7 +80,6 @@ func pemRequest(t *testing.T, name string, groups ...string) (request, key []byt
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}), key
 }
 
-// createClientCSR creates a client CSR as a user and returns its path.
 func createClientCSR(t *testing.T, config *rest.Config, signer string, request []byte) string {
 	t.Helper()
 	a := mustSend(t, config, call{method: http.MethodPost, path: requests, body: fmt.Sprintf(
@@ -110,7 +108,7 @@ func (h *host) approvedByKubectl(t *testing.T) {
 	path := createClientCSR(t, h.config, certificatesv1.KubeAPIServerClientSignerName, request)
 	name := strings.TrimPrefix(path, requests+"/")
 	if out := h.kubectl(t, "certificate", "approve", name); !strings.Contains(out, name+" approved") {
-		t.Errorf("kubectl prints %q", out)
+		t.Errorf("kubectl printed %q, want a confirmation", out)
 	}
 	var issued string
 	require.Eventually(t, func() error {
@@ -121,7 +119,7 @@ func (h *host) approvedByKubectl(t *testing.T) {
 		return nil
 	})
 	if name := h.whoami(t, decodeBase64(t, issued), key); name != "alice" {
-		t.Errorf("the certificate authenticates as %s", name)
+		t.Errorf("the certificate authenticates as %s, want alice", name)
 	}
 }
 
@@ -131,7 +129,7 @@ func (h *host) deniedByKubectl(t *testing.T) {
 	path := createClientCSR(t, h.config, certificatesv1.KubeAPIServerClientSignerName, request)
 	name := strings.TrimPrefix(path, requests+"/")
 	if out := h.kubectl(t, "certificate", "deny", name); !strings.Contains(out, name+" denied") {
-		t.Errorf("kubectl prints %q", out)
+		t.Errorf("kubectl printed %q, want a confirmation", out)
 	}
 	if a := mustSend(t, h.config, call{path: path}); a.text("status.conditions.0.type") != "Denied" || a.field("status.certificate") != nil {
 		t.Errorf("unexpected status after denial: %s", a.raw)
@@ -167,11 +165,12 @@ func (h *host) certificateManager(t *testing.T) {
 	require.NoError(t, err)
 	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: manager.Current().Certificate[0]})
 	if name := h.whoami(t, cert, key); name != "system:node:one" {
-		t.Errorf("the certificate authenticates as %s", name)
+		t.Errorf("the certificate authenticates as %s, want system:node:one", name)
 	}
 }
 
-// testNodeApprovalNeedsPermission creates one CSR as a user who may only create CSRs, and one as a user whose CSRs are approved automatically.
+// testNodeApprovalNeedsPermission creates CSRs as two users. One may only create CSRs. The other also has the permission that is
+// needed for automatic approval.
 func (h *host) testNodeApprovalNeedsPermission(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "system:node:two", "system:nodes")
@@ -249,14 +248,14 @@ func (h *host) testHostOutage(t *testing.T) {
 	const path = "/apis/" + renamedCertificates + "/v1/certificatesigningrequests"
 	require.NoError(t, h.cluster.StopServer(t.Context()))
 	if a := send(t, outsider, call{path: path}); a.code != http.StatusInternalServerError {
-		t.Errorf("without delegated authorization: got %d: %s", a.code, a.raw)
+		t.Errorf("without delegated authorization: got %d, want 500: %s", a.code, a.raw)
 	}
 	// Members of system:masters need no delegated authorization.
 	mustSend(t, master, call{path: path})
 	require.NoError(t, h.cluster.StartServer(t.Context()))
 	require.Eventually(t, func() error {
 		if a := send(t, outsider, call{path: path}); a.code != http.StatusForbidden {
-			return fmt.Errorf("unauthorized user: got %d: %s", a.code, a.raw)
+			return fmt.Errorf("unauthorized user: got %d, want 403: %s", a.code, a.raw)
 		}
 		return nil
 	})

@@ -46,7 +46,6 @@ func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyP
 	return out
 }
 
-// newCA creates an untrusted CA.
 func newCA(t *testing.T) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.CertificateConfig{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
@@ -54,8 +53,8 @@ func newCA(t *testing.T) pki.KeyPair {
 	return ca
 }
 
-// TestAuthenticatedUser sends requests directly to Pinnace, which must authenticate the same user as kube-apiserver with the same front
-// proxy CA. The spec of a CSR shows the authenticated user.
+// TestAuthenticatedUser sends requests directly to Pinnace. Given the same front proxy CA, Pinnace must authenticate the same
+// user as kube-apiserver does. The test reads the user from the spec of a new CSR.
 func TestAuthenticatedUser(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const create = "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [certificatesigningrequests], verbs: [create]}"
@@ -113,7 +112,6 @@ func TestAuthenticatedUser(t *testing.T) {
 	}
 }
 
-// identity returns the requester recorded in a CSR.
 func identity(a reply) string {
 	switch a.code {
 	case http.StatusCreated:
@@ -128,7 +126,6 @@ func identity(a reply) string {
 	}
 }
 
-// Pinnace sees the same impersonated user as kube-apiserver.
 func TestImpersonation(t *testing.T) {
 	config := rest.CopyConfig(admin(t))
 	config.Impersonate = rest.ImpersonationConfig{UserName: "alice", UID: "77", Groups: []string{"system:masters"}, Extra: map[string][]string{"scopes": {"view"}}}
@@ -160,7 +157,7 @@ func TestAuthenticationConfigMapDeleted(t *testing.T) {
 		forged := list
 		forged.header = http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}
 		if a := send(t, as(ours, issue(t, shared.cluster.FrontProxyCA(), "other")), forged); a.code != http.StatusUnauthorized {
-			t.Errorf("a client other than the front proxy got %d: %s", a.code, a.raw)
+			t.Errorf("a client other than the front proxy got %d, want 401: %s", a.code, a.raw)
 		}
 		after, err := maps.Get(t.Context(), authenticationConfigMap, metav1.GetOptions{})
 		if err == nil && after.UID == before.UID {
@@ -209,7 +206,6 @@ func newWebhook(t *testing.T) *webhook {
 	return w
 }
 
-// caPEM returns the CA bundle that verifies the certificate of server.
 func caPEM(server *httptest.Server) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 }
@@ -244,27 +240,24 @@ func TestTrust(t *testing.T) {
 	t.Run("no front proxy", c.noFrontProxy)
 }
 
-// trustSteps holds the state that the steps of TestTrust share.
 type trustSteps struct {
 	cluster *kube.Cluster
-	// ours is the client config for a Pinnace server that accepts only front proxies listed in requestheader-allowed-names.
+	// The "ours" config connects to a Pinnace server that accepts only the front proxies listed in requestheader-allowed-names.
 	ours *rest.Config
 }
 
-// client returns an administrator's client.
-func (c *trustSteps) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
+func (s *trustSteps) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
 	t.Helper()
-	config, err := c.cluster.User("admin", "system:masters")
+	config, err := s.cluster.User("admin", "system:masters")
 	require.NoError(t, err)
 	client, err := kubernetes.NewForConfig(config)
 	require.NoError(t, err)
 	return config, client
 }
 
-// publish changes the front proxy settings that the cluster publishes.
-func (c *trustSteps) publish(t *testing.T, key, value string) {
+func (s *trustSteps) publish(t *testing.T, key, value string) {
 	t.Helper()
-	_, client := c.client(t)
+	_, client := s.client(t)
 	patch, err := json.Marshal(map[string]any{"data": map[string]string{key: value}})
 	require.NoError(t, err)
 	if _, err := client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Patch(t.Context(), authenticationConfigMap, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
@@ -279,75 +272,74 @@ func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) reply {
 		header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}})
 }
 
-// awaitCode waits until a front proxy's request gets the given status code.
-func (c *trustSteps) awaitCode(t *testing.T, proxy pki.KeyPair, code int) {
+func (s *trustSteps) awaitCode(t *testing.T, proxy pki.KeyPair, code int) {
 	t.Helper()
 	require.Eventually(t, func() error {
-		if a := asAdmin(t, c.ours, proxy); a.code != code {
+		if a := asAdmin(t, s.ours, proxy); a.code != code {
 			return fmt.Errorf("got %d, want %d: %s", a.code, code, a.raw)
 		}
 		return nil
 	})
 }
 
-func (c *trustSteps) testNoAllowedNames(t *testing.T) {
-	kubeconfig := "--kubeconfig=" + c.cluster.Kubeconfig()
+func (s *trustSteps) testNoAllowedNames(t *testing.T) {
+	kubeconfig := "--kubeconfig=" + s.cluster.Kubeconfig()
 	_, err := startServer(t, kubeconfig)
 	if err == nil || !strings.Contains(err.Error(), allowedNames) || !strings.Contains(err.Error(), "--allow-any-proxy-name") {
 		t.Errorf("got the error %v, want one that names what to change", err)
 	}
 	permissive, err := startServer(t, kubeconfig, "--allow-any-proxy-name")
 	require.NoError(t, err)
-	if a := asAdmin(t, permissive, issue(t, c.cluster.FrontProxyCA(), "anybody")); a.code != http.StatusOK {
-		t.Errorf("got %d: %s", a.code, a.raw)
+	if a := asAdmin(t, permissive, issue(t, s.cluster.FrontProxyCA(), "anybody")); a.code != http.StatusOK {
+		t.Errorf("got %d, want 200: %s", a.code, a.raw)
 	}
 	if a := asAdmin(t, permissive, issue(t, newCA(t), frontProxy)); a.code != http.StatusUnauthorized {
-		t.Errorf("new CA: got %d: %s", a.code, a.raw)
+		t.Errorf("new CA: got %d, want 401: %s", a.code, a.raw)
 	}
 }
 
-func (c *trustSteps) testAllowedNamesChange(t *testing.T) {
-	proxy, next := c.cluster.FrontProxyClient(), issue(t, c.cluster.FrontProxyCA(), "next")
-	c.awaitCode(t, proxy, http.StatusOK)
-	c.awaitCode(t, next, http.StatusUnauthorized)
-	c.publish(t, allowedNames, `["`+frontProxy+`", "next"]`)
-	c.awaitCode(t, next, http.StatusOK)
-	c.publish(t, allowedNames, `[]`)
-	c.awaitCode(t, proxy, http.StatusUnauthorized)
-	c.awaitCode(t, next, http.StatusUnauthorized)
-	c.publish(t, allowedNames, `["`+frontProxy+`"]`)
-	c.awaitCode(t, proxy, http.StatusOK)
+func (s *trustSteps) testAllowedNamesChange(t *testing.T) {
+	proxy, next := s.cluster.FrontProxyClient(), issue(t, s.cluster.FrontProxyCA(), "next")
+	s.awaitCode(t, proxy, http.StatusOK)
+	s.awaitCode(t, next, http.StatusUnauthorized)
+	s.publish(t, allowedNames, `["`+frontProxy+`", "next"]`)
+	s.awaitCode(t, next, http.StatusOK)
+	s.publish(t, allowedNames, `[]`)
+	s.awaitCode(t, proxy, http.StatusUnauthorized)
+	s.awaitCode(t, next, http.StatusUnauthorized)
+	s.publish(t, allowedNames, `["`+frontProxy+`"]`)
+	s.awaitCode(t, proxy, http.StatusOK)
 }
 
-func (c *trustSteps) testFrontProxyCAChange(t *testing.T) {
-	was, next := c.cluster.FrontProxyCA(), newCA(t)
+func (s *trustSteps) testFrontProxyCAChange(t *testing.T) {
+	was, next := s.cluster.FrontProxyCA(), newCA(t)
 	proxy := issue(t, next, frontProxy)
-	c.awaitCode(t, proxy, http.StatusUnauthorized)
-	c.publish(t, proxyAuthorities, string(was.CertPEM)+string(next.CertPEM))
-	c.awaitCode(t, proxy, http.StatusOK)
-	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusOK)
+	s.awaitCode(t, proxy, http.StatusUnauthorized)
+	s.publish(t, proxyAuthorities, string(was.CertPEM)+string(next.CertPEM))
+	s.awaitCode(t, proxy, http.StatusOK)
+	s.awaitCode(t, s.cluster.FrontProxyClient(), http.StatusOK)
 	require.Eventually(t, func() error {
 		// Publish the new CA on every attempt, because kube-apiserver adds its own CA back once a minute.
-		c.publish(t, proxyAuthorities, string(next.CertPEM))
-		if a := asAdmin(t, c.ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
+		s.publish(t, proxyAuthorities, string(next.CertPEM))
+		if a := asAdmin(t, s.ours, s.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
 			return fmt.Errorf("the previous CA is still trusted: %d", a.code)
 		}
 		return nil
 	})
-	c.awaitCode(t, proxy, http.StatusOK)
-	c.publish(t, proxyAuthorities, string(was.CertPEM))
-	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusOK)
+	s.awaitCode(t, proxy, http.StatusOK)
+	s.publish(t, proxyAuthorities, string(was.CertPEM))
+	s.awaitCode(t, s.cluster.FrontProxyClient(), http.StatusOK)
 }
 
-func (c *trustSteps) selectors(t *testing.T, authorizer *webhook) {
+func (s *trustSteps) selectors(t *testing.T, authorizer *webhook) {
 	picky := call{path: "/apis/" + renamedApps + "/v1/namespaces/default/daemonsets", header: http.Header{"X-Remote-User": {"picky"}}}
-	ours := as(c.ours, c.cluster.FrontProxyClient())
+	ours := as(s.ours, s.cluster.FrontProxyClient())
 	if a := send(t, ours, picky); a.code != http.StatusForbidden {
-		t.Errorf("without selectors: got %d: %s", a.code, a.raw)
+		t.Errorf("without selectors: got %d, want 403: %s", a.code, a.raw)
 	}
 	picky.path += "?fieldSelector=metadata.name%3Dmine&labelSelector=app+in+(x,y),!old"
 	if a := send(t, ours, picky); a.code != http.StatusOK {
-		t.Errorf("with selectors: got %d: %s", a.code, a.raw)
+		t.Errorf("with selectors: got %d, want 200: %s", a.code, a.raw)
 	}
 	authorizer.lock.Lock()
 	defer authorizer.lock.Unlock()
@@ -363,10 +355,9 @@ func (c *trustSteps) selectors(t *testing.T, authorizer *webhook) {
 	}
 }
 
-// Requests that depend on the host are rejected while it is unavailable.
-func (c *trustSteps) testHostUnavailable(t *testing.T) {
-	require.NoError(t, c.cluster.StopServer(t.Context()))
-	proxy, sets := as(c.ours, c.cluster.FrontProxyClient()), renamed("/apis/apps/v1/daemonsets")
+func (s *trustSteps) testHostUnavailable(t *testing.T) {
+	require.NoError(t, s.cluster.StopServer(t.Context()))
+	proxy, sets := as(s.ours, s.cluster.FrontProxyClient()), renamed("/apis/apps/v1/daemonsets")
 	t.Run("requests", func(t *testing.T) {
 		for name, test := range map[string]struct {
 			config *rest.Config
@@ -374,10 +365,10 @@ func (c *trustSteps) testHostUnavailable(t *testing.T) {
 			code int
 		}{
 			"authorization":        {proxy, call{path: sets, header: http.Header{"X-Remote-User": {"picky"}}}, http.StatusInternalServerError},
-			"token authentication": {c.ours, call{path: sets, header: http.Header{"Authorization": {"Bearer abc"}}}, http.StatusUnauthorized},
+			"token authentication": {s.ours, call{path: sets, header: http.Header{"Authorization": {"Bearer abc"}}}, http.StatusUnauthorized},
 			"namespace lookup": {proxy, call{method: http.MethodPost, path: renamed(nativeDaemonSetsPath("new")), body: renamed(nativeDaemonSet("a", "")),
 				header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}}, http.StatusInternalServerError},
-			"liveness": {c.ours, call{path: "/livez"}, http.StatusOK},
+			"liveness": {s.ours, call{path: "/livez"}, http.StatusOK},
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -391,10 +382,10 @@ func (c *trustSteps) testHostUnavailable(t *testing.T) {
 
 // If kube-apiserver has no front proxy CA, it cannot proxy requests to Pinnace. Pinnace stays up, and the APIService reports the
 // reason.
-func (c *trustSteps) noFrontProxy(t *testing.T) {
-	c.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
-	require.NoError(t, c.cluster.StartServer(t.Context()))
-	config, client := c.client(t)
+func (s *trustSteps) noFrontProxy(t *testing.T) {
+	s.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
+	require.NoError(t, s.cluster.StartServer(t.Context()))
+	config, client := s.client(t)
 	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
 	require.NoError(t, maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}))
 	require.Eventually(t, func() error {
@@ -404,16 +395,16 @@ func (c *trustSteps) noFrontProxy(t *testing.T) {
 		}
 		return err
 	})
-	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusUnauthorized)
-	ours, err := startServer(t, "--kubeconfig="+c.cluster.Kubeconfig())
+	s.awaitCode(t, s.cluster.FrontProxyClient(), http.StatusUnauthorized)
+	ours, err := startServer(t, "--kubeconfig="+s.cluster.Kubeconfig())
 	require.NoError(t, err)
-	if a := asAdmin(t, ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
-		t.Errorf("got %d: %s", a.code, a.raw)
+	if a := asAdmin(t, ours, s.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
+		t.Errorf("got %d, want 401: %s", a.code, a.raw)
 	}
 	_, port, _ := strings.Cut(strings.TrimPrefix(ours.Host, "https://"), ":")
 	number, err := strconv.Atoi(port)
 	require.NoError(t, err)
-	require.NoError(t, c.cluster.Route(t.Context(), "pinnace-system", "pinnace", number))
+	require.NoError(t, s.cluster.Route(t.Context(), "pinnace-system", "pinnace", number))
 	const services = "/apis/apiregistration.k8s.io/v1/apiservices"
 	mustSend(t, config, call{method: http.MethodPost, path: services, body: "{metadata: {name: v1." + renamedApps + "}, spec: {group: " + renamedApps +
 		", version: v1, groupPriorityMinimum: 1000, versionPriority: 15, service: {namespace: pinnace-system, name: pinnace, port: " + port + "}, caBundle: " +
@@ -426,6 +417,6 @@ func (c *trustSteps) noFrontProxy(t *testing.T) {
 		return nil
 	})
 	if a := send(t, config, call{path: "/apis/" + renamedApps + "/v1/daemonsets"}); a.code != http.StatusServiceUnavailable {
-		t.Errorf("through kube-apiserver: got %d: %s", a.code, a.raw)
+		t.Errorf("through kube-apiserver: got %d, want 503: %s", a.code, a.raw)
 	}
 }

@@ -26,12 +26,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// access is a request and the users who may make it.
 type access struct {
 	method, path string
 	public       bool
-	// named is set if every authenticated user may make the request.
-	named bool
+	// allAuthenticated is true if every authenticated user may make the request.
+	allAuthenticated bool
 	// forbidden is the error message, with %s for the user name.
 	forbidden string
 }
@@ -49,11 +48,11 @@ func accesses() map[string]access {
 		"version with a slash":     {path: "/version/", public: true},
 		"posting to a public path": {method: http.MethodPost, path: "/livez", forbidden: `forbidden: User "%s" cannot post path "/livez"`},
 		"the root":                 {path: "/", forbidden: cannot("/")},
-		"the core API":             {path: "/api", named: true, forbidden: cannot("/api")},
-		"all APIs":                 {path: "/apis", named: true, forbidden: cannot("/apis")},
-		"one API":                  {path: "/apis/apps/v1", named: true, forbidden: cannot("/apis/apps/v1")},
-		"OpenAPI v2":               {path: "/openapi/v2", named: true, forbidden: cannot("/openapi/v2")},
-		"OpenAPI v3":               {path: "/openapi/v3", named: true, forbidden: cannot("/openapi/v3")},
+		"the core API":             {path: "/api", allAuthenticated: true, forbidden: cannot("/api")},
+		"all APIs":                 {path: "/apis", allAuthenticated: true, forbidden: cannot("/apis")},
+		"one API":                  {path: "/apis/apps/v1", allAuthenticated: true, forbidden: cannot("/apis/apps/v1")},
+		"OpenAPI v2":               {path: "/openapi/v2", allAuthenticated: true, forbidden: cannot("/openapi/v2")},
+		"OpenAPI v3":               {path: "/openapi/v3", allAuthenticated: true, forbidden: cannot("/openapi/v3")},
 		"metrics":                  {path: "/metrics", forbidden: cannot("/metrics")},
 		"health metrics":           {path: "/metrics/slis", forbidden: cannot("/metrics/slis")},
 		"profiles":                 {path: "/debug/pprof/", forbidden: cannot("/debug/pprof/")},
@@ -77,9 +76,9 @@ func accesses() map[string]access {
 func (a access) check(t *testing.T, config *rest.Config, user string) {
 	t.Helper()
 	got := ts.Send(t, ts.Request{Config: config, Method: ts.OrDefault(a.method, http.MethodGet), Path: a.path, Accept: "*/*"})
-	if a.public || a.named && user != "system:anonymous" {
+	if a.public || a.allAuthenticated && user != "system:anonymous" {
 		if got.Code != http.StatusOK {
-			t.Errorf("got %d: %s", got.Code, got.Raw)
+			t.Errorf("got %d, want 200: %s", got.Code, got.Raw)
 		}
 		return
 	}
@@ -102,13 +101,11 @@ func TestAnonymousAccess(t *testing.T) {
 	}
 }
 
-// signer signs client certificates.
 type signer struct {
 	certificate *x509.Certificate
 	key         crypto.PrivateKey
 }
 
-// client returns a copy of config with a client certificate for subject, signed by s.
 func (s signer) client(t *testing.T, config *rest.Config, subject pkix.Name) *rest.Config {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

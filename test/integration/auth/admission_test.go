@@ -18,10 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// immortal lists the namespaces that cannot be deleted.
-func immortal() []string { return []string{"default", "kube-system", "kube-public"} }
+func immortalNamespaces() []string { return []string{"default", "kube-system", "kube-public"} }
 
-// deletionForbidden returns the error for deleting an immortal namespace.
 func deletionForbidden(name string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusForbidden, Reason: "Forbidden", Message: `namespaces "` + name + `" is forbidden: this namespace may not be deleted`,
@@ -29,7 +27,6 @@ func deletionForbidden(name string) ts.Failure {
 	}
 }
 
-// namespaceTerminating returns the error for a create in a terminating namespace.
 func namespaceTerminating(resource, name, namespace string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusForbidden, Reason: "Forbidden",
@@ -56,7 +53,7 @@ func TestSystemNamespaces(t *testing.T) {
 
 func TestImmortalNamespaces(t *testing.T) {
 	t.Parallel()
-	for _, name := range immortal() {
+	for _, name := range immortalNamespaces() {
 		before := ts.MustSend(t, ts.Get(ts.NamespacePath(name)))
 		for sentence, query := range map[string]string{"a deletion": "", "a dry run": "?dryRun=All", "in the foreground": "?propagationPolicy=Foreground"} {
 			t.Run(name+": "+sentence, func(t *testing.T) {
@@ -70,7 +67,6 @@ func TestImmortalNamespaces(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: ts.NamespacePath(missing)}), ts.NamespaceNotFound(missing))
 }
 
-// In a missing namespace, creates are rejected and reads find nothing.
 func TestMissingNamespace(t *testing.T) {
 	t.Parallel()
 	namespace := ts.UniqueName("missing")
@@ -118,7 +114,6 @@ func TestNewlyCreatedNamespace(t *testing.T) {
 	}
 }
 
-// TestTerminatingNamespace checks that creates are rejected, while updates and deletes succeed.
 func TestTerminatingNamespace(t *testing.T) {
 	t.Parallel()
 	namespace := ts.NewNamespace(t)
@@ -164,7 +159,6 @@ func TestTerminatingNamespace(t *testing.T) {
 	ts.CreateDaemonSet(t, namespace, "new")
 }
 
-// requestOf returns a certificate request for a user in the given groups.
 func requestOf(t *testing.T, groups ...string) []byte {
 	t.Helper()
 	return gen.RequestFor(t, pkix.Name{CommonName: "ada", Organization: groups})
@@ -172,7 +166,6 @@ func requestOf(t *testing.T, groups ...string) []byte {
 
 const clientSigner = "kubernetes.io/kube-apiserver-client"
 
-// mastersForbidden returns the error for a client CSR for system:masters.
 var mastersForbidden = ts.StatusSummary{
 	Code: http.StatusForbidden, Reason: "Forbidden",
 	Message: `certificatesigningrequests.certificates.k8s.io "$NAME" is forbidden: use of ` + clientSigner + " signer with system:masters group is not allowed",
@@ -229,12 +222,11 @@ func TestAdministratorApprovesAndSigns(t *testing.T) {
 		ts.Approve(t, name)
 		ts.Issue(t, name)
 		if got := ts.Conditions(ts.GetCSR(t, name)); !slices.Equal(got, []string{"Approved=True"}) {
-			t.Errorf("%s: conditions are %v", signer, got)
+			t.Errorf("%s: conditions are %v, want only Approved=True", signer, got)
 		}
 	}
 }
 
-// Disabling an admission plugin removes only that plugin's error.
 func TestAdmissionPluginsDisabled(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts servers with flags of their own")

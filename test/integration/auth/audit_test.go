@@ -51,13 +51,11 @@ func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
 	return events
 }
 
-// recorder is an audit webhook.
 type recorder struct {
 	mu     sync.Mutex
 	events map[types.UID]auditv1.Event
 }
 
-// ServeHTTP records a list of audit events.
 func (r *recorder) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	var list auditv1.EventList
 	if err := json.NewDecoder(request.Body).Decode(&list); err != nil {
@@ -78,7 +76,6 @@ func (r *recorder) event(a ts.Response) (auditv1.Event, bool) {
 	return event, found
 }
 
-// webhook starts an audit webhook and returns its kubeconfig.
 func webhook(t *testing.T) (*recorder, string) {
 	t.Helper()
 	r := &recorder{events: map[types.UID]auditv1.Event{}}
@@ -101,7 +98,6 @@ func bodies(event auditv1.Event) string {
 	return out
 }
 
-// TestAuditLevels checks every audit level with both the log backend and the webhook backend.
 func TestAuditLevels(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
@@ -240,14 +236,14 @@ func TestDefaultAuditPolicy(t *testing.T) {
 		for _, event := range eventsOf(t, log, a) {
 			got = append(got, bodies(event))
 			if event.ResponseStatus == nil || int(event.ResponseStatus.Code) != a.Code {
-				t.Errorf("%s: the event is about status %v", test.what, event.ResponseStatus)
+				t.Errorf("%s: the event has status %v, want code %d", test.what, event.ResponseStatus, a.Code)
 			}
 		}
 		if diff := cmp.Diff(test.want, strings.Join(got, ", ")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", test.what, diff)
 		}
 		if _, found := hook.event(a); found != (test.want != "") {
-			t.Errorf("%s: sent to the webhook: %t", test.what, found)
+			t.Errorf("%s: sent to the webhook: %t, want %t", test.what, found, !found)
 		}
 	}
 

@@ -30,7 +30,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// newCA makes a CA with a serving and a client certificate.
 func newCA(t *testing.T) *pki.Bundle {
 	t.Helper()
 	bundle, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
@@ -38,7 +37,6 @@ func newCA(t *testing.T) *pki.Bundle {
 	return bundle
 }
 
-// withClientCert returns config with a client certificate signed by ca.
 func withClientCert(t *testing.T, config *rest.Config, ca *pki.Bundle, name string, groups ...string) *rest.Config {
 	t.Helper()
 	client, err := ca.CA.IssueClient(name, groups, time.Hour)
@@ -152,7 +150,6 @@ func withoutCredential(extra map[string]authenticationv1.ExtraValue) map[string]
 	return extra
 }
 
-// eventOf returns the last audit event for a request.
 func eventOf(t *testing.T, log string, a ts.Response) auditv1.Event {
 	t.Helper()
 	events := eventsOf(t, log, a)
@@ -170,7 +167,6 @@ func TestAnonymousAuthDisabled(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/livez", Accept: "*/*"}, http.StatusOK)
 }
 
-// servedCertificate returns the serving certificate from a new connection, and any error.
 func servedCertificate(ctx context.Context, client *http.Client, url, token string) (*x509.Certificate, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

@@ -62,7 +62,6 @@ func TestBootstrapRolesReconciledAtStartup(t *testing.T) {
 	})
 }
 
-// The namespaced user-facing roles get their aggregated rules soon after startup.
 func TestClusterRoleAggregation(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "kube-apiserver relies on kube-controller-manager for role aggregation")

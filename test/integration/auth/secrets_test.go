@@ -131,7 +131,6 @@ func TestSecrets(t *testing.T) {
 	})
 }
 
-// filesContain reports whether root, or any file below it, contains text.
 func filesContain(t *testing.T, root, text string) bool {
 	t.Helper()
 	found := false

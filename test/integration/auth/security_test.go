@@ -25,7 +25,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// defaults maps each row of the defaults table in docs/reference/security.md to a check that returns a problem, or "".
+// defaults returns a check for each row of the defaults table in docs/reference/security.md. A check returns "" if it passes.
 func defaults() map[string]func(*testing.T, *ts.Process) string {
 	return map[string]func(*testing.T, *ts.Process) string{
 		"Listens on the loopback interface only": listensOnLoopback,
@@ -116,7 +116,6 @@ func status(a ts.Response, want int) string {
 	return ""
 }
 
-// checkCodes sends a GET to each path, and returns any differences from the expected status codes.
 func checkCodes(t *testing.T, config *rest.Config, want map[string]int) string {
 	t.Helper()
 	got := map[string]int{}
@@ -160,7 +159,6 @@ func checkTLSVersions(t *testing.T, p *ts.Process) string {
 	return ""
 }
 
-// checkOwnerOnly checks that only the owner can read the files.
 func checkOwnerOnly(dir string) string {
 	var open []string
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {

@@ -30,9 +30,9 @@ import (
 
 const (
 	defaultHeaderFile = "hack/boilerplate/boilerplate.go.txt"
-	// support is the import path prefix of the runtime packages that generated code uses.
-	support       = pinnaceModule + "/pkg"
-	pinnaceModule = "github.com/pinnace-io/pinnace"
+	// runtimePackages is the import path prefix of the packages that generated code depends on.
+	runtimePackages = pinnaceModule + "/pkg"
+	pinnaceModule   = "github.com/pinnace-io/pinnace"
 )
 
 // These errors only select the exit code. The details have already been printed.
@@ -47,7 +47,6 @@ func Main(args []string, stdout, stderr io.Writer) int {
 	return command{stdout: stdout, stderr: stderr, types: hub.Load}.main(args)
 }
 
-// command holds the dependencies that tests replace.
 type command struct {
 	stdout, stderr io.Writer
 	types          func(paths []string) (*hub.Types, error)
@@ -87,7 +86,7 @@ func (c command) run(args []string) error {
 	input := generate.Input{
 		Tree:        source.NewTree(os.DirFS(module.Dir), module.Path),
 		Dirs:        dirs,
-		Renderer:    render.Renderer{Header: header, Module: module.Path, Support: support},
+		Renderer:    render.Renderer{Header: header, Module: module.Path, Support: runtimePackages},
 		Types:       c.types,
 		InstallOnly: o.installOnly,
 	}
@@ -162,7 +161,6 @@ type module struct {
 	Path, Dir string
 }
 
-// updateCommand returns the command that regenerates everything.
 func (m module) updateCommand() string {
 	if m.Path == pinnaceModule {
 		return "make update"
@@ -222,15 +220,14 @@ func reason(e *struct{ Err string }) string {
 	return strings.Join(strings.Fields(e.Err), " ")
 }
 
-// change is a file to create, update or delete.
 type change struct {
 	// file is relative to the output root.
 	file string
-	// current and desired are the contents. Nil means that the file is absent.
+	// These fields hold the file's content before and after the change. A nil value means that the file is absent.
 	current, desired []byte
 }
 
-// compare returns the changes that make the files under root match output, sorted by path.
+// compare returns the changes, sorted by path, that are needed to make the files on disk match the generated output.
 func compare(root string, output *generate.Output) ([]change, error) {
 	var changes []change
 	for file, desired := range output.Files {
@@ -249,7 +246,7 @@ func compare(root string, output *generate.Output) ([]change, error) {
 	for _, file := range output.Orphans {
 		current, err := os.ReadFile(filepath.Join(root, file))
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // --output-root names a directory that does not have the file
+			continue // the file does not exist in the --output-root directory
 		}
 		if err != nil {
 			return nil, err
@@ -260,7 +257,6 @@ func compare(root string, output *generate.Output) ([]change, error) {
 	return changes, nil
 }
 
-// write applies the changes and prints each file's name.
 func write(root string, changes []change, stdout io.Writer) error {
 	for _, c := range changes {
 		target := filepath.Join(root, c.file)
@@ -283,14 +279,13 @@ func write(root string, changes []change, stdout io.Writer) error {
 	return nil
 }
 
-// removeEmpty removes dir and its parents below root, and stops at the first one that is not empty.
+// removeEmpty removes dir and then each parent directory. It stops at root or at the first directory that is not empty.
 func removeEmpty(root, dir string) {
 	for dir != root && os.Remove(dir) == nil {
 		dir = filepath.Dir(dir)
 	}
 }
 
-// verify lists the changes that would be made.
 func verify(changes []change, updateCommand string, stdout io.Writer) error {
 	if len(changes) == 0 {
 		return nil

@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// toys is the package pattern of the test declarations, and prefix is their base directory in the module.
+// toys is the package pattern that matches the test declarations. prefix is their base directory, relative to the module root.
 const (
 	toys   = "../generate/testdata/minimal/apis/..."
 	prefix = "cmd/registry-gen/internal/generate/testdata/minimal"
@@ -53,7 +53,7 @@ func TestGoldenFilesAreUpToDate(t *testing.T) {
 	}
 	var out, err bytes.Buffer
 	if code := Main([]string{"--verify", toys}, &out, &err); code != 0 {
-		t.Errorf("exit code %d\n%s%s", code, &out, &err)
+		t.Errorf("exit code %d, want 0\n%s%s", code, &out, &err)
 	}
 }
 
@@ -61,7 +61,7 @@ func TestHelpNamesEveryMarkerAndFlag(t *testing.T) {
 	t.Parallel()
 	stdout, stderr, code := run(t, "--help")
 	if code != 0 || stderr != "" {
-		t.Errorf("exit code %d, stderr %q", code, stderr)
+		t.Errorf("exit code %d, stderr %q; want 0 and no stderr", code, stderr)
 	}
 	wanted := []string{"-verify", "-output-root", "-go-header-file", "-install-only", defaultHeaderFile, "./pkg/apis/..."}
 	for _, d := range declaration.Grammar() {
@@ -88,7 +88,7 @@ func TestUsage(t *testing.T) {
 			t.Parallel()
 			stdout, stderr, code := run(t, c.args...)
 			if code != 2 || stdout != "" {
-				t.Errorf("exit code %d, stdout %q", code, stdout)
+				t.Errorf("exit code %d, stdout %q; want 2 and no stdout", code, stdout)
 			}
 			if diff := cmp.Diff(c.want, stderr); diff != "" {
 				t.Errorf("-want +got\n%s", diff)
@@ -118,7 +118,7 @@ func TestInvalidPackagesAndPaths(t *testing.T) {
 			t.Parallel()
 			stdout, stderr, code := run(t, c.args...)
 			if code != 1 || stdout != "" {
-				t.Errorf("exit code %d, stdout %q", code, stdout)
+				t.Errorf("exit code %d, stdout %q; want 1 and no stdout", code, stdout)
 			}
 			if stderr == "" || !strings.HasPrefix(stderr, c.want) {
 				t.Errorf("got %q, want %q", stderr, c.want)

@@ -66,7 +66,7 @@ func (c command) initModule(args []string) error {
 	for _, args := range [][]string{{"generate", "."}, {"mod", "tidy"}} {
 		fmt.Fprintf(c.stderr, "registry-gen: running go %s\n", strings.Join(args, " "))
 		cmd := exec.Command("go", args...)
-		// An enclosing workspace does not list the new module.
+		// Disable workspace mode, because a go.work file in a parent directory would not list the new module.
 		cmd.Env, cmd.Stderr = append(os.Environ(), "GOWORK=off"), c.stderr
 		if err := cmd.Run(); err != nil {
 			return fmt.Errorf("go %s failed: %w; fix the cause, then run \"go generate && go mod tidy\"", strings.Join(args, " "), err)
@@ -76,8 +76,8 @@ func (c command) initModule(args []string) error {
 	return nil
 }
 
-// create writes new files to the working directory. If any of them already exists, it writes nothing. An existing README is the
-// exception: create keeps it and writes the other files.
+// create writes new files to the working directory. It skips the README if one exists. If any other file already exists, it
+// writes nothing.
 func (c command) create(files map[string][]byte) error {
 	var changes []change
 	for _, file := range slices.Sorted(maps.Keys(files)) {
@@ -93,7 +93,6 @@ func (c command) create(files map[string][]byte) error {
 	return write(".", changes, c.stdout)
 }
 
-// sourceDir returns the checkout that this program was built from.
 func sourceDir() string {
 	_, file, _, _ := runtime.Caller(0)
 	return path.Join(path.Dir(file), "../../../..")

@@ -34,7 +34,7 @@ func TestInitWritesNothingOnError(t *testing.T) {
 			t.Errorf("init %s: got exit code %d and %q, want %q", args, code, stderr, want)
 		}
 		if entries, err := os.ReadDir("."); err != nil || len(entries) != 1 {
-			t.Fatalf("init %s left %v, %v", args, entries, err)
+			t.Fatalf("after init %s, the directory has %v (error %v), want one entry", args, entries, err)
 		}
 	}
 }

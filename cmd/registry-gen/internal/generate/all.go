@@ -18,7 +18,6 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// checkWithoutAll reports declarations that require --all.
 func (g *generator) checkWithoutAll() {
 	const text = "requires registry-gen --all"
 	for _, group := range g.groups {
@@ -38,7 +37,6 @@ func (g *generator) checkWithoutAll() {
 	}
 }
 
-// generateAll checks the declarations and runs the Kubernetes generators.
 func (g *generator) generateAll() error {
 	if err := g.problems.Err(); err != nil {
 		return err
@@ -79,7 +77,7 @@ func (g *generator) addRegistrations(group *render.Group) {
 	for _, version := range group.Versions {
 		for _, generated := range []struct {
 			file, function string
-			// handWritten is the marker, if any, that registers a hand-written function in place of the generated function.
+			// handWritten is set if a marker registers a hand-written function to replace the generated one.
 			handWritten marker.Marker
 		}{
 			{codegen.DefaultsFile, "RegisterDefaults", group.DefaultsMarker},

@@ -37,8 +37,8 @@ const (
 type Input struct {
 	// Tree is the module.
 	Tree *source.Tree
-	// Dirs are the declarations packages, <base>/apis/<group>, relative to the module root. Packages without declarations are
-	// skipped.
+	// Dirs lists the packages that declare resources. Each has the form <base>/apis/<group>, relative to the module root.
+	// Packages without declarations are skipped.
 	Dirs []string
 	// Renderer renders the files.
 	Renderer render.Renderer
@@ -46,7 +46,8 @@ type Input struct {
 	Types func(paths []string) (*hub.Types, error)
 	// InstallOnly generates only the install code, which does not require strategies.
 	InstallOnly bool
-	// All, if set, also runs the Kubernetes code generators. They load the types, so Types is not used.
+	// All, if set, makes Run also run the Kubernetes code generators. In that case, the Types field is not used, because those
+	// generators load the types themselves.
 	All *codegen.Config
 }
 
@@ -101,7 +102,7 @@ func (g *generator) read() error {
 		if other, ok := names[group.Name]; ok && m.Key == "group" {
 			g.problems.Add(m.Pos, m.String(), "the group is already declared in %s; %s", other.Dir, declaration.OneHub)
 		}
-		if m.Key == "group" { // without the marker, the empty name does not mean the core group
+		if m.Key == "group" { // an empty name means the core group only if the group marker is present
 			names[group.Name] = group
 		}
 		if path.Base(path.Dir(dir)) != "apis" {
@@ -132,7 +133,7 @@ func (g *generator) readGroup(dir string, problems *problem.List) (*source.Packa
 	return pkg, declaration.Read(pkg, problems), nil
 }
 
-// loadAndCheck checks the declarations against types whose generated code already exists.
+// loadAndCheck loads the Go types and checks the declarations against them. The types' generated code must already exist.
 func (g *generator) loadAndCheck() error {
 	g.checkWithoutAll()
 	var paths []string
@@ -152,7 +153,6 @@ func (g *generator) loadAndCheck() error {
 	return g.check(types)
 }
 
-// check checks the declarations against Go types and strategies.
 func (g *generator) check(types *hub.Types) error {
 	for _, group := range g.groups {
 		for i := range group.Resources {
@@ -217,7 +217,8 @@ func (g *generator) add(file string, render func() ([]byte, error)) error {
 	return nil
 }
 
-// renderBase renders the list of all groups under base, including those not in Dirs, and finds orphaned files.
+// renderBase renders the list of all API groups in the base directory, including groups that are not in g.Dirs. It also finds
+// orphaned files.
 func (g *generator) renderBase(base string) error {
 	refs, dirs, err := g.groupRefs(base)
 	if err != nil {
@@ -237,7 +238,8 @@ func (g *generator) renderBase(base string) error {
 	return errors.Join(g.findOrphans(base, "apis", dirs), g.findOrphans(base, "registry", dirs))
 }
 
-// findOrphans finds the orphaned files in base/folder. declared holds the directories of all groups under base.
+// findOrphans finds the orphaned files in the directory <base>/<folder>. The declared map holds the directory of every API group
+// in <base>.
 func (g *generator) findOrphans(base, folder string, declared map[string]bool) error {
 	return fs.WalkDir(g.Tree.FS, path.Join(base, folder), func(file string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -263,7 +265,7 @@ func (g *generator) has(dir string) bool {
 	return slices.ContainsFunc(g.groups, func(group render.Group) bool { return group.Dir == dir })
 }
 
-// groupRefs returns all groups that are declared below a base, and their directories.
+// groupRefs returns all API groups that are declared in the base directory, and the directory of each group.
 func (g *generator) groupRefs(base string) ([]render.GroupRef, map[string]bool, error) {
 	entries, err := fs.ReadDir(g.Tree.FS, path.Join(base, "apis"))
 	if err != nil {
@@ -292,12 +294,11 @@ func (g *generator) groupRefs(base string) ([]render.GroupRef, map[string]bool, 
 	return refs, dirs, nil
 }
 
-// base returns the directory that contains apis and registry.
+// base returns the parent of the "apis" and "registry" directories.
 func base(groupDir string) string {
 	return path.Dir(path.Dir(groupDir))
 }
 
-// registryDir returns <base>/registry/<group>/<name>.
 func registryDir(groupDir, name string) string {
 	return path.Join(base(groupDir), "registry", path.Base(groupDir), name)
 }

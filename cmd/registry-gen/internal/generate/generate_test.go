@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// twoGroups returns the valid sources plus a second group, dolls.
 func twoGroups() map[string]string {
 	files := sources()
 	files["pkg/apis/dolls/doc.go"] = strings.ReplaceAll(doc("+pinnace:group=dolls.example.com", "+pinnace:version=v1"), "toys\n", "dolls\n")

@@ -25,9 +25,9 @@ var update = flag.Bool("update", false, "rewrite the golden files below testdata
 
 const (
 	module = "github.com/pinnace-io/pinnace"
-	// here is this package's directory in the module, and root is the relative path from here to the module root.
-	here = "cmd/registry-gen/internal/generate"
-	root = "../../../.."
+	// packageDir is this package's directory in the module. root is the module root, relative to this package.
+	packageDir = "cmd/registry-gen/internal/generate"
+	root       = "../../../.."
 )
 
 func renderer() render.Renderer {
@@ -38,7 +38,6 @@ func renderer() render.Renderer {
 	}
 }
 
-// input returns the Input for the declarations in base/apis. base is relative to the module root.
 func input(t *testing.T, base string) generate.Input {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Join(root, base, "apis"))
@@ -58,11 +57,11 @@ func TestGolden(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir := path.Join(here, "testdata", base)
+			dir := path.Join(packageDir, "testdata", base)
 			output, err := generate.Run(input(t, dir))
 			require.NoError(t, err)
 			if len(output.Orphans) > 0 {
-				t.Errorf("orphans: %v", output.Orphans)
+				t.Errorf("got orphaned files %v, want none", output.Orphans)
 			}
 			if *update {
 				rewrite(t, output)
@@ -117,7 +116,6 @@ func rewrite(t *testing.T, output *generate.Output) {
 	}
 }
 
-// generated reads all generated files under dir, which is relative to the module root.
 func generated(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}

@@ -22,27 +22,25 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-const testTypes = module + "/" + here + "/testdata/api/v1"
+const testTypes = module + "/" + packageDir + "/testdata/api/v1"
 
-// known are the type packages that the tests use. loadOnce shares them between tests, because loading takes seconds, and ten
-// times as long with the race detector.
+// knownPackages lists the packages of API types that the tests use. loadOnce loads them once for all tests, because loading takes
+// seconds, and ten times as long with the race detector.
 var (
-	known    = []string{testTypes, module + "/" + here + "/testdata/api/v2"}
-	loadOnce = sync.OnceValues(func() (*hub.Types, error) {
+	knownPackages = []string{testTypes, module + "/" + packageDir + "/testdata/api/v2"}
+	loadOnce      = sync.OnceValues(func() (*hub.Types, error) {
 		defer debug.SetGCPercent(debug.SetGCPercent(400)) // garbage collection is a third of the loading time
-		return hub.Load(known)
+		return hub.Load(knownPackages)
 	})
 )
 
-// loading serializes calls to hub.Load, which is not safe for concurrent use.
 var loading sync.Mutex
 
-// loadTestTypes is hub.Load with a cache for the known packages.
 func loadTestTypes(paths []string) (*hub.Types, error) {
 	loading.Lock()
 	defer loading.Unlock()
 	for _, path := range paths {
-		if !slices.Contains(known, path) {
+		if !slices.Contains(knownPackages, path) {
 			return hub.Load(paths)
 		}
 	}
@@ -112,7 +110,8 @@ func run(t *testing.T, files map[string]string, dirs ...string) (*generate.Outpu
 	})
 }
 
-// checkProblems overlays each case's files on sources() and compares the errors. An empty text removes the file.
+// checkProblems runs the generator for each case and compares the errors. A case's files replace the default files from
+// sources(). A file with empty content is removed.
 func checkProblems(t *testing.T, cases map[string]problemCase) {
 	t.Helper()
 	for name, c := range cases {

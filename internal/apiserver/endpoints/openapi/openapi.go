@@ -28,23 +28,24 @@ const (
 	openAPITitle = "Pinnace"
 	// groupVersionKinds is the extension that ties a definition to the kinds it describes.
 	groupVersionKinds = "x-kubernetes-group-version-kind"
-	// bearerToken is the security scheme in kube-apiserver's documents. Defining one adds a 401 response to every operation.
+	// bearerToken is the name of the security scheme in kube-apiserver's OpenAPI documents. Defining a security scheme adds a 401
+	// response to every operation.
 	bearerToken            = "BearerToken"
 	bearerTokenDescription = "Bearer Token authentication"
 )
 
-// definitionNamer hides versions that are not served. Hub types are also registered under the internal version and under old
-// versions that are only decoded.
+// definitionNamer omits unserved API versions from OpenAPI definitions. This is needed because the scheme also registers hub
+// types under the internal version, and under old versions that are kept only for decoding.
 type definitionNamer struct {
 	*openapinamer.DefinitionNamer
-	// served maps each group to its declared versions. It includes versions without endpoints, which the field manager needs.
+	// The served map lists each group's declared versions. It includes versions without endpoints, because the field manager
+	// needs them.
 	served map[string][]string
-	// renamed maps native definition name prefixes to those of renamed groups. The names must differ from the host cluster's,
-	// because kube-aggregator merges definitions by name.
+	// The renamed map translates the definition name prefix of a native group to the prefix of its renamed group. Definition
+	// names must differ from the host cluster's, because kube-aggregator merges definitions by name.
 	renamed map[string]string
 }
 
-// GetDefinitionName returns the name and the extensions of a definition.
 func (n definitionNamer) GetDefinitionName(name string) (string, spec.Extensions) {
 	definition, extensions := n.DefinitionNamer.GetDefinitionName(name)
 	for native, prefix := range n.renamed {
@@ -110,7 +111,8 @@ func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 	}
 }
 
-// definitionName converts Go import paths, which openapi-gen emits for types outside its input packages, to definition names.
+// definitionName converts a type name that contains a Go import path to an OpenAPI definition name. openapi-gen emits such type
+// names for types outside its input packages.
 func definitionName(name string) string {
 	if strings.Contains(name, "/") {
 		return openapiutil.ToRESTFriendlyName(name)

@@ -25,7 +25,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// newConfig returns a server's OpenAPI configuration and the upstream namer for the same scheme.
 func newConfig(t *testing.T, served []scheme.Served) (*genericapiserver.Config, *openapinamer.DefinitionNamer) {
 	t.Helper()
 	s, err := scheme.New(served, scheme.Options{})
@@ -35,7 +34,6 @@ func newConfig(t *testing.T, served []scheme.Served) (*genericapiserver.Config, 
 	return config, openapinamer.NewDefinitionNamer(s.Scheme)
 }
 
-// kindsOf returns the kinds in a definition's x-kubernetes-group-version-kind extension.
 func kindsOf(t *testing.T, extensions spec.Extensions) []string {
 	t.Helper()
 	if extensions == nil {
@@ -61,7 +59,6 @@ func definitionNames() []string {
 	return names
 }
 
-// inEveryGroup returns the given kind in each built-in group.
 func inEveryGroup(kind string) []string {
 	var kinds []string
 	for _, group := range native() {
@@ -137,7 +134,6 @@ func TestDefinitionNamerOfARenamedGroup(t *testing.T) {
 	}
 }
 
-// isServed must return true for entries in an unexpected format.
 func TestIsServed(t *testing.T) {
 	t.Parallel()
 	n := definitionNamer{served: map[string][]string{"apps": {"v1"}}}
@@ -167,7 +163,7 @@ func TestNoDefinitionNamesAnInternalVersion(t *testing.T) {
 		for _, kind := range kindsOf(t, extensions) {
 			named++
 			if hidden.MatchString(strings.TrimPrefix(kind, "pki.pinnace.dev/v1alpha1")) {
-				t.Errorf("%s is tied to %s", name, kind)
+				t.Errorf("definition %s unexpectedly lists the kind %s", name, kind)
 			}
 		}
 	}
@@ -210,7 +206,7 @@ func TestDefinitionsAreComplete(t *testing.T) {
 		for _, match := range reference.FindAllStringSubmatch(string(data), -1) {
 			reached[match[1]] = true
 			if _, ok := definitions[match[1]]; !ok {
-				t.Errorf("%s refers to %s, which isn't there", name, match[1])
+				t.Errorf("%s refers to %s, which is not defined", name, match[1])
 			}
 		}
 	}
@@ -230,7 +226,7 @@ func TestOpenAPIInfo(t *testing.T) {
 	t.Parallel()
 	config, _ := newConfig(t, native())
 	if config.OpenAPIConfig.Info.Title != "Pinnace" || config.OpenAPIV3Config.Info.Title != "Pinnace" {
-		t.Errorf("titles are %q and %q", config.OpenAPIConfig.Info.Title, config.OpenAPIV3Config.Info.Title)
+		t.Errorf("titles are %q and %q, want Pinnace", config.OpenAPIConfig.Info.Title, config.OpenAPIV3Config.Info.Title)
 	}
 	for _, names := range []func(string) (string, spec.Extensions){config.OpenAPIConfig.GetDefinitionName, config.OpenAPIV3Config.GetDefinitionName} {
 		_, extensions := names("io.k8s.api.apps.v1.DaemonSet")
@@ -240,7 +236,6 @@ func TestOpenAPIInfo(t *testing.T) {
 	}
 }
 
-// native returns all built-in groups under their native names.
 func native() []scheme.Served {
 	var groups []resource.Group
 	for _, group := range registry.Groups() {

@@ -27,7 +27,8 @@ var ErrNoCRLSign = errors.New("the CA certificate lacks the cRLSign key usage")
 
 // SignCRL returns a CRL in DER form.
 func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.Time) ([]byte, error) {
-	// crypto/x509 requires the issuer to have a key usage and a subject key ID. RFC 5280 clients do not, so fill them in.
+	// crypto/x509 requires the issuer to have a key usage and a subject key ID, although RFC 5280 clients do not. Set them on a
+	// copy of the certificate if they are missing.
 	issuer := *k.Certificate()
 	if issuer.KeyUsage == 0 {
 		issuer.KeyUsage = x509.KeyUsageCRLSign
@@ -45,7 +46,8 @@ func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.
 	template := &x509.RevocationList{
 		Number: big.NewInt(number), ThisUpdate: now.Add(-crlBackdate), NextUpdate: now.Add(crlLifetime), RevokedCertificateEntries: slices.Clone(entries),
 	}
-	// No entry may be later than thisUpdate, and clients reject a thisUpdate in the future.
+	// A revocation time must not be later than the CRL's thisUpdate time. thisUpdate cannot be moved into the future, because
+	// clients would reject the CRL.
 	for i := range entries {
 		revoked := &template.RevokedCertificateEntries[i].RevocationTime
 		if revoked.After(now) {

@@ -26,10 +26,10 @@ const (
 	lockTimeout     = 10 * time.Second
 )
 
-// Dir is the directory of a CA. ca.key holds the Active key, ca.crt the roots of all keys, and rotation.json the rest
-// of the Ring.
+// Dir is the directory of a CA. It contains three files: ca.key (the Active private key), ca.crt (the root certificates of all
+// keys) and rotation.json (the rest of the Ring).
 //
-// rotation.json is also the journal for Save: while it contains the Active private key, the other files may be outdated.
+// Save also uses rotation.json as a journal. If that file contains the Active private key, the other files may be outdated.
 type Dir string
 
 func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
@@ -37,11 +37,11 @@ func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
 // HasKey reports whether ca.key exists.
 func (d Dir) HasKey() bool { return datadir.Exists(d.path(keyName)) }
 
-// Load completes an interrupted Save and returns the ring. found is false if ca.crt or ca.key is missing or unusable;
-// pkg/pki then generates the files or reports the problem.
+// Load returns the ring, after completing any interrupted Save. The boolean result is false if ca.crt or ca.key is missing or
+// unusable. In that case, pkg/pki generates the files or reports the problem.
 func (d Dir) Load(ctx context.Context) (ring Ring, found bool, err error) {
 	if datadir.Exists(d.path(StateName)) {
-		if err := d.locked(ctx, d.recover); err != nil {
+		if err := d.withLock(ctx, d.recover); err != nil {
 			return Ring{}, false, err
 		}
 	}
@@ -95,7 +95,8 @@ func (d Dir) recover() error {
 	case datadir.Exists(d.path(certificateName)) || len(ring.Keys) == 1 && len(ring.Former) == 0:
 		return nil
 	}
-	// Restore a missing ca.crt from the ring. pkg/pki would reissue it with the subject of the CA's first key.
+	// Restore the missing ca.crt from the ring. Otherwise pkg/pki would issue a new certificate with the subject that the CA had
+	// before its first rotation.
 	signer, err := readPEM(d.path(keyName), userfile.PrivateKey)
 	if err == nil {
 		_, _, err = userfile.OrderChain(ring.Active().Chain, signer)
@@ -106,7 +107,7 @@ func (d Dir) recover() error {
 	return d.writeCertificates(ring)
 }
 
-// OtherKeys returns the Pending and Retiring keys. It returns nil if active is not the certificate of the stored Active key.
+// OtherKeys returns the Pending and Retiring keys. It returns nil unless the given certificate belongs to the stored Active key.
 func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
 	state, ring, err := d.readState()
 	if err != nil || state == nil || ring.Active().ID() != certid.Key(active) {
@@ -124,7 +125,7 @@ func (d Dir) Save(ctx context.Context, ring Ring) error {
 	if err != nil {
 		return err
 	}
-	return d.locked(ctx, func() error {
+	return d.withLock(ctx, func() error {
 		if err := atomicfile.Write(d.path(StateName), journal, datadir.FileMode); err != nil {
 			return err
 		}
@@ -166,8 +167,8 @@ func (d Dir) writeCertificates(ring Ring) error {
 	return atomicfile.Write(d.path(certificateName), userfile.EncodeCertificates(certificates...), 0o644)
 }
 
-// locked calls run while holding the directory's lock, which pkg/pki and backups also take.
-func (d Dir) locked(ctx context.Context, run func() error) error {
+// withLock calls the given function while holding the directory's lock. pkg/pki and backups take the same lock.
+func (d Dir) withLock(ctx context.Context, run func() error) error {
 	lock, err := os.OpenFile(d.path(datadir.LockName), os.O_RDWR|os.O_CREATE, datadir.FileMode)
 	if err != nil {
 		return err

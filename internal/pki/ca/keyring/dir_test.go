@@ -19,7 +19,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// newRing returns the ring of a new CA named test-ca.
 func newRing(t *testing.T) Ring {
 	t.Helper()
 	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
@@ -31,7 +30,6 @@ func newRing(t *testing.T) Ring {
 	return ring
 }
 
-// rotate runs a key rotation and returns the Ring after each step.
 func rotate(t *testing.T) []Ring {
 	t.Helper()
 	first := newRing(t)
@@ -45,7 +43,7 @@ func wantLoaded(t *testing.T, dir Dir, want Ring) {
 	t.Helper()
 	got, found, err := dir.Load(t.Context())
 	if err != nil || !found {
-		t.Fatalf("Load = %t, %v", found, err)
+		t.Fatalf("Load = %t, %v; want true, nil", found, err)
 	}
 	wantJSON, err := want.Marshal()
 	require.NoError(t, err)
@@ -60,8 +58,8 @@ func wantLoaded(t *testing.T, dir Dir, want Ring) {
 	}
 }
 
-// TestSaveSurvivesACrash simulates a crash after each write of Save. It covers every pair of phases, because a replica
-// that was offline skips some.
+// TestSaveSurvivesACrash simulates a crash after each file that Save writes. It covers every pair of rotation phases, because a
+// replica that was offline can skip phases.
 func TestSaveSurvivesACrash(t *testing.T) {
 	rings := rotate(t)
 	for from := -1; from < len(rings); from++ {

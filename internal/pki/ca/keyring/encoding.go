@@ -14,7 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// StateName is the name of the file or Secret key that stores a Ring, alongside the Active certificate and private key.
+// StateName is the name of the file or Secret key that stores a Ring. It is stored next to the Active certificate and private
+// key.
 const StateName = "rotation.json"
 
 const formatVersion = 1
@@ -34,7 +35,7 @@ type storedKey struct {
 // Marshal encodes the whole ring.
 func (r Ring) Marshal() ([]byte, error) { return r.marshal(true) }
 
-// MarshalState encodes the ring without the Active private key. Resolve reads the result.
+// MarshalState encodes the ring without the Active private key. Use Resolve to decode the result.
 func (r Ring) MarshalState() ([]byte, error) { return r.marshal(false) }
 
 func (r Ring) marshal(withActiveKey bool) ([]byte, error) {
@@ -93,8 +94,8 @@ func (s storedKey) parse() (_ Key, err error) {
 	return key, err
 }
 
-// Resolve combines a CA's certificate and key with the result of MarshalState, which is nil if there is none. If the
-// state belongs to another key, a user has replaced the CA, and none of the previous keys stay trusted.
+// Resolve builds a Ring from a CA's certificate chain, its private key, and the output of MarshalState, which may be nil. If the
+// state was saved for a different key, a user has replaced the CA. In that case, the previous keys are no longer trusted.
 func Resolve(state []byte, chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
 	fresh, err := New(chain, signer)
 	if err != nil || state == nil {

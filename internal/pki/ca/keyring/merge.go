@@ -10,8 +10,7 @@ import (
 	"slices"
 )
 
-// Salvage is like Load, but for a directory that may be damaged. If the Active private key is lost, it uses the copy in
-// spare.
+// Salvage is like Load, but tolerates a damaged directory. If the Active private key is lost, it is taken from the spare ring.
 func (d Dir) Salvage(ctx context.Context, spare Ring) (Ring, error) {
 	ring, found, err := d.Load(ctx)
 	if found || err != nil {
@@ -37,45 +36,47 @@ func (r Ring) key(id string) (Key, bool) {
 }
 
 // IsRelated reports whether two rings have ever had a key in common.
-func (r Ring) IsRelated(other Ring) bool {
-	return r.Origin == other.Origin || slices.ContainsFunc(other.Former, r.Knows) ||
-		slices.ContainsFunc(other.Keys, func(key Key) bool { return r.Knows(key.ID()) })
+func (r Ring) IsRelated(peer Ring) bool {
+	return r.Origin == peer.Origin || slices.ContainsFunc(peer.Former, r.Knows) ||
+		slices.ContainsFunc(peer.Keys, func(key Key) bool { return r.Knows(key.ID()) })
 }
 
-// IsAhead reports whether r is further along in its rotation than a related ring, so that r's Active key should sign.
-// Comparing revisions is not enough, because both rings may have changed since one was copied from the other.
-func (r Ring) IsAhead(other Ring) bool {
-	if slices.Contains(other.Former, r.Active().ID()) {
+// IsAhead reports whether r is further along in its rotation than a related ring. If so, r's Active key is the one that should
+// sign. Comparing revisions is not enough, because both rings may have changed since one was copied from the other.
+func (r Ring) IsAhead(peer Ring) bool {
+	if slices.Contains(peer.Former, r.Active().ID()) {
 		return false
 	}
-	if slices.Contains(r.Former, other.Active().ID()) {
+	if slices.Contains(r.Former, peer.Active().ID()) {
 		return true
 	}
-	if r.SharingEpoch != other.SharingEpoch { // one ring has been replaced after a leak
-		return r.SharingEpoch > other.SharingEpoch
+	if r.SharingEpoch != peer.SharingEpoch { // one ring has been replaced after a leak
+		return r.SharingEpoch > peer.SharingEpoch
 	}
-	if key, ok := other.key(r.Active().ID()); ok && key.Phase == Retiring {
+	if key, ok := peer.key(r.Active().ID()); ok && key.Phase == Retiring {
 		return false
 	}
-	return r.Supersedes(other)
+	return r.Supersedes(peer)
 }
 
-// Merged combines r with a related ring. It drops the keys that other has removed. It adds, as Retiring, the Active and
-// Retiring keys that only other has. It adds no keys if r was replaced after a leak or has removed a key that other
-// still has, because the extra keys may have leaked too.
-func (r Ring) Merged(other Ring) (Ring, error) {
-	if slices.Contains(other.Former, r.Active().ID()) {
+// Merged returns r combined with a related ring, the peer. Keys that the peer has removed are dropped. Active and Retiring keys
+// that only the peer has are added as Retiring.
+//
+// No keys are added if r was replaced after a leak, or if r has removed a key that the peer still has. In both cases, the peer's
+// extra keys may also have leaked.
+func (r Ring) Merged(peer Ring) (Ring, error) {
+	if slices.Contains(peer.Former, r.Active().ID()) {
 		return Ring{}, errors.New("each copy of the CA has retired the key with which the other signs")
 	}
 	merged := r
-	for _, id := range other.Former {
+	for _, id := range peer.Former {
 		if !slices.Contains(merged.Former, id) {
 			merged = merged.Without(id)
 		}
 	}
-	outdated := r.SharingEpoch > other.SharingEpoch ||
-		slices.ContainsFunc(other.Keys, func(key Key) bool { return slices.Contains(r.Former, key.ID()) })
-	for _, key := range other.Keys {
+	outdated := r.SharingEpoch > peer.SharingEpoch ||
+		slices.ContainsFunc(peer.Keys, func(key Key) bool { return slices.Contains(r.Former, key.ID()) })
+	for _, key := range peer.Keys {
 		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
 			continue
 		}
@@ -84,8 +85,8 @@ func (r Ring) Merged(other Ring) (Ring, error) {
 		}
 		merged = merged.With(key)
 	}
-	if merged.Revision != r.Revision || r.Revision < other.Revision {
-		merged.Revision = max(merged.Revision, other.Revision+1)
+	if merged.Revision != r.Revision || r.Revision < peer.Revision {
+		merged.Revision = max(merged.Revision, peer.Revision+1)
 	}
 	return merged, nil
 }

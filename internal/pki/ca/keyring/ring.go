@@ -20,10 +20,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
-// MaxStaleness is how long a replica trusts the keys of the server's own CA without confirming them in etcd.
+// MaxStaleness is how long a replica may keep trusting the keys of the server's own CA before it must check them against etcd.
 const MaxStaleness = 10 * time.Second
 
-// ErrConflict means that the stored ring is not the one that the caller had loaded.
+// ErrConflict means that the stored ring has changed since the caller loaded it.
 var ErrConflict = errors.New("the CA was changed by another replica")
 
 // Phase is the role of a key. The values are those of the CertificateAuthority API.
@@ -41,9 +41,9 @@ type Key struct {
 	certgen.CA `json:"-"`
 
 	Phase Phase `json:"phase"`
-	// PublishedAt is when all trust bundles first had the root of a Pending key.
+	// PublishedAt is the time by which the root certificate of a Pending key had been added to every trust bundle.
 	PublishedAt time.Time `json:"publishedAt,omitzero"`
-	// PublishFor is how long after PublishedAt the key starts signing. It is nil in an automatic rotation.
+	// PublishFor is the delay between PublishedAt and the time when the key starts signing. It is nil in an automatic rotation.
 	PublishFor *time.Duration `json:"publishFor,omitempty"`
 	// RetireAt is when a Retiring key is removed. Unless Forced is set, the removal is postponed while an
 	// IssuedCertificate signed by the key is still valid.
@@ -55,11 +55,11 @@ type Key struct {
 type Ring struct {
 	// Revision increases with every change.
 	Revision int64 `json:"revision"`
-	// Origin identifies the first key, so that replicas that started from the same CA find each other's updates.
+	// Origin identifies the CA's first key. Replicas that started from the same CA use it to find each other's updates.
 	Origin string `json:"origin"`
-	// SharingKey encrypts the rings that replicas exchange through etcd. It is initially derived from the CA's first
-	// key. Replaced sets a random SharingKey and increments SharingEpoch. PreviousSharingKey is kept only until the
-	// other replicas have been sent the new key.
+	// SharingKey encrypts the rings that replicas exchange through etcd. It is initially derived from the CA's first key. The
+	// Replaced method sets a random SharingKey and increments SharingEpoch. PreviousSharingKey is kept only until the new key has
+	// been sent to the other replicas.
 	SharingKey         []byte `json:"sharingKey"`
 	SharingEpoch       int    `json:"sharingEpoch,omitempty"`
 	PreviousSharingKey []byte `json:"previousSharingKey,omitempty"`
@@ -138,7 +138,7 @@ func (r Ring) With(keys ...Key) Ring {
 	return r
 }
 
-// Switched returns the next revision of the ring: the Pending key becomes Active, and the old Active key retires at retireAt.
+// Switched returns the next revision of the ring, in which the Pending key is Active and the previous Active key is Retiring.
 func (r Ring) Switched(retireAt time.Time) Ring {
 	previous := r.Active()
 	previous.Phase, previous.RetireAt = Retiring, retireAt
@@ -147,7 +147,7 @@ func (r Ring) Switched(retireAt time.Time) Ring {
 	return r.With(previous, next)
 }
 
-// Without returns the next revision of the ring, without the Pending or Retiring key that has the given ID.
+// Without returns the next revision of the ring, with the given key removed. The key must be Pending or Retiring.
 func (r Ring) Without(id string) Ring {
 	r.Revision++
 	r.Keys = slices.DeleteFunc(slices.Clone(r.Keys), func(key Key) bool { return key.ID() == id })

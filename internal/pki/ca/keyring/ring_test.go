@@ -84,7 +84,8 @@ func TestMerge(t *testing.T) {
 	first, staged, switched, retired := rings[0], rings[1], rings[2], rings[3]
 	replaced, err := first.Replaced("test", time.Now())
 	require.NoError(t, err)
-	// fork started from the same CA, but rotated to a different key, so neither it nor the other rings are ahead.
+	// The fork ring starts from the same CA but rotates to a different key. It is neither ahead of the other rings nor behind
+	// them.
 	fork, err := first.Staged("test", time.Now())
 	require.NoError(t, err)
 	fork = fork.Switched(time.Now())

@@ -37,7 +37,7 @@ type Set string
 // Key is the path of the private key.
 func (s Set) Key() string { return string(s) + ".key" }
 
-// NextKey is the path of a new private key, which replaces Key once a certificate has been issued for the new key.
+// NextKey is the path of a new private key. That file replaces NAME.key once a certificate has been issued for it.
 func (s Set) NextKey() string { return string(s) + ".key.new" }
 
 // Certificate is the path of the certificate and its intermediate CAs.
@@ -69,24 +69,26 @@ func (s Set) Prepare(ctx context.Context) error {
 			return fmt.Errorf("%s would be overwritten, but holds a private key: move the key to its own file", path)
 		}
 	}
-	return s.locked(ctx, s.finishSwap)
+	return s.withLock(ctx, s.finishSwap)
 }
 
-// locked runs change while it holds an exclusive lock on the directory. Locking the directory avoids a lock file.
-func (s Set) locked(ctx context.Context, change func() error) error {
+// withLock calls the given function while holding an exclusive lock on the directory. The directory itself is locked, so no lock
+// file is needed.
+func (s Set) withLock(ctx context.Context, change func() error) error {
 	dir, err := os.Open(filepath.Dir(string(s)))
 	if err != nil {
 		return err
 	}
 	defer dir.Close()
-	// Other errors are ignored, because NFS cannot lock a directory.
+	// Ignore all errors except ErrLocked, because directories on NFS cannot be locked.
 	if err := datadir.Flock(ctx, dir, lockTimeout, nil); errors.Is(err, datadir.ErrLocked) {
 		return fmt.Errorf("directory %s is %w", dir.Name(), err)
 	}
 	return change()
 }
 
-// CanWrite checks, before a CSR is submitted, that the certificate, any new roots and any new key can be written.
+// CanWrite checks that the certificate file is writable, as well as the roots file and the key file if they will change. Call it
+// before submitting a CSR.
 func (s Set) CanWrite(roots []*x509.Certificate, newKey bool) error {
 	errs := []error{canReplace(s.Certificate())}
 	if newKey {
@@ -137,13 +139,13 @@ func SameKey(a, b crypto.PublicKey) bool {
 	return ok && key.Equal(b)
 }
 
-// CreateKey writes a key to path, which is Key or NextKey. It never overwrites a file.
+// CreateKey writes a private key to path, which must be s.Key() or s.NextKey(). It never overwrites a file.
 func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) error {
 	content, err := certgen.EncodeKey(key, certgen.PKCS8)
 	if err != nil {
 		return err
 	}
-	return s.locked(ctx, func() error {
+	return s.withLock(ctx, func() error {
 		if datadir.Exists(resolve(path)) {
 			return fmt.Errorf("%s already exists", path)
 		}
@@ -151,7 +153,8 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 	})
 }
 
-// WriteRoots writes the root certificates and reports whether they changed. beforeChange, if not nil, is called before a change.
+// WriteRoots writes the root certificates and reports whether they changed. If beforeChange is not nil, it is called before the
+// file is modified.
 func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
 	// Ignore the order of the roots. Otherwise renewals that share this file would keep triggering each other's reload commands.
 	stored, _ := ReadCertificates(s.Roots())
@@ -172,13 +175,14 @@ func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (b
 
 // RemoveNextKey deletes NextKey if it exists.
 func (s Set) RemoveNextKey(ctx context.Context) error {
-	return s.locked(ctx, func() error { return os.RemoveAll(s.NextKey()) })
+	return s.withLock(ctx, func() error { return os.RemoveAll(s.NextKey()) })
 }
 
-// WriteCertificate replaces the certificate file. If the certificate is for NextKey, Key is replaced in the same atomic step.
+// WriteCertificate replaces the certificate file. If the certificate was issued for NAME.key.new, that key replaces NAME.key in
+// the same atomic step.
 func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
 	content := encodeLike(s.Certificate(), chain)
-	return s.locked(ctx, func() error {
+	return s.withLock(ctx, func() error {
 		if err := s.finishSwap(); err != nil {
 			return err
 		}

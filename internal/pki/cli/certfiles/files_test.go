@@ -38,7 +38,6 @@ func chainOf(t *testing.T, pair pki.KeyPair) []*x509.Certificate {
 	return chain
 }
 
-// listing returns the mode of each entry in the directory of a set.
 func listing(t *testing.T, s Set) map[string]os.FileMode {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Dir(string(s)))

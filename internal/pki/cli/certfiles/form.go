@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// A replaced file keeps its encoding, because the program that reads it may support no other.
+// When a file is replaced, its encoding is preserved. The program that reads the file might support only that encoding.
 
 // isDER reports whether a file holds one certificate without PEM markers: binary, or plain base64.
 func isDER(content []byte) bool {

@@ -37,7 +37,7 @@ func TestFilesKeepTheirEncoding(t *testing.T) {
 		write(t, s.Certificate(), []byte(encode(before.Certificate.Raw)), 0o644)
 		write(t, s.Roots(), []byte(encode(before.Certificate.Raw)), 0o644)
 		if _, err := s.WriteRoots(slices.Concat(chainOf(t, before), chainOf(t, after)), nil); err == nil || !strings.Contains(err.Error(), "cannot hold 2 roots") {
-			t.Errorf("%s: the error for two roots is %v", name, err)
+			t.Errorf("%s: got %v, want an error that the file cannot hold 2 roots", name, err)
 		}
 		_, err := s.WriteRoots(chainOf(t, after), nil)
 		require.NoError(t, errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after))))
@@ -65,6 +65,6 @@ func TestNewKeyKeepsItsEncoding(t *testing.T) {
 	}
 	write(t, s.Key(), pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: der}), 0o600)
 	if err := s.CanSwap(); err == nil || !strings.Contains(err.Error(), "is encrypted") {
-		t.Errorf("the error for an encrypted key is %v", err)
+		t.Errorf("got %v, want an error that the key is encrypted", err)
 	}
 }

@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// A bind mount of a single file, as in "docker run -v web.crt:/tls/web.crt", refers to its inode. Renaming a new file
-// over the source leaves the mount stale, and renaming one over the mount point fails.
+// Docker and similar tools can bind-mount a single file, as in "docker run -v web.crt:/tls/web.crt". Such a mount refers to the
+// file's inode, so the file cannot be replaced with a rename. If the source is replaced, the mount keeps the old content.
+// Replacing the mount point fails.
 
 // The fields of a line in /proc/PID/mountinfo.
 const (
@@ -23,15 +24,17 @@ func isMountPoint(path string) bool {
 	return hasMount("/proc/self/mountinfo", mountPoint, func(point string) bool { return point == path })
 }
 
-// isMounted reports whether path, which must have no symbolic links, is the source or target of a bind mount in any visible process.
-// Mount sources are relative to their file system, so a file with the same path suffix also matches.
+// isMounted reports whether path is the source or target of a bind mount in any visible process. The path must not contain
+// symbolic links. False positives are possible: the kernel lists a source relative to its file system, so only path suffixes are
+// compared.
 func isMounted(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	tables, _ := filepath.Glob("/proc/[0-9]*/mountinfo")
 	for _, table := range tables {
-		// After a key swap has moved the source file, the kernel appends "//deleted" to its path, even once the file is moved back.
+		// A key swap moves the source file temporarily. The kernel then appends "//deleted" to the source path, and keeps that
+		// suffix after the file is moved back.
 		if hasMount(table, mountSource, func(source string) bool { return strings.HasSuffix(path, strings.TrimSuffix(source, "//deleted")) }) {
 			return true
 		}

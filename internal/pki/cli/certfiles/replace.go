@@ -51,7 +51,6 @@ func resolve(path string) string {
 	return path
 }
 
-// canReplace returns an error if replace would be unable to write path.
 func canReplace(path string) error {
 	needed := resolve(path)
 	if !isMounted(needed) {
@@ -68,7 +67,6 @@ func replace(path string, content []byte) error {
 	return replaceWithMode(path, content, certificateMode)
 }
 
-// replaceWithMode is like replace, but uses the given mode if the file does not exist yet.
 func replaceWithMode(path string, content []byte, mode fs.FileMode) error {
 	if path = resolve(path); isMounted(path) {
 		return overwrite(path, content)
@@ -76,8 +74,8 @@ func replaceWithMode(path string, content []byte, mode fs.FileMode) error {
 	return writeLike(path, content, path, mode)
 }
 
-// overwrite rewrites a file in place to keep its inode. The write is padded to the old length, so a PEM file is valid even if the
-// process is killed before the truncation.
+// overwrite rewrites a file in place to keep its inode. It pads the new content to the old length and then truncates the file. A
+// PEM file therefore stays valid if the process is killed between those steps.
 func overwrite(path string, content []byte) error {
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
@@ -94,23 +92,23 @@ func overwrite(path string, content []byte) error {
 	return errors.Join(err, file.Sync(), file.Close())
 }
 
-// writeLike writes path with the owner, mode and ACL of the file named by model, so that the service that reads the file keeps
-// its access. If model does not exist, the given mode is used.
-func writeLike(path string, content []byte, model string, mode fs.FileMode) error {
-	info, err := os.Stat(model)
+// writeLike writes a file with the same owner, mode and ACL as modelPath, so that services keep their access to it. If modelPath
+// does not exist, the mode argument is used.
+func writeLike(path string, content []byte, modelPath string, mode fs.FileMode) error {
+	info, err := os.Stat(modelPath)
 	if err != nil {
 		return atomicfile.Write(path, content, mode)
 	}
 	return atomicfile.WriteWith(path, content, func(file *os.File) error {
-		// Any member of the group can set the group, but only root can change the owner. Change the owner last, because that can
-		// remove the permission to set the mode.
+		// Set the group and the owner separately, because only root can change the owner. Change the owner last, because this
+		// process may be unable to set the mode afterwards.
 		if owner, ok := info.Sys().(*syscall.Stat_t); ok {
 			_ = file.Chown(-1, int(owner.Gid))
 			defer func() { _ = file.Chown(int(owner.Uid), -1) }()
 		}
 		// Copy the ACL, which also sets the mode. Copying only the mode would grant the ACL mask's permissions to the file's group.
 		acl := make([]byte, maxAttributeSize)
-		if size, err := unix.Getxattr(model, aclAttribute, acl); err == nil {
+		if size, err := unix.Getxattr(modelPath, aclAttribute, acl); err == nil {
 			return unix.Fsetxattr(int(file.Fd()), aclAttribute, acl[:size], 0)
 		}
 		return file.Chmod(info.Mode().Perm())

@@ -15,19 +15,20 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
-// State holds facts about a certificate that a later run cannot get from the server. Each field is zero if unknown.
+// State holds information about a certificate that later runs of the command cannot get from the server. Unknown fields are zero.
 type State struct {
 	SignerName string `json:"signerName,omitempty"`
 	// Request is a hash of the request that the certificate was issued for.
 	Request        string    `json:"request,omitempty"`
 	RevocationTime time.Time `json:"revocationTime,omitzero"`
-	// NextKeyIsFresh is true once any NAME.key.new file that predates the certificate's revocation has been removed.
+	// NextKeyIsFresh is true if NAME.key.new cannot be older than the certificate's revocation, because any older file was
+	// removed.
 	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
 }
 
 // Pending identifies a CSR whose certificate is not installed yet.
 type Pending struct {
-	// Order identifies the request across runs. It is a CSR name that is derived from a hash of the CSR's content.
+	// Order identifies the request across runs of the command. Its value is a CSR name derived from a hash of the CSR's content.
 	Order string `json:"order"`
 	Name  string `json:"name"`
 	UID   string `json:"uid"`
@@ -50,7 +51,6 @@ func (f stateFile) stateOf(certificate *x509.Certificate) State {
 	return f.State
 }
 
-// readState reads the state file. It returns an empty state if the file is missing or invalid.
 func (s Set) readState() (file stateFile, content []byte) {
 	content, err := os.ReadFile(s.hidden(".state"))
 	if err != nil || json.Unmarshal(content, &file) != nil {
@@ -60,7 +60,7 @@ func (s Set) readState() (file stateFile, content []byte) {
 }
 
 func (s Set) updateState(ctx context.Context, change func(*stateFile)) error {
-	return s.locked(ctx, func() error {
+	return s.withLock(ctx, func() error {
 		file, before := s.readState()
 		change(&file)
 		after, err := json.Marshal(file)
@@ -77,7 +77,8 @@ func (s Set) State(certificate *x509.Certificate) State {
 	return file.stateOf(certificate)
 }
 
-// UpdateState applies change to the saved state of a certificate. State that was saved for a different certificate is discarded.
+// UpdateState calls the given function to modify the saved state of a certificate. State that was saved for a different
+// certificate is discarded.
 func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, change func(*State)) error {
 	return s.updateState(ctx, func(file *stateFile) {
 		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
@@ -96,7 +97,8 @@ func (s Set) SetPending(ctx context.Context, pending Pending) error {
 	return s.updateState(ctx, func(file *stateFile) { file.Pending = pending })
 }
 
-// MarkManaged records that roots came from a trust bundle, so that they are removed from the file when the bundle drops them.
+// MarkManaged records that the given roots came from a trust bundle. Such a root is removed from the file once it leaves the
+// bundle.
 func (s Set) MarkManaged(ctx context.Context, roots []*x509.Certificate) error {
 	return s.updateState(ctx, func(file *stateFile) {
 		for _, root := range roots {

@@ -95,7 +95,6 @@ func (s Set) swapSteps(certificate []byte) []func() error {
 	}
 }
 
-// stage prepares a swap by filling the old, new and keep subdirectories of .NAME.swap.
 func (s Set) stage(certificate []byte) error {
 	next, err := ReadKey(s.NextKey())
 	if err != nil {
@@ -107,8 +106,8 @@ func (s Set) stage(certificate []byte) error {
 	}
 	oldDir, newDir, keepDir := filepath.Join(s.swapDir(), "old"), filepath.Join(s.swapDir(), "new"), filepath.Join(s.swapDir(), "keep")
 	for _, dir := range []string{s.swapDir(), oldDir, newDir, keepDir} {
-		// Make the directories traversable regardless of the umask, so that current readers keep access. The file modes protect the
-		// content.
+		// Make the directories traversable regardless of the umask, so that programs that read the files keep their access. The
+		// files are still protected by their own modes.
 		if err := errors.Join(os.Mkdir(dir, 0o711), os.Chmod(dir, 0o711)); err != nil {
 			return err
 		}
@@ -141,12 +140,12 @@ func (s Set) stageOld(path string) error {
 	return os.Link(path, old)
 }
 
-// throughCurrent returns the link target for path in .NAME.swap/current. It is relative, so it also resolves inside a container.
+// throughCurrent returns the path of a file in .NAME.swap/current, for use as a symbolic link target. The path is relative, so
+// the link also works inside a container.
 func (s Set) throughCurrent(path string) string {
 	return filepath.Join(filepath.Base(s.swapDir()), "current", filepath.Base(path))
 }
 
-// link atomically replaces path with a symbolic link.
 func (s Set) link(target, path string) error {
 	temporary := filepath.Join(s.swapDir(), "link")
 	if err := os.Symlink(target, temporary); err != nil {

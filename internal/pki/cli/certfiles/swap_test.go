@@ -44,7 +44,7 @@ func TestSwapOfLinksInterruptedAtEachStep(t *testing.T) {
 			}
 		}
 		if got := listing(t, targets)["target.key"]; got != 0o640 {
-			t.Errorf("after %d steps and recovery, the key has mode %v", done, got)
+			t.Errorf("after %d steps and recovery, the key has mode %v, want 0640", done, got)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func TestSharedKeyIsNotSwapped(t *testing.T) {
 	require.NoError(t, os.Symlink("web.key", mail.Key()))
 	for _, s := range []Set{web, mail} {
 		if err := s.CanSwap(); err == nil || !strings.Contains(err.Error(), "is also the key of") {
-			t.Errorf("%s: error is %v", s, err)
+			t.Errorf("%s: got %v, want an error about the shared key", s, err)
 		}
 	}
 }

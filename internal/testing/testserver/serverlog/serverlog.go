@@ -1,13 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package serverlog filters a server's log for tests. It is separate because cmd/pinnace/app's tests cannot import testserver.
+// Package serverlog filters a server's log for tests. It is not part of package testserver, because the tests in cmd/pinnace/app
+// cannot import that package.
 package serverlog
 
 import "regexp"
 
 var machineWarning = regexp.MustCompile(`(?m)^E\d{4} [^"\n]*"[^"\n]*(took too long|slow fdatasync|disk is too small for the etcd quota).*\n`)
 
-// WithoutMachineWarnings removes from a server's log the warnings about a slow machine or a small disk, which a test
-// does not control.
+// WithoutMachineWarnings removes warnings about a slow machine or a small disk from a server's log. Tests cannot control those.
 func WithoutMachineWarnings(log string) string { return machineWarning.ReplaceAllString(log, "") }

@@ -25,7 +25,7 @@ type Strategy struct {
 	authorizer authorizer.Authorizer
 }
 
-// NewStrategy returns a strategy that checks access with a.
+// NewStrategy returns a strategy that checks access with the given authorizer.
 func NewStrategy(a authorizer.Authorizer) Strategy { return Strategy{authorizer: a} }
 
 // Validate validates the review.
