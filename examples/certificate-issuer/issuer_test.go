@@ -68,7 +68,6 @@ func TestIssuerAggregated(t *testing.T) {
 	})
 }
 
-// startCluster starts a kube-apiserver for the duration of the test.
 func startCluster(t *testing.T) *envtest.Environment {
 	t.Helper()
 	cluster := &envtest.Environment{ControlPlaneStartTimeout: testTimeout, ControlPlaneStopTimeout: testTimeout}

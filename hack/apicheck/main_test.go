@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// writeModule writes a small module, after applying the old and new string pairs to its file names and contents.
+// writeModule writes a small Go module. The replacements are (old, new) string pairs that apply to its file names and contents.
 func writeModule(t *testing.T, replacements ...string) string {
 	t.Helper()
 	edit := strings.NewReplacer(replacements...).Replace

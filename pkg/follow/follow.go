@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// period is the polling interval for changes that produce no file system event, such as a file that is deleted and recreated. It
-	// is short because a change may revoke permissions.
+	// period is the polling interval. Polling detects changes that produce no file system event, such as a file that is deleted
+	// and recreated. The interval is short because a change may revoke permissions.
 	period = 10 * time.Second
 	// settleTime is how long new content must stay unchanged before it is loaded. An empty file must stay empty for the longer
 	// emptySettleTime, because an empty file is usually in the middle of being rewritten.
@@ -26,7 +26,7 @@ const (
 	emptySettleTime = 10 * time.Second
 )
 
-// ErrLater marks a temporary failure of File.Use. The same content is retried at the next check.
+// ErrLater marks a failure of the File.Use callback as temporary. The callback gets the same content again at the next check.
 var ErrLater = errors.New("will retry")
 
 // File is a file to watch and reload.
@@ -34,7 +34,7 @@ type File struct {
 	Path string
 	// Seen is the content that was last loaded or rejected. Set it to the initial content before calling Run.
 	Seen []byte
-	// Use loads new content. If it fails, it must leave the previous configuration in effect.
+	// Use is the callback that loads new content. If it fails, it must leave the previous configuration in effect.
 	Use func(ctx context.Context, content []byte) error
 }
 
@@ -58,7 +58,7 @@ func (f *File) Run(ctx context.Context) {
 	})
 }
 
-// reload calls Use if the content has changed, and reports whether new content was loaded.
+// reload passes the file's content to f.Use if the content has changed. It reports whether new content was loaded.
 func (f *File) reload(ctx context.Context) (changed bool, err error) {
 	content, err := f.read(ctx)
 	if err != nil || bytes.Equal(content, f.Seen) {
@@ -75,7 +75,7 @@ func (f *File) reload(ctx context.Context) (changed bool, err error) {
 // empty and then partial.
 func (f *File) read(ctx context.Context) ([]byte, error) {
 	content, err := userfile.Read(f.Path)
-	for stable := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !complete(content, stable); stable += settleTime {
+	for stable := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !isSettled(content, stable); stable += settleTime {
 		select {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
@@ -89,8 +89,8 @@ func (f *File) read(ctx context.Context) ([]byte, error) {
 	return content, err
 }
 
-// complete reports whether content has been unchanged for long enough to load.
-func complete(content []byte, stable time.Duration) bool {
+// isSettled reports whether the content has been unchanged for long enough to be loaded.
+func isSettled(content []byte, stable time.Duration) bool {
 	if len(content) == 0 {
 		return stable >= emptySettleTime
 	}

@@ -20,8 +20,9 @@ import (
 
 const recheckInterval = 30 * time.Second
 
-// RegisterAdmissionInformers registers informers for the MutatingAdmissionPolicy plugin, if enabled, that also sync on host
-// clusters before Kubernetes 1.36. Call it before plugins are initialized, because a factory keeps the first informer per type.
+// RegisterAdmissionInformers registers the informers of the MutatingAdmissionPolicy plugin, if that plugin is enabled. Unlike the
+// default informers, they also sync on host clusters older than Kubernetes 1.36. Call it before the plugins are initialized,
+// because a factory keeps the first informer that is registered for each type.
 func RegisterAdmissionInformers(factory informers.SharedInformerFactory, o *genericoptions.AdmissionOptions) {
 	if !slices.Contains(o.RecommendedPluginOrder, mutating.PluginName) || slices.Contains(o.DisablePlugins, mutating.PluginName) ||
 		!utilfeature.DefaultFeatureGate.Enabled(features.MutatingAdmissionPolicy) {
@@ -33,10 +34,10 @@ func RegisterAdmissionInformers(factory informers.SharedInformerFactory, o *gene
 	} {
 		factory.InformerFor(object, func(client kubernetes.Interface, resync time.Duration) cache.SharedIndexInformer {
 			source := &optionalResource{
-				client:   client.AdmissionregistrationV1().RESTClient(),
-				resource: admissionregistrationv1.SchemeGroupVersion.WithResource(resource),
-				effect:   "mutating admission policies are off until it does (Kubernetes 1.36 or later)",
-				recheck:  recheckInterval,
+				client:          client.AdmissionregistrationV1().RESTClient(),
+				resource:        admissionregistrationv1.SchemeGroupVersion.WithResource(resource),
+				effect:          "mutating admission policies are off until it does (Kubernetes 1.36 or later)",
+				recheckInterval: recheckInterval,
 			}
 			return source.newInformer(object, resync)
 		})

@@ -32,15 +32,15 @@ import (
 type optionalResource struct {
 	client   rest.Interface
 	resource schema.GroupVersionResource
-	// effect describes, for the log, what is disabled while the resource is absent.
+	// effect is log text that describes what is disabled while the resource is absent.
 	effect string
-	// recheck is how long to wait before checking again for an absent resource.
-	recheck time.Duration
+	// recheckInterval is how long to wait before checking again for an absent resource.
+	recheckInterval time.Duration
 
-	// served is set once the host serves the resource. It is never cleared, so that an older kube-apiserver replica cannot empty the
-	// informer during an upgrade.
-	served atomic.Bool
-	warn   sync.Once
+	// everServed becomes true once the host serves the resource. It is never reset, so that an older kube-apiserver replica
+	// cannot empty the informer's cache during an upgrade.
+	everServed atomic.Bool
+	warn       sync.Once
 }
 
 func (r *optionalResource) newInformer(object runtime.Object, resync time.Duration) cache.SharedIndexInformer {
@@ -49,7 +49,7 @@ func (r *optionalResource) newInformer(object runtime.Object, resync time.Durati
 		cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})
 }
 
-// IsWatchListSemanticsUnSupported makes the reflector call list before watch.
+// IsWatchListSemanticsUnSupported disables streaming lists, so that the reflector sends a list request before it watches.
 func (*optionalResource) IsWatchListSemanticsUnSupported() bool { return true }
 
 func (r *optionalResource) request(options metav1.ListOptions) *rest.Request {
@@ -57,7 +57,7 @@ func (r *optionalResource) request(options metav1.ListOptions) *rest.Request {
 }
 
 func (r *optionalResource) list(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-	if !r.served.Load() {
+	if !r.everServed.Load() {
 		served, err := r.discover(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("checking whether the host serves %s: %w", r.resource.GroupResource(), err)
@@ -69,7 +69,7 @@ func (r *optionalResource) list(ctx context.Context, options metav1.ListOptions)
 			})
 			return &metav1.List{}, nil
 		}
-		r.served.Store(true)
+		r.everServed.Store(true)
 	}
 	return r.request(options).Do(ctx).Get()
 }
@@ -86,13 +86,13 @@ func (r *optionalResource) discover(ctx context.Context) (bool, error) {
 }
 
 func (r *optionalResource) watch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-	if r.served.Load() {
+	if r.everServed.Load() {
 		options.Watch = true
 		return r.request(options).Watch(ctx)
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(r.recheck):
+	case <-time.After(r.recheckInterval):
 	}
 	// The reflector responds to this error by listing again, and does not log it.
 	return nil, apierrors.NewResourceExpired("the host may have been upgraded")

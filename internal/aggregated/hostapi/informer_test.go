@@ -40,9 +40,9 @@ func newTestResource(t *testing.T, respond func(r *http.Request) (code int, body
 	}))
 	t.Cleanup(host.Close)
 	return &optionalResource{
-		client:   admissionregistrationclient.NewForConfigOrDie(&rest.Config{Host: host.URL}).RESTClient(),
-		resource: admissionregistrationv1.SchemeGroupVersion.WithResource(policies),
-		recheck:  time.Millisecond,
+		client:          admissionregistrationclient.NewForConfigOrDie(&rest.Config{Host: host.URL}).RESTClient(),
+		resource:        admissionregistrationv1.SchemeGroupVersion.WithResource(policies),
+		recheckInterval: time.Millisecond,
 	}
 }
 

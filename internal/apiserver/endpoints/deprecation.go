@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
-// deprecations holds the warning for each resource of a deprecated version. It works like CustomResourceDefinition deprecation,
-// because the k8s.io/apiserver mechanism refers to Kubernetes releases, which do not apply to an out-of-tree API.
+// deprecations holds the warning for each resource of a deprecated version, as for CustomResourceDefinitions. The deprecation
+// mechanism of k8s.io/apiserver is not used, because it refers to Kubernetes releases, which do not apply to out-of-tree APIs.
 type deprecations map[schema.GroupVersionResource]string
 
 func newDeprecations(s *scheme.Scheme, apis []API) deprecations {

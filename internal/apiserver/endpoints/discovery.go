@@ -41,12 +41,12 @@ type discoveryHandler struct {
 	groups metav1.APIGroupList
 	// apis serves /apis, including aggregated discovery.
 	apis http.Handler
-	// list serves the index at /openapi/v3. document serves the paths below it.
-	list, document http.Handler
+	// indexHandler serves /openapi/v3, and documentHandler serves the paths below it.
+	indexHandler, documentHandler http.Handler
 	// proxied is true in aggregated mode.
 	proxied bool
-	// decoded caches the OpenAPI v3 index.
-	decoded atomic.Pointer[documentList]
+	// cachedIndex is the most recently decoded OpenAPI v3 index.
+	cachedIndex atomic.Pointer[documentList]
 }
 
 // documentList is an immutable OpenAPI v3 index and the JSON it was decoded from.
@@ -63,11 +63,12 @@ type DiscoveryConfig struct {
 	Proxied bool
 }
 
-// WithDiscovery serves /apis and /openapi/v3 as kube-aggregator does. The handler "all" serves aggregated discovery.
-func WithDiscovery(next http.Handler, c DiscoveryConfig, all http.Handler) http.Handler {
+// WithDiscovery serves /apis and /openapi/v3 as kube-aggregator does. Requests for aggregated discovery are passed to
+// aggregatedHandler.
+func WithDiscovery(next http.Handler, c DiscoveryConfig, aggregatedHandler http.Handler) http.Handler {
 	h := &discoveryHandler{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discoveryGroups(c.Served)}, proxied: c.Proxied}
-	h.list, h.document = instrument("openapi/v3", h.serveDocuments), instrument("openapi/v3/", h.serveDocument)
-	h.apis = aggregated.WrapAggregatedDiscoveryToHandler(http.HandlerFunc(h.serveGroups), all, nil)
+	h.indexHandler, h.documentHandler = instrument("openapi/v3", h.serveDocuments), instrument("openapi/v3/", h.serveDocument)
+	h.apis = aggregated.WrapAggregatedDiscoveryToHandler(http.HandlerFunc(h.serveGroups), aggregatedHandler, nil)
 	return h
 }
 
@@ -76,7 +77,7 @@ func instrument(subresource string, handler http.HandlerFunc) http.Handler {
 	return metrics.InstrumentHandlerFunc(http.MethodGet, "", "", "", subresource, "", "", false, "", handler)
 }
 
-// discoveryGroups returns the named groups by priority and then by name, as in aggregated discovery.
+// discoveryGroups returns all groups except the core group, sorted by priority and then by name, as in aggregated discovery.
 func discoveryGroups(served []scheme.Served) []metav1.APIGroup {
 	var out []metav1.APIGroup
 	for _, s := range served {
@@ -99,9 +100,9 @@ func (h *discoveryHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case path == genericapiserver.APIGroupPrefix+"/":
 		h.serveGroups(w, r)
 	case path == openAPIV3Root:
-		h.list.ServeHTTP(w, r)
+		h.indexHandler.ServeHTTP(w, r)
 	case strings.HasPrefix(path, openAPIV3Root+"/"):
-		h.document.ServeHTTP(w, r)
+		h.documentHandler.ServeHTTP(w, r)
 	case strings.HasPrefix(path, genericapiserver.APIGroupPrefix+"/"):
 		h.serveGroup(w, r)
 	default:
@@ -130,7 +131,7 @@ func (h *discoveryHandler) write(w http.ResponseWriter, r *http.Request, object 
 }
 
 func (h *discoveryHandler) serveDocuments(w http.ResponseWriter, r *http.Request) {
-	documents, err := h.documents(r)
+	documents, err := h.fetchIndex(r)
 	if err != nil {
 		responsewriters.InternalError(w, r, err)
 		return
@@ -144,7 +145,7 @@ func (h *discoveryHandler) serveDocuments(w http.ResponseWriter, r *http.Request
 }
 
 func (h *discoveryHandler) serveDocument(w http.ResponseWriter, r *http.Request) {
-	documents, err := h.documents(r)
+	documents, err := h.fetchIndex(r)
 	if err != nil {
 		responsewriters.InternalError(w, r, err)
 		return
@@ -160,8 +161,8 @@ func (h *discoveryHandler) serveDocument(w http.ResponseWriter, r *http.Request)
 	h.next.ServeHTTP(w, r)
 }
 
-// withoutStaleHash removes an outdated hash parameter. The OpenAPI handler would respond with a redirect, which kube-aggregator
-// rejects.
+// withoutStaleHash removes the hash query parameter if it is outdated. Otherwise the OpenAPI handler would respond with a
+// redirect, which kube-aggregator rejects.
 func withoutStaleHash(r *http.Request, current string) *http.Request {
 	const hash = "hash"
 	query := r.URL.Query()
@@ -174,8 +175,8 @@ func withoutStaleHash(r *http.Request, current string) *http.Request {
 	return out
 }
 
-// documents fetches the OpenAPI v3 index from the next handler. The index can change at runtime.
-func (h *discoveryHandler) documents(r *http.Request) (*handler3.OpenAPIV3Discovery, error) {
+// fetchIndex gets the OpenAPI v3 index from h.next. The index can change at runtime.
+func (h *discoveryHandler) fetchIndex(r *http.Request) (*handler3.OpenAPIV3Discovery, error) {
 	list, err := http.NewRequestWithContext(r.Context(), http.MethodGet, openAPIV3Root, nil)
 	if err != nil {
 		return nil, err
@@ -185,13 +186,13 @@ func (h *discoveryHandler) documents(r *http.Request) (*handler3.OpenAPIV3Discov
 	if response.RespCode() != http.StatusOK {
 		return nil, fmt.Errorf("fetching the OpenAPI v3 index: status %d", response.RespCode())
 	}
-	if last := h.decoded.Load(); last != nil && bytes.Equal(last.content, response.Data()) {
+	if last := h.cachedIndex.Load(); last != nil && bytes.Equal(last.content, response.Data()) {
 		return last.OpenAPIV3Discovery, nil
 	}
 	var documents handler3.OpenAPIV3Discovery
 	if err := json.Unmarshal(response.Data(), &documents); err != nil {
 		return nil, fmt.Errorf("decoding the OpenAPI v3 index: %w", err)
 	}
-	h.decoded.Store(&documentList{OpenAPIV3Discovery: &documents, content: response.Data()})
+	h.cachedIndex.Store(&documentList{OpenAPIV3Discovery: &documents, content: response.Data()})
 	return &documents, nil
 }

@@ -112,23 +112,22 @@ func TestOpenAPIIndexErrors(t *testing.T) {
 	}
 }
 
-// The index is decoded again only if it has changed.
 func TestOpenAPIIndexIsCached(t *testing.T) {
 	t.Parallel()
 	list := `{"paths":{"apis/apps/v1":{"serverRelativeURL":"/openapi/v3/apis/apps/v1?hash=1"}}}`
 	h := &discoveryHandler{next: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(list)) })}
 	fetch := func() *handler3.OpenAPIV3Discovery {
-		documents, err := h.documents(httptest.NewRequestWithContext(t.Context(), http.MethodGet, openAPIV3Root, nil))
+		documents, err := h.fetchIndex(httptest.NewRequestWithContext(t.Context(), http.MethodGet, openAPIV3Root, nil))
 		require.NoError(t, err)
 		return documents
 	}
 	first := fetch()
 	if again := fetch(); again != first {
-		t.Error("the same list was decoded again")
+		t.Error("the unchanged index was decoded again, want the cached index")
 	}
 	list = `{"paths":{"apis/apps/v1":{"serverRelativeURL":"/openapi/v3/apis/apps/v1?hash=2"}}}`
 	if got, want := fetch().Paths["apis/apps/v1"].ServerRelativeURL, "/openapi/v3/apis/apps/v1?hash=2"; got != want {
-		t.Errorf("another list has %s, want %s", got, want)
+		t.Errorf("URL after the index changed = %s, want %s", got, want)
 	}
 }
 

@@ -40,12 +40,11 @@ import (
 type API struct {
 	scheme.Served
 	Storage map[string]rest.Storage
-	// ServedAsStored is true if lists and watches return stored objects unmodified to every user. Only then can requests share
-	// encoded objects.
+	// ServedAsStored is true if lists and watches return the stored objects unmodified to every user. Requests can share encoded
+	// objects only in that case.
 	ServedAsStored bool
 }
 
-// root returns /api for the core group and /apis for all others.
 func (a API) root() string {
 	if a.As.Group == "" {
 		return genericapiserver.DefaultLegacyAPIPrefix
@@ -61,20 +60,20 @@ type Config struct {
 	Watches watchhandler.Routes
 }
 
-// Install adds the routes, discovery entries and readiness checks of apis to server.
+// Install registers the given API groups with the server: their routes, discovery entries and readiness checks.
 func Install(server *genericapiserver.GenericAPIServer, c Config, apis []API) error {
 	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches}.install(apis)
 }
 
-// installer replaces GenericAPIServer.InstallAPIGroups, which takes all conversion from a *runtime.Scheme. Pinnace needs the
-// normalizing codecs and convertors of scheme.Scheme instead. See ADR 0005.
+// installer replaces GenericAPIServer.InstallAPIGroups, which can convert objects only through a *runtime.Scheme. Pinnace needs
+// the codecs and convertors of scheme.Scheme instead, because they also normalize objects. See ADR 0005.
 type installer struct {
 	server *genericapiserver.GenericAPIServer
 	config *genericapiserver.Config
 	scheme *scheme.Scheme
-	// codecs decodes requests and encodes responses. install sets it.
+	// codecs decodes requests and encodes responses. It is set by the install method.
 	codecs listcache.Codecs
-	// costs estimates the cost of patches and of tracking managedFields. install sets it.
+	// costs estimates the cost of patches and of tracking managedFields. It is set by the install method.
 	costs *patchcost.Estimator
 	// watches receives a route for each resource that can be watched.
 	watches watchhandler.Routes
@@ -131,7 +130,7 @@ type restrictedSerializer struct {
 }
 
 // SupportedMediaTypes implements runtime.NegotiatedSerializer.
-func (c restrictedSerializer) SupportedMediaTypes() []runtime.SerializerInfo { return c.offered }
+func (s restrictedSerializer) SupportedMediaTypes() []runtime.SerializerInfo { return s.offered }
 
 func withoutProtobuf(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
 	offered := slices.DeleteFunc(slices.Clone(codecs.SupportedMediaTypes()), func(info runtime.SerializerInfo) bool {
@@ -161,7 +160,7 @@ func (i installer) installGroup(a API, converter managedfields.TypeConverter) er
 	return nil
 }
 
-// installVersion installs one group version. Its value receiver keeps changes to the codecs local to that version.
+// installVersion installs one group version. The receiver is a copy, so changes to i.codecs affect only this version.
 func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
 	// The list cache stores each object's encoding in the hub version only, so disable it for other versions.
 	if gv != a.As || !a.ServedAsStored {
@@ -260,8 +259,8 @@ func (i installer) discoverGroup(served scheme.Served, versions []apidiscoveryv2
 	i.server.Handler.GoRestfulContainer.Add(discovery.NewAPIGroupHandler(i.server.Serializer, group).WebService())
 }
 
-// groupPriority orders groups in discovery: kube-apiserver's groups in its order, then all others. Clients resolve an
-// unqualified resource name to the first group that has it.
+// groupPriority returns a group's priority in discovery. Kubernetes groups come first, in the same order as in kube-apiserver.
+// The order matters because clients resolve an unqualified resource name to the first group that has the resource.
 func groupPriority(group string) int {
 	groups := kubegroups.Named()
 	if at := slices.Index(groups, group); at >= 0 {
@@ -278,7 +277,7 @@ func discoveryGroup(served scheme.Served) metav1.APIGroup {
 	return metav1.APIGroup{Name: served.As.Group, Versions: versions, PreferredVersion: versions[0]}
 }
 
-// minRequestTimeout returns the minimum duration of a watch without timeoutSeconds.
+// minRequestTimeout returns the minimum duration of a watch that does not set timeoutSeconds.
 func minRequestTimeout(c *genericapiserver.Config) time.Duration {
 	return time.Duration(c.MinRequestTimeout) * time.Second
 }

@@ -45,9 +45,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// serverPair runs two apps/v1 servers on the same storage: one with the routes from Install, and one with the plain
-// k8s.io/apiserver routes. The plain routes bypass the storage decorators, because they put no patch or shared watch in the
-// context.
+// serverPair runs two apps/v1 servers on the same storage. One has the routes from Install, and the other has the plain
+// k8s.io/apiserver routes. The storage decorators have no effect on the plain routes, because those routes do not add a patch or
+// a shared watch to the request context.
 type serverPair struct {
 	optimized, upstream *httptest.Server
 	storageWatches      atomic.Int32

@@ -5,7 +5,7 @@ package endpoints
 
 import "k8s.io/apiserver/pkg/registry/rest"
 
-// resourceStorage lists the interfaces of generated storage that the API installer checks for.
+// resourceStorage combines the interfaces that generated storage implements and that the API installer looks for.
 type resourceStorage interface {
 	rest.StorageWithReadiness
 	rest.Scoper
@@ -24,15 +24,16 @@ type withoutShortNames struct{ resourceStorage }
 var _ rest.CategoriesProvider = withoutShortNames{}
 
 // Categories implements rest.CategoriesProvider, so that "kubectl get all" includes a renamed resource.
-func (n withoutShortNames) Categories() []string {
-	if provider, ok := n.resourceStorage.(rest.CategoriesProvider); ok {
+func (s withoutShortNames) Categories() []string {
+	if provider, ok := s.resourceStorage.(rest.CategoriesProvider); ok {
 		return provider.Categories()
 	}
 	return nil
 }
 
-// HideShortNames removes the short names of a renamed group, because kubectl warns about a short name that the host cluster
-// also uses. Storage that does not implement resourceStorage is left unchanged, since wrapping would hide its other methods.
+// HideShortNames removes the short names from the resources of a renamed group, because kubectl warns if the host cluster uses
+// the same short name. Storage that does not implement resourceStorage is left unchanged, because a wrapper would hide its other
+// methods.
 func HideShortNames(storage map[string]rest.Storage) {
 	for name, s := range storage {
 		if _, short := s.(rest.ShortNamesProvider); !short {

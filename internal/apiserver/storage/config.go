@@ -32,7 +32,8 @@ type Config struct {
 	Backend etcd.Backend
 	// Embedded is true if etcd runs in this process.
 	Embedded bool
-	// QuotaBytes is the quota for ordinary writes to embedded etcd, whose own quota includes a reserve.
+	// QuotaBytes is the quota for ordinary writes to embedded etcd. The quota of etcd itself is higher, because it adds a
+	// reserve.
 	QuotaBytes int64
 	// Cached creates storage with a watch cache. Uncached creates storage without one, for Events and IssuedCertificates.
 	Cached, Uncached generic.StorageDecorator
@@ -53,7 +54,8 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	config.MergedResourceConfig = enabled
 
 	etcdOptions := c.Etcd
-	// The backend provides the etcd health checks. This option also skips the KMS checks, so they are added below.
+	// Skip the default etcd health checks, because the backend has its own. This also skips the KMS checks, so they are added
+	// below.
 	etcdOptions.SkipHealthEndpoints = true
 	etcdOptions.StorageConfig.StorageObjectCountTracker = config.StorageObjectCountTracker
 	etcdOptions.StorageConfig.Transport.TracerProvider = config.TracerProvider
@@ -76,7 +78,7 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	}
 	config.AddHealthChecks(c.Backend.HealthChecks()...)
 	config.AddReadyzChecks(c.Backend.ReadyChecks()...)
-	// The default monitors dial an address, and embedded etcd has no client listener.
+	// Use the backend's monitors. The default monitors connect over the network, but embedded etcd has no client listener.
 	monitors := c.Backend.Monitors()
 	metrics.SetStorageMonitorGetter(func() ([]metrics.Monitor, error) { return monitors, nil })
 	quotaOf := c.Backend.Quota
@@ -88,8 +90,9 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	return nil
 }
 
-// withoutCache returns the resources that get no watch cache. Objects with a TTL and IssuedCertificates are too numerous to keep
-// in memory. Revocations have their own in-memory copy, which unlike a watch cache tolerates an unreadable object.
+// withoutCache returns the resources that get no watch cache. IssuedCertificates and objects with a TTL are too numerous to keep
+// in memory. CertificateRevocations have a separate in-memory copy that keeps working if an object is unreadable, which a watch
+// cache does not.
 func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
@@ -102,8 +105,8 @@ func (c Config) withoutCache() map[schema.GroupResource]bool {
 	return resources
 }
 
-// shareStorage stores Kubernetes resources with the same Go type, such as core and events.k8s.io Events, under the same
-// etcd keys. The first group determines the storage version.
+// shareStorage makes Kubernetes resources that have the same Go type use the same etcd keys. An example is Events in the core and
+// events.k8s.io groups. The first such group determines the storage version.
 func (c Config) shareStorage(factory *serverstorage.DefaultStorageFactory) {
 	first := map[reflect.Type]schema.GroupResource{}
 	for _, group := range c.Served {
@@ -121,7 +124,7 @@ func (c Config) shareStorage(factory *serverstorage.DefaultStorageFactory) {
 	}
 }
 
-// storeAsJSON stores types without protobuf support as JSON, like custom resources.
+// storeAsJSON selects JSON as the storage format for types that do not support protobuf, as for custom resources.
 func (c Config) storeAsJSON(factory *serverstorage.DefaultStorageFactory) {
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// WithCopies returns options for storage whose callers may modify what they read. Objects from the watch cache share their
-// maps and slices with the cache and, once interned, with other objects.
+// WithCopies wraps getter so that get and list calls return deep copies, which callers may modify. Without it, an object from the
+// watch cache shares its maps and slices with the cache, and possibly with other objects because of interning.
 func WithCopies(getter generic.RESTOptionsGetter) generic.RESTOptionsGetter {
 	return copyingOptionsGetter{getter}
 }

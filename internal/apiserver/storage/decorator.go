@@ -19,19 +19,18 @@ import (
 type restOptionsGetter struct {
 	generic.RESTOptionsGetter
 	cached, uncached generic.StorageDecorator
-	// withoutCache is the set of resources that have no watch cache.
-	withoutCache map[schema.GroupResource]bool
+	withoutCache     map[schema.GroupResource]bool
 }
 
 // GetRESTOptions returns the options of one resource.
-func (d restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	options, err := d.RESTOptionsGetter.GetRESTOptions(resource, example)
+func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+	options, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
 	if err != nil {
 		return generic.RESTOptions{}, err
 	}
-	options.Decorator = d.cached
-	if d.withoutCache[resource] {
-		options.Decorator = d.uncached
+	options.Decorator = g.cached
+	if g.withoutCache[resource] {
+		options.Decorator = g.uncached
 	}
 	return options, nil
 }
@@ -41,14 +40,14 @@ func WithSharedWatches(decorate generic.StorageDecorator) generic.StorageDecorat
 	return wrapWithResource(decorate, sharedwatch.NewStorage)
 }
 
-// Wrap returns a decorator that applies wrap to each storage that decorate creates.
+// Wrap extends a storage decorator. Each storage that the decorator creates is passed through the wrap function.
 func Wrap(decorate generic.StorageDecorator, wrap func(storage.Interface) storage.Interface) generic.StorageDecorator {
 	return wrapWithResource(decorate, func(s storage.Interface, _ schema.GroupResource, _ func() runtime.Object) storage.Interface {
 		return wrap(s)
 	})
 }
 
-// wrapWithResource is Wrap for wrappers that need the resource and its object constructor.
+// wrapWithResource is like Wrap, but also passes the resource and its object constructor to the wrap function.
 func wrapWithResource[S storage.Interface](
 	decorate generic.StorageDecorator, wrap func(storage.Interface, schema.GroupResource, func() runtime.Object) S,
 ) generic.StorageDecorator {

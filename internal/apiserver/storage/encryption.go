@@ -14,13 +14,13 @@ import (
 	encryptionmetrics "k8s.io/apiserver/pkg/server/options/encryptionconfig/metrics"
 )
 
-// applyEncryption loads the encryption configuration here, because that is the only way to get its KMS health checks.
-// With automatic reload it does nothing: k8s.io/apiserver loads the file, and the transformers implement the check.
+// applyEncryption loads the encryption configuration itself, because that is the only way to get the KMS health checks. It does
+// nothing if automatic reload is enabled. In that case k8s.io/apiserver loads the file, and its transformers provide the check.
 func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
 	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
 		return nil
 	}
-	// The connections to the plugins last as long as the server does.
+	// Keep the connections to the KMS plugins open until the server has drained its requests.
 	ctx, cancel := context.WithCancel(wait.ContextForChannel(config.DrainedNotify()))
 	defer func() {
 		if err != nil {

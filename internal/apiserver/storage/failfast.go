@@ -59,9 +59,8 @@ func (s failFastStorage) do(ctx context.Context, message string, request func(co
 	return err
 }
 
-// endedByOutage reports whether a request failed because etcd is down. A member without a quorum may return its own
-// timeout first, which would become a 500. Losing quorum also breaks the watch cache's etcd watch, and the cache then
-// responds with 429.
+// endedByOutage reports whether a request failed because etcd is down. It also recognizes two indirect symptoms of a lost quorum.
+// etcd may return its own timeout error first, which would become a 500. The watch cache may lose its etcd watch and return 429.
 func (s failFastStorage) endedByOutage(ctx context.Context, err error) bool {
 	if (isUnavailable(err) || apierrors.IsTooManyRequests(err)) && s.detector.confirmOutage(ctx) {
 		return true
@@ -69,10 +68,10 @@ func (s failFastStorage) endedByOutage(ctx context.Context, err error) bool {
 	return errors.Is(context.Cause(ctx), errOutage)
 }
 
-// cancelOnOutage calls cancel if etcd is found to be down before pending is done. The caller stops the timer.
-func (s failFastStorage) cancelOnOutage(pending context.Context, cancel context.CancelCauseFunc) *time.Timer {
+// cancelOnOutage calls cancel if an etcd outage is detected before pendingCtx is done. The caller must stop the returned timer.
+func (s failFastStorage) cancelOnOutage(pendingCtx context.Context, cancel context.CancelCauseFunc) *time.Timer {
 	return time.AfterFunc(probeInterval, func() {
-		if s.detector.waitForOutage(pending) {
+		if s.detector.waitForOutage(pendingCtx) {
 			cancel(errOutage)
 		}
 	})
@@ -86,12 +85,13 @@ func isUnavailable(err error) bool {
 	return status.Code(err) == codes.Unavailable
 }
 
-// Watch implements storage.Interface. Starting a watch may read etcd's revision. An established watch is not canceled.
+// Watch implements storage.Interface. Starting a watch may need a read from etcd, so it fails during an outage. An outage does
+// not cancel a watch that is already established.
 func (s failFastStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	ctx, cancel := context.WithCancelCause(ctx) // outlives this call, and ends with its parent
-	pending, established := context.WithCancel(ctx)
+	pendingCtx, established := context.WithCancel(ctx)
 	defer established()
-	defer s.cancelOnOutage(pending, cancel).Stop()
+	defer s.cancelOnOutage(pendingCtx, cancel).Stop()
 	w, err := s.Interface.Watch(ctx, key, opts)
 	if !s.endedByOutage(ctx, err) {
 		return w, err

@@ -43,7 +43,8 @@ func (s slowStorage) Watch(ctx context.Context, key string, _ storage.ListOption
 	return w, nil
 }
 
-// newFailFast returns a failFastStorage over a slowStorage. Its health check calls check with the time elapsed since this call.
+// newFailFast returns a failFastStorage that wraps a slowStorage. The check function is its health check, and receives the time
+// that has elapsed since newFailFast was called.
 func newFailFast(check func(elapsed time.Duration) error) failFastStorage {
 	began := time.Now()
 	named := healthz.NamedCheck("etcd", func(*http.Request) error { return check(time.Since(began)) })
@@ -56,7 +57,7 @@ func refused(time.Duration) error {
 	return fmt.Errorf("etcd at a: %w", status.Error(codes.Unavailable, "refused"))
 }
 
-// timesOutIf is a health check that fails after its timeout if down is true.
+// timesOutIf simulates a health check. If its argument is true, it waits for the check's timeout and then fails.
 func timesOutIf(down bool) error {
 	if !down {
 		return nil

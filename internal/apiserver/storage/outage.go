@@ -17,7 +17,7 @@ import (
 const (
 	// probeInterval is how long a request may be pending before it triggers an etcd health check.
 	probeInterval = 2 * time.Second
-	// retryInterval is the pause between repeated health checks. It equals the time for which the backend caches a result.
+	// retryInterval is the pause between repeated health checks. The backend caches a check's result for the same duration.
 	retryInterval = time.Second
 	// electionGrace is how long health checks may fail before etcd counts as down. An election takes 1 to 2 s by default.
 	electionGrace = 4 * time.Second
@@ -29,7 +29,8 @@ type outageDetector struct {
 	checks []healthz.HealthChecker
 
 	mu sync.Mutex
-	// firstFailure and lastFailure span the current series of failed checks. A success resets lastFailure.
+	// firstFailure and lastFailure are the start and end of the current series of failed checks. A successful check resets
+	// lastFailure.
 	firstFailure, lastFailure time.Time
 }
 
@@ -78,7 +79,8 @@ func (d *outageDetector) probe(ctx context.Context) bool {
 		d.lastFailure = time.Time{}
 		return false
 	}
-	// Checks run only while requests are pending, so etcd may have recovered during a gap.
+	// Start a new series of failures after a long gap. Checks run only while requests are pending, so etcd may have recovered in
+	// between.
 	if started.Sub(d.lastFailure) > electionGrace {
 		d.firstFailure = started
 	}

@@ -29,8 +29,8 @@ const ShardSelectorParameter = "shardSelector"
 
 type selectorErrorKey struct{}
 
-// ShardSelectorFilter moves a malformed shardSelector from the query to an error in the context. All storage must be decorated
-// with WithShardSelectorErrors, or the request would run without its selector.
+// ShardSelectorFilter removes a malformed shardSelector from the query and stores the parse error in the request context. All
+// storage must be decorated with WithShardSelectorErrors. Otherwise the request would run without its selector.
 func ShardSelectorFilter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if err := checkShardSelector(r.Request, r.SelectedRoute()); err != nil {
 		r.Request = r.Request.Clone(context.WithValue(r.Request.Context(), selectorErrorKey{}, err))
@@ -41,7 +41,8 @@ func ShardSelectorFilter(r *restful.Request, w *restful.Response, chain *restful
 	chain.ProcessFilter(r, w)
 }
 
-// checkShardSelector parses the selector if the route uses it. route is nil if none matched.
+// checkShardSelector returns an error if the route uses the shard selector and the selector is malformed. The route argument is
+// nil if no route matched the request.
 func checkShardSelector(r *http.Request, route restful.RouteReader) error {
 	if r.URL.RawQuery == "" || route == nil || !utilfeature.DefaultFeatureGate.Enabled(features.ShardedListAndWatch) {
 		return nil
@@ -62,7 +63,7 @@ func checkShardSelector(r *http.Request, route restful.RouteReader) error {
 	return nil
 }
 
-// shardSelectorStorage rejects lists and watches whose selector was removed.
+// shardSelectorStorage rejects a list or watch if ShardSelectorFilter found its selector to be malformed.
 type shardSelectorStorage struct{ storage.Interface }
 
 // GetList implements storage.Interface.

@@ -37,7 +37,8 @@ type route struct {
 	list, watch error
 }
 
-// newContainer returns a filtered container with a route per action. Each route records its request in seen.
+// newContainer returns a container that has the shard selector filter and one route per action. Each route records what it
+// observed in the first argument.
 func newContainer(seen *route, actions ...string) http.Handler {
 	container := restful.NewContainer()
 	container.Filter(ShardSelectorFilter)

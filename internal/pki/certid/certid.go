@@ -19,16 +19,16 @@ import (
 const (
 	// MaxSerialDigits is the maximum number of hex digits in a serial number. RFC 5280 allows 40, but some CAs exceed that.
 	MaxSerialDigits = 128
-	// minUniqueDigits is the number of digits from which a serial number is presumed to be random, and so unique across CAs.
+	// A serial number with at least minUniqueDigits digits is assumed to be random, and therefore unique across CAs.
 	minUniqueDigits = 16
 )
 
-// SerialFormat describes the result of Serial in validation errors.
+// SerialFormat is the validation error message for a string that is not in the format that Serial returns.
 const SerialFormat = "must be an even number of lowercase hexadecimal digits, at most 128, without leading zero bytes"
 
 var serialPattern = regexp.MustCompile(`^(00|(0[1-9a-f]|[1-9a-f][0-9a-f])([0-9a-f]{2})*)$`)
 
-// Serial formats a serial number as OpenSSL does, but in lowercase. It truncates one that exceeds MaxSerialDigits.
+// Serial formats a serial number as OpenSSL does, but in lowercase. The result is truncated to MaxSerialDigits digits.
 func Serial(number *big.Int) string {
 	if number.Sign() == 0 {
 		return "00"

@@ -56,8 +56,8 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	return signerauth.Require(ctx, p.Base, a, authz.VerbAttest, bundle.Spec.SignerName)
 }
 
-// sameContent compares two bundles, ignoring the fields that the garbage collector and storage migration write. Those
-// controllers do not have the attest permission.
+// sameContent reports whether two bundles are equal, ignoring the fields that are written by the garbage collector and by storage
+// migration. Those controllers do not have the attest permission.
 func sameContent(bundle certificatesv1.ClusterTrustBundle, old *certificatesv1.ClusterTrustBundle) bool {
 	bundle.OwnerReferences, bundle.Finalizers, bundle.ManagedFields = old.OwnerReferences, old.Finalizers, old.ManagedFields
 	bundle.SetSelfLink(old.GetSelfLink())

@@ -27,8 +27,8 @@ func (f rawFields) list(name string) []rawFields {
 }
 
 // checkBlankFields warns about blank fields whose default may be more permissive than the author intended. In a kubelet approval
-// rule, a blank expression or subresource is an error instead, because the other of the two checks alone would then be enough to
-// approve a node's CSR.
+// rule, a blank expression or subresource is an error instead. Such a rule would approve a node's CSR after only one of its two
+// checks.
 func checkBlankFields(document []byte) (warnings []string, err error) {
 	var root rawFields
 	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types

@@ -21,14 +21,15 @@ const (
 	defaultMaxDuration = 365 * 24 * time.Hour
 )
 
-// The names of the signer for TLS server certificates and of its generated CA, in the configuration that Standalone returns.
+// These constants name the signer for TLS server certificates and its generated CA. Both are part of the Standalone
+// configuration.
 const (
 	ServingSignerName = "pinnace.dev/serving"
 	ServingAuthority  = "pinnace-serving"
 )
 
-// Standalone returns the configuration that standalone mode uses without --signers-config. It is Default plus a signer
-// for TLS servers, whose CA is not trusted for client authentication.
+// Standalone returns the configuration for standalone mode if --signers-config is not set. It extends the result of Default with
+// a signer for TLS servers. That signer's CA is not trusted for client authentication.
 func Standalone() *Configuration {
 	config := Default()
 	config.Authorities = []Authority{{Name: ServingAuthority}}
@@ -162,10 +163,10 @@ func (a KeyAlgorithm) sizes() (lower, upper int) {
 	return 0, 0
 }
 
-// Or returns r with its unset fields taken from other.
-func (r Retention) Or(other Retention) Retention {
+// Or returns a copy of r in which each unset field has the value from fallback.
+func (r Retention) Or(fallback Retention) Retention {
 	for _, pair := range [][2]**Duration{
-		{&r.Pending, &other.Pending}, {&r.Denied, &other.Denied}, {&r.Failed, &other.Failed}, {&r.Issued, &other.Issued}, {&r.Unissued, &other.Unissued},
+		{&r.Pending, &fallback.Pending}, {&r.Denied, &fallback.Denied}, {&r.Failed, &fallback.Failed}, {&r.Issued, &fallback.Issued}, {&r.Unissued, &fallback.Unissued},
 	} {
 		if *pair[0] == nil {
 			*pair[0] = *pair[1]

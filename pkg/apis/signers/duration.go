@@ -12,8 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Duration is a time.Duration written as a string, such as "90d" or "1h30m". An invalid value is kept for Validate to
-// report, because the decoder does not know the field's path.
+// Duration is a time.Duration that is written as a string, such as "90d" or "1h30m". Decoding does not fail on an invalid value,
+// because the decoder does not know the field's path. Validate reports the value instead.
 type Duration struct {
 	time.Duration
 

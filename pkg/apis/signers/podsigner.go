@@ -51,14 +51,14 @@ func (s *PodSigner) setDefaults() {
 	}
 }
 
-// validatePodSigners validates the pod signers and adds their names to taken, the set of signer names in use. A pod signer cannot
-// share its name with a CSR signer, because each name has only one trust bundle.
-func validatePodSigners(podSigners []PodSigner, authorities, taken sets.Set[string]) field.ErrorList {
+// validatePodSigners validates the pod signers and adds their names to usedNames. A pod signer cannot share its name with a CSR
+// signer, because each signer name has only one trust bundle.
+func validatePodSigners(podSigners []PodSigner, authorities, usedNames sets.Set[string]) field.ErrorList {
 	var errs field.ErrorList
 	for i, s := range podSigners {
 		path := field.NewPath("podSigners").Index(i)
-		errs = append(errs, validatePodSignerName(s.SignerName, taken, path.Child("signerName"))...)
-		taken.Insert(s.SignerName)
+		errs = append(errs, validatePodSignerName(s.SignerName, usedNames, path.Child("signerName"))...)
+		usedNames.Insert(s.SignerName)
 		errs = append(errs, validateAuthorityRef(s.Authority, authorities, path.Child("authority"))...)
 		if s.TrustDomain == "" {
 			errs = append(errs, field.Required(path.Child("trustDomain"), `a domain such as "cluster.example.com"`))
@@ -75,9 +75,9 @@ func validatePodSigners(podSigners []PodSigner, authorities, taken sets.Set[stri
 	return errs
 }
 
-func validatePodSignerName(name string, taken sets.Set[string], path *field.Path) field.ErrorList {
+func validatePodSignerName(name string, usedNames sets.Set[string], path *field.Path) field.ErrorList {
 	switch domain, rest, _ := strings.Cut(name, "/"); {
-	case taken.Has(name):
+	case usedNames.Has(name):
 		return field.ErrorList{field.Duplicate(path, name)}
 	case strings.HasSuffix("."+domain, ".kubernetes.io"):
 		return field.ErrorList{field.Invalid(path, name, "kubernetes.io is reserved; use a domain of your own")}

@@ -31,7 +31,7 @@ func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 	if syntaxErr == nil {
 		content = checked
 	}
-	// Decoding continues after a syntax error where it can, to report all errors at once.
+	// If possible, continue decoding after a syntax error, so that all errors are reported at once.
 	document, err := yaml.YAMLToJSON(content)
 	switch {
 	case err != nil && stdjson.Valid(content): // some JSON escape sequences are invalid in YAML
@@ -57,7 +57,7 @@ func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 // mistaken for a comment.
 var celStringOrComment = regexp.MustCompile(`'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|(//.*)`)
 
-// checkFoldedComments finds CEL comments that hide the rest of an expression because YAML joined its lines.
+// checkFoldedComments rejects a multi-line CEL expression if YAML has joined its lines so that a "//" comment hides the rest.
 func checkFoldedComments(config *Configuration, source string) error {
 	var expressions []string
 	for _, signer := range config.Signers {

@@ -13,7 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// checkSchema compares a JSON value with the type that it decodes into. Unlike the decoder, it reports every mismatch with its field path.
+// checkSchema checks that a JSON value matches the Go type t. Unlike the JSON decoder, it reports every mismatch, each with its
+// field path.
 func checkSchema(value json.RawMessage, t reflect.Type, path *field.Path) []error {
 	var errs []error
 	switch t.Kind() {

@@ -106,7 +106,6 @@ func TestReadErrors(t *testing.T) {
 	}
 }
 
-// Validate reports all errors at once, each with its field path.
 func TestValidate(t *testing.T) {
 	t.Parallel()
 	const signer = "signers:\n- signerName: example.com/a\n  authority: pinnace\n  "

@@ -55,15 +55,15 @@ func Validate(config *Configuration) field.ErrorList {
 	return append(errs, config.Retention.validate(field.NewPath("retention"))...)
 }
 
-// validateName checks that name is a DNS label that is not in taken, and adds it to taken.
-func validateName(name string, taken sets.Set[string], path *field.Path) field.ErrorList {
+// validateName checks that the name is a DNS label and is not yet in usedNames. It then adds the name to usedNames.
+func validateName(name string, usedNames sets.Set[string], path *field.Path) field.ErrorList {
 	if name == "" {
 		return field.ErrorList{field.Required(path, "")}
 	}
-	if taken.Has(name) {
+	if usedNames.Has(name) {
 		return field.ErrorList{field.Duplicate(path, name)}
 	}
-	taken.Insert(name)
+	usedNames.Insert(name)
 	var errs field.ErrorList
 	for _, problem := range validation.IsDNS1123Label(name) {
 		errs = append(errs, field.Invalid(path, name, problem))
@@ -106,7 +106,7 @@ func (a Authority) validateKey(path *field.Path) field.ErrorList {
 	}
 }
 
-// validateSignerName accepts the name of a signer, and "<domain>/*".
+// validateSignerName accepts either a signer name or a wildcard of the form "<domain>/*".
 func validateSignerName(name string, path *field.Path) field.ErrorList {
 	if IsKubernetes(name) {
 		if known := kubernetesSigners(); !slices.Contains(known, name) {
@@ -243,8 +243,8 @@ func (k Key) validate(path *field.Path) field.ErrorList {
 	return errs
 }
 
-// signerExtensions names the extensions that the signer always sets itself, by OID. A duplicate extension would make
-// the certificate invalid (RFC 5280, section 4.2).
+// signerExtensions maps OIDs to names for the extensions that the signer always sets itself. Copying one from a request would
+// duplicate it, which makes the certificate invalid (RFC 5280, section 4.2).
 func signerExtensions() map[string]string {
 	return map[string]string{
 		"2.5.29.14": "subject key identifier", "2.5.29.15": "key usage", "2.5.29.17": "subject alternative names",
@@ -277,7 +277,7 @@ func (s Signer) validateExtensions(path *field.Path) field.ErrorList {
 	return errs
 }
 
-// validateNameTypes checks a list of subject attribute types or SAN types. resolve returns the canonical name of a type.
+// validateNameTypes checks a list of subject attribute types or SAN types. The resolve function returns a type's canonical name.
 func (s Signer) validateNameTypes(names []string, resolve func(string) (string, bool), valid string, path *field.Path) field.ErrorList {
 	if len(names) > 0 && IsKubernetes(s.SignerName) {
 		return field.ErrorList{field.Forbidden(path, "not supported for kubernetes.io signers")}

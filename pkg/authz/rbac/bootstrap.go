@@ -29,7 +29,8 @@ type Policy struct {
 	ClusterRoleBindings []rbacv1.ClusterRoleBinding `json:"clusterRoleBindings"`
 }
 
-// NewPolicy returns the policy of bootstrap.yaml, with the labels and annotations of kube-apiserver's.
+// NewPolicy returns the roles and bindings in bootstrap.yaml. It adds the labels and annotations that kube-apiserver puts on its
+// bootstrap roles.
 func NewPolicy() (*Policy, error) {
 	policy := &Policy{}
 	if err := yaml.UnmarshalStrict(bootstrap, policy); err != nil {
@@ -57,13 +58,12 @@ func setBootstrapMetadata(labels, annotations *map[string]string) {
 	*annotations = map[string]string{rbacv1.AutoUpdateAnnotationKey: "true"}
 }
 
-// The initial and maximum delay of the exponential backoff in Reconcile.
-const firstRetry, lastRetry = 200 * time.Millisecond, 10 * time.Second
+const initialRetryDelay, maxRetryDelay = 200 * time.Millisecond, 10 * time.Second
 
 // Reconcile creates missing bootstrap roles and bindings, and restores removed rules and subjects. It keeps additions, and skips
 // objects annotated with rbac.authorization.kubernetes.io/autoupdate=false. It retries until it succeeds or ctx is canceled.
 func (p *Policy) Reconcile(ctx context.Context, client rbacclient.RbacV1Interface) {
-	delays := wait.Backoff{Duration: firstRetry, Factor: 2, Steps: 10, Cap: lastRetry}
+	delays := wait.Backoff{Duration: initialRetryDelay, Factor: 2, Steps: 10, Cap: maxRetryDelay}
 	// The only possible error is the cancellation of ctx.
 	_ = delays.DelayFunc().Until(ctx, true, false, func(ctx context.Context) (bool, error) {
 		err := p.reconcile(ctx, client)

@@ -24,9 +24,10 @@ import (
 	"k8s.io/kubernetes/pkg/registry/rbac/validation"
 )
 
-// Guard wraps the roles, clusterroles, rolebindings and clusterrolebindings storage in endpoints with privilege escalation
-// checks. To write a role, a user needs all of its permissions or the "escalate" verb; to bind one, all of its permissions or
-// the "bind" verb. Members of system:masters are exempt. This matches pkg/registry/rbac/*/policybased in k8s.io/kubernetes.
+// Guard adds privilege escalation checks to the storage of the four RBAC resources. It replaces their entries in the endpoints
+// map. To write a role, a user needs all of the role's permissions or the "escalate" verb. To bind a role, a user needs all of
+// its permissions or the "bind" verb. Members of system:masters are exempt. This matches pkg/registry/rbac/*/policybased in
+// k8s.io/kubernetes.
 func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthorizer) error {
 	stored := map[string]endpoint{}
 	for _, resource := range []string{"roles", "clusterroles", "rolebindings", "clusterrolebindings"} {
@@ -44,13 +45,13 @@ func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthoriz
 		if slices.Contains([]string{"rolebindings", "clusterrolebindings"}, resource) {
 			check = g.checkBinding
 		}
-		endpoints[resource] = &guarded{endpoint: e, resource: schema.GroupResource{Group: rbacv1.GroupName, Resource: resource}, check: check}
+		endpoints[resource] = &guardedEndpoint{endpoint: e, resource: schema.GroupResource{Group: rbacv1.GroupName, Resource: resource}, check: check}
 	}
 	return nil
 }
 
-// endpoint lists the storage interfaces that the guarded wrapper must keep implementing. They include the deletion of corrupt
-// objects, because a single unreadable role breaks the authorizer.
+// endpoint combines the storage interfaces that guardedEndpoint must preserve. One of them allows deleting corrupt objects, which
+// matters because a single unreadable role breaks the authorizer.
 type endpoint interface {
 	rest.StandardStorage
 	rest.Scoper
@@ -60,16 +61,16 @@ type endpoint interface {
 	rest.CorruptObjectDeleterProvider
 }
 
-// guarded runs an escalation check before each create and update.
-type guarded struct {
+// guardedEndpoint runs an escalation check before each create and update.
+type guardedEndpoint struct {
 	endpoint
 	resource schema.GroupResource
-	// check returns an API error if the authenticated user may not write obj. old is nil on create.
+	// check returns an API error if the authenticated user may not write obj. For a create, the old argument is nil.
 	check func(ctx context.Context, resource schema.GroupResource, obj, old runtime.Object) error
 }
 
 // Create implements rest.Creater.
-func (g *guarded) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
+func (g *guardedEndpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
 	if !rbacregistry.EscalationAllowed(ctx) {
 		if err := g.check(ctx, g.resource, obj, nil); err != nil {
 			return nil, err
@@ -79,7 +80,7 @@ func (g *guarded) Create(ctx context.Context, obj runtime.Object, validate rest.
 }
 
 // Update implements rest.Updater.
-func (g *guarded) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc, forceAllowCreate bool, options *metav1.UpdateOptions) (runtime.Object, bool, error) {
+func (g *guardedEndpoint) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc, forceAllowCreate bool, options *metav1.UpdateOptions) (runtime.Object, bool, error) {
 	if !rbacregistry.EscalationAllowed(ctx) {
 		info = rest.WrapUpdatedObjectInfo(info, func(ctx context.Context, obj, old runtime.Object) (runtime.Object, error) {
 			if rbacregistry.IsOnlyMutatingGCFields(obj, old, apiequality.Semantic) {
@@ -113,7 +114,7 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 		// Removing an aggregationRule needs the same permissions as adding one, because the role then keeps its rules permanently.
 		aggregates = aggregates || isAggregate(before)
 	}
-	if err := g.confirm(ctx, rules); err != nil {
+	if err := g.confirmNoEscalation(ctx, rules); err != nil {
 		return apierrors.NewForbidden(resource, name, err)
 	}
 	if aggregates && validation.ConfirmNoEscalation(ctx, g.rules, allPermissions()) != nil {
@@ -124,7 +125,8 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 
 // Limits on the cost of an escalation check.
 const (
-	// maxCompared is the maximum number of individual permissions that a role's rules may expand to. Comparing them takes 100 MB.
+	// maxCompared is the maximum number of individual permissions that a role's rules may expand to. Comparing that many
+	// permissions needs 100 MB of memory.
 	maxCompared = 200_000
 	// maxSteps limits a check to about two seconds of CPU. The step count is the number of expanded permissions multiplied by the
 	// size of the user's own rules. A user who may write roles can inflate that size with redundant rules.
@@ -133,13 +135,14 @@ const (
 	maxText = 64 << 20
 )
 
-// confirm returns an error if the rules grant a permission that the authenticated user lacks, or are too expensive to check.
-func (g *guard) confirm(ctx context.Context, rules []rbacv1.PolicyRule) error {
+// confirmNoEscalation returns an error if the rules grant a permission that the authenticated user lacks, or if they are too
+// expensive to check.
+func (g *guard) confirmNoEscalation(ctx context.Context, rules []rbacv1.PolicyRule) error {
 	left, text := maxCompared, maxText
 	for _, rule := range rules {
 		named := []int{len(rule.APIGroups), len(rule.Resources), len(rule.Verbs), max(1, len(rule.ResourceNames))}
 		single := product(left, named...) + product(left, len(rule.NonResourceURLs), len(rule.Verbs))
-		left, text = left-single, text-single*longest(rule)
+		left, text = left-single, text-single*maxPermissionLength(rule)
 		if text < 0 {
 			return errors.New("the rules expand to too much text to check for privilege escalation; granting them requires the \"escalate\" or \"bind\" verb")
 		}
@@ -151,7 +154,7 @@ func (g *guard) confirm(ctx context.Context, rules []rbacv1.PolicyRule) error {
 	if !ok {
 		return errors.New("no user on context")
 	}
-	held := resolved{AuthorizationRuleResolver: g.rules}
+	held := cachedResolver{AuthorizationRuleResolver: g.rules}
 	held.rules, held.err = g.rules.RulesFor(ctx, u, request.NamespaceValue(ctx))
 	if (maxCompared-left)*held.words() > maxSteps {
 		return errors.New("the rules expand to too many permissions to compare with the user's own; granting them requires the \"escalate\" or \"bind\" verb")
@@ -159,8 +162,8 @@ func (g *guard) confirm(ctx context.Context, rules []rbacv1.PolicyRule) error {
 	return validation.ConfirmNoEscalation(ctx, held, rules)
 }
 
-// resolved holds the authenticated user's rules, so that they are resolved only once.
-type resolved struct {
+// cachedResolver holds the authenticated user's rules, so that they are resolved only once.
+type cachedResolver struct {
 	validation.AuthorizationRuleResolver
 
 	rules []rbacv1.PolicyRule
@@ -168,11 +171,11 @@ type resolved struct {
 }
 
 // RulesFor implements validation.AuthorizationRuleResolver.
-func (r resolved) RulesFor(context.Context, user.Info, string) ([]rbacv1.PolicyRule, error) {
+func (r cachedResolver) RulesFor(context.Context, user.Info, string) ([]rbacv1.PolicyRule, error) {
 	return r.rules, r.err
 }
 
-func (r resolved) words() int {
+func (r cachedResolver) words() int {
 	words := 0
 	for _, rule := range r.rules {
 		words += len(rule.Verbs) + len(rule.APIGroups) + len(rule.Resources) + len(rule.ResourceNames) + len(rule.NonResourceURLs)
@@ -180,8 +183,8 @@ func (r resolved) words() int {
 	return words
 }
 
-// longest returns the length in bytes of the longest individual permission that rule expands to.
-func longest(rule rbacv1.PolicyRule) int {
+// maxPermissionLength returns the length in bytes of the longest individual permission that the rule expands to.
+func maxPermissionLength(rule rbacv1.PolicyRule) int {
 	sum := 0
 	for _, names := range [][]string{rule.APIGroups, rule.Resources, rule.Verbs, rule.ResourceNames, rule.NonResourceURLs} {
 		most := 0
@@ -193,7 +196,7 @@ func longest(rule rbacv1.PolicyRule) int {
 	return sum
 }
 
-// product multiplies factors. To avoid overflow, it returns limit+1 as soon as the result exceeds limit.
+// product multiplies the factors. To avoid overflow, it returns limit+1 as soon as the result exceeds the limit.
 func product(limit int, factors ...int) int {
 	if slices.Contains(factors, 0) {
 		return 0
@@ -234,7 +237,7 @@ func (g *guard) checkBinding(ctx context.Context, resource schema.GroupResource,
 	if err != nil {
 		return err
 	}
-	if err := g.confirm(ctx, rules); err != nil {
+	if err := g.confirmNoEscalation(ctx, rules); err != nil {
 		return apierrors.NewForbidden(resource, name, err)
 	}
 	return nil

@@ -44,38 +44,38 @@ type endpoint interface {
 	rest.CorruptObjectDeleterProvider
 }
 
-// memory is a fake store that serves fixed objects. It accepts every write and stores nothing.
-type memory struct {
+// fakeStore serves fixed objects. It accepts every write and stores nothing.
+type fakeStore struct {
 	endpoint
 	objects map[string]runtime.Object
-	// empty is used as the old object when an update names an object that does not exist. list is an empty list object.
+	// The empty field is the old object for an update of an object that does not exist. The list field is an empty list object.
 	empty, list runtime.Object
 }
 
-func (m *memory) Get(_ context.Context, name string, _ *metav1.GetOptions) (runtime.Object, error) {
-	if obj, ok := m.objects[name]; ok {
+func (s *fakeStore) Get(_ context.Context, name string, _ *metav1.GetOptions) (runtime.Object, error) {
+	if obj, ok := s.objects[name]; ok {
 		return obj, nil
 	}
 	return nil, apierrors.NewNotFound(schema.GroupResource{}, name)
 }
 
-func (m *memory) List(context.Context, *metainternalversion.ListOptions) (runtime.Object, error) {
-	items := make([]runtime.Object, 0, len(m.objects))
-	for _, obj := range m.objects {
+func (s *fakeStore) List(context.Context, *metainternalversion.ListOptions) (runtime.Object, error) {
+	items := make([]runtime.Object, 0, len(s.objects))
+	for _, obj := range s.objects {
 		items = append(items, obj)
 	}
-	list := m.list.DeepCopyObject()
+	list := s.list.DeepCopyObject()
 	return list, meta.SetList(list, items)
 }
 
-func (m *memory) Create(_ context.Context, obj runtime.Object, _ rest.ValidateObjectFunc, _ *metav1.CreateOptions) (runtime.Object, error) {
+func (s *fakeStore) Create(_ context.Context, obj runtime.Object, _ rest.ValidateObjectFunc, _ *metav1.CreateOptions) (runtime.Object, error) {
 	return obj, nil
 }
 
-func (m *memory) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, _ rest.ValidateObjectFunc, _ rest.ValidateObjectUpdateFunc, _ bool, _ *metav1.UpdateOptions) (runtime.Object, bool, error) {
-	old, found := m.objects[name]
+func (s *fakeStore) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, _ rest.ValidateObjectFunc, _ rest.ValidateObjectUpdateFunc, _ bool, _ *metav1.UpdateOptions) (runtime.Object, bool, error) {
+	old, found := s.objects[name]
 	if !found {
-		old = m.empty
+		old = s.empty
 	}
 	obj, err := info.UpdatedObject(ctx, old)
 	return obj, !found, err
@@ -94,8 +94,8 @@ func clusterRoleBinding(name, role, subject string) *rbacv1.ClusterRoleBinding {
 	}
 }
 
-// repeated repeats each verb, group and resource of the role's first rule count times.
-func repeated(role *rbacv1.ClusterRole, count int) *rbacv1.ClusterRole {
+// withRepeatedEntries repeats each verb, group and resource in the role's first rule the given number of times.
+func withRepeatedEntries(role *rbacv1.ClusterRole, count int) *rbacv1.ClusterRole {
 	rule := &role.Rules[0]
 	for _, words := range []*[]string{&rule.Verbs, &rule.APIGroups, &rule.Resources} {
 		*words = slices.Repeat(*words, count)
@@ -103,8 +103,8 @@ func repeated(role *rbacv1.ClusterRole, count int) *rbacv1.ClusterRole {
 	return role
 }
 
-// owned adds an owner reference, a field that the garbage collector is allowed to change.
-func owned[T metav1.Object](obj T) T {
+// withOwner adds an owner reference, a field that the garbage collector is allowed to change.
+func withOwner[T metav1.Object](obj T) T {
 	obj.SetOwnerReferences([]metav1.OwnerReference{{Name: "owner"}})
 	return obj
 }
@@ -116,12 +116,12 @@ func TestGuardChecksEveryWrite(t *testing.T) {
 	aggregated := clusterRole("aggregated", "get")
 	aggregated.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}
 	endpoints := map[string]rest.Storage{
-		"roles":        &memory{empty: &rbacv1.Role{}, list: &rbacv1.RoleList{}},
-		"rolebindings": &memory{empty: &rbacv1.RoleBinding{}, list: &rbacv1.RoleBindingList{}},
-		"clusterroles": &memory{empty: &rbacv1.ClusterRole{}, list: &rbacv1.ClusterRoleList{}, objects: map[string]runtime.Object{
-			"weak": clusterRole("weak", "get"), "long": repeated(clusterRole("long", "get"), 1000), "strong": clusterRole("strong", "get", "delete"), "aggregated": aggregated,
+		"roles":        &fakeStore{empty: &rbacv1.Role{}, list: &rbacv1.RoleList{}},
+		"rolebindings": &fakeStore{empty: &rbacv1.RoleBinding{}, list: &rbacv1.RoleBindingList{}},
+		"clusterroles": &fakeStore{empty: &rbacv1.ClusterRole{}, list: &rbacv1.ClusterRoleList{}, objects: map[string]runtime.Object{
+			"weak": clusterRole("weak", "get"), "long": withRepeatedEntries(clusterRole("long", "get"), 1000), "strong": clusterRole("strong", "get", "delete"), "aggregated": aggregated,
 		}},
-		"clusterrolebindings": &memory{empty: &rbacv1.ClusterRoleBinding{}, list: &rbacv1.ClusterRoleBindingList{}, objects: map[string]runtime.Object{
+		"clusterrolebindings": &fakeStore{empty: &rbacv1.ClusterRoleBinding{}, list: &rbacv1.ClusterRoleBindingList{}, objects: map[string]runtime.Object{
 			"weak": clusterRoleBinding("weak", "weak", "ann"), "strong": clusterRoleBinding("strong", "strong", "bob"),
 			"long": clusterRoleBinding("long", "long", "dan"),
 		}},
@@ -131,38 +131,38 @@ func TestGuardChecksEveryWrite(t *testing.T) {
 	})
 	require.NoError(t, rbac.Guard(endpoints, nothing))
 	const roles, bindings = "clusterroles", "clusterrolebindings"
-	longName := repeated(clusterRole("new", "get"), 10)
+	longName := withRepeatedEntries(clusterRole("new", "get"), 10)
 	longName.Rules[0].ResourceNames = []string{strings.Repeat("x", 100_000)}
 	for name, test := range map[string]struct {
 		resource string
 		obj      metav1.Object
 		// create selects a POST instead of a PUT or PATCH.
 		create, allowed bool
-		// by is the user, "ann" by default.
-		by string
+		// username defaults to "ann".
+		username string
 	}{
 		"create a role with held permissions":         {resource: roles, obj: clusterRole("new", "get"), create: true, allowed: true},
 		"create an escalating role":                   {resource: roles, obj: clusterRole("new", "delete"), create: true},
-		"held permissions repeated 1,000 times":       {resource: roles, obj: repeated(clusterRole("new", "get"), 10), create: true, allowed: true},
-		"too many permissions to compare":             {resource: roles, obj: repeated(clusterRole("new", "get"), 100), create: true},
-		"large role by a user with large rules":       {resource: roles, obj: repeated(clusterRole("new", "get"), 10), create: true, allowed: true, by: "dan"},
-		"too large a role by a user with large rules": {resource: roles, obj: repeated(clusterRole("new", "get"), 30), create: true, by: "dan"},
-		"permission count would overflow":             {resource: roles, obj: repeated(clusterRole("new", "get"), 1<<20), create: true},
+		"held permissions repeated 1,000 times":       {resource: roles, obj: withRepeatedEntries(clusterRole("new", "get"), 10), create: true, allowed: true},
+		"too many permissions to compare":             {resource: roles, obj: withRepeatedEntries(clusterRole("new", "get"), 100), create: true},
+		"large role by a user with large rules":       {resource: roles, obj: withRepeatedEntries(clusterRole("new", "get"), 10), create: true, allowed: true, username: "dan"},
+		"too large a role by a user with large rules": {resource: roles, obj: withRepeatedEntries(clusterRole("new", "get"), 30), create: true, username: "dan"},
+		"permission count would overflow":             {resource: roles, obj: withRepeatedEntries(clusterRole("new", "get"), 1<<20), create: true},
 		"a long name, a thousand times":               {resource: roles, obj: longName, create: true},
 		"create a role by update":                     {resource: roles, obj: clusterRole("new", "get"), allowed: true},
 		"create an escalating role by update":         {resource: roles, obj: clusterRole("new", "delete")},
-		"add an owner to a stronger role":             {resource: roles, obj: owned(clusterRole("strong", "get", "delete")), allowed: true},
-		"add an owner and escalating rules":           {resource: roles, obj: owned(clusterRole("weak", "get", "delete"))},
+		"add an owner to a stronger role":             {resource: roles, obj: withOwner(clusterRole("strong", "get", "delete")), allowed: true},
+		"add an owner and escalating rules":           {resource: roles, obj: withOwner(clusterRole("weak", "get", "delete"))},
 		"remove the aggregation rule":                 {resource: roles, obj: clusterRole("aggregated", "get")},
 		"bind a held role":                            {resource: bindings, obj: clusterRoleBinding("new", "weak", "eve"), create: true, allowed: true},
 		"bind a stronger role":                        {resource: bindings, obj: clusterRoleBinding("new", "strong", "eve"), create: true},
 		"create an escalating binding by update":      {resource: bindings, obj: clusterRoleBinding("new", "strong", "eve")},
-		"add an owner to a stronger binding":          {resource: bindings, obj: owned(clusterRoleBinding("strong", "strong", "bob")), allowed: true},
-		"add an owner and change the subject":         {resource: bindings, obj: owned(clusterRoleBinding("strong", "strong", "ann"))},
+		"add an owner to a stronger binding":          {resource: bindings, obj: withOwner(clusterRoleBinding("strong", "strong", "bob")), allowed: true},
+		"add an owner and change the subject":         {resource: bindings, obj: withOwner(clusterRoleBinding("strong", "strong", "ann"))},
 		"change the role of a binding":                {resource: bindings, obj: clusterRoleBinding("weak", "strong", "ann")},
 	} {
 		for _, groups := range [][]string{nil, {user.SystemPrivilegedGroup}} {
-			ctx := request.WithUser(t.Context(), &user.DefaultInfo{Name: cmp.Or(test.by, "ann"), Groups: groups})
+			ctx := request.WithUser(t.Context(), &user.DefaultInfo{Name: cmp.Or(test.username, "ann"), Groups: groups})
 			ctx = request.WithRequestInfo(ctx, &request.RequestInfo{IsResourceRequest: true, APIGroup: rbacv1.GroupName, Resource: test.resource, Name: test.obj.GetName()})
 			endpoint := endpoints[test.resource].(rest.StandardStorage)
 			obj := test.obj.(runtime.Object)

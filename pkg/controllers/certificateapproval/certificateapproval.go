@@ -28,9 +28,10 @@ import (
 const Name = "certificatesigningrequest-approving-controller"
 
 const (
-	// reason is the reason of the Approved condition, as in kube-controller-manager. It is also the reason of the Event.
+	// reason is used in both the Approved condition and the Event. kube-controller-manager uses the same reason in its condition.
 	reason = "AutoApproved"
-	// workers is the number of concurrent approvals. Each mostly waits for etcd, where concurrent writes share an fsync.
+	// workers is the number of concurrent approvals. A worker mostly waits for etcd, which commits concurrent writes with one
+	// fsync.
 	workers = 8
 )
 

@@ -34,20 +34,20 @@ func NewFormat(codecs runtime.NegotiatedSerializer, info runtime.SerializerInfo,
 type event struct {
 	Type    watch.EventType
 	version uint64
-	// bytes is the encoded size of this event. all points to the group's total, which includes bytes until release is called.
-	bytes atomic.Int64
-	all   *atomic.Int64
+	// bytes is the encoded size of this event. It is included in *groupBytes, the group's total, until release is called.
+	bytes      atomic.Int64
+	groupBytes *atomic.Int64
 
 	lock   sync.Mutex
 	object runtime.Object // guarded by lock
-	// frames is copy-on-write; writers hold lock.
+	// frames caches the event's encodings. It is copy-on-write, and writers must hold e.lock.
 	frames atomic.Pointer[[]frame]
 }
 
 // frame is an encoded event, ready to be written.
 type frame struct {
 	format *Format
-	all    []byte
+	data   []byte
 	// size is the length of the encoded event in bytes, without the framing.
 	size int
 }
@@ -75,13 +75,14 @@ func (e *event) frame(format *Format) (frame, error) {
 		frames = append(frames, *others...)
 	}
 	e.frames.Store(&frames)
-	if size := int64(len(cached.all)); e.bytes.Add(size) > 0 {
-		e.all.Add(size)
+	if size := int64(len(cached.data)); e.bytes.Add(size) > 0 {
+		e.groupBytes.Add(size)
 	}
 	return cached, nil
 }
 
-// prepare encodes the event in advance. Errors and panics are ignored because they recur in each subscriber's request.
+// prepare encodes the event in advance. It ignores errors and panics, because they occur again when each subscriber's request
+// encodes the event.
 func (e *event) prepare(format *Format) {
 	defer func() { _ = recover() }()
 	_, _ = e.frame(format)
@@ -99,18 +100,18 @@ func (e *event) cached(format *Format) (frame, bool) {
 }
 
 // release subtracts the event's size from the group's total, and prevents later encodings of the event from being counted.
-func (e *event) release() { e.all.Add(-max(0, e.bytes.Swap(math.MinInt64/2))) }
+func (e *event) release() { e.groupBytes.Add(-max(0, e.bytes.Swap(math.MinInt64/2))) }
 
 func (f *Format) encode(kind watch.EventType, object runtime.Object) (frame, error) {
-	var inner, event, all bytes.Buffer
+	var inner, event, data bytes.Buffer
 	if err := f.object.Encode(object, &inner); err != nil {
 		return frame{}, err
 	}
 	if err := f.event.Encode(&metav1.WatchEvent{Type: string(kind), Object: runtime.RawExtension{Raw: inner.Bytes()}}, &event); err != nil {
 		return frame{}, err
 	}
-	if _, err := f.framer.NewFrameWriter(&all).Write(event.Bytes()); err != nil {
+	if _, err := f.framer.NewFrameWriter(&data).Write(event.Bytes()); err != nil {
 		return frame{}, err
 	}
-	return frame{format: f, all: all.Bytes(), size: event.Len()}, nil
+	return frame{format: f, data: data.Bytes(), size: event.Len()}, nil
 }

@@ -18,7 +18,8 @@ import (
 const (
 	// These limit the past events that a group retains for subscribers that join with an older resource version.
 	historyEvents, historyBytes = 100, 1 << 20
-	// These limit how far a group reads ahead of its fastest subscriber, as when the watch cache replays its whole history.
+	// These limit how far a group reads ahead of its fastest subscriber. They matter when the watch cache replays its whole
+	// history.
 	maxPendingEvents, maxPendingBytes = 1000, 16 << 20
 	// These limit how far a subscriber may fall behind before its watch is terminated.
 	maxLagEvents, maxLagBytes = 10 * maxPendingEvents, maxPendingBytes
@@ -31,21 +32,22 @@ type group struct {
 	upstream watch.Interface
 	// shutdown is closed when server shutdown begins.
 	shutdown <-chan struct{}
-	// added signals events that have not been dispatched. It is closed after the last event.
-	added chan struct{}
-	// begin starts the collect and dispatch goroutines when the first subscriber joins.
-	begin sync.Once
-	// paused is true while collect waits for subscribers to catch up. consumed wakes collect when they may have read more events.
-	paused   atomic.Bool
-	consumed chan struct{}
+	// eventsAdded is signaled when new events are waiting to be dispatched. It is closed after the last event.
+	eventsAdded chan struct{}
+	// startOnce starts the g.collect and g.dispatch goroutines when the first subscriber joins.
+	startOnce sync.Once
+	// paused is true while g.collect waits for subscribers to catch up. A signal on eventsConsumed makes it check their progress
+	// again.
+	paused         atomic.Bool
+	eventsConsumed chan struct{}
 
 	lock sync.RWMutex
-	// events is the buffer, and first the sequence number of events[0]. Elements are never overwritten.
+	// events is the group's buffer. Its elements are never overwritten. g.first is the sequence number of events[0].
 	events []*event
 	first  int64
-	// bytes is the encoded size of events.
+	// bytes is the total encoded size of the buffered events.
 	bytes atomic.Int64
-	// The buffer has every event in the resource version range (since, version].
+	// The buffer has every event whose resource version is greater than g.since and at most g.version.
 	since, version uint64
 	// subscribers is never modified in place, so a copy of the slice header can be read without the lock.
 	subscribers []*subscriber
@@ -53,7 +55,8 @@ type group struct {
 	done bool
 }
 
-// collect reads the storage watch into the buffer. It does no other work, because the watch cache terminates slow watchers.
+// collect copies events from the storage watch to the buffer. It does nothing else, because the watch cache terminates slow
+// watchers.
 func (g *group) collect() {
 	defer g.end()
 	events := g.upstream.ResultChan()
@@ -67,7 +70,7 @@ func (g *group) collect() {
 		select {
 		case <-g.shutdown:
 			return
-		case <-g.consumed:
+		case <-g.eventsConsumed:
 		case received, ok := <-from:
 			if !ok {
 				return
@@ -89,7 +92,8 @@ func (g *group) isBacklogged() bool {
 	return left > maxPendingEvents || left > 0 && g.bytes.Load() > maxPendingBytes
 }
 
-// positions returns the next sequence numbers of the slowest and the fastest subscriber. The caller holds the lock.
+// positions returns the sequence numbers of the events that the slowest and the fastest subscriber will read next. The caller
+// must hold g.lock.
 func (g *group) positions() (slowest, fastest int64) {
 	slowest, fastest = math.MaxInt64, g.first
 	for _, s := range g.subscribers {
@@ -100,11 +104,11 @@ func (g *group) positions() (slowest, fastest int64) {
 	return slowest, fastest
 }
 
-// resume wakes collect if it is paused.
+// resume wakes the g.collect goroutine if it is paused.
 func (g *group) resume() {
 	if g.paused.Load() {
 		select {
-		case g.consumed <- struct{}{}:
+		case g.eventsConsumed <- struct{}{}:
 		default:
 		}
 	}
@@ -116,19 +120,18 @@ func (g *group) end() {
 	g.done = true
 	g.lock.Unlock()
 	g.notify()
-	close(g.added)
+	close(g.eventsAdded)
 }
 
 func (g *group) notify() {
 	select {
-	case g.added <- struct{}{}:
+	case g.eventsAdded <- struct{}{}:
 	default:
 	}
 }
 
-// add appends an event.
 func (g *group) add(received watch.Event) {
-	next := &event{Type: received.Type, version: math.MaxUint64, object: received.Object, all: &g.bytes}
+	next := &event{Type: received.Type, version: math.MaxUint64, object: received.Object, groupBytes: &g.bytes}
 	if received.Type != watch.Error {
 		next.version, _ = storage.APIObjectVersioner{}.ObjectResourceVersion(received.Object) // cannot fail: every stored object has one
 	}
@@ -144,7 +147,7 @@ func (g *group) add(received watch.Event) {
 // dispatch encodes new events and wakes the subscribers until the group ends.
 func (g *group) dispatch() {
 	var dispatched int64
-	for range g.added {
+	for range g.eventsAdded {
 		g.trim(true)
 		g.lock.RLock()
 		fresh, subscribers := g.events[max(0, dispatched-g.first):], g.subscribers
@@ -167,8 +170,9 @@ func (g *group) dispatch() {
 	}
 }
 
-// trim drops the events that all subscribers have read, except for the retained history. If strict is true, it also drops unread
-// events that exceed the lag limits, provided that the fastest subscriber has read them.
+// trim drops the events that all subscribers have read, except for the retained history. In strict mode, it also drops events
+// that exceed the lag limits and that slow subscribers have not read. It never drops events that the fastest subscriber has not
+// read.
 func (g *group) trim(strict bool) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -189,22 +193,22 @@ func (g *group) trim(strict bool) {
 	}
 }
 
-// join subscribes to the events after a resource version. It returns nil if the group no longer has them, is backlogged, or has
-// ended.
-func (g *group) join(format *Format, after uint64, deadline time.Time, bookmarks bool) *subscriber {
+// join adds a subscriber that starts after the given resource version. It returns nil if the group has already dropped some of
+// the requested events, is backlogged, or has ended.
+func (g *group) join(format *Format, startVersion uint64, deadline time.Time, bookmarks bool) *subscriber {
 	if g.isBacklogged() {
 		return nil
 	}
-	g.begin.Do(func() { go g.collect(); go g.dispatch() })
+	g.startOnce.Do(func() { go g.collect(); go g.dispatch() })
 	g.lock.Lock()
 	defer g.lock.Unlock()
-	if g.done || after < g.since {
+	if g.done || startVersion < g.since {
 		return nil
 	}
-	s := &subscriber{group: g, format: format, after: after, deadline: deadline, bookmarks: bookmarks, woken: make(chan struct{}, 1)}
-	seen := sort.Search(len(g.events), func(i int) bool { return g.events[i].version > after })
+	s := &subscriber{group: g, format: format, startVersion: startVersion, deadline: deadline, bookmarks: bookmarks, wakeup: make(chan struct{}, 1)}
+	seen := sort.Search(len(g.events), func(i int) bool { return g.events[i].version > startVersion })
 	s.next.Store(g.first + int64(seen))
-	s.joined = g.first + int64(len(g.events))
+	s.joinSequence = g.first + int64(len(g.events))
 	s.wake()
 	g.subscribers = append(g.subscribers, s)
 	g.resume()
@@ -229,10 +233,10 @@ type batch struct {
 	events []*event
 	// first is the sequence number of events[0].
 	first int64
-	// version is the resource version up to which the batch is complete.
+	// version is a resource version. After this batch, the subscriber has received all events up to that version.
 	version uint64
-	// more is true if further events are buffered, and done if this is the last batch.
-	more, done bool
+	// hasMore is true if further events are buffered. The done field is true for the last batch of the watch.
+	hasMore, done bool
 }
 
 // take returns the subscriber's next batch, which is valid until the next call. It returns false if events were dropped before
@@ -255,7 +259,7 @@ func (g *group) take(s *subscriber) (batch, bool) {
 	events := s.buffer
 	s.next.Add(int64(len(events)))
 	if int(at)+len(events) < len(g.events) {
-		return batch{events: events, first: g.first + at, version: events[len(events)-1].version, more: true}, true
+		return batch{events: events, first: g.first + at, version: events[len(events)-1].version, hasMore: true}, true
 	}
 	return batch{events: events, first: g.first + at, version: g.version, done: g.done}, true
 }
@@ -264,27 +268,28 @@ func (g *group) take(s *subscriber) (batch, bool) {
 type subscriber struct {
 	group  *group
 	format *Format
-	// after is the requested resource version.
-	after     uint64
-	deadline  time.Time
-	bookmarks bool
-	// joined is the sequence number of the first event added after the subscriber joined. next is that of the next event to read.
-	joined int64
-	next   atomic.Int64
-	// woken is signaled when events are added, a timer fires or the request is canceled.
-	woken chan struct{}
-	// buffer has the events that are being written.
+	// startVersion is the resource version in the request. Only newer events are sent.
+	startVersion uint64
+	deadline     time.Time
+	bookmarks    bool
+	// joinSequence is the sequence number of the first event that was added after the subscriber joined. s.next is the sequence
+	// number of the next event to read.
+	joinSequence int64
+	next         atomic.Int64
+	// wakeup is signaled when events are added, a timer fires or the request is canceled.
+	wakeup chan struct{}
+	// buffer holds the events that are being written to the client.
 	buffer []*event
 }
 
 func (s *subscriber) wake() {
 	select {
-	case s.woken <- struct{}{}:
+	case s.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// wants reports whether to send an event. Like the watch cache, it does not replay old bookmarks.
+// wants reports whether the subscriber should receive an event. As in the watch cache, old bookmarks are not replayed.
 func (s *subscriber) wants(e *event, number int64) bool {
-	return e.version > s.after && (e.Type != watch.Bookmark || s.bookmarks && number >= s.joined)
+	return e.version > s.startVersion && (e.Type != watch.Bookmark || s.bookmarks && number >= s.joinSequence)
 }

@@ -26,8 +26,8 @@ type Request struct {
 	resource   schema.GroupVersionResource
 	format     *Format
 	subscriber *subscriber
-	// begun is true once the handler has written the headers of a successful response.
-	begun bool
+	// headersWritten is true once the handler has written the headers of a successful response.
+	headersWritten bool
 }
 
 // NewRequest returns a request for events of a resource.
@@ -43,7 +43,8 @@ func (r *Request) Close() {
 
 type requestKey struct{}
 
-// With returns a context that lets Storage share the watch, with events in format. A nil format disables sharing.
+// With returns a context that allows Storage to share the watch. Events are encoded in the given format. If the format is nil,
+// the watch is not shared.
 func (r *Request) With(ctx context.Context, format *Format) context.Context {
 	if format == nil {
 		return ctx
@@ -57,7 +58,8 @@ func requestFrom(ctx context.Context) *Request {
 	return r
 }
 
-// Watcher wraps inner so that a request falls back to an unshared watch if inner filters or transforms the storage's events.
+// Watcher wraps a rest.Watcher. If the wrapped watcher filters or transforms the storage's events, the request falls back to an
+// unshared watch.
 func Watcher(inner rest.Watcher) rest.Watcher { return watcher{inner} }
 
 type watcher struct{ rest.Watcher }
@@ -79,12 +81,12 @@ func (w watcher) Watch(ctx context.Context, options *metainternalversion.ListOpt
 	return w.Watcher.Watch(context.WithValue(ctx, requestKey{}, nil), options)
 }
 
-// lastBookmark is how long before a watch's deadline the final bookmark is sent. It matches the watch cache.
-const lastBookmark = 2 * time.Second
+// finalBookmarkLead is how long before a watch's deadline the final bookmark is sent. The watch cache uses the same value.
+const finalBookmarkLead = 2 * time.Second
 
 // Serve writes events until the watch ends, and returns the number of bytes written. It does nothing for an unshared watch.
 func (r *Request) Serve(w http.ResponseWriter, req *http.Request) (written int) {
-	if r.subscriber == nil || !r.begun {
+	if r.subscriber == nil || !r.headersWritten {
 		return 0
 	}
 	info, _ := request.RequestInfoFrom(req.Context())
@@ -101,16 +103,16 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 	}
 	ctx, s := req.Context(), r.subscriber
 	var done, due atomic.Bool
-	defer s.at(s.deadline, &done)()
-	if last := s.deadline.Add(-lastBookmark); s.bookmarks && time.Now().Before(last) {
-		defer s.at(last, &due)()
+	defer s.wakeAt(s.deadline, &done)()
+	if last := s.deadline.Add(-finalBookmarkLead); s.bookmarks && time.Now().Before(last) {
+		defer s.wakeAt(last, &due)()
 	}
 	defer context.AfterFunc(ctx, func() { done.Store(true); s.wake() })()
 
 	count := metrics.WatchEvents.WithContext(ctx).WithLabelValues(r.resource.Group, r.resource.Version, r.resource.Resource)
 	sizes := metrics.WatchEventsSizes.WithContext(ctx).WithLabelValues(r.resource.Group, r.resource.Version, r.resource.Resource)
 	for {
-		<-s.woken
+		<-s.wakeup
 		if done.Load() {
 			return written
 		}
@@ -119,7 +121,7 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 			s.group.storage.recordTermination(ctx)
 			return written
 		}
-		if !batch.more && due.Swap(false) {
+		if !batch.hasMore && due.Swap(false) {
 			batch.events = append(batch.events, s.group.bookmark(batch.version))
 		}
 		before := written
@@ -135,10 +137,10 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 				klog.FromContext(ctx).Error(err, "Failed to encode watch event", "resource", r.resource)
 				return written
 			}
-			if _, err := w.Write(frame.all); err != nil {
+			if _, err := w.Write(frame.data); err != nil {
 				return written // the client has gone
 			}
-			written += len(frame.all)
+			written += len(frame.data)
 			count.Inc()
 			sizes.Observe(float64(frame.size))
 		}
@@ -149,16 +151,16 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 		if batch.done {
 			return written
 		}
-		if batch.more {
+		if batch.hasMore {
 			s.group.trim(false)
 			s.wake()
 		}
 	}
 }
 
-// at starts a timer that sets fired and wakes the subscriber at the given time.
-func (s *subscriber) at(when time.Time, fired *atomic.Bool) (stop func() bool) {
-	return time.AfterFunc(time.Until(when), func() { fired.Store(true); s.wake() }).Stop
+// wakeAt starts a timer. At the given time, the timer sets the flag to true and wakes the subscriber.
+func (s *subscriber) wakeAt(when time.Time, flag *atomic.Bool) (stop func() bool) {
+	return time.AfterFunc(time.Until(when), func() { flag.Store(true); s.wake() }).Stop
 }
 
 // recordTermination counts and logs a watch that is terminated because its client is too slow.
@@ -167,12 +169,11 @@ func (s *Storage) recordTermination(ctx context.Context) {
 	klog.FromContext(ctx).V(1).Info("Terminated watch because the client is too slow", "resource", s.resource)
 }
 
-// bookmark returns a bookmark event for a resource version.
 func (g *group) bookmark(version uint64) *event {
 	object := g.storage.newFunc()
 	// Cannot fail: every stored type has a resource version.
 	_ = storage.APIObjectVersioner{}.UpdateObject(object, version)
-	e := &event{Type: watch.Bookmark, version: version, object: object, all: &g.bytes}
+	e := &event{Type: watch.Bookmark, version: version, object: object, groupBytes: &g.bytes}
 	e.release()
 	return e
 }

@@ -40,9 +40,9 @@ import (
 type source struct {
 	storage.Interface
 	lock sync.Mutex
-	// begun holds every watch that was started. first, if set, is sent as the first event of every watch.
-	begun []*watch.RaceFreeFakeWatcher
-	first *watch.Event
+	// startedWatches records every watch. If the field named "first" is set, every watch starts with that event.
+	startedWatches []*watch.RaceFreeFakeWatcher
+	first          *watch.Event
 }
 
 func (s *source) Watch(context.Context, string, storage.ListOptions) (watch.Interface, error) {
@@ -52,14 +52,14 @@ func (s *source) Watch(context.Context, string, storage.ListOptions) (watch.Inte
 	if s.first != nil {
 		w.Action(s.first.Type, s.first.Object)
 	}
-	s.begun = append(s.begun, w)
+	s.startedWatches = append(s.startedWatches, w)
 	return w, nil
 }
 
 func (s *source) watches() []*watch.RaceFreeFakeWatcher {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	return slices.Clone(s.begun)
+	return slices.Clone(s.startedWatches)
 }
 
 func newStorage(s *source) *Storage {
@@ -226,7 +226,7 @@ type testServer struct {
 	shutdown shutdown
 	// started counts the requests that have opened a watch.
 	started *atomic.Int32
-	// holder is a subscriber that keeps the group open, but does not prevent events from being dropped.
+	// holder is a subscriber that keeps the group open. It does not prevent the group from dropping events.
 	holder *Request
 }
 
@@ -286,7 +286,7 @@ func (s *testServer) send(kind watch.EventType, version int) {
 	}
 }
 
-// received returns the events of a whole watch, such as "ADDED 7".
+// received runs a watch to its end and returns its events, in the form "ADDED 7".
 func received(t *testing.T, server *testServer, query string) []string {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"?"+query, nil)
@@ -369,14 +369,14 @@ func TestNothingIsMissed(t *testing.T) {
 			for _, event := range got {
 				kind, text, _ := strings.Cut(event, " ")
 				version, _ := strconv.Atoi(text)
-				// Every tenth version is a bookmark, and those from before the subscriber joined are skipped.
+				// Every tenth version is a bookmark. Bookmarks that were sent before the subscriber joined are skipped.
 				if next := seen + 1; version != next && (next%10 != 0 || version != next+1) || (kind == "BOOKMARK") != (version%10 == 0) {
-					t.Errorf("after %d: %s comes after %d", after, event, seen)
+					t.Errorf("watch from version %d: got %s, want the event that follows version %d", after, event, seen)
 				}
 				seen = version
 			}
 			if seen < last-1 {
-				t.Errorf("after %d: the last is %d, want %d", after, seen, last)
+				t.Errorf("watch from version %d: last version = %d, want %d", after, seen, last)
 			}
 		})
 		time.Sleep(time.Millisecond)
@@ -396,14 +396,14 @@ func TestTheLastBookmark(t *testing.T) {
 	for n := range 20 {
 		watching.Go(func() {
 			bookmarks, seen := 0, 1
-			timeout := lastBookmark + time.Duration(n+10)*10*time.Millisecond
+			timeout := finalBookmarkLead + time.Duration(n+10)*10*time.Millisecond
 			for _, event := range received(t, server, fmt.Sprint("bookmarks&after=1&timeout=", timeout)) {
 				if event == fmt.Sprint("BOOKMARK ", seen) {
 					bookmarks++
 					continue
 				}
 				if seen++; event != fmt.Sprint("ADDED ", seen) {
-					t.Errorf("%s comes after %d", event, seen-1)
+					t.Errorf("got %s, want the event that follows version %d", event, seen-1)
 				}
 			}
 			if bookmarks != 1 {
@@ -418,7 +418,6 @@ func TestTheLastBookmark(t *testing.T) {
 	watching.Wait()
 }
 
-// waitForHistory waits until the group buffers exactly want events.
 func (s *testServer) waitForHistory(t *testing.T, want int) {
 	t.Helper()
 	require.Poll(t, func() string {
@@ -442,8 +441,8 @@ func TestResourceVersionOlderThanHistory(t *testing.T) {
 }
 
 func TestSlowSubscriberIsTerminated(t *testing.T) {
-	group := &group{storage: newStorage(&source{}), upstream: watch.NewRaceFreeFake(), added: make(chan struct{}, 1), consumed: make(chan struct{}, 1)}
-	group.begin.Do(func() {}) // keep join from starting collect
+	group := &group{storage: newStorage(&source{}), upstream: watch.NewRaceFreeFake(), eventsAdded: make(chan struct{}, 1), eventsConsumed: make(chan struct{}, 1)}
+	group.startOnce.Do(func() {}) // keep join from starting collect
 	slow := group.join(nil, 1, time.Now().Add(time.Minute), false)
 	group.join(nil, 1, time.Now().Add(time.Minute), false).next.Store(maxLagEvents + 1)
 	event := watch.Event{Type: watch.Added, Object: pod(2)}

@@ -32,8 +32,8 @@ func NewStorage(inner storage.Interface, resource schema.GroupResource, newFunc 
 	return &Storage{Interface: inner, resource: resource, newFunc: newFunc, unshared: map[watchKey]int{}, groups: map[watchKey]*group{}}
 }
 
-// watchKey identifies a set of identical watches, which can be shared. It includes namespace and name because the watch cache
-// reads them from the request context.
+// watchKey identifies a set of identical watches, which can be shared. It includes the namespace and the name because the watch
+// cache reads them from the request context.
 type watchKey struct {
 	key, namespace, name, labels, fields string
 	recursive                            bool
@@ -42,9 +42,9 @@ type watchKey struct {
 // Watch implements storage.Interface. The first request for a watchKey gets an unshared watch. Later requests share one watch.
 func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	r := requestFrom(ctx)
-	after, err := storage.APIObjectVersioner{}.ParseResourceVersion(opts.ResourceVersion)
+	startVersion, err := storage.APIObjectVersioner{}.ParseResourceVersion(opts.ResourceVersion)
 	deadline, limited := ctx.Deadline()
-	if r == nil || err != nil || after == 0 || !limited || opts.SendInitialEvents != nil || opts.Predicate.ShardSelector != nil {
+	if r == nil || err != nil || startVersion == 0 || !limited || opts.SendInitialEvents != nil || opts.Predicate.ShardSelector != nil {
 		return s.Interface.Watch(ctx, key, opts)
 	}
 	id := watchKey{
@@ -54,8 +54,8 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 	if info, ok := request.RequestInfoFrom(ctx); ok {
 		id.name = info.Name
 	}
-	if g := s.group(ctx, id, after, opts); g != nil {
-		if r.subscriber = g.join(r.format, after, deadline, opts.Predicate.AllowWatchBookmarks); r.subscriber != nil {
+	if g := s.group(ctx, id, startVersion, opts); g != nil {
+		if r.subscriber = g.join(r.format, startVersion, deadline, opts.Predicate.AllowWatchBookmarks); r.subscriber != nil {
 			// Priority and Fairness counts a watch as executing until it is initialized.
 			flowcontrol.WatchInitialized(ctx)
 			return placeholderWatch{r}, nil
@@ -78,8 +78,9 @@ func (s *Storage) count(id watchKey, delta int) {
 	}
 }
 
-// group returns the group for id, and starts one if an identical unshared watch is open. Otherwise it returns nil.
-func (s *Storage) group(ctx context.Context, id watchKey, after uint64, opts storage.ListOptions) *group {
+// group returns the existing group for a watch key. If there is none but an identical unshared watch is open, it starts a new
+// group. Otherwise it returns nil.
+func (s *Storage) group(ctx context.Context, id watchKey, startVersion uint64, opts storage.ListOptions) *group {
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	if g := s.groups[id]; g != nil || s.unshared[id] == 0 {
@@ -93,7 +94,7 @@ func (s *Storage) group(ctx context.Context, id watchKey, after uint64, opts sto
 		return nil
 	}
 	g := &group{
-		storage: s, key: id, upstream: upstream, added: make(chan struct{}, 1), consumed: make(chan struct{}, 1), since: after, version: after,
+		storage: s, key: id, upstream: upstream, eventsAdded: make(chan struct{}, 1), eventsConsumed: make(chan struct{}, 1), since: startVersion, version: startVersion,
 	}
 	if signals := request.ServerShutdownSignalFrom(ctx); signals != nil {
 		g.shutdown = signals.ShuttingDown()
@@ -122,27 +123,27 @@ func (s *Storage) removeGroup(g *group) {
 	g.upstream.Stop()
 }
 
-// unsharedWatch wraps an ordinary watch and calls stopped when it ends.
+// unsharedWatch wraps an ordinary watch and calls onStop when the watch is stopped.
 type unsharedWatch struct {
 	watch.Interface
-	stopped func()
+	onStop func()
 }
 
 // Stop implements watch.Interface.
 func (w unsharedWatch) Stop() {
-	w.stopped()
+	w.onStop()
 	w.Interface.Stop()
 }
 
-// placeholderWatch is the closed watch that the handler gets for a subscribed request.
+// placeholderWatch is an already closed watch. It is returned to the k8s.io/apiserver handler if the request has joined a group.
 type placeholderWatch struct{ request *Request }
 
 // Stop implements watch.Interface.
 func (placeholderWatch) Stop() {}
 
 // ResultChan implements watch.Interface. The handler calls it after writing the response headers.
-func (t placeholderWatch) ResultChan() <-chan watch.Event {
-	t.request.begun = true
+func (w placeholderWatch) ResultChan() <-chan watch.Event {
+	w.request.headersWritten = true
 	none := make(chan watch.Event)
 	close(none)
 	return none

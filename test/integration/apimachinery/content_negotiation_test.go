@@ -27,12 +27,11 @@ import (
 
 const protobufType = "application/vnd.kubernetes.protobuf"
 
-// as returns the Accept header that requests another representation, such as a Table.
-func as(kind, version string) string {
+// acceptAs returns the Accept header that requests another representation, such as a Table.
+func acceptAs(kind, version string) string {
 	return "application/json;as=" + kind + ";g=meta.k8s.io;v=" + version
 }
 
-// decodeProtobuf converts a protobuf-encoded object to decoded JSON.
 func decodeProtobuf(t *testing.T, raw []byte) map[string]any {
 	t.Helper()
 	object, _, err := scheme.Codecs.UniversalDeserializer().Decode(raw, nil, nil)
@@ -51,7 +50,6 @@ func inJSON(t *testing.T, object runtime.Object) map[string]any {
 	return out
 }
 
-// inProtobuf encodes a decoded JSON object as protobuf.
 func inProtobuf(t *testing.T, object map[string]any) []byte {
 	t.Helper()
 	data, err := json.Marshal(object)
@@ -119,7 +117,6 @@ func withoutVolatileFields(object map[string]any) map[string]any {
 	return out
 }
 
-// TestRequestEncodings sends objects in every encoding, with each spelling of its media type.
 func TestRequestEncodings(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -179,7 +176,6 @@ func asYAML(t *testing.T, object map[string]any) string {
 	return string(data)
 }
 
-// protobufDeleteOptions returns DeleteOptions for a dry run, encoded as protobuf.
 func protobufDeleteOptions(t *testing.T) []byte {
 	t.Helper()
 	options := metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}
@@ -266,7 +262,6 @@ func TestUnsupportedMediaType(t *testing.T) {
 	})
 }
 
-// TestPatchMediaTypeParameters checks that a patch type may have parameters.
 func TestPatchMediaTypeParameters(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -325,7 +320,6 @@ func TestNotAcceptable(t *testing.T) {
 	})
 }
 
-// TestAcceptable checks how the server chooses among several media types in an Accept header.
 func TestAcceptable(t *testing.T) {
 	t.Parallel()
 	const m = ";g=meta.k8s.io;v=v1"
@@ -385,22 +379,22 @@ func TestPartialObjectMetadata(t *testing.T) {
 				paths = append(paths, s.path(name, subresource))
 			}
 			for _, path := range paths {
-				a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Accept: as("PartialObjectMetadata", version)}, http.StatusOK)
+				a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Accept: acceptAs("PartialObjectMetadata", version)}, http.StatusOK)
 				if diff := cmp.Diff(want(version), a.Object); diff != "" {
 					t.Errorf("%s of %s (-want +got):\n%s", version, path, diff)
 				}
 			}
-			patched := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{}`, Accept: as("PartialObjectMetadata", version)}, http.StatusOK)
+			patched := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{}`, Accept: acceptAs("PartialObjectMetadata", version)}, http.StatusOK)
 			if diff := cmp.Diff(want(version), patched.Object); diff != "" {
 				t.Errorf("%s of a patch (-want +got):\n%s", version, diff)
 			}
-			list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: as("PartialObjectMetadataList", version)}, http.StatusOK)
+			list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: acceptAs("PartialObjectMetadataList", version)}, http.StatusOK)
 			wantList := map[string]any{"kind": "PartialObjectMetadataList", "apiVersion": "meta.k8s.io/" + version,
 				"metadata": map[string]any{"resourceVersion": list.Text("metadata.resourceVersion")}, "items": []any{want(version)}}
 			if diff := cmp.Diff(wantList, list.Object); diff != "" {
 				t.Errorf("%s of a list (-want +got):\n%s", version, diff)
 			}
-			empty := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, "fieldSelector=metadata.name%3Dmissing"), Accept: as("PartialObjectMetadataList", version)}, http.StatusOK)
+			empty := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, "fieldSelector=metadata.name%3Dmissing"), Accept: acceptAs("PartialObjectMetadataList", version)}, http.StatusOK)
 			wantList["items"], wantList["metadata"] = nil, map[string]any{"resourceVersion": empty.Text("metadata.resourceVersion")}
 			if diff := cmp.Diff(wantList, empty.Object); diff != "" {
 				t.Errorf("%s of an empty list (-want +got):\n%s", version, diff)
@@ -433,12 +427,12 @@ func TestPartialObjectMetadataMismatch(t *testing.T) {
 	forEachKind(t, func(t *testing.T, s fixture) {
 		name := s.new(t).Text("metadata.name")
 		for _, version := range []string{"v1", "v1beta1"} {
-			list := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: as("PartialObjectMetadata", version)})
+			list := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: acceptAs("PartialObjectMetadata", version)})
 			want := ts.StatusSummary{Code: 406, Reason: "NotAcceptable", Message: "you requested PartialObjectMetadata, but the requested object is a list (" + s.goType("List") + ")"}
 			if diff := cmp.Diff(want, list.Status()); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
-			object := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path(name), Accept: as("PartialObjectMetadataList", version)})
+			object := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path(name), Accept: acceptAs("PartialObjectMetadataList", version)})
 			want = ts.StatusSummary{Code: 406, Reason: "NotAcceptable", Message: "you requested PartialObjectMetadataList, but the requested object is not a list (" + s.goType("") + ")"}
 			if diff := cmp.Diff(want, object.Status()); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -447,7 +441,6 @@ func TestPartialObjectMetadataMismatch(t *testing.T) {
 	})
 }
 
-// TestTable covers both Table versions and the three values of includeObject.
 func TestTable(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -473,7 +466,7 @@ func TestTable(t *testing.T) {
 							return ts.DiffError(2, len(ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path}, http.StatusOK).Names()))
 						})
 					}
-					a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, query), Accept: as("Table", version)}, http.StatusOK)
+					a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, query), Accept: acceptAs("Table", version)}, http.StatusOK)
 					s.checkTable(t, a, version, rows)
 					if rows > 0 {
 						if diff := cmp.Diff(want, a.Field("rows.0.object")); diff != "" {
@@ -481,7 +474,7 @@ func TestTable(t *testing.T) {
 						}
 					}
 				}
-				bogus := ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, "includeObject=Bogus"), Accept: as("Table", version)})
+				bogus := ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, "includeObject=Bogus"), Accept: acceptAs("Table", version)})
 				want := ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `Unable to convert to Table as requested: includeObject: Invalid value: "Bogus": must be 'Metadata', 'Object', 'None', or empty`}
 				if diff := cmp.Diff(want, bogus.Status()); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
@@ -493,7 +486,6 @@ func TestTable(t *testing.T) {
 	})
 }
 
-// checkTable checks the fields that all tables have.
 func (s fixture) checkTable(t *testing.T, a ts.Response, version string, rows int) {
 	t.Helper()
 	if a.Text("kind") != "Table" || a.Text("apiVersion") != "meta.k8s.io/"+version || a.Text("metadata.resourceVersion") == "" {
@@ -514,13 +506,12 @@ func (s fixture) checkTable(t *testing.T, a ts.Response, version string, rows in
 	}
 }
 
-// TestTableForOtherRequests covers tables in responses to writes and deletes, and endpoints that have no tables.
 func TestTableForOtherRequests(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		forEachOperation(t, allOperations(s.writes(), s.deletes()), func(t *testing.T, o operation) {
 			c, name, _ := o.prepare(t, s)
-			c.Path, c.Accept = ts.WithQuery(c.Path, "dryRun=All"), as("Table", "v1")
+			c.Path, c.Accept = ts.WithQuery(c.Path, "dryRun=All"), acceptAs("Table", "v1")
 			if o.subresource == "approval" {
 				// This is the only endpoint without tables.
 				if diff := cmp.Diff(ts.StatusSummary{Code: 406, Reason: "NotAcceptable", Message: acceptedTypes}, ts.Send(t, c).Status()); diff != "" {
@@ -545,7 +536,7 @@ func TestTableForOtherRequests(t *testing.T) {
 			}
 		})
 		for _, version := range []string{"v1", "v1beta1"} {
-			for accept := range map[string]bool{as("Table", version): true, as("PartialObjectMetadata", version): true} {
+			for accept := range map[string]bool{acceptAs("Table", version): true, acceptAs("PartialObjectMetadata", version): true} {
 				missing := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path("missing"), Accept: accept})
 				if got := missing.Status(); got != (ts.StatusSummary{Code: 404, Reason: "NotFound", Message: s.qualified() + ` "missing" not found`}) {
 					t.Errorf("%s of a missing object: %+v", accept, got)
@@ -610,7 +601,6 @@ func TestGzip(t *testing.T) {
 	}
 }
 
-// TestRequestBodies covers bodies that are not of the expected kind, and bodies without type metadata.
 func TestRequestBodies(t *testing.T) {
 	t.Parallel()
 	const header = `struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }`
@@ -660,7 +650,7 @@ func TestRequestBodies(t *testing.T) {
 	})
 }
 
-// checkNamelessBodies sends objects without type metadata, which the server infers from the path.
+// checkNamelessBodies sends objects that have no apiVersion or kind. The server infers both from the path.
 func (s fixture) checkNamelessBodies(t *testing.T, name string) {
 	t.Helper()
 	for _, drop := range [][]string{{"kind"}, {"apiVersion"}, {"kind", "apiVersion"}} {
@@ -688,7 +678,6 @@ func (s fixture) checkNamelessBodies(t *testing.T, name string) {
 	}
 }
 
-// TestBodyOfAnotherKind covers bodies of a kind or version that does not belong to the path.
 func TestBodyOfAnotherKind(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -24,10 +24,8 @@ import (
 // aggregatedDiscovery is the Accept header for aggregated discovery (KEP-3352).
 const aggregatedDiscovery = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
-// allVerbs lists every verb, in discovery order.
 var allVerbs = []any{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"}
 
-// TestDiscoveryAPIVersions covers the core group's versions and server addresses.
 func TestDiscoveryAPIVersions(t *testing.T) {
 	t.Parallel()
 	host, err := url.Parse(ts.Config().Host)
@@ -76,7 +74,6 @@ func TestDiscoveryGroups(t *testing.T) {
 	}
 }
 
-// TestDiscoveryResources covers the resources of each version, including their storage version hashes.
 func TestDiscoveryResources(t *testing.T) {
 	t.Parallel()
 	subresource := func(name, kind string, namespaced bool, verbs ...any) map[string]any {
@@ -223,7 +220,6 @@ func TestDiscoveryAggregated(t *testing.T) {
 	}
 }
 
-// TestDiscoveryAggregatedFormats covers the formats and versions of aggregated discovery, and the fallback to legacy discovery.
 func TestDiscoveryAggregatedFormats(t *testing.T) {
 	t.Parallel()
 	const g = ";g=apidiscovery.k8s.io;"
@@ -268,7 +264,6 @@ func TestDiscoveryAggregatedFormats(t *testing.T) {
 	}
 }
 
-// TestDiscoveryETag checks that a request with a matching ETag gets no body.
 func TestDiscoveryETag(t *testing.T) {
 	t.Parallel()
 	for _, path := range []string{"/api", "/apis"} {
@@ -325,7 +320,6 @@ func TestDiscoveryNotFound(t *testing.T) {
 	}
 }
 
-// TestDiscoveryClient checks that client-go finds the kinds with aggregated and legacy discovery.
 func TestDiscoveryClient(t *testing.T) {
 	t.Parallel()
 	for _, legacy := range []bool{false, true} {

@@ -45,8 +45,8 @@ func TestEventManagersPerGroup(t *testing.T) {
 	}
 }
 
-// TestEventOfAnOldVersion checks that the server treats events.k8s.io/v1beta1 differently from an unknown version. That version
-// is not served, but may exist in storage.
+// The server must distinguish events.k8s.io/v1beta1 from an unknown version. It does not serve v1beta1, but stored objects may
+// use it.
 func TestEventOfAnOldVersion(t *testing.T) {
 	t.Parallel()
 	body := oldEvent(ts.UniqueName("event"))

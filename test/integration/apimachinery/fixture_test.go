@@ -31,7 +31,7 @@ type fixture struct {
 	subresources []string
 	// label is the value of the "test" label on every object that the fixture creates.
 	label string
-	// spec is a valid spec. number is the name of an optional int32 field in it.
+	// spec is a valid spec for the kind. The number field names an optional int32 field of that spec.
 	spec   map[string]any
 	number string
 	// config selects the server. It defaults to the shared one.
@@ -107,7 +107,6 @@ func (s fixture) object(name string) map[string]any {
 	}
 }
 
-// new creates an object with a unique name.
 func (s fixture) new(t *testing.T) ts.Response {
 	t.Helper()
 	return s.create(t, ts.UniqueName("o"))
@@ -118,7 +117,6 @@ func (s fixture) create(t *testing.T, name string) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: s.object(name), Config: s.config}, http.StatusCreated)
 }
 
-// get reads an object, which must exist.
 func (s fixture) get(t *testing.T, name string) ts.Response {
 	t.Helper()
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK)
@@ -129,7 +127,6 @@ func (s fixture) exists(t *testing.T, name string) bool {
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK, http.StatusNotFound).Code == http.StatusOK
 }
 
-// path returns the path of an object or its subresource.
 func (s fixture) path(name string, subresource ...string) string {
 	return strings.Join(append([]string{s.root, name}, subresource...), "/")
 }
@@ -142,7 +139,6 @@ func (s fixture) listPath(query ...string) string {
 // qualified returns the resource name used in messages, such as daemonsets.apps.
 func (s fixture) qualified() string { return s.resource + "." + s.group }
 
-// parameter returns name=value with the value escaped.
 func parameter(name, value string) string { return name + "=" + url.QueryEscape(value) }
 
 // operation is one API call on a kind. Operations that write an object set the label written=yes.
@@ -150,18 +146,16 @@ type operation struct {
 	method      string
 	contentType string
 	subresource string
-	// options is the kind that the query parameters decode to.
+	// options is the kind that the query parameters decode to, such as CreateOptions.
 	options string
 	// collection is set if the request goes to the collection, with a selector for one object.
 	collection bool
 	// creates is set if the object must not exist beforehand.
 	creates bool
-	// query holds the query parameters that the operation requires.
-	query string
-	body  func(s fixture, before ts.Response) any
+	query   string
+	body    func(s fixture, before ts.Response) any
 }
 
-// code returns the status code of a successful response.
 func (o operation) code() int {
 	if o.creates {
 		return http.StatusCreated
@@ -194,7 +188,6 @@ func (o operation) prepare(t *testing.T, s fixture) (ts.Request, string, ts.Resp
 	return c, name, before
 }
 
-// reads returns the operations that read an object or a list.
 func (s fixture) reads() map[string]operation {
 	out := map[string]operation{
 		"get":  {method: http.MethodGet, options: "GetOptions"},
@@ -206,7 +199,6 @@ func (s fixture) reads() map[string]operation {
 	return out
 }
 
-// writes returns the operations that create or modify an object.
 func (s fixture) writes() map[string]operation {
 	out := map[string]operation{
 		"create": {method: http.MethodPost, options: "CreateOptions", creates: true, body: labelWritten},
@@ -224,7 +216,6 @@ func (s fixture) writes() map[string]operation {
 	return out
 }
 
-// deletes returns the delete operations.
 func (s fixture) deletes() map[string]operation {
 	return map[string]operation{
 		"delete":            {method: http.MethodDelete, options: "DeleteOptions"},
@@ -232,7 +223,6 @@ func (s fixture) deletes() map[string]operation {
 	}
 }
 
-// patches returns an operation for each patch type.
 func patches() map[string]operation {
 	merge := func(fixture, ts.Response) any { return `{"metadata":{"labels":{"written":"yes"}}}` }
 	return map[string]operation{
@@ -250,7 +240,7 @@ func patches() map[string]operation {
 	}
 }
 
-// labelWritten returns a copy of the object in the response before, with the label written=yes added.
+// labelWritten returns a copy of the response's object with the label written=yes added.
 func labelWritten(_ fixture, before ts.Response) any {
 	var object map[string]any
 	data, err := json.Marshal(before.Object)
@@ -264,7 +254,6 @@ func labelWritten(_ fixture, before ts.Response) any {
 	return object
 }
 
-// forEachOperation runs test for each of the operations, concurrently.
 func forEachOperation(t *testing.T, operations map[string]operation, test func(t *testing.T, o operation)) {
 	t.Helper()
 	for name, o := range operations {
@@ -283,13 +272,11 @@ func allOperations(operations ...map[string]operation) map[string]operation {
 	return out
 }
 
-// upstreamModule returns the directory of the k8s.io/kubernetes module.
 var upstreamModule = sync.OnceValues(func() (string, error) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
 	return strings.TrimSpace(string(out)), err
 })
 
-// upstreamFile returns the path of a file in the k8s.io/kubernetes module.
 func upstreamFile(t *testing.T, elements ...string) string {
 	t.Helper()
 	dir, err := upstreamModule()
@@ -299,7 +286,6 @@ func upstreamFile(t *testing.T, elements ...string) string {
 	return filepath.Join(append([]string{dir}, elements...)...)
 }
 
-// without returns values that are not in drop.
 func without(values []string, drop ...string) []string {
 	return slices.DeleteFunc(slices.Clone(values), func(v string) bool { return slices.Contains(drop, v) })
 }

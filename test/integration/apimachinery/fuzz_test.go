@@ -45,7 +45,6 @@ func FuzzPatch(f *testing.F) {
 	})
 }
 
-// FuzzShardSelector checks that an arbitrary shard selector returns either objects or an error.
 func FuzzShardSelector(f *testing.F) {
 	for _, selector := range []string{
 		"", "shardRange(object.metadata.uid, '0x0', '0x8000000000000000')", "shardRange(object.metadata.uid, '', '')", "x", "1 == 1", "((((((((((",

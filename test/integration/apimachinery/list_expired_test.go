@@ -27,7 +27,8 @@ const (
 )
 
 // compactedServer returns a server's client config and a resourceVersion that the server will compact. The API cannot trigger
-// compaction, so this restarts Pinnace with a short compaction interval. An external server must already have compacted.
+// compaction, so the function restarts Pinnace with a short compaction interval. If the tests run against an external server,
+// that server must already have compacted its history.
 func compactedServer(t *testing.T) (*rest.Config, int64) {
 	t.Helper()
 	if ts.External() {

@@ -96,7 +96,6 @@ func TestListPagination(t *testing.T) {
 	})
 }
 
-// TestListPaginationToken covers the list metadata that describes the remaining pages.
 func TestListPaginationToken(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -210,7 +209,6 @@ func TestListLimit(t *testing.T) {
 	})
 }
 
-// TestListContinueErrors covers invalid continue tokens and options that conflict with a token.
 func TestListContinueErrors(t *testing.T) {
 	t.Parallel()
 	const invalid = "invalid continue token: continue key is not valid: "
@@ -256,8 +254,7 @@ func TestListContinueErrors(t *testing.T) {
 	})
 }
 
-// TestListContinueWithoutConsistency checks that a continue token with resourceVersion -1, returned after expiry, resumes from
-// its start key using the latest data.
+// The continue token in a 410 response has resourceVersion -1. Such a token must resume at its start key, using the latest data.
 func TestListContinueWithoutConsistency(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -274,7 +271,6 @@ func TestListContinueWithoutConsistency(t *testing.T) {
 	}
 }
 
-// TestListPaginationInOtherFormats checks that pages are the same in every representation.
 func TestListPaginationInOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)

@@ -16,10 +16,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// tooLarge is a resourceVersion far in the future.
 const tooLarge = "99999999999"
 
-// TestListResourceVersion checks which state each combination of resourceVersion and resourceVersionMatch returns.
 func TestListResourceVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -14,7 +14,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// createLabelled creates an object with further labels.
 func (s fixture) createLabelled(t *testing.T, name string, labels map[string]string) ts.Response {
 	t.Helper()
 	object := s.object(name)
@@ -177,7 +176,6 @@ func TestListFieldSelector(t *testing.T) {
 	})
 }
 
-// TestListSelectorErrors covers invalid selectors on every endpoint that takes one.
 func TestListSelectorErrors(t *testing.T) {
 	t.Parallel()
 	const (
@@ -244,7 +242,6 @@ func TestListSelectorErrors(t *testing.T) {
 	})
 }
 
-// TestListEmpty checks that an empty list has an empty items array, not null.
 func TestListEmpty(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -28,11 +28,10 @@ func shardRange(field, start, end string) string {
 	return "shardRange(" + field + ", '" + start + "', '" + end + "')"
 }
 
-// hashOf returns the shard hash of a value.
 func hashOf(value string) string { return "0x" + sharding.HashField(value) }
 
-// after returns hash plus one. The range from hash to this exclusive end contains only hash.
-func after(t *testing.T, hash string) string {
+// nextHash returns the hash plus one. As the exclusive end of a range, it selects exactly one hash.
+func nextHash(t *testing.T, hash string) string {
 	t.Helper()
 	var n uint64
 	if _, err := fmt.Sscanf(hash, "0x%016x", &n); err != nil {
@@ -76,15 +75,15 @@ func TestListShards(t *testing.T) {
 			"both halves":            {selector: shardRange(byUID, lowest, middle) + " || " + shardRange(byUID, middle, beyond), want: names},
 			"two of three":           {selector: shardRange(byUID, lowest, third) + " || " + shardRange(byUID, twoThirds, beyond), want: append(in(lowest, third), in(twoThirds, beyond)...)},
 			"overlapping ones":       {selector: shardRange(byUID, lowest, twoThirds) + " || " + shardRange(byUID, third, middle), want: in(lowest, twoThirds)},
-			"the start is inclusive": {selector: shardRange(byUID, one, after(t, one)), want: names[4:5]},
+			"the start is inclusive": {selector: shardRange(byUID, one, nextHash(t, one)), want: names[4:5]},
 			"the end is exclusive":   {selector: shardRange(byUID, lowest, one), want: in(lowest, one)},
 			"no spaces": {selector: "shardRange(object.metadata.uid,'" + lowest + "','" + middle + "')||shardRange(object.metadata.uid,'" + middle + "','" + beyond + "')",
 				echo: shardRange(byUID, lowest, middle) + " || " + shardRange(byUID, middle, beyond), want: names},
 			"extra spaces, double quotes and parentheses": {selector: "  ( shardRange ( object . metadata . uid , \"" + lowest + "\",\n\"" + middle + "\" ) ) ",
 				echo: shardRange(byUID, lowest, middle), want: in(lowest, middle)},
-			"the namespace is in the range":    {selector: shardRange(byNamespace, hashOf(s.namespace), after(t, hashOf(s.namespace))), want: names},
-			"the namespace is below the range": {selector: shardRange(byNamespace, after(t, hashOf(s.namespace)), beyond), want: []string{}},
-			"no namespace":                     {selector: shardRange(byNamespace, nowhere, after(t, nowhere)), want: map[bool][]string{true: names, false: {}}[s.namespace == ""]},
+			"the namespace is in the range":    {selector: shardRange(byNamespace, hashOf(s.namespace), nextHash(t, hashOf(s.namespace))), want: names},
+			"the namespace is below the range": {selector: shardRange(byNamespace, nextHash(t, hashOf(s.namespace)), beyond), want: []string{}},
+			"no namespace":                     {selector: shardRange(byNamespace, nowhere, nextHash(t, nowhere)), want: map[bool][]string{true: names, false: {}}[s.namespace == ""]},
 		}
 		for sentence, tc := range cases {
 			t.Run(sentence, func(t *testing.T) {
@@ -127,7 +126,7 @@ func TestListShards(t *testing.T) {
 	})
 }
 
-// sortedLike returns the elements of all that are in some, in the order of all.
+// sortedLike returns the elements that are in both slices, in the order of the first slice.
 func sortedLike(all, some []string) []string {
 	out := []string{}
 	for _, name := range all {
@@ -156,7 +155,6 @@ func (s fixture) pagesOf(t *testing.T, query string) []string {
 	}
 }
 
-// TestListShardsInOtherFormats checks which response formats report the shard.
 func TestListShardsInOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -229,7 +227,6 @@ func TestListShardErrors(t *testing.T) {
 	})
 }
 
-// TestShardSelectorOnUnknownPath checks that the selector is ignored on a path that is not served.
 func TestShardSelectorOnUnknownPath(t *testing.T) {
 	t.Parallel()
 	for what, test := range map[string]struct {
@@ -250,7 +247,6 @@ func TestShardSelectorOnUnknownPath(t *testing.T) {
 	}
 }
 
-// TestWatchShards checks that a sharded watch receives only the events of its shard.
 func TestWatchShards(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -17,10 +17,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// managedEntry is the part of a managedFields entry that tests compare.
 type managedEntry struct{ Manager, Operation, Subresource, Fields string }
 
-// managedEntries returns the entries of metadata.managedFields, in order.
 func managedEntries(t *testing.T, a ts.Response) []managedEntry {
 	t.Helper()
 	var out []managedEntry
@@ -40,7 +38,6 @@ func entryOwners(t *testing.T, a ts.Response) []string {
 	return out
 }
 
-// applyAs sends a server-side apply request as the given field manager.
 func (s fixture) applyAs(t *testing.T, manager, name string, fields map[string]any, queries ...string) ts.Response {
 	t.Helper()
 	body := map[string]any{"apiVersion": s.apiVersion, "kind": s.kind, "metadata": map[string]any{"name": name}}
@@ -241,23 +238,23 @@ func TestManagedFieldsMalformed(t *testing.T) {
 		}
 		cases := map[string]struct {
 			change func(map[string]any)
-			// taken lists the expected owners if the server accepts the entries.
-			taken []string
+			// wantOwners lists the expected owners if the server accepts the entries.
+			wantOwners []string
 		}{
-			"nothing wrong":            {change: func(map[string]any) {}, taken: []string{"w Update"}},
+			"nothing wrong":            {change: func(map[string]any) {}, wantOwners: []string{"w Update"}},
 			"an unknown operation":     {change: set("operation", "Frob")},
 			"no operation":             {change: set("operation", "")},
 			"an unknown fieldsType":    {change: set("fieldsType", "FieldsV2")},
 			"no fieldsType":            {change: set("fieldsType", "")},
 			"a field that is a string": {change: set("fieldsV1", map[string]any{"f:spec": "zz"})},
 			"fields that are a string": {change: set("fieldsV1", "zz")},
-			"an unknown key prefix":    {change: set("fieldsV1", map[string]any{"x:spec": map[string]any{}}), taken: []string{}},
+			"an unknown key prefix":    {change: set("fieldsV1", map[string]any{"x:spec": map[string]any{}}), wantOwners: []string{}},
 			"a key without a colon":    {change: set("fieldsV1", map[string]any{"spec": map[string]any{}})},
 			"a key that is not JSON":   {change: set("fieldsV1", map[string]any{"k:x": map[string]any{}})},
 			"a non-numeric index":      {change: set("fieldsV1", map[string]any{"i:x": map[string]any{}})},
-			"no fields":                {change: func(e map[string]any) { delete(e, "fieldsV1") }, taken: []string{}},
+			"no fields":                {change: func(e map[string]any) { delete(e, "fieldsV1") }, wantOwners: []string{}},
 			"no version":               {change: func(e map[string]any) { delete(e, "apiVersion") }},
-			"an unknown version":       {change: set("apiVersion", s.group+"/v9"), taken: []string{}},
+			"an unknown version":       {change: set("apiVersion", s.group+"/v9"), wantOwners: []string{}},
 		}
 		for sentence, tc := range cases {
 			t.Run(sentence, func(t *testing.T) {
@@ -269,8 +266,8 @@ func TestManagedFieldsMalformed(t *testing.T) {
 				a := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.JSONPatch, Path: ts.WithQuery(s.path(name), "fieldManager=m"),
 					Body: `[{"op":"replace","path":"/metadata/managedFields","value":[` + string(data) + `]}]`}, http.StatusOK)
 				want := entryOwners(t, created)
-				if tc.taken != nil {
-					want = tc.taken
+				if tc.wantOwners != nil {
+					want = tc.wantOwners
 				}
 				if diff := cmp.Diff(want, append([]string{}, entryOwners(t, a)...)); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
@@ -316,7 +313,6 @@ func TestManagedFieldsCap(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsTime checks that an entry's time changes only when its fields do.
 func TestManagedFieldsTime(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -168,7 +168,6 @@ func TestNamespaceDeletionRejected(t *testing.T) {
 	ts.WantNamespace(t, remove("", holds), http.StatusOK, name, ts.Terminating())
 }
 
-// A delete adds its finalizer to the existing ones.
 func TestNamespaceDeletionKeepsFinalizers(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")

@@ -15,7 +15,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// coreEntry returns an expected managedFields entry for a core/v1 object.
 func coreEntry(t *testing.T, manager, operation, subresource, fields string) any {
 	t.Helper()
 	out := ts.ManagedFieldsEntry(t, manager, operation, subresource, fields)
@@ -302,7 +301,6 @@ namespaces/status: {name: namespaces/status, singularName: "", namespaced: false
 	}
 }
 
-// TestNamespaceListAndWatch checks name, phase and label selectors.
 func TestNamespaceListAndWatch(t *testing.T) {
 	t.Parallel()
 	mark := ts.UniqueName("mark")

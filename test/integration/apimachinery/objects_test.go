@@ -95,7 +95,6 @@ func TestCreateSystemFields(t *testing.T) {
 	})
 }
 
-// TestReplace covers the preconditions of an update.
 func TestReplace(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -175,7 +174,7 @@ func TestPatchedVersion(t *testing.T) {
 	})
 }
 
-// written returns a modifiable copy of an object.
+// written returns a copy of the response's object that the caller may modify.
 func written(t *testing.T, a ts.Response) map[string]any {
 	t.Helper()
 	object, ok := labelWritten(fixture{}, a).(map[string]any)
@@ -306,7 +305,6 @@ func TestSizeLimits(t *testing.T) {
 	})
 }
 
-// sendChunked posts a YAML body without Content-Length and returns the status code.
 func sendChunked(t *testing.T, path, body string) int {
 	t.Helper()
 	client, err := rest.HTTPClientFor(ts.Config())
@@ -351,7 +349,6 @@ func TestInvalidText(t *testing.T) {
 	})
 }
 
-// TestLabelsAndAnnotations covers the metadata validation that all kinds share.
 func TestLabelsAndAnnotations(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -388,15 +385,14 @@ func TestLabelsAndAnnotations(t *testing.T) {
 	})
 }
 
-// TestConcurrentWrites sends concurrent updates with the same resourceVersion, and checks that only one succeeds.
 func TestConcurrentWrites(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		before := s.new(t)
 		name := before.Text("metadata.name")
 		const writers = 8
-		// together sends one request per writer concurrently and counts the status codes.
-		together := func(request func(i int) ts.Request) map[int]int {
+		// sendConcurrently sends one request per writer and counts the status codes.
+		sendConcurrently := func(request func(i int) ts.Request) map[int]int {
 			var calls []ts.Request
 			for i := range writers {
 				calls = append(calls, request(i))
@@ -407,7 +403,7 @@ func TestConcurrentWrites(t *testing.T) {
 			}
 			return count
 		}
-		replaced := together(func(i int) ts.Request {
+		replaced := sendConcurrently(func(i int) ts.Request {
 			object := written(t, before)
 			object["metadata"].(map[string]any)["labels"].(map[string]any)["writer"] = fmt.Sprint(i)
 			return ts.Request{Method: http.MethodPut, Path: s.path(name), Body: object}
@@ -416,7 +412,7 @@ func TestConcurrentWrites(t *testing.T) {
 			t.Errorf("replacements (-want +got):\n%s", diff)
 		}
 		// The server retries patches that have no resourceVersion, so none is lost.
-		patched := together(func(i int) ts.Request {
+		patched := sendConcurrently(func(i int) ts.Request {
 			return ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: fmt.Sprintf(`{"metadata":{"labels":{"p%d":"yes"}}}`, i)}
 		})
 		if diff := cmp.Diff(map[int]int{200: writers}, patched); diff != "" {

@@ -55,7 +55,7 @@ func upstreamDocument(t *testing.T, elements ...string) document {
 	return parseDocument(t, raw)
 }
 
-// references returns the schemas that part of a document refers to directly.
+// references collects the names of the schemas that a document fragment refers to directly.
 func references(part any, found map[string]bool) {
 	switch part := part.(type) {
 	case map[string]any:
@@ -72,7 +72,7 @@ func references(part any, found map[string]bool) {
 	}
 }
 
-// closure returns the schemas that parts of a document refer to, directly or indirectly.
+// closure returns the schemas that the given document fragments refer to, directly or indirectly.
 func (d document) closure(t *testing.T, parts any) map[string]map[string]any {
 	t.Helper()
 	out := map[string]map[string]any{}
@@ -95,7 +95,6 @@ func (d document) closure(t *testing.T, parts any) map[string]map[string]any {
 	return out
 }
 
-// servedPaths returns a document's paths for the served kinds.
 func (d document) servedPaths() map[string]any {
 	out := map[string]any{}
 	for path, item := range d.Paths {
@@ -174,7 +173,6 @@ func TestOpenAPIIndex(t *testing.T) {
 	}
 }
 
-// TestOpenAPICaching covers the one-year cache lifetime of hashed URLs, conditional requests and stale hashes.
 func TestOpenAPICaching(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"apis/apps/v1", "apis/certificates.k8s.io/v1", "api/v1", "version"} {
@@ -258,19 +256,18 @@ func TestOpenAPIV3(t *testing.T) {
 			served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: urls[root]}, http.StatusOK).Raw)
 			compareDocuments(t, served, upstreamDocument(t, "v3", file))
 			if !strings.HasPrefix(served.OpenAPI, "3.0") {
-				t.Errorf("the document has version %s", served.OpenAPI)
+				t.Errorf("OpenAPI version = %s, want 3.0.x", served.OpenAPI)
 			}
 		})
 	}
 }
 
-// TestOpenAPIV2 runs the same comparison as TestOpenAPIV3 on the single OpenAPI v2 document.
 func TestOpenAPIV2(t *testing.T) {
 	t.Parallel()
 	served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK).Raw)
 	compareDocuments(t, served, upstreamDocument(t, "swagger.json"))
 	if served.Swagger != "2.0" {
-		t.Errorf("the document has version %s", served.Swagger)
+		t.Errorf("Swagger version = %s, want 2.0", served.Swagger)
 	}
 }
 
@@ -398,8 +395,8 @@ func isKindOf(groups []string, kind any) bool {
 	return ok && k["version"] == versionOf(group) && (group == "" || slices.Contains(groups, group))
 }
 
-// withoutForeignKinds removes the kinds of groups that Pinnace does not serve. Options and watch events are registered in every
-// group.
+// withoutForeignKinds removes the kinds of groups that Pinnace does not serve from a schema. This is needed for option types and
+// watch events, which are registered in every group.
 func withoutForeignKinds(schema map[string]any) map[string]any {
 	kinds := kindsOf(schema)
 	if len(kinds) == 0 {
@@ -469,7 +466,6 @@ func TestOpenAPIEnums(t *testing.T) {
 	}
 }
 
-// enums returns the enums in the schemas of the served kinds.
 func (d document) enums(t *testing.T) map[string]string {
 	t.Helper()
 	out := map[string]string{}

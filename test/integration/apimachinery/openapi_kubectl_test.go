@@ -49,7 +49,6 @@ func kubectlFor(t *testing.T) func(arguments ...string) (string, error) {
 	}
 }
 
-// kubeconfigOf converts a client config to a kubeconfig.
 func kubeconfigOf(c *rest.Config) clientcmdapi.Config {
 	config := clientcmdapi.NewConfig()
 	config.Clusters["test"] = &clientcmdapi.Cluster{
@@ -63,7 +62,6 @@ func kubeconfigOf(c *rest.Config) clientcmdapi.Config {
 	return *config
 }
 
-// TestOpenAPIExplain checks that kubectl explain finds each kind by all of its names, and its fields.
 func TestOpenAPIExplain(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -109,7 +107,6 @@ func TestOpenAPIExplain(t *testing.T) {
 	}
 }
 
-// TestOpenAPIExplainOtherFormats covers recursive output and output based on OpenAPI v2.
 func TestOpenAPIExplainOtherFormats(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -125,7 +122,6 @@ func TestOpenAPIExplainOtherFormats(t *testing.T) {
 	}
 }
 
-// TestOpenAPIResources covers kubectl api-resources.
 func TestOpenAPIResources(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)

@@ -16,7 +16,6 @@ import (
 
 // outcome is the state of an object after a delete request.
 type outcome struct {
-	// Code is the status code of the response.
 	Code int
 	// Gone is set if the object no longer exists. Otherwise the remaining fields describe it.
 	Gone bool
@@ -33,7 +32,6 @@ var (
 	outcomeWaiting  = outcome{Code: 200, Terminating: true, Finalizers: []any{"foregroundDeletion"}, GenerationDelta: 1}
 )
 
-// outcomeOf reads the state of an object after a delete request.
 func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Response) outcome {
 	t.Helper()
 	out := outcome{Code: deletion.Code}
@@ -55,7 +53,6 @@ func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Respons
 	return out
 }
 
-// hasGeneration reports whether the kind has a generation.
 func (s fixture) hasGeneration() bool { return s.kind == "DaemonSet" }
 
 // TestParamDelete covers gracePeriodSeconds, propagationPolicy and orphanDependents in the query and the body, for objects and
@@ -148,7 +145,6 @@ func checkDeleteResponse(t *testing.T, s fixture, o operation, a, before ts.Resp
 	}
 }
 
-// TestParamDeleteInvalid checks that invalid DeleteOptions are rejected and delete nothing.
 func TestParamDeleteInvalid(t *testing.T) {
 	t.Parallel()
 	const (
@@ -330,7 +326,6 @@ func TestParamPreconditionsInQuery(t *testing.T) {
 	})
 }
 
-// createWithFinalizer creates an object that has a finalizer.
 func (s fixture) createWithFinalizer(t *testing.T) ts.Response {
 	t.Helper()
 	object := s.object(ts.UniqueName("o"))
@@ -402,7 +397,6 @@ func TestParamDeletePolicyChanges(t *testing.T) {
 	})
 }
 
-// TestParamDeleteAndChange checks which updates a terminating object accepts.
 func TestParamDeleteAndChange(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -444,7 +438,6 @@ func TestParamDeleteAndChange(t *testing.T) {
 	})
 }
 
-// TestParamDeleteCollection checks that DeleteCollection respects selectors and pagination.
 func TestParamDeleteCollection(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

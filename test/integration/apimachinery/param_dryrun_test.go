@@ -59,7 +59,6 @@ func checkEffect(t *testing.T, s fixture, o operation, a ts.Response) {
 	}
 }
 
-// TestParamDryRunInvalid checks that every write rejects dryRun values other than All and changes nothing.
 func TestParamDryRunInvalid(t *testing.T) {
 	t.Parallel()
 	values := map[string]string{
@@ -110,7 +109,6 @@ func TestParamDryRunRead(t *testing.T) {
 	})
 }
 
-// TestParamDryRunChecks checks that a dry run fails in the same cases as a real write.
 func TestParamDryRunChecks(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -16,7 +16,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestParamFieldManager checks that every write records its manager, operation and subresource.
 func TestParamFieldManager(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -86,7 +85,6 @@ func TestParamFieldManagerInvalid(t *testing.T) {
 	})
 }
 
-// TestParamFieldManagerMissing checks that only server-side apply requires a field manager.
 func TestParamFieldManagerMissing(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

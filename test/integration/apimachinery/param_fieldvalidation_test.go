@@ -20,7 +20,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// nonStrictBody is a body with unknown and duplicate fields at every level, and its strict decoding errors in order.
+// nonStrictBody is a request body that has unknown and duplicate fields at every level, together with the expected errors.
 type nonStrictBody struct {
 	contentType, body string
 	problems          []string
@@ -30,7 +30,6 @@ type nonStrictBody struct {
 	number float64
 }
 
-// nonStrictBodies returns bodies with unknown and duplicate fields.
 func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrictBody {
 	t.Helper()
 	spec, err := json.Marshal(s.spec)
@@ -77,7 +76,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	return map[string]nonStrictBody{"JSON": inJSON, "YAML": inYAML}
 }
 
-// restoreBraces returns the closing braces of the nested objects, which Trim removes along with the outermost brace.
+// restoreBraces returns the closing braces of the nested objects. The caller's Trim removes them along with the outermost brace.
 func restoreBraces(object []byte) string {
 	trimmed := strings.TrimRight(string(object), "}")
 	return strings.Repeat("}", len(object)-len(trimmed)-1)
@@ -104,7 +103,6 @@ func TestParamFieldValidation(t *testing.T) {
 	})
 }
 
-// checkFieldValidation sends one non-strict body in every mode.
 func checkFieldValidation(t *testing.T, s fixture, o operation, c ts.Request, format string, doc nonStrictBody) {
 	t.Helper()
 	path := c.Path
@@ -137,7 +135,6 @@ func checkFieldValidation(t *testing.T, s fixture, o operation, c ts.Request, fo
 	}
 }
 
-// TestParamFieldValidationClean checks that every mode accepts a valid body.
 func TestParamFieldValidationClean(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -171,10 +168,9 @@ func TestParamFieldValidationInvalid(t *testing.T) {
 	})
 }
 
-// nonStrictPatches returns patches with unknown and duplicate fields.
 func (s fixture) nonStrictPatches(name string) map[string]nonStrictBody {
 	merge := fmt.Sprintf(`{"metadata":{"labels":{"a":"1","a":"2"},"Name":"x"},"spec":{%q:700,%q:701,"replicas":3},"extra":1}`, s.number, s.number)
-	// Duplicates are found in the patch, unknown fields in the patched object, in alphabetical order.
+	// Duplicate fields are detected in the patch. Unknown fields are detected in the patched object, and reported alphabetically.
 	problems := []string{
 		`duplicate field "metadata.labels.a"`,
 		`duplicate field "spec.` + s.number + `"`,
@@ -208,7 +204,6 @@ func (s fixture) nonStrictPatches(name string) map[string]nonStrictBody {
 	}
 }
 
-// TestParamFieldValidationPatch covers the modes for the four patch types, on the object and its subresources.
 func TestParamFieldValidationPatch(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -339,8 +334,7 @@ func TestParamFieldValidationDaemonSet(t *testing.T) {
 	}
 }
 
-// TestParamFieldValidationManyWarnings covers the limits on warnings: the decoder reports 100 errors, and the headers hold 4096
-// characters.
+// Warnings have two limits: the decoder reports at most 100 errors, and the Warning headers hold at most 4096 characters.
 func TestParamFieldValidationManyWarnings(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)

@@ -65,7 +65,6 @@ func TestParamPretty(t *testing.T) {
 	}
 }
 
-// TestParamPrettyEverywhere checks that every operation supports the pretty parameter.
 func TestParamPrettyEverywhere(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -84,7 +83,6 @@ func TestParamPrettyEverywhere(t *testing.T) {
 	})
 }
 
-// TestParamPrettyOtherFormats checks that pretty affects only JSON.
 func TestParamPrettyOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)

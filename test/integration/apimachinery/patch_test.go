@@ -35,7 +35,7 @@ func withoutValue(t *testing.T, r ts.StatusSummary) ts.StatusSummary {
 	return r
 }
 
-// patchCase is a patch and its expected result. Success is status 200.
+// patchCase is a patch and its expected result. A patch that must succeed expects status 200.
 type patchCase struct {
 	body string
 	want ts.StatusSummary
@@ -84,7 +84,6 @@ func (s fixture) commonPatchErrors(name string) (undeterminable, renamed, immuta
 		otherNamespace
 }
 
-// TestJSONPatch covers invalid JSON patches (RFC 6902).
 func TestJSONPatch(t *testing.T) {
 	t.Parallel()
 	const (
@@ -150,7 +149,6 @@ func TestJSONPatch(t *testing.T) {
 	})
 }
 
-// TestMergePatch covers invalid merge patches (RFC 7386).
 func TestMergePatch(t *testing.T) {
 	t.Parallel()
 	const cannot = `json: cannot unmarshal `
@@ -184,7 +182,6 @@ func TestMergePatch(t *testing.T) {
 	})
 }
 
-// TestStrategicMergePatch covers invalid strategic merge patches.
 func TestStrategicMergePatch(t *testing.T) {
 	t.Parallel()
 	const cannot = `json: cannot unmarshal `
@@ -284,7 +281,7 @@ func TestApplyErrors(t *testing.T) {
 	})
 }
 
-// checkApplyToMissingObject applies to a missing object. The main endpoint creates it; subresources do not.
+// checkApplyToMissingObject sends apply requests for an object that does not exist. Only the main endpoint may create the object.
 func (s fixture) checkApplyToMissingObject(t *testing.T) {
 	t.Helper()
 	name := ts.UniqueName("o")

@@ -33,8 +33,8 @@ func withRequests(t *testing.T, s fixture, name, resource, quantity string) map[
 
 const requestsPath = "spec.template.spec.containers.0.resources.requests"
 
-// TestQuantity checks that quantities are returned in canonical form: the largest suffix of the same family that leaves no
-// fraction, at most three decimals, and at most 2^63-1.
+// Quantities must be returned in canonical form. That form uses the largest suffix of the same family (binary or decimal) that
+// avoids a fraction. Values have at most three decimal places and are capped at 2^63-1.
 func TestQuantity(t *testing.T) {
 	t.Parallel()
 	cases := []struct{ resource, sent, want string }{
@@ -123,7 +123,6 @@ func TestQuantity(t *testing.T) {
 	}
 }
 
-// TestQuantityFractionOfByte checks that a fractional byte count is stored, with a warning.
 func TestQuantityFractionOfByte(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -142,7 +141,6 @@ func TestQuantityFractionOfByte(t *testing.T) {
 	}
 }
 
-// TestQuantityErrors covers invalid quantities in each notation.
 func TestQuantityErrors(t *testing.T) {
 	t.Parallel()
 	const suffix = `unable to parse quantity's suffix`

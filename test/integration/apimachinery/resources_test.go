@@ -30,20 +30,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// example is the test data for one resource.
 type example struct {
 	// stub is a valid object without a name.
 	stub map[string]any
-	// changes is merged into stub to change every top-level field that the resource has, its status included.
+	// changes is a patch for the stub. It modifies every top-level field of the resource, including the status.
 	changes map[string]any
-	// written lists, by endpoint, the reset fields whose values a write can still change. For these fields, kube-apiserver only
-	// prevents the writer from becoming an owner.
-	written map[string][]string
+	// writableResetFields lists, for each endpoint, the reset fields that a write can change anyway. For these fields,
+	// kube-apiserver only prevents the writer from becoming an owner.
+	writableResetFields map[string][]string
 	// key is the etcd key of the object in the namespace "default", without the object's name.
 	key string
 	// storedAs is the storage version, or "" if it is the served version.
 	storedAs string
-	// namespaced is set if the object repeats its namespace, here "default", in another field.
+	// The namespaced field is true if the object repeats its namespace, here "default", in another field.
 	namespaced bool
 }
 
@@ -118,8 +117,8 @@ func examples() map[string]example {
 					"certificate": gen.RobotCertificate(),
 				},
 			},
-			written: map[string][]string{"status": {"status.conditions"}},
-			key:     "/registry/certificatesigningrequests/x",
+			writableResetFields: map[string][]string{"status": {"status.conditions"}},
+			key:                 "/registry/certificatesigningrequests/x",
 		},
 		"clustertrustbundles.certificates.k8s.io": {
 			stub: map[string]any{"spec": map[string]any{"trustBundle": string(gen.RobotAuthority())}},
@@ -210,7 +209,6 @@ func namedGroups() (served, upstream []string) {
 	return served, upstream
 }
 
-// versionOf returns the one version of a built-in group.
 func versionOf(name string) string {
 	for _, group := range registry.Groups() {
 		if group.Name == name {
@@ -228,19 +226,17 @@ func subresourcesOf(r resource.Resource) []resource.Subresource {
 	return r.Subresources
 }
 
-// served is a resource with its group.
-type served struct {
+type servedResource struct {
 	resource.Resource
 	group resource.Group
 }
 
 // name returns the qualified resource name, such as "daemonsets.apps".
-func (s served) name() string {
+func (s servedResource) name() string {
 	return strings.TrimSuffix(s.Plural+"."+s.group.Name, ".")
 }
 
-// path is the URL of the collection in a namespace.
-func (s served) path(namespace string) string {
+func (s servedResource) path(namespace string) string {
 	root := "/apis/" + s.group.Name
 	if s.group.Name == "" {
 		root = "/api"
@@ -252,15 +248,14 @@ func (s served) path(namespace string) string {
 	return path + "/" + s.Plural
 }
 
-// object returns body with this resource's type and the given name.
-func (s served) object(name string, body map[string]any) map[string]any {
+func (s servedResource) object(name string, body map[string]any) map[string]any {
 	return overlaid(body, map[string]any{
 		"apiVersion": s.group.GroupVersion().String(), "kind": s.Kind, "metadata": map[string]any{"name": name},
 	})
 }
 
-// everyResource runs body for each resource of the resource table, with its example.
-func everyResource(t *testing.T, body func(*testing.T, served, example)) {
+// everyResource runs a test function for each served resource, and passes it the resource's example.
+func everyResource(t *testing.T, body func(*testing.T, servedResource, example)) {
 	t.Helper()
 	rows := examples()
 	for _, group := range registry.Groups() {
@@ -268,7 +263,7 @@ func everyResource(t *testing.T, body func(*testing.T, served, example)) {
 			if !r.Stored() {
 				continue // this resource stores no objects
 			}
-			s := served{Resource: r, group: group.Group}
+			s := servedResource{Resource: r, group: group.Group}
 			row, ok := rows[s.name()]
 			if !ok {
 				t.Errorf("%s is served, but has no row in examples", s.name())
@@ -283,13 +278,13 @@ func everyResource(t *testing.T, body func(*testing.T, served, example)) {
 	}
 }
 
-// overlaid returns a copy of base with over merged into it, as a JSON merge patch would.
-func overlaid(base, over map[string]any) map[string]any {
+// overlaid returns a copy of the base object with the patch applied as a JSON merge patch.
+func overlaid(base, patch map[string]any) map[string]any {
 	out := map[string]any{}
 	for key, value := range base {
 		out[key] = value
 	}
-	for key, value := range over {
+	for key, value := range patch {
 		inner, ok := value.(map[string]any)
 		if old, was := out[key].(map[string]any); ok && was {
 			out[key] = overlaid(old, inner)
@@ -306,7 +301,7 @@ func TestResourceStorage(t *testing.T) {
 	etcd := ts.StartEtcd(t)
 	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--etcd-servers=" + etcd.Endpoints()[0], "--controllers="}})
 	var keys []string
-	everyResource(t, func(t *testing.T, s served, row example) {
+	everyResource(t, func(t *testing.T, s servedResource, row example) {
 		ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPost, Path: s.path("default"), Body: s.object(path.Base(row.key), row.stub)})
 		checkStored(t, etcd, config, s, row)
 		keys = append(keys, row.key)
@@ -339,7 +334,7 @@ func TestResourceStorage(t *testing.T) {
 
 // checkStored checks that an example is readable and is stored under its key in kube-apiserver's protobuf envelope, or as JSON if
 // it has no protobuf form.
-func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s served, row example) {
+func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s servedResource, row example) {
 	t.Helper()
 	key := row.key
 	stored, err := etcd.Get(t.Context(), key)
@@ -357,8 +352,7 @@ func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s ser
 	}
 }
 
-// storedType returns the apiVersion and kind of a stored value.
-func storedType(t *testing.T, s served, value []byte) runtime.TypeMeta {
+func storedType(t *testing.T, s servedResource, value []byte) runtime.TypeMeta {
 	t.Helper()
 	if !s.Protobuf() {
 		var named runtime.TypeMeta
@@ -380,7 +374,7 @@ func storedType(t *testing.T, s served, value []byte) runtime.TypeMeta {
 
 func TestResourceDiscovery(t *testing.T) {
 	t.Parallel()
-	everyResource(t, func(t *testing.T, s served, _ example) {
+	everyResource(t, func(t *testing.T, s servedResource, _ example) {
 		root := strings.TrimSuffix(s.path("x"), "/"+s.Plural)
 		root = strings.TrimSuffix(root, "/namespaces/x")
 		list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: root})
@@ -404,25 +398,25 @@ func TestResourceDiscovery(t *testing.T) {
 func TestResourceResetFields(t *testing.T) {
 	t.Parallel()
 	namespace := ts.NewNamespace(t)
-	everyResource(t, func(t *testing.T, s served, row example) {
+	everyResource(t, func(t *testing.T, s servedResource, row example) {
 		endpoints := append([]resource.Subresource{{Verbs: s.Verbs, ResetFields: s.ResetFields}}, s.Subresources...)
 		for _, endpoint := range endpoints {
 			t.Run(ts.OrDefault(endpoint.Name, "main"), func(t *testing.T) {
-				checkReset(t, resetCase{served: s, example: row, endpoint: endpoint, namespace: namespace})
+				checkReset(t, resetCase{servedResource: s, example: row, endpoint: endpoint, namespace: namespace})
 			})
 		}
 	})
 }
 
 type resetCase struct {
-	served
+	servedResource
 	example
 	endpoint  resource.Subresource
 	namespace string
 }
 
-// checkReset writes every field of an object through one endpoint and checks that the fields which the endpoint resets
-// have kept their values and are not owned by the writer.
+// checkReset writes every field of an object through one endpoint. The endpoint's reset fields must keep their values, and the
+// writer must not own them.
 func checkReset(t *testing.T, c resetCase) {
 	t.Helper()
 	name := ts.UniqueName("reset")
@@ -432,13 +426,13 @@ func checkReset(t *testing.T, c resetCase) {
 	if c.Plural == "certificaterevocations" { // named after the serial number, which can be revoked only once
 		c.stub = overlaid(c.stub, map[string]any{"spec": map[string]any{"serialNumber": fmt.Sprintf("%x", name)}})
 	}
-	before := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: c.path(c.namespace), Body: c.served.object(name, c.stub)})
+	before := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: c.path(c.namespace), Body: c.servedResource.object(name, c.stub)})
 	name = before.Text("metadata.name")
 	object := c.path(c.namespace) + "/" + name
 	write := ts.Request{
 		Method: http.MethodPatch, ContentType: ts.ApplyPatch,
 		Path: strings.TrimSuffix(object+"/"+c.endpoint.Name, "/") + "?fieldManager=writer&force=true",
-		Body: overlaid(c.served.object(name, c.stub), c.changes),
+		Body: overlaid(c.servedResource.object(name, c.stub), c.changes),
 	}
 	if !slices.Contains(c.endpoint.Verbs, "patch") {
 		write.Method, write.ContentType = http.MethodPut, ts.ContentJSON
@@ -459,7 +453,7 @@ func checkReset(t *testing.T, c resetCase) {
 		if path == "metadata" { // the server itself changes other metadata fields
 			compared = "metadata.labels"
 		}
-		if diff := cmp.Diff(before.Field(compared), after.Field(compared)); diff != "" && !slices.Contains(c.written[c.endpoint.Name], path) {
+		if diff := cmp.Diff(before.Field(compared), after.Field(compared)); diff != "" && !slices.Contains(c.writableResetFields[c.endpoint.Name], path) {
 			t.Errorf("%s is reset by the endpoint, but has changed (-before +after):\n%s", path, diff)
 		}
 		var steps []any
@@ -473,7 +467,6 @@ func checkReset(t *testing.T, c resetCase) {
 	}
 }
 
-// ownedBy returns the fields that manager owns.
 func ownedBy(t *testing.T, a ts.Response, manager string) *fieldpath.Set {
 	t.Helper()
 	owned := fieldpath.NewSet()

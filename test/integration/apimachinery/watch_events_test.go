@@ -120,7 +120,6 @@ func TestWatchSelection(t *testing.T) {
 	})
 }
 
-// TestWatchSignerName checks a watch with a spec.signerName field selector.
 func TestWatchSignerName(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -137,7 +136,6 @@ func TestWatchSignerName(t *testing.T) {
 	}
 }
 
-// TestWatchFromEachVersion checks that a watch from any event's resourceVersion receives all later events.
 func TestWatchFromEachVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -170,7 +168,6 @@ func TestWatchSingleObjectPath(t *testing.T) {
 	})
 }
 
-// TestWatchFormats checks the watch stream in each supported response format.
 func TestWatchFormats(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -222,7 +219,6 @@ func TestWatchFormats(t *testing.T) {
 	})
 }
 
-// TestWatchNotAcceptable covers media types that watches do not support.
 func TestWatchNotAcceptable(t *testing.T) {
 	t.Parallel()
 	const (
@@ -281,7 +277,6 @@ func (s fixture) checkTableEvents(t *testing.T, events []ts.WatchEvent, version 
 	}
 }
 
-// checkProtobufWatch reads a stream of length-delimited protobuf events.
 func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 	t.Helper()
 	response := ts.Open(t, c)
@@ -310,7 +305,6 @@ func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 	}
 }
 
-// decodeEnvelope decodes the runtime.Unknown envelope of a protobuf-encoded object.
 func decodeEnvelope(t *testing.T, raw []byte) runtime.Unknown {
 	t.Helper()
 	body, ok := strings.CutPrefix(string(raw), "k8s\x00")
@@ -340,7 +334,7 @@ func TestWatchCompression(t *testing.T) {
 			for _, accept := range []string{"gzip", "deflate, gzip", "gzip, br;q=0.1", "gzip;q=0.5", "gzip;q=0", "identity", "br", ""} {
 				response := ts.Open(t, ts.Request{Method: http.MethodGet, Path: s.listPath(query), Header: http.Header{"Accept-Encoding": {accept}}})
 				_ = response.Body.Close()
-				// An encoding with a q-value does not match, so a client that declines gzip never gets it.
+				// The server ignores an encoding that has a q-value, so a client that declines gzip never gets it.
 				want := ""
 				if compressed && (accept == "gzip" || accept == "deflate, gzip" || accept == "gzip, br;q=0.1") {
 					want = "gzip"
@@ -357,7 +351,7 @@ func TestWatchCompression(t *testing.T) {
 	})
 }
 
-// checkGzipMembers reads a compressed watch member by member, each of which must be complete before the next event.
+// checkGzipMembers reads a compressed watch one gzip member at a time. Each member must be complete before the next event occurs.
 func (s fixture) checkGzipMembers(t *testing.T, names []string) {
 	t.Helper()
 	response := ts.Open(t, ts.Request{Method: http.MethodGet, Path: s.listPath(watchList, "allowWatchBookmarks=true", "timeoutSeconds=60"), Header: http.Header{"Accept-Encoding": {"gzip"}}})

@@ -25,7 +25,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// requestLog records a client's requests.
 type requestLog struct {
 	next http.RoundTripper
 	mu   sync.Mutex
@@ -86,7 +85,7 @@ func TestWatchInformer(t *testing.T) {
 		t.Run(sentence, func(t *testing.T) {
 			t.Parallel()
 			informer, log := tc.start(t)
-			if diff := cmp.Diff(tc.want, cached(informer, tc.want, tc.contains)); diff != "" {
+			if diff := cmp.Diff(tc.want, cachedNames(informer, tc.want, tc.contains)); diff != "" {
 				t.Errorf("objects (-want +got):\n%s", diff)
 			}
 			if got := log.lists(); len(got) != 0 {
@@ -99,14 +98,13 @@ func TestWatchInformer(t *testing.T) {
 	}
 }
 
-// informerCase is an informer and its expected contents.
 type informerCase struct {
 	informer         func(informers.SharedInformerFactory) cache.SharedIndexInformer
 	namespace, field string
 	// subject, if set, is used to create and delete an object after the informer has synced.
 	subject fixture
 	want    []string
-	// contains is set if the informer may also contain other tests' objects.
+	// The contains field is true if the informer may also hold other tests' objects.
 	contains bool
 }
 
@@ -142,7 +140,7 @@ func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInfor
 	created := c.subject.new(t).Text("metadata.name")
 	has := func(count int) func() error {
 		return func() error {
-			if got := cached(informer, []string{created}, true); len(got) != count {
+			if got := cachedNames(informer, []string{created}, true); len(got) != count {
 				return fmt.Errorf("the informer has %v, want %d of %s", got, count, created)
 			}
 			return nil
@@ -153,9 +151,9 @@ func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInfor
 	require.Eventually(t, has(0))
 }
 
-// cached returns the object names in the informer's cache, ordered as in like. Names that are not in like come last, or are
-// omitted if leaveOut is set.
-func cached(informer cache.SharedIndexInformer, like []string, leaveOut bool) []string {
+// cachedNames returns the object names in the informer's cache, in the order of wantOrder. Other names come last, unless
+// omitOthers is true.
+func cachedNames(informer cache.SharedIndexInformer, wantOrder []string, omitOthers bool) []string {
 	var all []string
 	for _, key := range informer.GetStore().ListKeys() {
 		_, name, err := cache.SplitMetaNamespaceKey(key)
@@ -164,9 +162,9 @@ func cached(informer cache.SharedIndexInformer, like []string, leaveOut bool) []
 		}
 		all = append(all, name)
 	}
-	out := sortedLike(like, all)
-	if !leaveOut {
-		out = append(out, without(all, like...)...)
+	out := sortedLike(wantOrder, all)
+	if !omitOthers {
+		out = append(out, without(all, wantOrder...)...)
 	}
 	return out
 }

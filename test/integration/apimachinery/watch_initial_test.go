@@ -111,7 +111,6 @@ func TestWatchInitialEvents(t *testing.T) {
 	})
 }
 
-// checkInitialEvents checks that a watch begins with the objects, in order.
 func (s fixture) checkInitialEvents(t *testing.T, watch *ts.Watcher, names []string) {
 	t.Helper()
 	for _, name := range names {
@@ -174,7 +173,6 @@ func TestWatchWithoutInitialEvents(t *testing.T) {
 	})
 }
 
-// TestWatchOrList checks which values of the watch parameter start a watch, and which return a list.
 func TestWatchOrList(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -195,7 +193,6 @@ func TestWatchOrList(t *testing.T) {
 	}
 }
 
-// TestWatchErrors covers invalid watch options on every watch path.
 func TestWatchErrors(t *testing.T) {
 	t.Parallel()
 	invalid := func(message string) ts.StatusSummary {
@@ -304,8 +301,7 @@ func watchPath(s fixture) string {
 	return "/apis/" + s.apiVersion + "/watch/namespaces/" + s.namespace + "/" + s.resource
 }
 
-// TestWatchFutureResourceVersion checks that a watch waits for a future resourceVersion, unless it requests initial events at
-// that version.
+// A watch must wait for a future resourceVersion, unless it requests initial events at that version.
 func TestWatchFutureResourceVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

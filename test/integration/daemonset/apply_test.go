@@ -197,7 +197,6 @@ func TestDaemonSetApplyRemoves(t *testing.T) {
 		ts.Metadata("{generation: 2, annotations: {deprecated.daemonset.template.generation: '2'}}"))
 }
 
-// TestDaemonSetApplyKeyedLists covers associative lists with duplicate keys.
 func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -236,7 +235,7 @@ func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	})
 }
 
-// TestDaemonSetApplyToManyLabels applies to an object with so many labels that managedFields add 50% to its field count.
+// The object in this test has so many labels that its managedFields increase its total number of fields by 50%.
 func TestDaemonSetApplyToManyLabels(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -20,7 +20,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// allDaemonSets is the collection over all namespaces.
 const allDaemonSets = "/apis/apps/v1/daemonsets"
 
 func TestDaemonSetList(t *testing.T) {
@@ -160,8 +159,8 @@ func TestDaemonSetDeleteCollectionWithBody(t *testing.T) {
 func TestDaemonSetWatch(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
-		// path is a format for the namespace, the label value and the resourceVersion. Indexed verbs such as %[2]s skip unused
-		// arguments.
+		// path is a format string. Its arguments are the namespace, the label value and the resourceVersion. Use indexed verbs
+		// such as %[2]s to skip arguments.
 		path string
 		want []string
 	}{
@@ -228,7 +227,6 @@ func TestDaemonSetWatch(t *testing.T) {
 	}
 }
 
-// TestDaemonSetWatchFromNow checks that a watch without a resourceVersion starts with the existing objects.
 func TestDaemonSetWatchFromNow(t *testing.T) {
 	t.Parallel()
 	for name, path := range map[string]string{

@@ -14,7 +14,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// controllerRevision returns a minimal ControllerRevision with data, with the mutations applied.
 func controllerRevision(t *testing.T, name string, changes ...ts.Mutation) map[string]any {
 	t.Helper()
 	return ts.Mutate(t, ts.FromYAML(t, `{apiVersion: apps/v1, kind: ControllerRevision, metadata: {name: `+name+`}, data: {spec: {a: 1}}, revision: 1}`), changes...)

@@ -10,7 +10,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestControllerRevisionCreateRejected checks the validation errors for invalid objects, including their order.
 func TestControllerRevisionCreateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -149,8 +148,8 @@ func TestControllerRevisionUpdateRejected(t *testing.T) {
 	})
 }
 
-// TestControllerRevisionDataIsBytes checks that data is compared bytewise. A patch removes whitespace, so, as upstream, data
-// created with whitespace cannot be patched.
+// The data field is compared byte by byte. A patch removes whitespace, so an object whose data contains whitespace cannot be
+// patched. kube-apiserver behaves the same way.
 func TestControllerRevisionDataIsBytes(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

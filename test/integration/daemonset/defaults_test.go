@@ -10,8 +10,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetDefaults creates a minimal DaemonSet with the mutations in sent. The response must equal the defaulted minimal
-// DaemonSet with the mutations in want.
+// Each case creates a minimal DaemonSet with the mutations in its "sent" field. Its "want" field lists how the response must
+// differ from the defaulted minimal DaemonSet.
 func TestDaemonSetDefaults(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ sent, want []ts.Mutation }{

@@ -27,8 +27,8 @@ func TestDaemonSetDelete(t *testing.T) {
 		query       string
 		contentType string
 		body        any
-		// left lists the finalizers in the response, or is empty if the object is gone.
-		left string
+		// wantFinalizers lists the finalizers in the response. It is empty if the object must be gone.
+		wantFinalizers string
 		// dry is set if the request must change nothing.
 		dry bool
 	}{
@@ -44,21 +44,21 @@ func TestDaemonSetDelete(t *testing.T) {
 		"unknown parameters":                     {query: "?frob=1&fieldSelector=x=y"},
 		"in the background":                      {query: "?propagationPolicy=Background"},
 		"dependents not orphaned":                {query: "?orphanDependents=false"},
-		"in the foreground":                      {query: "?propagationPolicy=Foreground", left: "[foregroundDeletion]"},
-		"foreground, in the body":                {body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), left: "[foregroundDeletion]"},
-		"foreground, in a YAML body":             {contentType: ts.ContentYAML, body: "{kind: DeleteOptions, apiVersion: v1, propagationPolicy: Foreground}", left: "[foregroundDeletion]"},
-		"the body wins over the query":           {query: "?propagationPolicy=Background", body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), left: "[foregroundDeletion]"},
-		"orphaning":                              {query: "?propagationPolicy=Orphan", left: "[orphan]"},
-		"orphanDependents in the query":          {query: "?orphanDependents=true", left: "[orphan]"},
-		"orphanDependents in the body":           {body: ts.DeleteOptions(`"orphanDependents":true`), left: "[orphan]"},
-		"orphaning, dry run":                     {query: "?orphanDependents=true&dryRun=All", left: "[orphan]", dry: true},
-		"foreground, dry run":                    {query: "?propagationPolicy=Foreground&dryRun=All", left: "[foregroundDeletion]", dry: true},
+		"in the foreground":                      {query: "?propagationPolicy=Foreground", wantFinalizers: "[foregroundDeletion]"},
+		"foreground, in the body":                {body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), wantFinalizers: "[foregroundDeletion]"},
+		"foreground, in a YAML body":             {contentType: ts.ContentYAML, body: "{kind: DeleteOptions, apiVersion: v1, propagationPolicy: Foreground}", wantFinalizers: "[foregroundDeletion]"},
+		"the body wins over the query":           {query: "?propagationPolicy=Background", body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), wantFinalizers: "[foregroundDeletion]"},
+		"orphaning":                              {query: "?propagationPolicy=Orphan", wantFinalizers: "[orphan]"},
+		"orphanDependents in the query":          {query: "?orphanDependents=true", wantFinalizers: "[orphan]"},
+		"orphanDependents in the body":           {body: ts.DeleteOptions(`"orphanDependents":true`), wantFinalizers: "[orphan]"},
+		"orphaning, dry run":                     {query: "?orphanDependents=true&dryRun=All", wantFinalizers: "[orphan]", dry: true},
+		"foreground, dry run":                    {query: "?propagationPolicy=Foreground&dryRun=All", wantFinalizers: "[foregroundDeletion]", dry: true},
 		"not really":                             {query: "?dryRun=All", dry: true},
 		"dry run, in the body":                   {body: ts.DeleteOptions(`"dryRun":["All"]`), dry: true},
-		"a finalizer":                            {finalizers: "[example.com/b]", left: "[example.com/b]"},
-		"a finalizer, with no grace period":      {finalizers: "[example.com/b]", query: "?gracePeriodSeconds=0", left: "[example.com/b]"},
-		"a finalizer and orphaning":              {finalizers: "[example.com/b, foregroundDeletion]", query: "?propagationPolicy=Orphan", left: "[example.com/b, orphan]"},
-		"the foreground finalizer is kept":       {finalizers: "[foregroundDeletion]", left: "[foregroundDeletion]"},
+		"a finalizer":                            {finalizers: "[example.com/b]", wantFinalizers: "[example.com/b]"},
+		"a finalizer, with no grace period":      {finalizers: "[example.com/b]", query: "?gracePeriodSeconds=0", wantFinalizers: "[example.com/b]"},
+		"a finalizer and orphaning":              {finalizers: "[example.com/b, foregroundDeletion]", query: "?propagationPolicy=Orphan", wantFinalizers: "[example.com/b, orphan]"},
+		"the foreground finalizer is kept":       {finalizers: "[foregroundDeletion]", wantFinalizers: "[foregroundDeletion]"},
 		"the foreground finalizer is overridden": {finalizers: "[foregroundDeletion]", query: "?propagationPolicy=Background"},
 	}
 	for name, test := range tests {
@@ -68,7 +68,7 @@ func TestDaemonSetDelete(t *testing.T) {
 			path := ts.DaemonSetPath(ns, "d")
 			created := ts.CreateDaemonSet(t, ns, "d", ts.Metadata("finalizers: "+ts.OrDefault(test.finalizers, "null")))
 			got := ts.Send(t, ts.Request{Method: http.MethodDelete, Path: path + test.query, ContentType: test.contentType, Body: test.body})
-			if test.left == "" {
+			if test.wantFinalizers == "" {
 				ts.WantCode(t, got, http.StatusOK)
 				want := map[string]any{
 					"kind": "Status", "apiVersion": "v1", "metadata": map[string]any{}, "status": "Success",
@@ -78,13 +78,13 @@ func TestDaemonSetDelete(t *testing.T) {
 					t.Errorf("the response differs (-want +got):\n%s", diff)
 				}
 			} else {
-				wantDaemonSet(t, got, http.StatusOK, ns, deleting(test.left))
+				wantDaemonSet(t, got, http.StatusOK, ns, deleting(test.wantFinalizers))
 			}
 			after := ts.Send(t, ts.Get(path))
 			switch {
 			case test.dry:
 				ts.WantUnchanged(t, created, after)
-			case test.left == "":
+			case test.wantFinalizers == "":
 				ts.WantFailure(t, after, ts.DaemonSetNotFound("d"))
 			default:
 				ts.WantUnchanged(t, got, after)
@@ -164,7 +164,6 @@ func TestDaemonSetDeletePreconditions(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "d"))), ts.DaemonSetNotFound("d"))
 }
 
-// TestDaemonSetBeingDeleted covers an object that waits for a finalizer.
 func TestDaemonSetBeingDeleted(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

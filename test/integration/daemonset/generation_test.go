@@ -43,7 +43,7 @@ func TestDaemonSetGenerations(t *testing.T) {
 	steps := []struct {
 		what, contentType, subresource, patch string
 		generation, templateGeneration        string
-		// same is set if the step must be a no-op.
+		// The same field is true if the step must not change the object.
 		same bool
 	}{
 		{"all annotations removed", ts.MergePatch, "", `{"metadata":{"annotations":null}}`, "1", "9", true},

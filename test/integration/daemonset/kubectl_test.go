@@ -18,7 +18,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// manifest returns ts.DaemonSet as YAML.
 func manifest(t *testing.T, name string, changes ...ts.Mutation) string {
 	t.Helper()
 	out, err := yaml.Marshal(ts.DaemonSet(t, name, changes...))
@@ -28,7 +27,6 @@ func manifest(t *testing.T, name string, changes ...ts.Mutation) string {
 
 func ports(list string) ts.Mutation { return container("ports: " + list) }
 
-// wantPorts compares the ports of the first container.
 func wantPorts(t *testing.T, namespace, name, want string) {
 	t.Helper()
 	ts.WantField(t, ts.MustSend(t, ts.Get(ts.DaemonSetPath(namespace, name))), "spec.template.spec.containers.0.ports", want)
@@ -108,8 +106,8 @@ func TestKubectlRollout(t *testing.T) {
 	}
 }
 
-// restartUntilSameSecond restarts the DaemonSet "x" until two restarts fall in the same second, when kubectl refuses to send the
-// empty patch. Each successful restart must increment the generation and the template generation.
+// restartUntilSameSecond restarts the DaemonSet "x" until two restarts fall in the same second. At that point the patch is empty,
+// and kubectl refuses to send it. Each successful restart must increment the generation and the template generation.
 func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
 	t.Helper()
 	generation := 1
@@ -193,7 +191,7 @@ func TestKubectlDeleteCascade(t *testing.T) {
 	ts.WantCode(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "dry"))), http.StatusOK)
 }
 
-// TestKubectlPrune checks that pruning affects client-side applied objects only.
+// Pruning must affect only objects that were created with client-side apply.
 func TestKubectlPrune(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -49,13 +49,12 @@ spec:
 status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0}
 `
 
-// minimalIn returns minimalDaemonSet in a namespace, with the mutations applied.
 func minimalIn(t *testing.T, namespace string, changes ...ts.Mutation) map[string]any {
 	t.Helper()
 	return ts.Mutate(t, ts.FromYAML(t, strings.ReplaceAll(minimalDaemonSet, "NAMESPACE", namespace)), changes...)
 }
 
-// wantDaemonSet compares the whole object of a response with minimalIn.
+// wantDaemonSet checks that the response is minimalDaemonSet in the given namespace, with the mutations applied.
 func wantDaemonSet(t *testing.T, a ts.Response, code int, namespace string, changes ...ts.Mutation) {
 	t.Helper()
 	ts.WantCode(t, a, code)

@@ -10,7 +10,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetPatchRejected covers patches that can't be read or applied.
 func TestDaemonSetPatchRejected(t *testing.T) {
 	t.Parallel()
 	const name = "d"
@@ -95,15 +94,14 @@ func TestDaemonSetPatchRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetPatchUndecodableResult covers patches whose result is not a DaemonSet.
 func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 	t.Parallel()
 	const strict = "?fieldValidation=Strict"
 	number := "json: cannot unmarshal string into Go struct field DaemonSetSpec.spec.minReadySeconds of type int32"
 	tests := map[string]struct {
 		contentType, query, patch string
-		// patched holds the mutations of the object that the message quotes. For a strategic merge patch, the message quotes the
-		// patch instead.
+		// The patched field describes the object that the error message quotes, as a list of mutations. For a strategic merge
+		// patch, the message quotes the patch instead.
 		patched []ts.Mutation
 		quoted  string
 		cause   string
@@ -265,7 +263,7 @@ func TestDaemonSetApplyFieldValidation(t *testing.T) {
 	})
 }
 
-// In TestDaemonSetPatchAccepted, want lists the expected differences between the patched and the minimal DaemonSet.
+// Each case lists the expected differences between the patched DaemonSet and the minimal one.
 func TestDaemonSetPatchAccepted(t *testing.T) {
 	t.Parallel()
 	generations := func(object, template string) ts.Mutation {

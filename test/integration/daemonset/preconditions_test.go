@@ -20,8 +20,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// modified returns the error for an update with an outdated resourceVersion.
-func modified(name string) ts.Failure {
+// staleVersionError returns the error for an update with an outdated resourceVersion.
+func staleVersionError(name string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusConflict, Reason: "Conflict", Details: "{name: " + name + ", group: apps, kind: daemonsets}",
 		Message: fmt.Sprintf("Operation cannot be fulfilled on daemonsets.apps %q: the object has been modified; please apply your changes to the latest version and try again", name),
@@ -40,7 +40,7 @@ func TestDaemonSetPutRejected(t *testing.T) {
 		sent []ts.Mutation
 		want ts.Failure
 	}{
-		"an old version": {"d", []ts.Mutation{ts.Metadata("resourceVersion: '1'")}, modified("d")},
+		"an old version": {"d", []ts.Mutation{ts.Metadata("resourceVersion: '1'")}, staleVersionError("d")},
 		"no version":     {"d", []ts.Mutation{ts.Metadata("resourceVersion: abc")}, ts.Failure{Code: http.StatusInternalServerError, Message: `strconv.ParseUint: parsing "abc": invalid syntax`}},
 		"another uid": {"d", []ts.Mutation{ts.Metadata("uid: x")}, ts.Failure{
 			Code: http.StatusConflict, Reason: "Conflict", Details: "{name: d, group: apps, kind: daemonsets}",
@@ -124,7 +124,7 @@ func TestDaemonSetPutConcurrently(t *testing.T) {
 			made = append(made, a)
 			continue
 		}
-		ts.WantFailure(t, a, modified("d"))
+		ts.WantFailure(t, a, staleVersionError("d"))
 	}
 	if len(made) != 1 {
 		t.Fatalf("%d updates succeeded", len(made))
@@ -150,7 +150,7 @@ func TestDaemonSetCreatePreconditions(t *testing.T) {
 	wantDaemonSet(t, post("", "f", ts.Metadata("resourceVersion: abc")), http.StatusCreated, ns, ts.Metadata("name: f"))
 	wantDaemonSet(t, post("", "g", ts.Metadata("{uid: x, creationTimestamp: '2001-01-01T00:00:00Z', deletionTimestamp: '2001-01-01T00:00:00Z'}")),
 		http.StatusCreated, ns, ts.Metadata("name: g"))
-	ts.WantFailure(t, ts.Send(t, ts.Patch(ts.ApplyPatch, ts.DaemonSetPath(ns, "d")+"?fieldManager=m", ts.DaemonSet(t, "d", ts.Metadata("resourceVersion: '1'")))), modified("d"))
+	ts.WantFailure(t, ts.Send(t, ts.Patch(ts.ApplyPatch, ts.DaemonSetPath(ns, "d")+"?fieldManager=m", ts.DaemonSet(t, "d", ts.Metadata("resourceVersion: '1'")))), staleVersionError("d"))
 }
 
 func TestDaemonSetDryRun(t *testing.T) {
@@ -231,7 +231,6 @@ func TestDaemonSetSizes(t *testing.T) {
 		ts.Invalid(t, "DaemonSet.apps", "over-annotated", "metadata.annotations: Too long: may not be more than 262144 bytes"))
 }
 
-// postChunked sends a body without Content-Length.
 func postChunked(t *testing.T, path string, body any) ts.Response {
 	t.Helper()
 	data, err := json.Marshal(body)
@@ -254,7 +253,6 @@ func postChunked(t *testing.T, path string, body any) ts.Response {
 	return out
 }
 
-// TestDaemonSetFieldValidation sends unknown, duplicate and wrongly capitalized fields.
 func TestDaemonSetFieldValidation(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

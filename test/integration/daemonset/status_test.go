@@ -10,7 +10,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetStatusRejected checks the validation errors for an invalid status, including their order.
 func TestDaemonSetStatusRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -56,7 +55,7 @@ func TestDaemonSetStatusRejected(t *testing.T) {
 	}
 }
 
-// In TestDaemonSetStatusAccepted, want lists the expected differences between the patched and the minimal DaemonSet.
+// Each case lists the expected differences between the patched DaemonSet and the minimal one.
 func TestDaemonSetStatusAccepted(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {

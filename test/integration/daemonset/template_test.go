@@ -303,7 +303,6 @@ func TestDaemonSetDisabledFields(t *testing.T) {
 	}
 }
 
-// TestDaemonSetEnabledFields checks that the server keeps fields whose feature gates are enabled by default.
 func TestDaemonSetEnabledFields(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ sent, want []ts.Mutation }{

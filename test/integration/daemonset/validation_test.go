@@ -11,7 +11,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetCreateRejected checks the validation errors for invalid objects, including their order.
 func TestDaemonSetCreateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -577,9 +576,9 @@ func TestDaemonSetGenerateNameRejected(t *testing.T) {
 	path := ts.DaemonSetsPath(ts.NewNamespace(t))
 	tests := map[string]struct {
 		base string
-		// kept is the part of base that remains in the generated name.
-		kept   string
-		causes func(name string) []string
+		// wantPrefix is the part of generateName that remains in the generated name.
+		wantPrefix string
+		causes     func(name string) []string
 	}{
 		"bad characters": {"Bad_", "Bad_", func(name string) []string {
 			return []string{
@@ -596,7 +595,7 @@ func TestDaemonSetGenerateNameRejected(t *testing.T) {
 			t.Parallel()
 			got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: path, Body: ts.DaemonSet(t, "d", ts.Metadata("{name: null, generateName: "+test.base+"}"))})
 			generated := got.Text("details.name")
-			if !ts.GeneratedName(test.kept).MatchString(generated) {
+			if !ts.GeneratedName(test.wantPrefix).MatchString(generated) {
 				t.Errorf("the name is %q", generated)
 			}
 			ts.WantFailure(t, got, ts.Invalid(t, "DaemonSet.apps", generated, test.causes(generated)...))
@@ -604,7 +603,6 @@ func TestDaemonSetGenerateNameRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetCreateUndecodable covers bodies that are not a DaemonSet.
 func TestDaemonSetCreateUndecodable(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -677,7 +675,6 @@ func TestDaemonSetCreateUndecodable(t *testing.T) {
 	})
 }
 
-// TestDaemonSetCreateAccepted covers unusual but valid objects.
 func TestDaemonSetCreateAccepted(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -742,7 +739,6 @@ func TestDaemonSetCreateAccepted(t *testing.T) {
 	}
 }
 
-// TestDaemonSetUpdateRejected checks the validation errors for invalid updates, including their order.
 func TestDaemonSetUpdateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -751,7 +747,7 @@ func TestDaemonSetUpdateRejected(t *testing.T) {
 	tests := map[string]struct {
 		// created lists the mutations to apply when the object is created, before the patch.
 		created []ts.Mutation
-		// patch is a strategic merge patch if strategic is set, and otherwise a JSON merge patch.
+		// patch is a JSON merge patch by default, or a strategic merge patch if the strategic field is true.
 		patch     string
 		strategic bool
 		causes    []string

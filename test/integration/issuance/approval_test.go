@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestApproving checks which node CSRs are approved automatically.
 func TestApproving(t *testing.T) {
 	const bySelf, byBootstrapper = "Approved=True AutoApproved: Auto approving self kubelet client certificate after SubjectAccessReview.",
 		"Approved=True AutoApproved: Auto approving kubelet client certificate after SubjectAccessReview."
@@ -26,8 +25,8 @@ func TestApproving(t *testing.T) {
 	tests := map[string]struct {
 		user, group string
 		request
-		// approved is the expected condition, or "" if the CSR needs manual approval. rule is the name of Pinnace's matching
-		// approval rule.
+		// The approved field is the expected condition, or "" if the CSR needs manual approval. The rule field names the Pinnace
+		// approval rule that must match.
 		approved, rule string
 	}{
 		"a bootstrap token, for a node": {bootstrapUser, bootstrapGroup, forNode, byBootstrapper, "new-nodes"},
@@ -51,8 +50,8 @@ func TestApproving(t *testing.T) {
 		for name, test := range tests {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				client := s.as(t, "")
-				csr := test.create(t, s.as(t, test.user, test.group, "system:authenticated"))
+				client := s.clientAs(t, "")
+				csr := test.create(t, s.clientAs(t, test.user, test.group, "system:authenticated"))
 				if test.approved == "" {
 					s.awaitControllers(t)
 					if got := read(t, client, csr.Name).Status; len(got.Conditions) > 0 || len(got.Certificate) > 0 {
@@ -72,12 +71,11 @@ func TestApproving(t *testing.T) {
 	})
 }
 
-// TestManualDecisions checks that the controllers ignore denied CSRs and CSRs for an external signer.
 func TestManualDecisions(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
-		client := s.as(t, "")
-		bootstrapper := s.as(t, bootstrapUser, bootstrapGroup, "system:authenticated")
-		// A valid node name could be approved before the test denies the CSR, so this name is invalid.
+		client := s.clientAs(t, "")
+		bootstrapper := s.clientAs(t, bootstrapUser, bootstrapGroup, "system:authenticated")
+		// Use an invalid node name. With a valid one, the CSR could be approved before the test denies it.
 		denied := request{signer: kubeletClient, template: node(withCommonName("ann")), usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, bootstrapper)
 		decide(t, client, denied, certificatesv1.CertificateDenied)
 		elsewhere := request{signer: "example.com/nodes", template: node(), usages: []certificatesv1.KeyUsage{clientAuth}}.create(t, bootstrapper)
@@ -95,8 +93,8 @@ func TestManualDecisions(t *testing.T) {
 func (s *server) awaitControllers(t *testing.T) {
 	t.Helper()
 	later := request{signer: kubeletClient, template: node(func(r *x509.CertificateRequest) { r.Subject.CommonName = "system:node:later" }),
-		usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, s.as(t, bootstrapUser, bootstrapGroup, "system:authenticated"))
-	awaitResult(t, s.as(t, ""), later.Name)
+		usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, s.clientAs(t, bootstrapUser, bootstrapGroup, "system:authenticated"))
+	awaitResult(t, s.clientAs(t, ""), later.Name)
 }
 
 func read(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {

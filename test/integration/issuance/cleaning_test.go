@@ -31,13 +31,11 @@ import (
 type backdatedCSR struct {
 	conditions []certificatesv1.RequestConditionType
 	// expires is the certificate's remaining lifetime, or zero for no certificate.
-	expires time.Duration
-	age     time.Duration
-	// wantDeleted is set if the cleaner must delete the CSR.
+	expires     time.Duration
+	age         time.Duration
 	wantDeleted bool
 }
 
-// TestCleaning checks how long CSRs in each state are retained.
 func TestCleaning(t *testing.T) {
 	const approved, denied, failed = certificatesv1.CertificateApproved, certificatesv1.CertificateDenied, certificatesv1.CertificateFailed
 	tests := map[string]backdatedCSR{
@@ -93,10 +91,9 @@ func TestCleaning(t *testing.T) {
 	})
 }
 
-// createBackdated creates a backdated CSR and returns its name.
 func (s *server) createBackdated(t *testing.T, o backdatedCSR) string {
 	t.Helper()
-	client := s.as(t, "")
+	client := s.clientAs(t, "")
 	requests := client.CertificatesV1().CertificateSigningRequests()
 	csr := request{signer: "example.com/old", template: node(), usages: []certificatesv1.KeyUsage{clientAuth}}.create(t, client)
 	for _, condition := range o.conditions {
@@ -143,7 +140,7 @@ func (s *server) startCopy(t *testing.T, args ...string) *rest.Config {
 	return config
 }
 
-// age backdates a CSR in etcd, which the API does not allow.
+// age makes a CSR older by editing it in etcd, because the API does not allow that change.
 func (s *server) age(t *testing.T, name string, by time.Duration) {
 	t.Helper()
 	key := "/registry/certificatesigningrequests/" + name

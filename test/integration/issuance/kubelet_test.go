@@ -51,7 +51,6 @@ func TestKubelet(t *testing.T) {
 	})
 }
 
-// kubelet is a kubelet that bootstraps its client certificate.
 type kubelet struct{ program, node, dir string }
 
 // newKubelet creates a kubelet's directory, with a bootstrap token.
@@ -85,7 +84,7 @@ func (k *kubelet) certificate() *tls.Certificate {
 	return &pair
 }
 
-// awaitNewCertificate runs the kubelet until its certificate differs from before.
+// awaitNewCertificate runs the kubelet until it has a certificate other than the given one.
 func (k *kubelet) awaitNewCertificate(t *testing.T, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
 	// The kubelet requests its certificate during startup, but exits if there is no container runtime. This fake CRI socket never
@@ -140,7 +139,6 @@ authorization: {mode: AlwaysAllow}
 	return after
 }
 
-// checkKubeconfig checks that the kubelet's kubeconfig authenticates as the node.
 func (k *kubelet) checkKubeconfig(t *testing.T, s *server) {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(k.dir, "kubeconfig"))

@@ -33,29 +33,25 @@ const (
 	bootstrapToken = "07401b.f395accd246ae52d"
 	bootstrapUser  = "system:bootstrap:07401b"
 	bootstrapGroup = "system:bootstrappers"
-	// nodesGroup is the group in node certificates.
-	nodesGroup = "system:nodes"
+	nodesGroup     = "system:nodes"
 	// requestorsGroup is a group whose members may only create CSRs.
 	requestorsGroup = "developers"
 	// servingCALifetime is the lifetime of the serving CA. It is shorter than the default lifetime of a certificate.
 	servingCALifetime = 30 * 24 * time.Hour
 )
 
-// server is a server under test.
 type server struct {
 	// config authenticates as an administrator.
 	config *rest.Config
-	// clients is the CA for client certificates, and serving is the CA for kubelet serving certificates.
+	// These are the CAs for client certificates and for kubelet serving certificates.
 	clients, serving pki.KeyPair
 	// namesRules is true if the server includes the name of the matching rule in its approval messages.
 	namesRules bool
-	// etcd is a client of the server's etcd.
-	etcd *clientv3.Client
+	etcd       *clientv3.Client
 	// clean triggers the CSR cleaner.
 	clean func(context.Context) error
 }
 
-// servers are the servers under test. TestMain sets them.
 var servers = map[string]*server{}
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -102,7 +98,6 @@ func run(m *testing.M) (code int) {
 	return m.Run()
 }
 
-// files holds the paths of the servers' configuration files.
 type files struct {
 	tokens, signers, servingCert, servingKey string
 	serving                                  pki.KeyPair
@@ -173,8 +168,8 @@ func (f files) startUpstream(ctx context.Context, cluster *kube.Cluster) (*serve
 	return f.complete(ctx, config, cluster, filepath.Join(cluster.Dir, "pki"))
 }
 
-// complete starts the controllers and adds the roles that kubeadm grants to nodes. pkiDir has the server's own CA, which signs
-// client certificates.
+// complete finishes a server's setup. It starts the controllers and adds the roles that kubeadm grants to nodes. pkiDir contains
+// the server's own CA, which signs client certificates.
 func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.Cluster, pkiDir string, args ...string) (*server, error) {
 	ca, err := pki.LoadCA(pkiDir)
 	if err != nil {
@@ -233,7 +228,6 @@ func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 	return nil
 }
 
-// onEach runs a test against each server in parallel.
 func onEach(t *testing.T, test func(*testing.T, *server)) {
 	t.Helper()
 	t.Parallel()
@@ -248,8 +242,8 @@ func onEach(t *testing.T, test func(*testing.T, *server)) {
 	}
 }
 
-// as returns a client that impersonates a user.
-func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Interface {
+// clientAs returns a client that impersonates a user.
+func (s *server) clientAs(t *testing.T, user string, groups ...string) kubernetes.Interface {
 	t.Helper()
 	config := rest.CopyConfig(s.config)
 	if user != "" {
@@ -265,7 +259,6 @@ func clientOf(t *testing.T, config *rest.Config) kubernetes.Interface {
 	return client
 }
 
-// issuer returns the CA certificate of a signer.
 func (s *server) issuer(signerName string) *x509.Certificate {
 	if signerName == kubeletServing {
 		return s.serving.Certificate

@@ -80,7 +80,7 @@ func TestServingCertificateManager(t *testing.T) {
 		manager, err := certificate.NewManager(&certificate.Config{
 			Ctx: &ctx,
 			ClientsetFn: func(*tls.Certificate) (kubernetes.Interface, error) {
-				return s.as(t, "system:node:server", nodesGroup, "system:authenticated"), nil
+				return s.clientAs(t, "system:node:server", nodesGroup, "system:authenticated"), nil
 			},
 			GetTemplate: func() *x509.CertificateRequest {
 				return &x509.CertificateRequest{Subject: pkix.Name{CommonName: "system:node:server", Organization: []string{nodesGroup}}, IPAddresses: []net.IP{*address.Load()}}
@@ -130,7 +130,7 @@ func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 	return manager
 }
 
-// awaitNewCertificate waits until a manager has a certificate that differs from before, which may be nil.
+// awaitNewCertificate waits until the manager has a certificate other than the given one, which may be nil.
 func awaitNewCertificate(t *testing.T, manager certificate.Manager, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
 	var current *tls.Certificate
@@ -163,10 +163,9 @@ func (s *server) storeOld(t *testing.T, name, dir string) {
 	}
 }
 
-// checkRequestor checks which user requested a certificate.
 func (s *server) checkRequestor(t *testing.T, issued *tls.Certificate, want string) {
 	t.Helper()
-	list, err := s.as(t, "").CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
+	list, err := s.clientAs(t, "").CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
 	for _, csr := range list.Items {
 		if block, _ := pem.Decode(csr.Status.Certificate); block != nil && bytes.Equal(block.Bytes, issued.Certificate[0]) {
@@ -179,7 +178,7 @@ func (s *server) checkRequestor(t *testing.T, issued *tls.Certificate, want stri
 	t.Error("no CSR has the certificate")
 }
 
-// whoIs returns the user that the server authenticates a certificate as.
+// whoIs authenticates with a certificate and returns the resulting user.
 func (s *server) whoIs(t *testing.T, current *tls.Certificate) string {
 	t.Helper()
 	config := rest.AnonymousClientConfig(s.config)
@@ -199,7 +198,7 @@ func whoAmI(t *testing.T, config *rest.Config) string {
 // approveNext waits for a pending CSR from a user and approves it.
 func (s *server) approveNext(t *testing.T, user string) {
 	t.Helper()
-	client := s.as(t, "")
+	client := s.clientAs(t, "")
 	require.Poll(t, func() string {
 		list, err := client.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
 		if err != nil {

@@ -37,11 +37,9 @@ const (
 	kubeletClient  = certificatesv1.KubeAPIServerClientKubeletSignerName
 	kubeletServing = certificatesv1.KubeletServingSignerName
 
-	// manualReason is the reason in the conditions that tests set manually.
 	manualReason = "ByPerson"
 )
 
-// request describes a CSR to create.
 type request struct {
 	signer   string
 	template x509.CertificateRequest
@@ -85,7 +83,6 @@ func (r request) create(t *testing.T, client kubernetes.Interface) *certificates
 	return csr
 }
 
-// decide approves or denies a CSR manually.
 func decide(t *testing.T, client kubernetes.Interface, csr *certificatesv1.CertificateSigningRequest, decision certificatesv1.RequestConditionType) {
 	t.Helper()
 	csr = csr.DeepCopy()
@@ -97,7 +94,6 @@ func decide(t *testing.T, client kubernetes.Interface, csr *certificatesv1.Certi
 	}
 }
 
-// awaitResult waits until a CSR is issued or has failed.
 func awaitResult(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var csr *certificatesv1.CertificateSigningRequest
@@ -177,7 +173,6 @@ func (s *server) check(t *testing.T, csr *certificatesv1.CertificateSigningReque
 	return certificate
 }
 
-// verifyWithOpenSSL verifies a chain with a second implementation.
 func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	t.Helper()
 	openssl, err := exec.LookPath("openssl")
@@ -200,8 +195,8 @@ func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	}
 }
 
-// distinguishedName formats a name in its encoded order, which pkix.Name would not preserve. As in RFC 2253, the last part comes
-// first.
+// distinguishedName formats a name without reordering its attributes, as pkix.Name would. As in RFC 2253, the last attribute is
+// printed first.
 func distinguishedName(t *testing.T, der []byte) string {
 	t.Helper()
 	var parts pkix.RDNSequence

@@ -28,12 +28,11 @@ type signing struct {
 	want []string
 }
 
-// TestSigning checks what the built-in Kubernetes signers issue and refuse.
 func TestSigning(t *testing.T) {
 	tables := map[string]map[string]signing{apiClient: clientSignings(), kubeletClient: kubeletClientSignings(), kubeletServing: kubeletServingSignings()}
 	onEach(t, func(t *testing.T, s *server) {
 		// Create the CSRs as an ordinary user, because an administrator's CSRs could be approved automatically.
-		client, requestor := s.as(t, ""), s.as(t, "ann", requestorsGroup)
+		client, requestor := s.clientAs(t, ""), s.clientAs(t, "ann", requestorsGroup)
 		for signer, table := range tables {
 			for name, test := range table {
 				t.Run(signer+"/"+name, func(t *testing.T) {

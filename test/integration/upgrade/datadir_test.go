@@ -82,7 +82,7 @@ func testPKIFiles(t *testing.T, release string) {
 	verifyCertificate(t, bundle.Serving.CertPEM, want[0], "localhost", clock.Now())
 }
 
-// startStandalone starts program, or the current code if program is empty, on the fixture in dir.
+// startStandalone starts a server on the fixture in dir. It runs the given program, or the current code if the program is "".
 func startStandalone(t *testing.T, dir, program string, args ...string) *envtest.Environment {
 	t.Helper()
 	env := &envtest.Environment{
@@ -97,7 +97,6 @@ func startStandalone(t *testing.T, dir, program string, args ...string) *envtest
 	return env
 }
 
-// listAll returns every stored object, by resource.
 func listAll(t *testing.T, config *rest.Config) map[string][]unstructured.Unstructured {
 	t.Helper()
 	served, err := discovery.NewDiscoveryClientForConfigOrDie(config).ServerPreferredResources()
@@ -139,7 +138,6 @@ func checkObjects(t *testing.T, config *rest.Config, recorded []byte) {
 	}
 }
 
-// checkBindings verifies that the stored role bindings still grant access.
 func checkBindings(t *testing.T, env *envtest.Environment) {
 	t.Helper()
 	config, err := env.AddUser("operator", "auditors")

@@ -55,7 +55,6 @@ func pack(t *testing.T, archive, dir string) {
 	require.NoError(t, os.WriteFile(archive, data.Bytes(), 0o644))
 }
 
-// unpack extracts an archive to a temporary directory.
 func unpack(t *testing.T, archive string) string {
 	t.Helper()
 	reader, err := zip.OpenReader(archive)

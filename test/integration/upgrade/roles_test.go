@@ -16,7 +16,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// checkBootstrapRoles requires the stored roles to gain rules for resources that the previous release did not serve.
+// checkBootstrapRoles checks that the upgrade adds rules to the stored roles for resources that the previous release did not
+// serve.
 func checkBootstrapRoles(t *testing.T, config *rest.Config) {
 	t.Helper()
 	all := []string{"get configmaps", "update configmaps", "get secrets", "update secrets"}

@@ -33,7 +33,7 @@ import (
 
 const webPKI = "data/pki/authorities/web"
 
-// checkRing checks that the key ring is as recorder.rotate left it.
+// checkRing checks that the key ring is in the state that recorder.rotate produced.
 func checkRing(t *testing.T, ring keyring.Ring, dir string) {
 	t.Helper()
 	var phases []keyring.Phase

@@ -18,8 +18,8 @@ func (t *Tree) Dir(importPath string) (string, bool) {
 	return strings.CutPrefix(importPath, t.Module+"/")
 }
 
-// HasFunc reports whether any file in the package that matches pattern declares the function name. Unlike Files, it also covers
-// generated files and tests.
+// HasFunc reports whether a function with the given name is declared in a file whose name matches the glob pattern. Unlike
+// Package.Files, the search includes generated files and tests.
 func (p *Package) HasFunc(pattern, name string) bool {
 	files, _ := fs.Glob(p.files, path.Join(p.Dir, pattern))
 	for _, file := range files {
@@ -30,7 +30,7 @@ func (p *Package) HasFunc(pattern, name string) bool {
 	return false
 }
 
-// DeclaresFunc reports whether formatted Go source declares a function.
+// DeclaresFunc reports whether text, which must be gofmt-formatted Go source, declares a function with the given name.
 func DeclaresFunc(text []byte, name string) bool {
 	return bytes.Contains(text, []byte("\nfunc "+name+"("))
 }

@@ -33,7 +33,7 @@ type Tree struct {
 	Fset *token.FileSet
 }
 
-// NewTree returns the Tree for the module whose root directory is files.
+// NewTree returns the Tree for a module. The files argument must be rooted at the module's root directory.
 func NewTree(files fs.FS, module string) *Tree {
 	return &Tree{FS: files, Module: module, Fset: token.NewFileSet()}
 }
@@ -94,14 +94,14 @@ func (p *Package) Position(pos token.Pos) token.Position {
 	return p.fset.Position(pos)
 }
 
-// Comment returns the position of the first package comment line that has the prefix start.
-func (p *Package) Comment(start string) (token.Position, bool) {
+// Comment returns the position of the first line of the package comment that starts with the given prefix.
+func (p *Package) Comment(prefix string) (token.Position, bool) {
 	for _, file := range p.Files {
 		if file.Doc == nil {
 			continue
 		}
 		for _, line := range file.Doc.List {
-			if strings.HasPrefix(strings.TrimLeft(line.Text, "/ "), start) {
+			if strings.HasPrefix(strings.TrimLeft(line.Text, "/ "), prefix) {
 				return p.Position(line.Pos()), true
 			}
 		}
@@ -112,7 +112,7 @@ func (p *Package) Comment(start string) (token.Position, bool) {
 // Func is a function, not a method, of a package.
 type Func struct {
 	Name string
-	// Pos is the position of its name.
+	// Pos is the position of the function's name.
 	Pos token.Position
 	// Params and Results have one entry per value, so "a, b int" is two entries.
 	Params, Results []Param
@@ -120,7 +120,7 @@ type Func struct {
 
 // Param is a parameter or a result of a function.
 type Param struct {
-	// Pos is the position of its type.
+	// Pos is the position of the parameter's type.
 	Pos token.Position
 	// Type is the qualified name, such as "k8s.io/utils/clock.PassiveClock". Local and predeclared types have no import path, and
 	// pointers start with "*". It is empty for other types, such as slices.
@@ -169,7 +169,7 @@ func (p *Package) params(file *ast.File, list *ast.FieldList) []Param {
 			params = append(params, Param{
 				Pos:    p.Position(f.Type.Pos()),
 				Type:   TypeName(file, f.Type),
-				Source: expression(f.Type),
+				Source: formatType(f.Type),
 			})
 		}
 	}
@@ -197,33 +197,33 @@ func TypeName(file *ast.File, expr ast.Expr) string {
 	return ""
 }
 
-// expression formats common parameter types in source syntax, for error messages.
-func expression(expr ast.Expr) string {
+func formatType(expr ast.Expr) string {
 	switch e := expr.(type) {
 	case *ast.Ident:
 		return e.Name
 	case *ast.StarExpr:
-		return "*" + expression(e.X)
+		return "*" + formatType(e.X)
 	case *ast.SelectorExpr:
-		return expression(e.X) + "." + e.Sel.Name
+		return formatType(e.X) + "." + e.Sel.Name
 	case *ast.ArrayType:
-		return "[]" + expression(e.Elt)
+		return "[]" + formatType(e.Elt)
 	case *ast.Ellipsis:
-		return "..." + expression(e.Elt)
+		return "..." + formatType(e.Elt)
 	case *ast.MapType:
-		return "map[" + expression(e.Key) + "]" + expression(e.Value)
+		return "map[" + formatType(e.Key) + "]" + formatType(e.Value)
 	case *ast.FuncType:
 		return "func"
 	case *ast.InterfaceType:
 		return "interface"
 	case *ast.IndexExpr:
-		return expression(e.X) + "[" + expression(e.Index) + "]"
+		return formatType(e.X) + "[" + formatType(e.Index) + "]"
 	}
 	return "another type"
 }
 
-// importPath returns the path that file imports as name, or "". It has no type information, so it assumes that an import without
-// an alias is named after its last path element, or the second to last if the last is a version.
+// importPath returns the path of the package that the file imports under the given name, or "". Without type information, it has
+// to guess the name of an import that has no alias. It tries the last path element and, if that is a version, the
+// element before it.
 func importPath(file *ast.File, name string) string {
 	for _, spec := range file.Imports {
 		imported, err := strconv.Unquote(spec.Path.Value)

@@ -11,7 +11,6 @@ import (
 	"strconv"
 )
 
-// responseBuffer is an http.ResponseWriter that keeps the response in memory.
 type responseBuffer struct {
 	header http.Header
 	status int

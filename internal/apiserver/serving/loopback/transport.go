@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package loopback serves the requests of the server's own clients in process, without TLS, a connection, or the filters
-// that do nothing for them. The requests are still authenticated, audited, authorized, admitted and validated.
+// Package loopback serves requests from the server's own clients in process. This avoids TLS, a network connection, and the HTTP
+// filters that such requests do not need. The requests are still authenticated, audited, authorized, admitted and validated.
 package loopback
 
 import (
@@ -22,8 +22,8 @@ import (
 // Router decides which loopback requests are served in process. The zero value sends all of them over the network.
 type Router struct {
 	server atomic.Pointer[server]
-	// serving is true once a request over the network has received a response. Until then the audit backend and the
-	// routes may not be ready, so requests use the network and wait in the listener's backlog.
+	// serving becomes true once a request over the network has received a response. Before that, the audit backend and the routes
+	// may not be ready, so requests are sent over the network, where they wait in the listener's backlog.
 	serving atomic.Bool
 }
 
@@ -38,16 +38,16 @@ type server struct {
 	}
 }
 
-// Attach enables in-process serving. authorized must be the handler that is passed to DefaultBuildHandlerChain.
-func (r *Router) Attach(authorized http.Handler, config *genericapiserver.Config) {
+// Attach enables in-process serving. Pass it the same handler that is passed to DefaultBuildHandlerChain.
+func (r *Router) Attach(handler http.Handler, config *genericapiserver.Config) {
 	r.server.Store(&server{
-		handler: buildChain(authorized, config), timeout: config.RequestTimeout, workers: make(workerpool.Pool), inFlight: config.NonLongRunningRequestWaitGroup,
+		handler: buildChain(handler, config), timeout: config.RequestTimeout, workers: make(workerpool.Pool), inFlight: config.NonLongRunningRequestWaitGroup,
 	})
 }
 
-// Wrap returns a transport that serves requests in process and sends watches through network. It must be the innermost
-// wrapper of a loopback client. It buffers responses and ignores the host and TLS settings, so it does not suit
-// out-of-tree clients.
+// Wrap returns a transport that serves requests in process, except for watches, which it passes to the given transport. It must
+// be the innermost wrapper of a loopback client. It is not suitable for out-of-tree clients, because it buffers responses and
+// ignores the host and TLS settings.
 func (r *Router) Wrap(network http.RoundTripper) http.RoundTripper { return transport{r, network} }
 
 type transport struct {
@@ -61,8 +61,8 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if s == nil || !t.serving.Load() || needsNetwork(r) {
 		return t.send(r)
 	}
-	// Nested requests are always served, even after the listener has closed. Shutdown waits for the outer request,
-	// which cannot complete without them.
+	// A nested request is one that the server makes while it handles another request. Serve it even after the listener has
+	// closed, because shutdown waits for the outer request, which depends on the nested one.
 	if _, nested := request.RequestInfoFrom(r.Context()); !nested {
 		if s.inFlight.Add(1) != nil {
 			return t.send(r) // fails, as the server no longer accepts requests

@@ -34,7 +34,8 @@ func (fakeNetwork) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: fromNetwork, Body: http.NoBody}, nil
 }
 
-// newTransport serves handler for the user in the Authorization header, unless that user is "intruder".
+// newTransport returns a transport that passes requests to the handler. The Authorization header names the user. The user
+// "intruder" is rejected.
 func newTransport(t *testing.T, handler http.HandlerFunc, changes ...func(*genericapiserver.Config)) (http.RoundTripper, *genericapiserver.Config) {
 	t.Helper()
 	config := genericapiserver.NewConfig(scheme.Codecs)

@@ -155,10 +155,10 @@ func TestTrimHistory(t *testing.T) {
 		}
 	}
 
-	guarded := &guardedStorage{history: h, largest: new(atomic.Int64)}
-	guarded.largest.Store(1 << 20) // simulate a large object that has since been deleted
+	guarded := &guardedStorage{history: h, largestSize: new(atomic.Int64)}
+	guarded.largestSize.Store(1 << 20) // simulate a large object that has since been deleted
 	guarded.remeasure()
-	if got := guarded.largest.Load(); got < 20_000 || got > 25_000 {
+	if got := guarded.largestSize.Load(); got < 20_000 || got > 25_000 {
 		t.Errorf("the largest object has %d bytes, want just over 20,000", got)
 	}
 }

@@ -23,11 +23,11 @@ import (
 const (
 	// Requests for objects of up to smallBytes are limited only by API Priority and Fairness.
 	smallBytes = 8 << 10
-	// readCopies and writeCopies are the peak numbers of copies of an object that a read or a write request holds in memory.
+	// readCopies and writeCopies estimate how many copies of an object are in memory at the peak of a read or a write request.
 	readCopies, writeCopies = 5, 12
 	// maxBodyBytes is the size that is assumed for a request body of unknown length.
 	maxBodyBytes = 3 << 20
-	// queuedBodyBytes is how many bytes of its body the HTTP/2 server buffers while a request is queued.
+	// queuedBodyBytes is how much of a request body the HTTP/2 server buffers while the request is queued.
 	queuedBodyBytes = 256 << 10
 	queueTimeout    = 15 * time.Second
 )
@@ -52,7 +52,7 @@ type account struct {
 	references int
 }
 
-// accounts has an account for each user with a request in flight.
+// accounts holds one account for each user who has a request in flight.
 type accounts struct {
 	mu     sync.Mutex
 	byUser map[string]*account
@@ -84,8 +84,8 @@ func (a *accounts) close(user string) {
 type requestState struct {
 	account *account
 	format  listFormat
-	// response is the number of bytes reserved for encoding the list response.
-	response atomic.Int64
+	// responseBytes is the memory that is reserved for encoding the list response.
+	responseBytes atomic.Int64
 }
 
 type requestKey struct{}
@@ -98,7 +98,7 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, hasInfo := request.RequestInfoFrom(r.Context())
 		user, hasUser := request.UserFrom(r.Context())
-		// The server's own requests must not wait: some are made on behalf of a request that is in flight.
+		// Never queue the server's own requests, because a request that is already in flight may be waiting for them.
 		if !hasInfo || !hasUser || !info.IsResourceRequest || isServer(r.Context()) {
 			next.ServeHTTP(w, r)
 			return
@@ -111,7 +111,7 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		}
 		release, err := admit(r, info, state.account)
 		if err != nil {
-			if info.Verb == "watch" { // otherwise the idle connections would use as much memory as the rejected watches
+			if info.Verb == "watch" { // an idle connection would use as much memory as the rejected watch
 				w.Header().Set("Connection", "close")
 			}
 			responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)
@@ -121,13 +121,14 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		r = r.WithContext(context.WithValue(r.Context(), requestKey{}, state))
 		if info.Verb == "list" || info.Verb == "deletecollection" {
 			state.format = chooseFormat(r, s)
-			defer func() { g.memory.done(state.response.Swap(0), 0) }()
+			defer func() { g.memory.release(state.responseBytes.Swap(0), 0) }()
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// admitRequest waits until the user and the server have memory for a request that may involve a large object.
+// admitRequest waits until a request fits in both the user's and the server's memory budget. It applies to requests that may
+// involve a large object.
 func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *account) (release func(), _ error) {
 	body, copies := r.ContentLength, int64(writeCopies)
 	if r.Method == http.MethodGet {
@@ -136,7 +137,7 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 		body = maxBodyBytes
 	}
 	size := min(body, maxBodyBytes)
-	if largest, ok := g.largest.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {
+	if largest, ok := g.largestSizes.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {
 		size = max(size, largest.(*atomic.Int64).Load())
 	}
 	if size <= smallBytes {

@@ -15,20 +15,20 @@ import (
 // minCapacity is the smallest number of events that k8s.io/apiserver allocates for a watch cache's history.
 const minCapacity = 100
 
-// history is a watch cache's ring buffer of past events. k8s.io/apiserver limits it to between 100 and 102,400 events
-// regardless of their size, and only new events evict old ones, so deleting objects would use memory instead of freeing
-// it. There is no API to shorten the buffer, so this type accesses unexported fields.
+// history gives access to a watch cache's ring buffer of past events, so that the buffer can be shortened. k8s.io/apiserver keeps
+// between 100 and 102,400 events regardless of their size, and evicts old events only when new ones arrive. Without trimming,
+// deleting objects would therefore increase memory use. There is no API for this, so the type uses unexported fields.
 type history struct {
 	lock      sync.Locker
 	snapshots *store.WatchCacheStorage
-	// events is a slice of pointers. Event number i is at i modulo capacity, for start <= i < end.
+	// events is the ring buffer, a slice of pointers. Event number i is at index i % capacity, for start <= i < end.
 	events               reflect.Value
 	capacity, start, end *int
-	// incomplete, if true, makes a watch fail with 410 Gone if it needs events older than start.
+	// If *incomplete is true, a watch that needs events that are no longer in the buffer fails with 410 Gone.
 	incomplete *bool
 
-	// trimmed is the value of end at the last trim.
-	trimmed int
+	// endAtLastTrim is the value that *end had when the history was last trimmed.
+	endAtLastTrim int
 }
 
 // historyOf returns the history of a watch cache. It fails if k8s.io/apiserver has changed the unexported fields.
@@ -49,34 +49,33 @@ func historyOf(delegator *cacher.CacheDelegator) (h *history, err error) {
 		end:        field(ring, "endIndex").Addr().Interface().(*int),
 		incomplete: field(ring, "removedEventSinceRelist").Addr().Interface().(*bool),
 	}
-	inspect(reflect.New(h.events.Type().Elem().Elem()))
+	eventSizeAndVersion(reflect.New(h.events.Type().Elem().Elem()))
 	return h, nil
 }
 
-// field returns a writable field of the struct that pointer refers to.
+// field returns the named field of a struct, given a pointer to the struct. The result is writable even if it is unexported.
 func field(pointer reflect.Value, name string) reflect.Value {
 	f := pointer.Elem().FieldByName(name)
 	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
 }
 
-// inspect returns the size and the resource version of an event.
-func inspect(event reflect.Value) (size int64, version uint64) {
+func eventSizeAndVersion(event reflect.Value) (size int64, version uint64) {
 	return objectBytes + referencedSize(field(event, "Object")) + referencedSize(field(event, "PrevObject")), field(event, "ResourceVersion").Uint()
 }
 
-// trim drops the oldest events, as the watch cache does when the buffer is full, until the rest fit in keep bytes. The
-// newest event always stays, because it marks the resource version from which watches can start.
-func (h *history) trim(keep int64) {
+// trim drops the oldest events until the remaining ones fit in maxBytes, in the same way as the watch cache drops events from a
+// full buffer. It always keeps the newest event, which marks the resource version from which watches can start.
+func (h *history) trim(maxBytes int64) {
 	h.lock.Lock()
 	defer h.lock.Unlock()
-	if h.trimmed == *h.end {
+	if h.endAtLastTrim == *h.end {
 		return
 	}
-	h.trimmed = *h.end
+	h.endAtLastTrim = *h.end
 	first, oldest := *h.end, uint64(0)
 	for ; first > *h.start; first-- {
-		size, version := inspect(h.events.Index((first - 1) % *h.capacity))
-		if keep -= size; keep < 0 && first < *h.end {
+		size, version := eventSizeAndVersion(h.events.Index((first - 1) % *h.capacity))
+		if maxBytes -= size; maxBytes < 0 && first < *h.end {
 			break
 		}
 		oldest = version
@@ -84,8 +83,8 @@ func (h *history) trim(keep int64) {
 	if first == *h.start {
 		return
 	}
-	// Shrink the capacity too, because it determines the queue size of new watches. The watch cache doubles it when
-	// needed.
+	// Shrink the capacity too, because it determines the queue size of new watches. The watch cache doubles the capacity again
+	// when it needs more.
 	capacity := min(*h.capacity, max(minCapacity, 2*(*h.end-first)))
 	kept := reflect.MakeSlice(h.events.Type(), capacity, capacity)
 	for i := first; i < *h.end; i++ {
@@ -109,7 +108,7 @@ func (h *history) largestEvent() (largest int64) {
 	h.lock.Lock()
 	defer h.lock.Unlock()
 	for i := *h.start; i < *h.end; i++ {
-		size, _ := inspect(h.events.Index(i % *h.capacity))
+		size, _ := eventSizeAndVersion(h.events.Index(i % *h.capacity))
 		largest = max(largest, size-objectBytes)
 	}
 	return largest

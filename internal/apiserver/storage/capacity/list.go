@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
-// listFormat says how much of a list the server encodes in memory before it sends it.
+// listFormat describes how much of a list response is buffered in memory before it is sent.
 type listFormat int
 
 const (
@@ -39,14 +39,14 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 	if s.guard.memory == nil || !opts.Recursive {
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
-	if _, ok := request.UserFrom(ctx); !ok { // no user means that the server is loading its revocations, which must not fail
+	if _, ok := request.UserFrom(ctx); !ok { // a list without a user loads the revocations, and must not fail
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
 	if !s.cached {
-		opts.Predicate.Limit = min(opts.Predicate.Limit, gctuner.Limit()/pageShare/max(s.largest.Load(), 1)+1)
+		opts.Predicate.Limit = min(opts.Predicate.Limit, gctuner.Limit()/pageShare/max(s.largestSize.Load(), 1)+1)
 	}
 	for {
-		op := &operation{Context: ctx, list: true}
+		op := &operation{Context: ctx, isList: true}
 		err := s.Interface.GetList(op, key, opts, list)
 		if err == nil {
 			op.refusal = s.reserveResponse(ctx, list)
@@ -71,7 +71,7 @@ func isDeleteCollection(ctx context.Context) bool {
 	return ok && info.Verb == "deletecollection"
 }
 
-// reserveResponse reserves the memory for encoding a list. The filter releases it.
+// reserveResponse reserves the memory for encoding a list. Guard.Filter releases the memory when the request ends.
 func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Object) error {
 	state, ok := ctx.Value(requestKey{}).(*requestState)
 	if !ok || state.format == streamed {
@@ -92,11 +92,11 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	if err := s.guard.memory.admit(ctx, size, maintenance); err != nil {
 		return err
 	}
-	state.response.Add(size)
+	state.responseBytes.Add(size)
 	return nil
 }
 
-// anyConversion allows response conversions, such as to a Table, in content negotiation, as the real endpoints do.
+// anyConversion makes content negotiation accept response conversions, such as to a Table, as the resource endpoints do.
 type anyConversion struct {
 	negotiation.EndpointRestrictions
 }
@@ -106,8 +106,8 @@ func (anyConversion) AllowsMediaTypeTransform(_, _ string, target *schema.GroupV
 	return target == nil || target.Group == metav1.GroupName
 }
 
-// chooseFormat returns how a list response will be encoded. If memory is low, it disables the pretty-printing that curl
-// and browsers get by default. It modifies r, which must be a copy.
+// chooseFormat returns how a list response will be encoded. If memory is low, it disables pretty-printing, which is the default
+// for curl and browsers. It modifies the request, so the caller must pass a copy.
 func chooseFormat(r *http.Request, s runtime.NegotiatedSerializer) listFormat {
 	query := r.URL.Query()
 	if memory := gctuner.ReadMemory(); query.Get("pretty") == "" && memory.Live > memory.Limit/5 {

@@ -15,8 +15,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
-// Thresholds in percent of the Go memory limit: for trimming watch cache histories, and for rejecting each priority. The memory
-// above ordinaryPercent is needed for in-flight requests, garbage, and loading all objects at the next startup.
+// These thresholds are percentages of the Go memory limit. Above trimPercent, watch cache histories are trimmed. Above each of
+// the others, requests of that priority are rejected. The memory above ordinaryPercent is needed for in-flight requests, for
+// uncollected garbage, and for loading all objects at the next startup.
 const (
 	trimPercent        = 40
 	ordinaryPercent    = 55
@@ -25,11 +26,12 @@ const (
 )
 
 const (
-	// objectBytes approximates the memory overhead of each object and each event in the caches and in etcd's index.
+	// objectBytes approximates the memory overhead per object or event. It covers the caches and etcd's index.
 	objectBytes = 2 << 10
-	// Each watch cache keeps 1/historyShare of the memory limit as history when it is trimmed.
+	// Trimming reduces the history of each watch cache to 1/historyShare of the memory limit.
 	historyShare = 256
-	// remeasurePeriod is how often the size of the largest object is measured again for resources that had large objects.
+	// remeasurePeriod is the interval between scans for a resource's largest object. Only resources that had large objects are
+	// scanned.
 	remeasurePeriod = 30 * time.Second
 )
 
@@ -103,8 +105,8 @@ func (m *memorySource) refusal(used, ceiling int64) error {
 		"Delete objects, close watches, or raise the limit", used>>20, gctuner.DescribeLimit(), ceiling>>20)
 }
 
-// Run trims the event histories of the watch caches until ctx is done. Trimming cannot rely on requests to this server,
-// because the writes of other replicas also grow the histories.
+// Run trims the event histories of the watch caches until ctx is done. Trimming during requests would not be enough, because
+// writes to other replicas also add to the histories.
 func (g *Guard) Run(ctx context.Context) {
 	if g.memory == nil {
 		return

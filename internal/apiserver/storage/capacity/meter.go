@@ -19,8 +19,8 @@ const (
 	readPeriod = 200 * time.Millisecond
 	// reclaimWait bounds how long a request waits for space to be reclaimed.
 	reclaimWait = 20 * time.Second
-	// After each reclaim, the meter pauses for reclaimPause times as long as the reclaim took.
-	reclaimPause = 3
+	// After reclaiming space, the meter pauses. The pause is the duration of the reclaim multiplied by reclaimPauseFactor.
+	reclaimPauseFactor = 3
 	// reclaimValidity is how long to skip further reclaims if this server has written nothing since the last one.
 	reclaimValidity = time.Second
 )
@@ -44,8 +44,9 @@ type source interface {
 	refusal(used, ceiling int64) error
 }
 
-// meter admits requests while a source has space for them. Readings lag behind, so the meter adds the bytes that it has
-// recently admitted. That overestimates usage, so it reclaims space and measures again before it rejects a request.
+// meter admits requests while its source (memory or etcd) has space for them. Usage measurements lag behind, so the meter adds
+// the size of recently admitted requests to the last measurement. That sum can be too high, so the meter reclaims space and
+// measures again before it rejects a request.
 type meter struct {
 	source source
 	// minPause is the shortest time between two reclaims.
@@ -54,17 +55,17 @@ type meter struct {
 	mu     sync.Mutex
 	last   reading
 	readAt time.Time
-	// These count admitted bytes that a reading may not include yet. Bytes move from inFlight to recent when the
-	// request ends, to previous at the next reading, and are dropped at the reading after that.
+	// These fields count admitted bytes that the last measurement may not include. A request's bytes start in m.inFlight and move
+	// to m.recent when it ends. Each new measurement discards m.previous and replaces it with m.recent.
 	inFlight, recent, previous int64
-	// reclaimed is closed when the scheduled reclaim finishes. It is nil unless a reclaim is waiting to start.
-	reclaimed chan struct{}
-	// reclaimedAt is when the last reclaim ended, or zero if a write has completed since it began. changes counts writes.
+	// reclaimDone is closed when the scheduled reclaim finishes. It is nil unless a reclaim is waiting to start.
+	reclaimDone chan struct{}
+	// reclaimedAt is when the last reclaim ended. It is zero if a write has completed since that reclaim began.
 	reclaimedAt time.Time
-	changes     uint64
+	writeCount  uint64
 
-	// reclaiming is held during a reclaim and the pause after it.
-	reclaiming sync.Mutex
+	// reclaimMu is held during a reclaim and during the pause that follows it.
+	reclaimMu sync.Mutex
 }
 
 // tryAdmit is like admit, but returns false instead of reclaiming space.
@@ -74,14 +75,14 @@ func (m *meter) tryAdmit(ctx context.Context, size int64, p priority) bool {
 	return ok
 }
 
-// admit reserves size bytes or returns the source's refusal. After success, the caller must call done.
+// admit reserves size bytes, or returns the source's error if there is no space. After success, the caller must call release.
 func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	if m.tryAdmit(ctx, size, p) {
 		return nil
 	}
-	if reclaimed := m.scheduleReclaim(ctx); reclaimed != nil {
+	if reclaimDone := m.scheduleReclaim(ctx); reclaimDone != nil {
 		select {
-		case <-reclaimed:
+		case <-reclaimDone:
 		case <-time.After(reclaimWait):
 		case <-ctx.Done():
 		}
@@ -92,13 +93,13 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	return nil
 }
 
-// done releases a reservation of size bytes, of which kept bytes remain in use. After a deletion, call done(0, 0).
-func (m *meter) done(size, kept int64) {
+// release ends a reservation of size bytes. retainedBytes is the part that remains in use. After a deletion, call release(0, 0).
+func (m *meter) release(size, retainedBytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.inFlight -= size
-	m.recent += kept
-	m.changes++
+	m.recent += retainedBytes
+	m.writeCount++
 	m.reclaimedAt = time.Time{}
 }
 
@@ -112,7 +113,7 @@ func (m *meter) take(size int64, p priority) (used, ceiling int64, ok bool) {
 	return used, ceiling, ok
 }
 
-// refresh takes a new reading if the last one is older than readPeriod. Concurrent requests keep using the old one.
+// refresh measures usage again if the last measurement is older than readPeriod. Concurrent requests do not wait for the result.
 func (m *meter) refresh(ctx context.Context) {
 	m.mu.Lock()
 	due := time.Since(m.readAt) >= readPeriod
@@ -134,27 +135,27 @@ func (m *meter) refresh(ctx context.Context) {
 	}
 }
 
-// scheduleReclaim schedules a reclaim and returns a channel that is closed when it finishes. The reclaim starts after this call,
-// so it sees all earlier deletions. The result is nil if the last reclaim is still valid (see reclaimValidity).
+// scheduleReclaim schedules a reclaim and returns a channel that is closed when the reclaim finishes. The reclaim starts after
+// this call, so it covers all earlier deletions. It returns nil if no reclaim is needed yet (see reclaimValidity).
 func (m *meter) scheduleReclaim(ctx context.Context) <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if time.Since(m.reclaimedAt) < reclaimValidity {
 		return nil
 	}
-	if m.reclaimed == nil {
-		m.reclaimed = make(chan struct{})
+	if m.reclaimDone == nil {
+		m.reclaimDone = make(chan struct{})
 		go m.reclaim(context.WithoutCancel(ctx))
 	}
-	return m.reclaimed
+	return m.reclaimDone
 }
 
 func (m *meter) reclaim(ctx context.Context) {
-	m.reclaiming.Lock()
-	defer m.reclaiming.Unlock()
+	m.reclaimMu.Lock()
+	defer m.reclaimMu.Unlock()
 	m.mu.Lock()
-	reclaimed, changes := m.reclaimed, m.changes
-	m.reclaimed, m.previous, m.recent = nil, m.previous+m.recent, 0
+	reclaimDone, writeCount := m.reclaimDone, m.writeCount
+	m.reclaimDone, m.previous, m.recent = nil, m.previous+m.recent, 0
 	m.mu.Unlock()
 
 	started := time.Now()
@@ -162,13 +163,13 @@ func (m *meter) reclaim(ctx context.Context) {
 	if now, ok := m.source.read(ctx); ok {
 		m.mu.Lock()
 		m.last, m.readAt, m.previous = now, time.Now(), 0
-		if m.changes == changes {
+		if m.writeCount == writeCount {
 			m.reclaimedAt = m.readAt
 		}
 		m.mu.Unlock()
 	}
-	close(reclaimed)
-	time.Sleep(max(m.minPause, reclaimPause*time.Since(started)))
+	close(reclaimDone)
+	time.Sleep(max(m.minPause, reclaimPauseFactor*time.Since(started)))
 }
 
 // insufficientStorage returns a 507 error. Clients do not retry it automatically.

@@ -18,24 +18,24 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// priority ranks requests when space is low; the lowest priority is rejected first. Users who can only edit objects
-// cannot make essential requests, so they cannot exhaust the space that is reserved for such requests.
+// priority ranks requests when space is low. The lowest priority is rejected first. Users who can only edit objects never get the
+// highest priority (essential), so they cannot use up the space that is reserved for it.
 type priority int
 
 const (
-	// ordinary is the priority of writes that add data.
+	// The ordinary priority is for writes that add data.
 	ordinary priority = iota
-	// maintenance is the priority of reads, and of the writes that deletion and leader election need.
+	// The maintenance priority is for reads, and for writes that are part of deletion or leader election.
 	maintenance
-	// essential is the priority of writes that revoke certificates, rotate CAs or keep the server running.
+	// The essential priority is for writes that revoke certificates, rotate CAs or keep the server running.
 	essential
 	priorities
 )
 
-// maxLeaseBytes is the size of the largest Lease that gets maintenance priority. It is ample for leader election.
+// maxLeaseBytes is the maximum size of a Lease that gets maintenance priority. Leader election needs much less.
 const maxLeaseBytes = 4 << 10
 
-// priorityOf classifies the write of obj. old is nil if obj is created.
+// priorityOf returns the priority of a request that writes obj. For a create, the old argument is nil.
 func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	var verb, subresource string
 	if info, ok := request.RequestInfoFrom(ctx); ok {

@@ -22,7 +22,8 @@ const (
 
 	statusTimeout      = 500 * time.Millisecond
 	maintenanceTimeout = 10 * time.Minute
-	// externalPause is the minimum time between compactions of an external etcd, because each one affects all replicas.
+	// externalPause is the minimum time between compactions of an external etcd. It exists because a compaction affects all
+	// replicas.
 	externalPause = 3 * time.Second
 	// recompactAfter is the minimum time before an unchanged database is compacted again. A second compaction can help,
 	// because a running backup can keep the first one from freeing pages.
@@ -36,27 +37,28 @@ type Database interface {
 	Defragment(ctx context.Context) error
 }
 
-// reserveFor returns the space that ordinary writes may not use. Even a small write can take several MiB, because etcd
-// copies the page that it changes, and a page holds up to four objects.
+// reserveFor returns the number of bytes that are reserved for writes with more than ordinary priority. Even a small write can
+// need several MiB, because etcd copies the whole page that it changes, and a page holds up to four objects.
 func reserveFor(quota int64) int64 { return min(max(quota/8, 64<<20), 256<<20) }
 
-// EmbeddedQuota returns the quota to give embedded etcd so that ordinary writes can use quota bytes.
+// EmbeddedQuota returns the backend quota for embedded etcd: the given quota for ordinary writes, plus a reserve.
 func EmbeddedQuota(quota int64) int64 { return min(quota+reserveFor(quota), etcd.MaxQuotaBackendBytes) }
 
 // quotaSource keeps the database below etcd's quota. At the quota, etcd would reject all writes regardless of priority.
 type quotaSource struct {
 	Config
 
-	// compacted is the revision expected after the last compaction. Any other revision means that there were new
-	// writes.
-	compacted   int64
-	compactedAt time.Time
+	// compactedRevision is the revision that etcd should report after the last compaction. Any other revision means that there
+	// have been writes since.
+	compactedRevision int64
+	compactedAt       time.Time
 }
 
-// limits returns the database size at which ordinary writes are rejected, and the space between that size and etcd's quota.
+// limits returns two sizes. The ceiling is the database size at which ordinary writes are rejected. The reserve is the space
+// between the ceiling and etcd's quota.
 func (q *quotaSource) limits(status etcd.Status) (ceiling, reserve int64) {
 	quota := status.QuotaBytes
-	if quota == 0 && q.QuotaBytes >= etcd.MinQuotaBackendBytes { // an old etcd does not report it
+	if quota == 0 && q.QuotaBytes >= etcd.MinQuotaBackendBytes { // old etcd versions do not report their quota
 		quota = q.QuotaBytes
 	}
 	if quota <= 0 {
@@ -82,7 +84,7 @@ func (q *quotaSource) read(ctx context.Context) (reading, bool) {
 		return reading{}, false
 	}
 	ceiling, reserve := q.limits(status)
-	// etcd's quota applies to the whole file, so free pages count as used once they exceed half of the reserve.
+	// etcd's quota applies to the whole file, including free pages. Count the free pages that exceed half of the reserve as used.
 	used := max(status.InUseBytes, status.DatabaseBytes-reserve/2)
 	if isAlarmed(status) {
 		used = max(used, ceiling+reserve)
@@ -100,13 +102,13 @@ func (q *quotaSource) reclaim(ctx context.Context) {
 
 func (q *quotaSource) compactAndDefragment(ctx context.Context) error {
 	status, err := q.Database.Status(ctx)
-	if err != nil || !q.Reclaim || status.Revision == q.compacted && time.Since(q.compactedAt) < recompactAfter {
+	if err != nil || !q.Reclaim || status.Revision == q.compactedRevision && time.Since(q.compactedAt) < recompactAfter {
 		return err
 	}
 	if err := q.Database.Compact(ctx); err != nil {
 		return err
 	}
-	q.compacted, q.compactedAt = status.Revision+1, time.Now()
+	q.compactedRevision, q.compactedAt = status.Revision+1, time.Now()
 	if status, err = q.Database.Status(ctx); err != nil {
 		return err
 	}

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// heapSize estimates the memory of an API object, which can be many times its encoded size. Shared values are counted repeatedly.
+// heapSize estimates the memory that an API object uses, which can be many times its encoded size. A shared value is counted once
+// for each reference to it.
 func heapSize(object any) int64 { return referencedSize(reflect.ValueOf(object)) }
 
 // referencedSize returns the bytes that v references through pointers, strings, slices and maps, excluding v itself.

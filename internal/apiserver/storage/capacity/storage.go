@@ -35,7 +35,7 @@ type Config struct {
 	Database Database
 	// Embedded is true if Database was started with EmbeddedQuota(QuotaBytes).
 	Embedded bool
-	// QuotaBytes is --etcd-quota-bytes. An external etcd that reports its own quota overrides it.
+	// QuotaBytes is the value of --etcd-quota-bytes. If an external etcd reports its own quota, that quota is used instead.
 	QuotaBytes int64
 	// Reclaim allows compacting and defragmenting a full database.
 	Reclaim bool
@@ -45,14 +45,14 @@ type Config struct {
 type Guard struct {
 	disk meter
 
-	// memory is nil, and the fields below are unused, if the process has no memory limit.
+	// If the process has no memory limit, g.memory is nil and the remaining fields are unused.
 	memory *meter
 	heap   memorySource
 	// requests is the memory budget for in-flight requests.
 	requests *semaphore.Weighted
 	accounts accounts
-	// largest maps each schema.GroupResource to the size of its largest object (guardedStorage.largest).
-	largest sync.Map
+	// largestSizes maps each schema.GroupResource to the size of its largest object. It holds guardedStorage.largestSize.
+	largestSizes sync.Map
 }
 
 // New returns a guard.
@@ -68,14 +68,14 @@ func New(config Config) *Guard {
 	return g
 }
 
-// Decorate returns a decorator that enforces the Guard's limits on each storage that decorate creates.
+// Decorate wraps a storage decorator so that each storage that it creates enforces the Guard's limits.
 func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
 	return func(
 		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
 		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
 	) (storage.Interface, factory.DestroyFunc, error) {
-		largest, _ := g.largest.LoadOrStore(config.GroupResource, new(atomic.Int64))
-		s := &guardedStorage{guard: g, transformer: config.Transformer, largest: largest.(*atomic.Int64)}
+		largest, _ := g.largestSizes.LoadOrStore(config.GroupResource, new(atomic.Int64))
+		s := &guardedStorage{guard: g, transformer: config.Transformer, largestSize: largest.(*atomic.Int64)}
 		if s.transformer == nil {
 			s.transformer = identity.NewEncryptCheckTransformer()
 		}
@@ -100,31 +100,31 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 	}
 }
 
-// guardedStorage wraps a storage and is also its value.Transformer. The wrapper methods see the objects. The
-// transformer methods see the stored size, and are not called for no-op updates.
+// guardedStorage wraps a storage and also acts as its value.Transformer. It needs both roles: the storage methods receive the
+// objects, whereas the transformer methods receive the encoded bytes and are not called for no-op updates.
 type guardedStorage struct {
 	storage.Interface
 	guard       *Guard
 	transformer value.Transformer
-	// cached is true if the storage has a watch cache.
-	cached bool
-	// The remaining fields are used only if there is a memory limit. history is nil without a watch cache.
+	cached      bool
+	// The remaining fields are used only if there is a memory limit. The history field is nil if there is no watch cache.
 	history *history
-	// largest is an upper bound on the size of this resource's objects. observed is the maximum since the last remeasure call.
-	largest  *atomic.Int64
-	observed atomic.Int64
+	// largestSize is an upper bound on the size of this resource's objects. recentMaxSize is the largest size that was seen since
+	// the last call to remeasure.
+	largestSize   *atomic.Int64
+	recentMaxSize atomic.Int64
 }
 
 // operation is the context of one storage call. It passes state between that call and the transformer.
 type operation struct {
 	context.Context
-	// obj is the object to write, and old the one that it replaces.
+	// obj is the object to write. On update, the old field holds the object that is being replaced.
 	obj, old runtime.Object
-	// transient is true if obj has a TTL. list is true if the call is GetList.
-	transient, list bool
-	// disk and memory are the bytes that this call has reserved in etcd and in memory.
+	// hasTTL is true if obj expires. isList is true if the call is GetList.
+	hasTTL, isList bool
+	// These fields count the bytes that this call has reserved in etcd and in memory.
 	disk, memory int64
-	// refusal keeps the transformer's error, which the storage would otherwise turn into a 500.
+	// refusal saves the error with which the transformer rejected the call. The storage would report that error as a 500.
 	refusal error
 }
 
@@ -138,7 +138,7 @@ func (o *operation) Value(key any) any {
 	return o.Context.Value(key)
 }
 
-// result replaces the storage's error with the refusal that caused it.
+// result returns the saved refusal if it caused the storage call to fail. Otherwise it returns err.
 func (o *operation) result(err error) error {
 	if err != nil && o.refusal != nil {
 		return o.refusal
@@ -148,7 +148,7 @@ func (o *operation) result(err error) error {
 
 // Create implements storage.Interface.
 func (s *guardedStorage) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
-	op := &operation{Context: ctx, obj: obj, transient: ttl > 0}
+	op := &operation{Context: ctx, obj: obj, hasTTL: ttl > 0}
 	defer s.release(op)
 	return op.result(s.Interface.Create(op, key, obj, out, ttl))
 }
@@ -162,7 +162,7 @@ func (s *guardedStorage) GuaranteedUpdate(
 	defer s.release(op)
 	observed := func(old runtime.Object, meta storage.ResponseMeta) (obj runtime.Object, ttl *uint64, err error) {
 		obj, ttl, err = update(old, meta)
-		op.transient = ttl != nil && *ttl > 0
+		op.hasTTL = ttl != nil && *ttl > 0
 		if op.obj, op.old = obj, old; meta.ResourceVersion == 0 { // the update creates the object
 			op.old = nil
 		}
@@ -177,9 +177,9 @@ func (s *guardedStorage) Delete(
 	validate storage.ValidateObjectFunc, cached runtime.Object, opts storage.DeleteOptions,
 ) error {
 	err := s.Interface.Delete(ctx, key, out, preconditions, validate, cached, opts)
-	s.guard.disk.done(0, 0)
+	s.guard.disk.release(0, 0)
 	if s.guard.memory != nil {
-		s.guard.memory.done(0, 0)
+		s.guard.memory.release(0, 0)
 	}
 	return err
 }
@@ -200,7 +200,7 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 	if memory := s.guard.memory; memory != nil {
 		s.observe(int64(len(data)))
 		// A list that is not served by the watch cache holds its own copy of each object.
-		if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.list {
+		if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.isList {
 			size, p := 2*int64(len(data)), maintenance
 			if isServer(ctx) { // revoking a certificate can require listing all IssuedCertificates
 				p = essential
@@ -209,39 +209,39 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 				op.refusal = err
 				return nil, false, err
 			}
-			memory.done(size, size)
+			memory.release(size, size)
 		}
 	}
 	return s.transformer.TransformFromStorage(ctx, data, dataContext)
 }
 
-// observe raises s.largest and s.observed to size if they are smaller.
+// observe records an object's size. It raises s.largestSize and s.recentMaxSize if the size exceeds them.
 func (s *guardedStorage) observe(size int64) {
-	for _, limit := range [...]*atomic.Int64{&s.observed, s.largest} {
+	for _, limit := range [...]*atomic.Int64{&s.recentMaxSize, s.largestSize} {
 		for old := limit.Load(); size > old && !limit.CompareAndSwap(old, size); {
 			old = limit.Load()
 		}
 	}
 }
 
-// remeasure lowers s.largest once the large objects have left the watch cache.
+// remeasure lowers s.largestSize once the large objects have left the watch cache.
 func (s *guardedStorage) remeasure() {
-	largest := s.observed.Swap(0) // recently written objects may not have reached the cache yet
-	if before := s.largest.Load(); before <= smallBytes || largest > before/2 {
+	largest := s.recentMaxSize.Swap(0) // recently written objects may not have reached the cache yet
+	if before := s.largestSize.Load(); before <= smallBytes || largest > before/2 {
 		return
 	}
-	if largest = max(largest, s.history.largestObject()); largest > s.largest.Load()/2 {
+	if largest = max(largest, s.history.largestObject()); largest > s.largestSize.Load()/2 {
 		return
 	}
 	s.history.trim(gctuner.Limit() / historyShare)
-	s.largest.Store(max(largest, s.history.largestEvent()))
-	s.observe(s.observed.Load())
+	s.largestSize.Store(max(largest, s.history.largestEvent()))
+	s.observe(s.recentMaxSize.Load())
 }
 
-// reserve admits a write of size encoded bytes.
+// reserve reserves etcd space and memory for a write. The size argument is the length of the encoded object.
 func (s *guardedStorage) reserve(op *operation, size int64) error {
 	if memory := s.guard.memory; memory != nil {
-		if op.transient && size > maxTransientBytes && priorityOf(op, op.obj, op.old) == ordinary {
+		if op.hasTTL && size > maxTransientBytes && priorityOf(op, op.obj, op.old) == ordinary {
 			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxTransientBytes>>10, gctuner.DescribeLimit()))
 		}
 		// The watch cache and a controller may each keep a copy.
@@ -255,7 +255,7 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 	p, err := op.admit(&s.guard.disk, size+entryBytes)
 	if err == nil {
 		op.disk = size + entryBytes
-	} else if p != essential { // essential writes proceed until etcd itself rejects them
+	} else if p != essential { // only etcd itself can reject a write with essential priority
 		return err
 	}
 	return nil
@@ -272,10 +272,10 @@ func (o *operation) admit(m *meter, size int64) (priority, error) {
 
 func (s *guardedStorage) release(op *operation) {
 	if op.disk > 0 {
-		s.guard.disk.done(op.disk, op.disk)
+		s.guard.disk.release(op.disk, op.disk)
 	}
 	if op.memory > 0 {
-		s.guard.memory.done(op.memory, op.memory)
+		s.guard.memory.release(op.memory, op.memory)
 	}
 	op.disk, op.memory = 0, 0
 }

@@ -22,21 +22,22 @@ import (
 const (
 	// watchBytes approximates the memory of an idle watch.
 	watchBytes = 64 << 10
-	// A user's first fewWatches watches have maintenance priority, so they are admitted even when ordinary writes are
-	// not.
-	fewWatches = 16
+	// priorityWatches is how many of a user's watches get maintenance priority. Those watches are admitted even while ordinary
+	// writes are rejected.
+	priorityWatches = 16
 
-	// eventCopies is how many copies of an object a watch holds until its client has read the event. initialCopies
-	// replaces it during initial events, when the watch cache also queues copies of the upcoming objects.
+	// eventCopies is how many copies of an object a watch holds until its client has read the event. initialCopies is the same
+	// number for initial events. It is higher because the watch cache also queues copies of the objects that follow.
 	eventCopies, initialCopies = 5, 20
 	// Without a watch cache, each watch has its own etcd watch, decoders and queues.
 	uncachedCopies, uncachedWatchBytes = 200, 512 << 10
-	// The initial events count as complete after initialPause without an event. Clients must read each within stallTimeout.
+	// The initial events are considered complete when no event has arrived for initialPause. A client must read each initial
+	// event within stallTimeout.
 	initialPause, stallTimeout = 100 * time.Millisecond, 5 * time.Second
 )
 
-// admitWatch reserves memory for a watch. It returns 429 for every limit, because informers then back off instead of
-// relisting.
+// admitWatch reserves memory for a watch. Whichever limit is exceeded, it returns 429, because that status makes informers back
+// off instead of relisting.
 func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *account) (release func(), _ error) {
 	share := shareOf(watchBytes)
 	if !user.watches.TryAcquire(share) {
@@ -47,14 +48,14 @@ func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *accoun
 		user.watches.Release(share)
 	}
 	p := ordinary
-	if user.openWatches.Add(1) <= fewWatches {
+	if user.openWatches.Add(1) <= priorityWatches {
 		p = maintenance
 	}
 	if err := g.memory.admit(r.Context(), watchBytes, p); err != nil {
 		release()
 		return nil, apierrors.NewTooManyRequests(err.Error(), 0)
 	}
-	g.memory.done(watchBytes, watchBytes)
+	g.memory.release(watchBytes, watchBytes)
 	return release, nil
 }
 
@@ -66,7 +67,7 @@ func tooManyWatches() *apierrors.StatusError {
 // Watch implements storage.Interface. If the resource has large objects or no watch cache, a watch counts as a request in
 // flight while it sends its initial events.
 func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
-	largest := s.largest.Load()
+	largest := s.largestSize.Load()
 	if s.guard.memory == nil || s.cached && largest <= smallBytes {
 		return s.Interface.Watch(ctx, key, opts)
 	}
@@ -90,10 +91,11 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 	source, err := s.Interface.Watch(ctx, key, opts)
 	if err != nil {
 		release()
-		w.user.watches.Release(w.reserved)
+		w.user.watches.Release(w.reservedShare)
 		return nil, err
 	}
-	// Limit the initial phase by time: without a watch cache, live events look like initial events and may never pause.
+	// Set a deadline for the initial events. Without a watch cache, live events cannot be told apart from initial events, and
+	// there may never be a pause between them.
 	if w.cached = s.cached; opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
 		w.initialUntil = time.Now().Add(stallTimeout)
 	}
@@ -104,7 +106,7 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 		w.initialized()
 		close(w.events)
 		<-ctx.Done() // the handler may still be writing an event
-		w.user.watches.Release(w.reserved)
+		w.user.watches.Release(w.reservedShare)
 	}()
 	return w, nil
 }
@@ -115,12 +117,12 @@ type largeWatch struct {
 	events      chan watch.Event
 	stop        context.CancelFunc
 	initialized func()
-	// Without a watch cache (cached is false), events after initialUntil are treated as live rather than initial events.
+	// If there is no watch cache, events that arrive after the initialUntil deadline are treated as live events.
 	cached       bool
 	initialUntil time.Time
-	// reserved is the memory share for the largest event so far. It is held until the watch ends, because a stalled
-	// client is indistinguishable from an idle one.
-	reserved int64
+	// reservedShare is the part of the user's budget that is reserved for the largest event so far. It is held until the watch
+	// ends, because a stalled client cannot be told apart from an idle one.
+	reservedShare int64
 }
 
 // ResultChan implements watch.Interface.
@@ -171,12 +173,12 @@ func (w *largeWatch) send(ctx context.Context, event watch.Event, stalled <-chan
 // reserve raises the watch's reservation in the user's account to size bytes.
 func (w *largeWatch) reserve(size int64) bool {
 	share := min(shareOf(size), userWatchesShare/2)
-	if size <= watchBytes || share <= w.reserved {
+	if size <= watchBytes || share <= w.reservedShare {
 		return true
 	}
-	if !w.user.watches.TryAcquire(share - w.reserved) {
+	if !w.user.watches.TryAcquire(share - w.reservedShare) {
 		return false
 	}
-	w.reserved = share
+	w.reservedShare = share
 	return true
 }

@@ -31,13 +31,13 @@ type Aggregated struct {
 }
 
 // Target implements parity.Servers.
-func (b *Aggregated) Target(ctx context.Context, requirements parity.Requirements) (*parity.Target, error) {
+func (a *Aggregated) Target(ctx context.Context, requirements parity.Requirements) (*parity.Target, error) {
 	requirements.Etcd = true
-	return b.get(requirements, func() (*parity.Target, error) {
+	return a.get(requirements, func() (*parity.Target, error) {
 		ctx := context.WithoutCancel(ctx)
 		theirs, ours := parity.FeatureGates(requirements.Profile)
 		clusterArgs, args := kube.HostArgs("--feature-gates="+theirs), []string{}
-		if !b.Renamed {
+		if !a.Renamed {
 			// Do not use kube.TakeoverArgs. Its feature gate makes kube-apiserver drop podCertificate volumes from DaemonSets, but the
 			// recorded responses contain them. test/integration/aggregated covers that configuration.
 			clusterArgs = []string{"--feature-gates=" + theirs, "--runtime-config=certificates.k8s.io/v1=false"}
@@ -46,24 +46,24 @@ func (b *Aggregated) Target(ctx context.Context, requirements parity.Requirement
 		if ours != "" {
 			args = append(args, "--feature-gates="+ours)
 		}
-		b.Log("starting kube-apiserver with %v, and Pinnace in aggregated mode with %v", clusterArgs, args)
-		cluster := &kube.Cluster{Assets: b.Assets, Args: clusterArgs}
+		a.Log("starting kube-apiserver with %v, and Pinnace in aggregated mode with %v", clusterArgs, args)
+		cluster := &kube.Cluster{Assets: a.Assets, Args: clusterArgs}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
-		b.onStop(cluster.Stop)
+		a.onStop(cluster.Stop)
 		admin, err := cluster.User("admin", "system:masters")
 		if err != nil {
 			return nil, err
 		}
 		// Both servers share one etcd, because scenarios access it directly.
-		server := &envtest.Environment{Cluster: admin, Program: b.Program, Args: append(args, "--etcd-servers="+cluster.EtcdEndpoint()), StartTimeout: aggregatedStartTimeout}
+		server := &envtest.Environment{Cluster: admin, Program: a.Program, Args: append(args, "--etcd-servers="+cluster.EtcdEndpoint()), StartTimeout: aggregatedStartTimeout}
 		if _, err := server.Start(ctx); err != nil {
 			return nil, err
 		}
-		b.onStop(server.Stop)
+		a.onStop(server.Stop)
 		target := &parity.Target{Name: "pinnace", User: cluster.User, Etcd: cluster.Etcd(), Kubectl: cluster.Kubectl()}
-		if b.Renamed {
+		if a.Renamed {
 			target.Renaming = parity.NewRenaming()
 		}
 		return target, nil

@@ -31,47 +31,47 @@ import (
 // pool holds one server for each distinct set of requirements.
 type pool struct {
 	mu      sync.Mutex
-	targets map[parity.Requirements]*started
+	targets map[parity.Requirements]*poolEntry
 	stops   []func(context.Context) error
 }
 
-type started struct {
+type poolEntry struct {
 	once   sync.Once
 	target *parity.Target
 	err    error
 }
 
 // get returns the server for the requirements, starting it on first use.
-func (f *pool) get(requirements parity.Requirements, start func() (*parity.Target, error)) (*parity.Target, error) {
-	f.mu.Lock()
-	if f.targets == nil {
-		f.targets = map[parity.Requirements]*started{}
+func (p *pool) get(requirements parity.Requirements, start func() (*parity.Target, error)) (*parity.Target, error) {
+	p.mu.Lock()
+	if p.targets == nil {
+		p.targets = map[parity.Requirements]*poolEntry{}
 	}
-	s := f.targets[requirements]
+	s := p.targets[requirements]
 	if s == nil {
-		s = &started{}
-		f.targets[requirements] = s
+		s = &poolEntry{}
+		p.targets[requirements] = s
 	}
-	f.mu.Unlock()
+	p.mu.Unlock()
 	s.once.Do(func() { s.target, s.err = start() })
 	return s.target, s.err
 }
 
-func (f *pool) onStop(stop func(context.Context) error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.stops = append(f.stops, stop)
+func (p *pool) onStop(stop func(context.Context) error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stops = append(p.stops, stop)
 }
 
 // Stop stops all servers in reverse order of startup.
-func (f *pool) Stop(ctx context.Context) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+func (p *pool) Stop(ctx context.Context) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	var errs []error
-	for i := len(f.stops) - 1; i >= 0; i-- {
-		errs = append(errs, f.stops[i](ctx))
+	for i := len(p.stops) - 1; i >= 0; i-- {
+		errs = append(errs, p.stops[i](ctx))
 	}
-	f.stops = nil
+	p.stops = nil
 	return errors.Join(errs...)
 }
 
@@ -176,7 +176,7 @@ const (
 	clientCertLifetime  = 24 * time.Hour
 )
 
-// process starts Pinnace as a subprocess and returns a function that creates client configs for it.
+// process starts Pinnace as a subprocess. It returns a function that creates client configs for that server.
 func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...string) (*rest.Config, error), error) {
 	dir, err := os.MkdirTemp("", "parity-pinnace-")
 	if err != nil {

@@ -19,11 +19,11 @@ type ApprovalStrategy struct {
 }
 
 // NewApprovalStrategy returns the strategy for /approval. The clock is used to fill in missing condition timestamps.
-func NewApprovalStrategy(main Strategy, now clock.PassiveClock) ApprovalStrategy {
-	return ApprovalStrategy{Strategy: main, clock: now}
+func NewApprovalStrategy(main Strategy, clk clock.PassiveClock) ApprovalStrategy {
+	return ApprovalStrategy{Strategy: main, clock: clk}
 }
 
-// PrepareForUpdate restores the stored spec and certificate, and fills in missing condition timestamps.
+// PrepareForUpdate discards changes to the spec and the certificate, and fills in missing condition timestamps.
 func (s ApprovalStrategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) {
 	fillConditionTimes(s.clock, newCSR.Status.Conditions, oldCSR.Status.Conditions)
 	newCSR.Spec = oldCSR.Spec

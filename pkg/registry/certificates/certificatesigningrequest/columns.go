@@ -21,10 +21,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// none is shown for an unset field.
 const none = "<none>"
 
-// invalid is shown for a subject or SANs that cannot be parsed.
+// invalid is the cell text for a subject or SANs that cannot be parsed.
 const invalid = "<invalid>"
 
 // Columns prints CSRs with kube-apiserver's columns. Wide output adds the requested subject and SANs, and the
@@ -34,12 +33,12 @@ type Columns struct {
 }
 
 // NewColumns returns columns that compute ages from the given clock.
-func NewColumns(now clock.PassiveClock) Columns {
-	return Columns{clock: now}
+func NewColumns(clk clock.PassiveClock) Columns {
+	return Columns{clock: clk}
 }
 
-// Definitions implements table.Columns. The column descriptions match kube-apiserver's, which come from v1beta1 and use the
-// documentation of spec.request for the Requestor column.
+// Definitions implements table.Columns. The column descriptions match kube-apiserver's. As in kube-apiserver, they come from
+// v1beta1, and the Requestor column has the description of spec.request.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	spec := certificatesv1beta1.CertificateSigningRequestSpec{}.SwaggerDoc()
@@ -106,8 +105,8 @@ func notAfter(chain []byte) string {
 	return certificate.NotAfter.UTC().Format(time.RFC3339)
 }
 
-// summary returns the Condition column: Denied, Approved or Pending, followed by Failed and Issued if they apply.
-// Denied takes precedence over Approved. The status of a condition is ignored.
+// summary returns the text of the Condition column. It starts with Denied, Approved or Pending, in that order of precedence.
+// Failed and Issued are appended if they apply. The status field of each condition is ignored.
 func summary(status *certificatesv1.CertificateSigningRequestStatus) string {
 	has := func(conditionType certificatesv1.RequestConditionType) bool {
 		return len(indices(status.Conditions, conditionType)) > 0

@@ -96,7 +96,6 @@ func TestCells(t *testing.T) {
 // upstreamColumns is the number of columns that kube-apiserver prints.
 const upstreamColumns = 6
 
-// requestFor returns a CSR whose spec.request is generated from template.
 func requestFor(t *testing.T, template *x509.CertificateRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)

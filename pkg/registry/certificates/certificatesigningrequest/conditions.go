@@ -10,8 +10,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// keepConditions replaces the conditions of one type in newConditions with the stored ones, in order. It does nothing if the
-// update changes the number of conditions of that type.
+// keepConditions undoes changes to the conditions of one type, by copying them from oldConditions to newConditions in order. It
+// does nothing if the two slices have different numbers of conditions of that type.
 func keepConditions(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, conditionType certificatesv1.RequestConditionType) {
 	places, stored := indices(newConditions, conditionType), indices(oldConditions, conditionType)
 	if len(places) != len(stored) {
@@ -34,16 +34,16 @@ func indices(conditions []certificatesv1.CertificateSigningRequestCondition, con
 
 // fillConditionTimes sets missing timestamps to the current time. If a stored condition has the same type and status,
 // its lastTransitionTime is reused.
-func fillConditionTimes(now clock.PassiveClock, newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition) {
-	moment := metav1.NewTime(now.Now())
+func fillConditionTimes(clk clock.PassiveClock, newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition) {
+	now := metav1.NewTime(clk.Now())
 	transitions := transitionTimes(oldConditions)
 	for i := range newConditions {
 		condition := &newConditions[i]
 		if condition.LastUpdateTime.IsZero() {
-			condition.LastUpdateTime = moment
+			condition.LastUpdateTime = now
 		}
 		if condition.LastTransitionTime.IsZero() {
-			condition.LastTransitionTime = moment
+			condition.LastTransitionTime = now
 			if stored, ok := transitions[stateOf(condition)]; ok {
 				condition.LastTransitionTime = stored
 			}
@@ -51,19 +51,18 @@ func fillConditionTimes(now clock.PassiveClock, newConditions, oldConditions []c
 	}
 }
 
-// state is the type and status of a condition.
-type state struct {
+type typeAndStatus struct {
 	conditionType certificatesv1.RequestConditionType
 	status        corev1.ConditionStatus
 }
 
-func stateOf(condition *certificatesv1.CertificateSigningRequestCondition) state {
-	return state{conditionType: condition.Type, status: condition.Status}
+func stateOf(condition *certificatesv1.CertificateSigningRequestCondition) typeAndStatus {
+	return typeAndStatus{conditionType: condition.Type, status: condition.Status}
 }
 
-// transitionTimes returns the first non-zero lastTransitionTime of each state.
-func transitionTimes(conditions []certificatesv1.CertificateSigningRequestCondition) map[state]metav1.Time {
-	times := make(map[state]metav1.Time, len(conditions))
+// transitionTimes returns the first non-zero lastTransitionTime for each combination of condition type and status.
+func transitionTimes(conditions []certificatesv1.CertificateSigningRequestCondition) map[typeAndStatus]metav1.Time {
+	times := make(map[typeAndStatus]metav1.Time, len(conditions))
 	for i := range conditions {
 		condition := &conditions[i]
 		if _, known := times[stateOf(condition)]; !known && !condition.LastTransitionTime.IsZero() {

@@ -130,7 +130,6 @@ type outcome struct {
 	err error
 }
 
-// compare stops the test if the outcomes differ.
 func compare(t *testing.T, round int, theirs, ours outcome) {
 	t.Helper()
 	if d := cmp.Diff(theirs.csr, ours.csr); d != "" {
@@ -141,7 +140,6 @@ func compare(t *testing.T, round int, theirs, ours outcome) {
 	}
 }
 
-// statusOf returns the Status that a client receives for err, or nil.
 func statusOf(err error) *metav1.Status {
 	if err == nil {
 		return nil
@@ -154,7 +152,6 @@ func statusOf(err error) *metav1.Status {
 	return &metav1.Status{Message: err.Error()}
 }
 
-// compareErrors stops the test if the errors differ in order, text or declarative validation flags.
 func compareErrors(t *testing.T, round int, theirs, ours field.ErrorList) {
 	t.Helper()
 	lines := func(errs field.ErrorList) []string {
@@ -180,7 +177,6 @@ func randomUser(random *rand.Rand) user.Info {
 	return users[random.IntN(len(users))]
 }
 
-// requireBubbleAt stops the test unless the synctest clock is at moment.
 func requireBubbleAt(t *testing.T, moment time.Time) {
 	t.Helper()
 	if !time.Now().Equal(moment) {
@@ -188,7 +184,6 @@ func requireBubbleAt(t *testing.T, moment time.Time) {
 	}
 }
 
-// internal returns a copy of csr in kube-apiserver's internal type.
 func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upstream.CertificateSigningRequest {
 	t.Helper()
 	converted := &upstream.CertificateSigningRequest{}
@@ -196,7 +191,6 @@ func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upst
 	return converted
 }
 
-// external converts csr from kube-apiserver's internal type to v1.
 func external(t *testing.T, csr *upstream.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	converted := &certificatesv1.CertificateSigningRequest{}

@@ -24,8 +24,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
-// now is the time of the strategies' fake clock. It equals the start time of a synctest bubble, so upstream's time.Now
-// agrees with it.
+// now returns the time of the strategies' fake clock. A synctest bubble starts at the same time, so upstream code that calls
+// time.Now gets the same result.
 func now() time.Time { return time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC) }
 
 // newEndpoint returns the endpoint of a subresource, or the main endpoint for "".
@@ -44,8 +44,8 @@ func newEndpoint(t *testing.T, subresource string) strategytest.Strategy {
 	return strategytest.Adapt(scheme, false, main)
 }
 
-// requestContext returns the context of a request to a subresource, or to the main endpoint for "". requestor may be
-// nil. Logs about mismatches between declarative and hand-written validation are discarded.
+// requestContext returns the context for a request to a subresource, or to the main endpoint if the subresource is "". The
+// requestor may be nil. The context discards logs about mismatches between declarative and hand-written validation.
 func requestContext(ctx context.Context, subresource string, requestor user.Info) context.Context {
 	ctx = klog.NewContext(ctx, klog.Logger{})
 	ctx = genericapirequest.WithNamespace(ctx, metav1.NamespaceNone)

@@ -29,13 +29,12 @@ type StatusEndpoint interface {
 	rest.TableConvertor
 }
 
-// CountIssued wraps status to record metrics for CSRs that set spec.expirationSeconds: how many were issued a
-// certificate, and how many of those certificates have the requested duration.
+// CountIssued wraps the /status endpoint to record metrics for CSRs that set spec.expirationSeconds. The metrics count how many
+// of those CSRs got a certificate, and how many of the certificates have the requested duration.
 func CountIssued(status StatusEndpoint) StatusEndpoint {
 	return issuedCounter{StatusEndpoint: status, issued: globalIssuedMetrics()}
 }
 
-// issuedCounter records metrics for the updates to a StatusEndpoint.
 type issuedCounter struct {
 	StatusEndpoint
 	issued issuedMetrics
@@ -93,7 +92,7 @@ func newIssuedMetrics() issuedMetrics {
 	}
 }
 
-// count records an update if it adds the certificate to a CSR that sets spec.expirationSeconds.
+// count increments the metrics if an update adds the certificate to a CSR that sets spec.expirationSeconds.
 func (i issuedMetrics) count(ctx context.Context, obj, old runtime.Object) {
 	newCSR, ok := obj.(*certificatesv1.CertificateSigningRequest)
 	if !ok {
@@ -114,7 +113,7 @@ func (i issuedMetrics) count(ctx context.Context, obj, old runtime.Object) {
 		return
 	}
 	asked := time.Duration(*oldCSR.Spec.ExpirationSeconds) * time.Second
-	if honored(asked, chain[0].NotAfter.Sub(chain[0].NotBefore)) {
+	if isDurationHonored(asked, chain[0].NotAfter.Sub(chain[0].NotBefore)) {
 		i.honored.WithLabelValues(signer).Inc()
 	}
 }
@@ -127,8 +126,8 @@ func signerLabel(name string) string {
 	return "other"
 }
 
-// honored reports whether a certificate's duration is close to the requested one. The tolerance allows for signers
-// that backdate or round.
-func honored(asked, got time.Duration) bool {
+// isDurationHonored reports whether a certificate's duration is close to the requested one. The tolerance allows for signers that
+// backdate certificates or round their duration.
+func isDurationHonored(asked, got time.Duration) bool {
 	return (got - asked).Abs() < 5*time.Minute+asked/20
 }

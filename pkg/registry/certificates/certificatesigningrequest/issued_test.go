@@ -27,7 +27,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// status is a fake /status endpoint that simulates an update from old to obj.
+// status is a fake /status endpoint. Each call simulates an update from its old field to its obj field.
 type status struct {
 	StatusEndpoint
 	obj, old runtime.Object
@@ -37,7 +37,6 @@ func (s status) Update(ctx context.Context, _ string, _ rest.UpdatedObjectInfo, 
 	return s.obj, false, validate(ctx, s.obj, s.old)
 }
 
-// certificateOf returns a PEM certificate that is valid for duration.
 func certificateOf(t *testing.T, duration time.Duration) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

@@ -17,13 +17,13 @@ type StatusStrategy struct {
 	clock clock.PassiveClock
 }
 
-// NewStatusStrategy returns the strategy for /status. It uses the clock now to fill in missing condition timestamps.
-func NewStatusStrategy(main Strategy, now clock.PassiveClock) StatusStrategy {
-	return StatusStrategy{Strategy: main, clock: now}
+// NewStatusStrategy returns the strategy for /status. The clock is used to fill in missing condition timestamps.
+func NewStatusStrategy(main Strategy, clk clock.PassiveClock) StatusStrategy {
+	return StatusStrategy{Strategy: main, clock: clk}
 }
 
-// PrepareForUpdate restores the stored spec and the stored Approved and Denied conditions, and fills in missing
-// condition timestamps. Adding or removing such a condition is left for validation to reject.
+// PrepareForUpdate discards changes to the spec and to existing Approved and Denied conditions, and fills in missing condition
+// timestamps. If the update adds or removes one of those conditions, validation rejects it later.
 func (s StatusStrategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) {
 	newCSR.Spec = oldCSR.Spec
 	keepConditions(newCSR.Status.Conditions, oldCSR.Status.Conditions, certificatesv1.CertificateApproved)

@@ -41,7 +41,7 @@ func (s Strategy) Validate(_ context.Context, csr *certificatesv1.CertificateSig
 	return s.validation.Create(csr)
 }
 
-// PrepareForUpdate restores the stored spec and status.
+// PrepareForUpdate discards changes to the spec and the status.
 func (Strategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) {
 	newCSR.Spec = oldCSR.Spec
 	newCSR.Status = oldCSR.Status
@@ -52,7 +52,6 @@ func (s Strategy) ValidateUpdate(_ context.Context, newCSR, oldCSR *certificates
 	return s.validation.Update(newCSR, oldCSR)
 }
 
-// setRequestor overwrites the identity fields of spec with the user in ctx.
 func setRequestor(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec) {
 	spec.Username, spec.UID, spec.Groups, spec.Extra = "", "", nil, nil
 	requestor, ok := genericapirequest.UserFrom(ctx)

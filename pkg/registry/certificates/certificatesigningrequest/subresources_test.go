@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// subresourceTest is an update through /status or /approval. It expects either the object want or exactly the errors
-// in rejected.
+// subresourceTest is an update through /status or /approval. The want field is the expected object. If the update must fail, the
+// rejected field lists the expected errors instead.
 type subresourceTest struct {
 	old, sent, want *certificatesv1.CertificateSigningRequest
 	rejected        []string
@@ -67,7 +67,6 @@ func condition(conditionType certificatesv1.RequestConditionType, reason string,
 	})
 }
 
-// untimedCondition returns an option that adds a condition without timestamps.
 func untimedCondition(conditionType certificatesv1.RequestConditionType, status corev1.ConditionStatus) gen.CSROption {
 	return gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: conditionType, Status: status})
 }

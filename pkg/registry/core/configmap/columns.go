@@ -11,14 +11,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// Columns prints ConfigMaps with kube-apiserver's columns. Data is the number of keys.
+// Columns prints ConfigMaps with kube-apiserver's columns. The Data column shows the number of keys.
 type Columns struct {
 	clock clock.PassiveClock
 }
 
 var _ table.Columns[*corev1.ConfigMap] = Columns{}
 
-// NewColumns returns columns that compute ages with clock.
+// NewColumns returns the ConfigMap columns. The clock is used to compute the Age column.
 func NewColumns(clock clock.PassiveClock) Columns {
 	return Columns{clock: clock}
 }

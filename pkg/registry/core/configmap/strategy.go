@@ -27,7 +27,7 @@ func (Strategy) Validate(_ context.Context, configMap *corev1.ConfigMap) field.E
 	return core.ValidateConfigMap(configMap)
 }
 
-// ValidateUpdate validates configMap as the replacement of old.
+// ValidateUpdate validates an update of a ConfigMap.
 func (Strategy) ValidateUpdate(_ context.Context, configMap, old *corev1.ConfigMap) field.ErrorList {
 	return core.ValidateConfigMapUpdate(configMap, old)
 }
