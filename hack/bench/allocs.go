@@ -20,13 +20,12 @@ import (
 const (
 	// tolerance is the fraction by which an allocation count may differ from the baseline. Identical runs differ by up to 3%.
 	tolerance = 0.05
-	// allocsShare is the fraction of the usual number of requests to send. It is enough to measure within tolerance.
+	// allocsShare scales down the number of requests in each workload. The smaller sample is still accurate to within the tolerance.
 	allocsShare = 0.3
 )
 
-// allocs holds the number of allocations per request for each workload.
 type allocs struct {
-	// built is the Go version and architecture, which affect the counts.
+	// The built field holds the Go version and architecture. Allocation counts depend on both.
 	built string
 	rows  []allocsRow
 }
@@ -36,7 +35,6 @@ type allocsRow struct {
 	count    float64
 }
 
-// verifyAllocs compares Pinnace's allocations per request with the baseline file, or updates that file.
 func verifyAllocs(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("bench allocs", flag.ExitOnError)
 	update := set.Bool("update", false, "write the file instead of comparing with it")
@@ -79,7 +77,8 @@ func countAllocs(ctx context.Context) (*allocs, error) {
 	return found, found.add(ctx, issuingPinnace("Pinnace", program), [][]workload{{allocsIssuance()}})
 }
 
-// add runs workloads and appends their counts. It skips workloads that record no allocations, such as startup.
+// add runs the workloads and appends their allocation counts. It skips workloads that do not measure allocations, such as
+// startup.
 func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err error) {
 	began := time.Now()
 	r := run{
@@ -118,7 +117,8 @@ func (a *allocs) mean(other *allocs) *allocs {
 
 var errGrown = errors.New("allocations increased; if this is intended, run make update-allocs")
 
-// compare reports how found differs from the baseline a. It returns an error if a count grew or the set of workloads changed.
+// compare reports how the measured counts differ from the baseline, which is the receiver. It returns an error if a count grew or
+// the set of workloads changed.
 func (a *allocs) compare(found *allocs) (report string, err error) {
 	text, kinds := a.differences(found)
 	switch {
@@ -136,7 +136,8 @@ func (a *allocs) compare(found *allocs) (report string, err error) {
 	return text, err
 }
 
-// differences returns one line per difference, and the kinds that occurred: new, gone, grown or shrunk.
+// differences returns text with one line per difference from the baseline. It also returns the kinds of difference that occurred:
+// "new", "gone", "grown" or "shrunk".
 func (a *allocs) differences(found *allocs) (text string, kinds map[string]bool) {
 	kinds = map[string]bool{}
 	addLine := func(kind, format string, args ...any) {
@@ -192,7 +193,6 @@ func (a *allocs) String() string {
 	return text
 }
 
-// parseAllocs parses the output of allocs.String.
 func parseAllocs(text string) (*allocs, error) {
 	a := &allocs{}
 	for line := range strings.Lines(strings.TrimPrefix(text, allocsHeader)) {

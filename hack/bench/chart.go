@@ -18,7 +18,7 @@ type bar struct {
 	ratio float64
 }
 
-// drawRatios writes a horizontal bar chart with a reference line at 1. The extension of path selects the format.
+// drawRatios writes a horizontal bar chart with a reference line at a ratio of 1. The file extension selects the image format.
 func drawRatios(path, title string, bars []bar) error {
 	var names []string
 	var values plotter.Values

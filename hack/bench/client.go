@@ -18,13 +18,13 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// request is encoded in advance, so that the client uses little CPU time during a measurement.
+// request is an HTTP request that is encoded in advance, so that the client uses little CPU time during a measurement.
 type request struct {
 	method, path string
 	contentType  string
 	accept       string // defaults to JSON
 	body         []byte
-	// until, if set, makes the client stop reading a streaming response at the first line that contains this text.
+	// If the until field is set, the client stops reading a streaming response at the first line that contains this text.
 	until string
 }
 
@@ -33,7 +33,7 @@ var (
 	errConflict  = errors.New("409 Conflict")
 )
 
-// client sends requests over its own connection.
+// client is an HTTP client that does not share its connection with other clients.
 type client struct {
 	http *http.Client
 	url  string
@@ -84,7 +84,6 @@ func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 	return response.Body, nil
 }
 
-// read sends a request and returns the response body.
 func (c *client) read(ctx context.Context, r request) ([]byte, error) {
 	body, err := c.open(ctx, r)
 	if err != nil {
@@ -94,7 +93,6 @@ func (c *client) read(ctx context.Context, r request) ([]byte, error) {
 	return io.ReadAll(body)
 }
 
-// do sends a request and discards the response body.
 func (c *client) do(ctx context.Context, r request) error {
 	body, err := c.open(ctx, r)
 	if err != nil {
@@ -108,7 +106,7 @@ func (c *client) do(ctx context.Context, r request) error {
 	return err
 }
 
-// readUntil reads lines until one contains text. Lines must be shorter than 64 KiB.
+// readUntil reads lines until it finds one that contains the given text. Lines must be shorter than 64 KiB.
 func readUntil(body io.Reader, text string) error {
 	lines := bufio.NewReaderSize(body, 64<<10)
 	for {
@@ -122,7 +120,7 @@ func readUntil(body io.Reader, text string) error {
 	}
 }
 
-// closedLoop sends all requests. Each worker waits for a response before it sends its next request. It stops at the first error.
+// closedLoop sends all requests, and stops at the first error. Each worker waits for a response before it sends its next request.
 func (c *client) closedLoop(ctx context.Context, workers int, requests []request) error {
 	group, ctx := errgroup.WithContext(ctx)
 	var next atomic.Int64
@@ -142,8 +140,8 @@ func (c *client) closedLoop(ctx context.Context, workers int, requests []request
 	return group.Wait()
 }
 
-// openLoop sends rate requests per second without waiting for responses. It returns each request's latency from its scheduled
-// start, which includes queueing in the server and delays in the client.
+// openLoop sends requests at a fixed rate (per second) without waiting for responses, and returns their latencies. Each latency
+// is measured from the scheduled send time, so it includes queueing in the server and delays in the client.
 func (c *client) openLoop(ctx context.Context, rate float64, requests []request) ([]time.Duration, error) {
 	group, running := errgroup.WithContext(ctx)
 	took := make([]time.Duration, len(requests))

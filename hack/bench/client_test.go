@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// serve starts a server that handles one request at a time and fails requests for /bad. seen counts the requests by path.
+// serve starts a server that handles one request at a time and fails requests for /bad. The returned map counts requests by path.
 func serve(t *testing.T, each time.Duration) (c *client, seen map[string]int) {
 	var mu sync.Mutex
 	seen = map[string]int{}

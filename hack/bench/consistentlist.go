@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// listDuringWrites measures the latency of a consistent list while another resource is written. Revisions are global, so the
-// watch cache has to confirm with etcd that it is up to date.
+// listDuringWrites measures the latency of a consistent list while objects of another resource are being updated. All resources
+// share one etcd revision counter, so the watch cache has to ask etcd whether the cache is up to date.
 func listDuringWrites(ctx context.Context, s *session) error {
 	const (
 		lists, writes = 40, 50 // per second

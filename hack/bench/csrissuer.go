@@ -25,7 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
-// kubernetesStack is kube-apiserver, etcd, and kube-controller-manager with the controllers that Pinnace runs.
+// kubernetesStack runs kube-apiserver, etcd and kube-controller-manager. Only the controllers that Pinnace also has are enabled.
 func kubernetesStack(assets string) contender {
 	return contender{"Kubernetes", func(ctx context.Context, dir string) (*server, error) {
 		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true}
@@ -52,7 +52,6 @@ signers:
   - {name: nodes, subresource: nodeclient}
 `
 
-// issuingPinnace runs a pinnace binary with embedded etcd and all controllers.
 func issuingPinnace(name, program string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		signers := filepath.Join(dir, "signers.yaml")
@@ -67,7 +66,8 @@ func issuingPinnace(name, program string) contender {
 	}}
 }
 
-// withCSRIssuer sets the issuer of a server that serves CSRs. It closes the server on error.
+// withCSRIssuer configures the server's benchmark client to obtain certificates through the CSR API. It closes the server on
+// error.
 func withCSRIssuer(ctx context.Context, s *server) (*server, error) {
 	config, err := s.user(userName)
 	if err != nil {
@@ -77,7 +77,7 @@ func withCSRIssuer(ctx context.Context, s *server) (*server, error) {
 	return s, nil
 }
 
-// csrIssuer creates a CSR and watches it by name. Like the kubelet, it uses protobuf.
+// csrIssuer obtains a certificate by creating a CSR and watching that CSR. Like the kubelet, it uses protobuf.
 type csrIssuer struct {
 	config *rest.Config
 	codec  *protobuf.Serializer
@@ -131,7 +131,8 @@ func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byt
 	return csr.Status.Certificate, nil
 }
 
-// follow applies watch events to csr until it has a certificate or the watch ends. The approval must arrive first, in its own event.
+// follow updates csr from watch events until the CSR has a certificate or the watch ends. The approval must arrive in a separate
+// event before the certificate.
 func (i csrIssuer) follow(events io.ReadCloser, csr *certificatesv1.CertificateSigningRequest) error {
 	frames, buffer := protobuf.LengthDelimitedFramer.NewFrameReader(events), make([]byte, 8<<10)
 	for len(csr.Status.Certificate) == 0 {
@@ -168,7 +169,7 @@ func hasCondition(csr *certificatesv1.CertificateSigningRequest, kind certificat
 	return slices.ContainsFunc(csr.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool { return c.Type == kind })
 }
 
-// openWithRetry repeats a request one second after each 429, until ctx is done.
+// openWithRetry sends a request. After each 429 response it waits one second and retries, until ctx is done.
 func openWithRetry(ctx context.Context, c *client, r request) (io.ReadCloser, error) {
 	for {
 		body, err := c.open(ctx, r)

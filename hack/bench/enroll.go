@@ -12,34 +12,33 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// issuer is the client side of a server's protocol for issuing certificates.
 type issuer interface {
-	// connect returns a client that has its own open connection.
 	connect(ctx context.Context) (*client, error)
-	// encode builds the request for a certificate. It runs before the measurement, because this is client-side work.
+	// encode builds the request for a certificate. This is client-side work, so it is done before the measurement starts.
 	encode(a nodeRequest) (request, error)
-	// obtain sends the request and waits for the certificate chain, in PEM.
+	// obtain sends the request, waits until the certificate is issued, and returns the PEM-encoded chain.
 	obtain(ctx context.Context, c *client, r request) ([]byte, error)
 }
 
-// maxConnections lets 5,000 clients share connections with under 100 streams each, the lowest limit among the measured servers.
+// maxConnections is chosen so that 5,000 clients need fewer than 100 HTTP/2 streams per connection. 100 is the lowest stream
+// limit among the measured servers.
 const maxConnections = 64
 
-// enrollment is a workload in which concurrent clients obtain count certificates. Each client requests one at a time.
+// enrollment is a workload in which concurrent clients obtain a fixed total number of certificates. Each client requests one
+// certificate at a time.
 type enrollment struct {
 	nodeRequests   *nodeRequests
 	clients, count int
 }
 
-// scaled multiplies the number of certificates by share. It limits the number of clients to the result, so that every client
-// still requests at least one certificate.
+// scaled returns a copy whose certificate count is multiplied by the share argument. It reduces the number of clients if there
+// would be more clients than certificates.
 func (e enrollment) scaled(share float64) enrollment {
 	e.count = max(1, int(float64(e.count)*share))
 	e.clients = min(e.clients, e.count)
 	return e
 }
 
-// measure records the cost and the latency per certificate, and the memory afterwards.
 func (e enrollment) measure(ctx context.Context, s *session) error {
 	e = e.scaled(s.share)
 	return e.run(ctx, s, func(send func() ([]time.Duration, error)) error {
@@ -58,7 +57,6 @@ func (e enrollment) measure(ctx context.Context, s *session) error {
 	})
 }
 
-// warmUp obtains the certificates without a measurement.
 func (e enrollment) warmUp(ctx context.Context, s *session) error {
 	return e.run(ctx, s, func(send func() ([]time.Duration, error)) error {
 		_, err := send()
@@ -66,8 +64,8 @@ func (e enrollment) warmUp(ctx context.Context, s *session) error {
 	})
 }
 
-// run prepares the requests and connections, calls around, and then checks the issued certificates. around must call send exactly
-// once. send returns the latency of each certificate.
+// run prepares the requests and connections, calls the "around" callback, and then checks the issued certificates. The callback
+// must call its argument exactly once. That call sends the requests and returns the latency of each certificate.
 func (e enrollment) run(ctx context.Context, s *session, around func(send func() ([]time.Duration, error)) error) error {
 	issuer := s.server.issuer
 	nodes, err := e.nodeRequests.get(s.issued, e.count)

@@ -15,7 +15,6 @@ import (
 	"time"
 )
 
-// describe returns the report's header: the date, the program versions and the machine.
 func describe(ctx context.Context, assets, program string) (string, error) {
 	var text strings.Builder
 	line := func(name, value string) { fmt.Fprintf(&text, "- %s: %s\n", name, value) }
@@ -69,7 +68,7 @@ func procValue(file, key string) (string, error) {
 	return "unknown", nil // some architectures report no CPU model
 }
 
-// maxBackgroundCores is the CPU usage of other processes above which the report is marked as low confidence.
+// If other processes use more than maxBackgroundCores, the report is marked as low confidence.
 const maxBackgroundCores = 0.1
 
 // conditions returns the report's lines about the rounds, disk latency and background load, with any low-confidence warning.
@@ -86,7 +85,7 @@ func (out *result) conditions(r run) string {
 	return text + out.confidenceWarning(r)
 }
 
-// confidenceWarning returns a Markdown paragraph that says why the results are unreliable, or "".
+// confidenceWarning returns a Markdown paragraph that says why the results are unreliable. It returns "" if they are reliable.
 func (out *result) confidenceWarning(r run) string {
 	var reasons []string
 	if out.backgroundCores > maxBackgroundCores {
@@ -104,7 +103,6 @@ func (out *result) confidenceWarning(r run) string {
 	return "\n**Low confidence: " + strings.Join(reasons, ", ") + ".**\n"
 }
 
-// legend returns a Markdown list that describes the workloads.
 func legend(workloads []workload) string {
 	var text strings.Builder
 	for _, w := range workloads {

@@ -8,7 +8,6 @@ import (
 	"slices"
 )
 
-// measureFlowControl compares Pinnace with and without API Priority and Fairness.
 func measureFlowControl(ctx context.Context, args []string) error {
 	set, f := newFlags("bench flowcontrol", defaultRun())
 	_ = set.Parse(args) // exits on error

@@ -16,14 +16,15 @@ import (
 
 const (
 	issuanceCommand = "make bench-issuance"
-	// warmUpCount is the number of certificates issued before measuring, to fill caches and use up the Event rate limiter's burst.
+	// warmUpCount is the number of certificates issued before the measurement. The warm-up fills caches and exhausts the burst
+	// allowance of the Event rate limiter.
 	warmUpCount = 300
 
 	// headlineIssuance is the workload that the README quotes.
 	headlineIssuance = "16 clients"
 )
 
-// issuanceWorkloads run in this order on one server.
+// issuanceWorkloads returns workloads that must run in order on the same server.
 func issuanceWorkloads(nodes *nodeRequests) []workload {
 	return []workload{
 		{"warm-up", "Not measured.", func(ctx context.Context, s *session) error {
@@ -74,7 +75,7 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 	return f.publish(ctx, issuanceCommand)
 }
 
-// issuanceTable has a row for each load and server. The last contender is compared with the others.
+// issuanceTable returns a table with a row for each workload and server. Its ratios compare the last contender with the others.
 func (out *result) issuanceTable(contenders []contender, workloads []workload) string {
 	rows := [][]string{{"Load", "Server", "CPU per certificate (ms)", "Pinnace's CPU ratio", "Certificates/s", "p50 (ms)", "p99 (ms)", "Memory (MiB)"}, nil}
 	ours := contenders[len(contenders)-1].name
@@ -100,7 +101,6 @@ func (out *result) issuanceTable(contenders []contender, workloads []workload) s
 	return markdown(rows)
 }
 
-// issuanceRatios compares the last contender with the others, for the README.
 func (out *result) issuanceRatios(contenders []contender) string {
 	peers, ours := contenders[:len(contenders)-1], contenders[len(contenders)-1].name
 	header := []string{"Issuing certificates to " + headlineIssuance}
@@ -130,11 +130,11 @@ func medianAndRange(values []float64, scale float64) string {
 	return fmt.Sprintf("%s (%s to %s)", digits(median(values)*scale), digits(low*scale), digits(high*scale))
 }
 
-// allocsWarmUp and allocsCount are the numbers of certificates issued before and while counting allocations. They stay within the
-// Event rate limiter's burst, so every certificate gets exactly two Events regardless of the machine's speed.
+// allocsWarmUp is the number of certificates issued before allocations are counted, and allocsCount is the number issued while
+// they are counted. Both are small enough that no Event is rate-limited, so every certificate gets exactly two Events on any
+// machine.
 const allocsWarmUp, allocsCount = 20, 170
 
-// allocsIssuance is the issuance workload of "make verify-allocs".
 func allocsIssuance() workload {
 	return workload{"issue a certificate", "", func(ctx context.Context, s *session) error {
 		nodes := new(nodeRequests)
@@ -152,7 +152,7 @@ func allocsIssuance() workload {
 	}}
 }
 
-// awaitIssuedEvent waits for the Event of the latest certificate. Events are written in order, in the background.
+// awaitIssuedEvent waits for the Issued Event of the latest certificate. The server writes Events asynchronously, but in order.
 func (s *session) awaitIssuedEvent(ctx context.Context, nodes *nodeRequests) error {
 	return s.admin.do(ctx, request{method: http.MethodGet, until: `"reason":"Issued"`,
 		path: "/api/v1/events?watch=true&fieldSelector=involvedObject.name%3D" + nodes.created[s.issued-1].name})

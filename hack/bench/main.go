@@ -28,12 +28,12 @@ import (
 type flags struct {
 	run
 	before, document string
-	// formatSummary, if set, returns a summary to write to the Markdown document instead of the full report.
+	// formatSummary is optional. If it is set, the Markdown document gets its result instead of the full report.
 	formatSummary func(*result) (string, error)
-	// readme is the path of the README to update, if any. headline returns the text to write there.
+	// readme is the path of the README to update, if any. The headline function returns the text to write there.
 	readme   string
 	headline func(*result) string
-	// peerVersions are lines for the report's header, about programs other than kube-apiserver and etcd.
+	// peerVersions holds extra lines for the report's header: the versions of programs other than kube-apiserver and etcd.
 	peerVersions string
 	// followUp, if set, runs further measurements after the rounds, and returns Markdown for the full report.
 	followUp func(context.Context) (string, error)
@@ -69,7 +69,6 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 
 func defaultRun() run { return run{rounds: 6, minRounds: 5, limit: 25 * time.Minute} }
 
-// newFlags defines the flags that all comparisons share.
 func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
 	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults}
 	set.IntVar(&f.rounds, "rounds", f.rounds, "number of times each server is measured; confidence intervals need at least 5")
@@ -111,7 +110,7 @@ func compare(ctx context.Context, args []string) error {
 	return f.publish(ctx, "make bench-full")
 }
 
-// selectWorkloads returns the workloads whose names match, grouped as in all(). Empty groups are dropped.
+// selectWorkloads returns the workloads whose names satisfy the match function. It keeps their grouping and drops empty groups.
 func selectWorkloads(match func(name string) bool) (parts [][]workload) {
 	for _, part := range all() {
 		if part = slices.DeleteFunc(part, func(w workload) bool { return !match(w.name) }); len(part) > 0 {
@@ -126,7 +125,7 @@ const program = "bin/pinnace"
 
 var errNoRound = errors.New("no round completed: raise --limit, use an idle machine, or pass --noisy")
 
-// publish runs the comparison, prints the report, and updates the generated sections for command in the Markdown files.
+// publish runs the comparison, prints the report, and updates the Markdown sections that the given make command generates.
 func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if f.rounds < 1 || f.share <= 0 {
 		return errors.New("--rounds and --share must be greater than 0")
@@ -188,8 +187,8 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	return writeDocument(f.document, command, summary+"\n"+strings.TrimSuffix(header, "\n"))
 }
 
-// dataDir creates a directory for servers' data. It is on the disk of the repository, because a temporary directory may be
-// in memory.
+// dataDir creates a directory for the servers' data. It is inside the repository, because the system's temporary directory may be
+// an in-memory file system.
 func dataDir() (dir string, remove func() error, err error) {
 	bin, err := filepath.Abs("bin")
 	if err != nil {
@@ -199,12 +198,10 @@ func dataDir() (dir string, remove func() error, err error) {
 	return dir, func() error { return os.RemoveAll(dir) }, err
 }
 
-// resultPath returns the file in bin for the results of a make command.
 func resultPath(command, extension string) string {
 	return filepath.Join("bin", strings.TrimPrefix(command, "make ")+extension)
 }
 
-// saveReport prints the full report and writes it to bin.
 func saveReport(command, report string) error {
 	path := resultPath(command, ".md")
 	fmt.Printf("\n%s\nFull report: %s\n", report, path)
@@ -221,7 +218,8 @@ func writeSamples(path string, out *result, r run) (err error) {
 	return out.writeSamples(file, r.contenders, r.workloads())
 }
 
-// writeDocument replaces the text between the BEGIN marker for command and the next END marker in a Markdown file.
+// writeDocument replaces a generated section of a Markdown file. The section runs from the command's BEGIN marker to the next END
+// marker.
 func writeDocument(path, command, figures string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -14,19 +14,20 @@ import (
 	"fmt"
 )
 
-// nodeRequest is one node's request for a client certificate. kube-controller-manager auto-approves only node CSRs.
+// nodeRequest is one node's request for a client certificate. The benchmark uses node CSRs because kube-controller-manager
+// approves no other CSRs automatically.
 type nodeRequest struct {
-	// name has the same length for all nodes.
+	// The name field has the same length for all nodes.
 	name, commonName string
 	key              *ecdsa.PublicKey
-	// request is a PKCS #10 request in PEM.
+	// The request field holds a PEM-encoded PKCS #10 request.
 	request []byte
 }
 
 // nodeRequests caches keys and CSRs, so that all servers get the same requests. The zero value is ready to use.
 type nodeRequests struct{ created []nodeRequest }
 
-// get returns n nodes, starting at index first. Each has its own P-256 key.
+// get returns n node requests, skipping as many as the argument "first" specifies. Each node has its own P-256 key.
 func (a *nodeRequests) get(first, n int) ([]nodeRequest, error) {
 	for len(a.created) < first+n {
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

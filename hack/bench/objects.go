@@ -19,10 +19,9 @@ const (
 	protobufType = "application/vnd.kubernetes.protobuf"
 )
 
-// collection describes objects of one resource that are named <prefix>-<number>.
 type collection struct {
 	path, prefix string
-	// body returns the JSON of an object. turn is embedded in the object, so that each write changes it.
+	// body returns the JSON of an object. The turn argument is written into the object, so that each update changes the object.
 	body func(name string, number int, turn string) []byte
 }
 
@@ -41,32 +40,30 @@ func existingCSRs() collection {
 	return collection{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "csr", csrBody}
 }
 
-// createdCSRs returns the CSRs that the "create CSR" workload creates.
 func createdCSRs() collection {
 	c := existingCSRs()
 	c.prefix = "new"
 	return c
 }
 
-// concurrentCSRs returns the CSRs that the "create CSR, 64 at once" workload creates.
 func concurrentCSRs() collection {
 	c := existingCSRs()
 	c.prefix = "many"
 	return c
 }
 
-// watchList returns a watch of all CSRs with initial events. It is read up to the bookmark that marks the end of those events.
+// watchList returns a request that watches all CSRs with initial events. The client stops reading at the bookmark that ends the
+// initial events.
 func watchList(int) request {
 	return request{method: http.MethodGet, until: `"k8s.io/initial-events-end":"true"`,
 		path: existingCSRs().path + "?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"}
 }
 
-// daemonSets returns the DaemonSets in one of the namespaces below.
 func daemonSets(namespace string) collection {
 	return collection{"/apis/apps/v1/namespaces/" + namespace + "/daemonsets", "ds", daemonSetBody}
 }
 
-// Namespaces for the DaemonSets that workloads read or update, create, delete and watch.
+// Each kind of DaemonSet workload has its own namespace: read or update, create, delete, and watch.
 const (
 	present = "present"
 	created = "created"
@@ -105,7 +102,6 @@ func csrBody(name string, number int, _ string) []byte {
 		name, signerName, base64.StdEncoding.EncodeToString([]byte(pemRequest)))
 }
 
-// daemonSetBody returns a typical node agent DaemonSet, with turn as its image tag.
 func daemonSetBody(name string, _ int, turn string) []byte {
 	return fmt.Appendf(nil, `{"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": %[1]q, "labels": {"app": %[1]q}},
 		"spec": {"selector": {"matchLabels": {"app": %[1]q}}, "template": {"metadata": {"labels": {"app": %[1]q}}, "spec": {

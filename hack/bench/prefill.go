@@ -32,8 +32,8 @@ const (
 	recordKeys = "/registry/pki.pinnace.dev/issuedcertificates/"
 )
 
-// prefill copies the data directory seed to dir, and adds n objects under each prefix by copying the existing ones. It writes
-// directly to etcd's database file, which takes seconds; issuing the certificates would take minutes.
+// prefill copies the seed directory to dir, and adds n objects under each etcd key prefix by duplicating the existing objects.
+// It writes directly to etcd's database file, which takes seconds. Issuing the certificates would take minutes.
 func prefill(ctx context.Context, seed, dir string, n int, prefixes ...string) (err error) {
 	if err := copyPrivate(seed, dir); err != nil {
 		return err
@@ -63,7 +63,8 @@ func prefill(ctx context.Context, seed, dir string, n int, prefixes ...string) (
 
 var uidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
-// copyObject gives a stored object a random name and UID. Both keep their length, so that protobuf stays valid.
+// copyObject returns a copy of a stored object with a random name and UID. Their lengths are unchanged, so the protobuf encoding
+// stays valid.
 func copyObject(original *mvccpb.KeyValue) (key, value []byte) {
 	prefix, name := path.Split(string(original.Key))
 	random := make([]byte, len(name))
@@ -74,7 +75,7 @@ func copyObject(original *mvccpb.KeyValue) (key, value []byte) {
 	return []byte(prefix + renamed), value
 }
 
-// copyPrivate copies a directory. Unlike with os.CopyFS, only the owner can read the copy, as Pinnace requires of keys.
+// copyPrivate copies a directory and makes the copy readable only by its owner. Pinnace requires this for private keys.
 func copyPrivate(from, to string) error {
 	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
 		return err

@@ -30,7 +30,6 @@ func cpuTime(processes []int) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// machineTime returns the CPU time that all processes have used since boot.
 func machineTime() (time.Duration, error) {
 	stat, err := os.ReadFile("/proc/stat")
 	if err != nil {
@@ -85,7 +84,6 @@ func sumKilobytes(processes []int, file, key string) (sum float64, err error) {
 	return sum, nil
 }
 
-// parseKilobytes finds a line such as "Pss:   123 kB", and returns bytes.
 func parseKilobytes(content, key string) (float64, error) {
 	for line := range strings.Lines(content) {
 		if value, found := strings.CutPrefix(line, key+":"); found {
@@ -108,7 +106,6 @@ const (
 	allocatedObjects = "go_memstats_mallocs_total"
 )
 
-// parseHeap reads the allocation counters from a process's Prometheus metrics.
 func parseHeap(metrics []byte) (h heap, err error) {
 	if h.bytes, err = parseMetric(metrics, allocatedBytes); err != nil {
 		return h, err
@@ -117,7 +114,6 @@ func parseHeap(metrics []byte) (h heap, err error) {
 	return h, err
 }
 
-// parseMetric finds the value of a metric without labels.
 func parseMetric(metrics []byte, name string) (float64, error) {
 	_, after, found := bytes.Cut(metrics, []byte("\n"+name+" "))
 	if !found {

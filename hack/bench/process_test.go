@@ -54,7 +54,6 @@ func skipUnlessLinux(t *testing.T) {
 	}
 }
 
-// TestOwnProcess checks the parsers against the running kernel's files.
 func TestOwnProcess(t *testing.T) {
 	t.Parallel()
 	skipUnlessLinux(t)

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/perf/benchmath"
 )
 
-// table returns the full report, with a section for each figure and a row for each workload. Ratios are relative to the first
-// contender.
+// table returns the full report. It has a section for each measured quantity and a row for each workload. Ratios are relative to
+// the first contender.
 func (out *result) table(contenders []contender, workloads []workload) string {
 	header := []string{""}
 	for i, c := range contenders {
@@ -49,15 +49,14 @@ func (out *result) table(contenders []contender, workloads []workload) string {
 	return markdown(rows)
 }
 
-// confidence is the minimum confidence level of a reported interval. Five rounds give 94% confidence (minimum to maximum). Fewer
-// rounds cannot reach 90%.
+// confidence is the minimum confidence level of a reported interval. With five rounds, the interval from the smallest to the
+// largest sample has 94% confidence. Fewer rounds cannot reach 90%.
 const confidence = 0.9
 
 func sample(values []float64) *benchmath.Sample {
 	return benchmath.NewSample(slices.Clone(values), &benchmath.DefaultThresholds)
 }
 
-// center formats the median and its confidence interval like benchstat.
 func center(values []float64) string {
 	summary := benchmath.AssumeNothing.Summary(sample(values), confidence)
 	if math.IsInf(summary.Lo, 0) {
@@ -117,7 +116,6 @@ func markdown(rows [][]string) string {
 	return text.String()
 }
 
-// writeSamples writes all samples in Go's benchmark format, for benchstat.
 func (out *result) writeSamples(w io.Writer, contenders []contender, workloads []workload) error {
 	var text strings.Builder
 	for _, c := range contenders {

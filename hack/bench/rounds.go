@@ -16,46 +16,42 @@ import (
 // run configures a comparison. Each round measures every contender on all workloads, one server at a time.
 type run struct {
 	contenders []contender
-	// parts splits the workloads into groups. The workloads in one group run in order on the same server process.
+	// parts holds the workloads in groups. The workloads in one group run in order on the same server process.
 	parts  [][]workload
 	rounds int
-	// minRounds is the number of rounds below which the report is marked as low confidence.
+	// If fewer than minRounds rounds complete, the report is marked as low confidence.
 	minRounds int
 	share     float64
 	// allocsOnly selects the mode for counting allocations; see session.allocsOnly.
 	allocsOnly bool
-	// skipLatency omits the fixed-rate phase of each load.
+	// skipLatency omits the fixed-rate phase, in which a workload measures latency.
 	skipLatency bool
 	// limit is the maximum total duration. A measurement that would exceed it is not started.
-	limit time.Duration
-	// extraTimeout is added to workloadTimeout.
+	limit        time.Duration
 	extraTimeout time.Duration
-	// allowNoisy accepts measurements during which fsync latency changed, instead of repeating them.
+	// allowNoisy keeps a measurement even if fsync latency changed while it ran. By default, such a measurement is repeated.
 	allowNoisy bool
-	// dir holds the running server's data, and probe measures the fsync latency of its disk.
+	// dir holds the running server's data. The probe function measures the fsync latency of that directory's disk.
 	dir   string
 	probe func(dir string) (time.Duration, error)
 	log   func(format string, args ...any)
 }
 
-// workloadTimeout is the default time limit for one workload.
 const workloadTimeout = 3 * time.Minute
 
-// result holds the measurements of all rounds.
 type result struct {
-	// samples are the values of each round, by point and contender.
+	// samples holds one value per round, keyed by measured quantity and then by contender name.
 	samples map[point]map[string][]float64
 	rounds  int
 	// notes explain why measurements were discarded or the run ended early.
 	notes []string
-	// syncs holds the fsync latency during each measurement.
 	syncs []time.Duration
-	// failed is the name of the server whose last measurement failed. The next successful measurement clears it.
+	// The failed field names the server whose last measurement failed. The next successful measurement clears it.
 	failed string
-	// began is the start time of the run. longest is the longest measurement time so far, by workload group and server name.
-	began   time.Time
-	longest []map[string]time.Duration
-	// backgroundCores is the average number of cores that unrelated processes used.
+	// The began field is the start time of the run. The longest field holds the longest measurement time so far, for each workload
+	// group and server name.
+	began           time.Time
+	longest         []map[string]time.Duration
 	backgroundCores float64
 	background      *backgroundLoad
 }
@@ -73,7 +69,8 @@ func order(round, contenders int) []int {
 	return places
 }
 
-// runRounds runs the rounds. It repeats measurements that fail or during which fsync latency changed, until the time limit.
+// runRounds runs all rounds, or as many as fit in the time limit. It repeats a measurement if it failed or if fsync latency
+// changed.
 func (r *run) runRounds(ctx context.Context) (*result, error) {
 	background, err := newBackgroundLoad()
 	if err != nil {
@@ -165,7 +162,6 @@ func (r *run) measurePart(ctx context.Context, out *result, part int) (map[strin
 	return measured, nil
 }
 
-// remainingTime estimates the time needed for the contenders that are not yet measured.
 func (r *run) remainingTime(longest map[string]time.Duration, measured map[string]measurement) (sum time.Duration) {
 	for _, c := range r.contenders {
 		if measured[c.name].points == nil {
@@ -214,11 +210,10 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 	return measurement{s.measured, syncs[len(syncs)/2]}, nil
 }
 
-// backgroundLoad measures the CPU usage of processes other than the benchmark and its servers.
 type backgroundLoad struct {
 	began         time.Time
 	machine, self time.Duration
-	// server is the CPU time of the servers that have finished.
+	// The server field is the total CPU time of the servers that have exited.
 	server time.Duration
 }
 
@@ -231,7 +226,7 @@ func newBackgroundLoad() (n *backgroundLoad, err error) {
 	return n, err
 }
 
-// averageCores returns the average number of cores that other processes used since newBackgroundLoad.
+// averageCores returns the average number of cores that other processes have used since newBackgroundLoad was called.
 func (n *backgroundLoad) averageCores() (float64, error) {
 	now, err := newBackgroundLoad()
 	if err != nil {

@@ -74,7 +74,7 @@ func TestRunRounds(t *testing.T) {
 		fails      int             // the workload call that fails, counted from 1
 		allowNoisy bool
 		late       bool // the time limit has already passed
-		// rounds is how many of the 3 rounds should complete, and notes are the expected notes.
+		// The rounds field is how many of the 3 rounds should complete. The notes field lists the expected result.notes.
 		rounds int
 		notes  []string
 		err    string

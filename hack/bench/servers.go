@@ -22,11 +22,10 @@ import (
 )
 
 // contender is a server setup to measure. The Kubernetes API servers all listen on 127.0.0.1 with the same kind of certificate,
-// use client certificates and RBAC, store protobuf with fsync, and have no audit log. Other settings are defaults unless start
-// sets them.
+// use client certificates and RBAC, store protobuf with fsync, and have no audit log. Other settings keep their defaults unless
+// the start function changes them.
 type contender struct {
-	name string
-	// start starts the server with an empty data directory, and returns when it is ready.
+	name  string
 	start func(ctx context.Context, dir string) (*server, error)
 }
 
@@ -42,12 +41,10 @@ type server struct {
 	close func(context.Context) error
 }
 
-// kubeAPIServer runs kube-apiserver and etcd, without kube-controller-manager.
 func kubeAPIServer(assets string) contender {
 	return kubeAPIServerWithEnv("kube-apiserver + etcd", assets)
 }
 
-// kubeAPIServerWithEnv is kubeAPIServer with additional environment variables for both programs.
 func kubeAPIServerWithEnv(name, assets string, env ...string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Env: env}
@@ -58,12 +55,10 @@ func kubeAPIServerWithEnv(name, assets string, env ...string) contender {
 	}}
 }
 
-// pinnace runs a pinnace binary with embedded etcd.
 func pinnace(name, program string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) { return startPinnace(ctx, program, dir) }}
 }
 
-// pinnaceAndEtcd runs a pinnace binary with external etcd, as kube-apiserver runs.
 func pinnaceAndEtcd(name, program, assets string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		cluster := &kube.Cluster{Assets: assets, Dir: filepath.Join(dir, "beside"), Durable: true, EtcdOnly: true}
@@ -84,8 +79,8 @@ func pinnaceAndEtcd(name, program, assets string) contender {
 	}}
 }
 
-// startPinnace starts a standalone server. Controllers are off, because kube-apiserver has none and they would sign or delete the
-// benchmark's objects. Profiling is on, as in kube-apiserver.
+// startPinnace starts a standalone server. Controllers are disabled, because kube-apiserver has none and they would sign or
+// delete the benchmark's objects. Profiling is enabled, as in kube-apiserver.
 func startPinnace(ctx context.Context, program, dir string, args ...string) (*server, error) {
 	port, err := kube.HoldPort()
 	if err != nil {
@@ -122,7 +117,7 @@ func startPinnace(ctx context.Context, program, dir string, args ...string) (*se
 	return s, nil
 }
 
-// startServer starts a program with additional environment variables, and takes ownership of its port. The channel is
+// startServer starts a program with additional environment variables, and takes ownership of the port. The returned channel is
 // closed when the program has exited.
 func startServer(ctx context.Context, port *kube.Port, logPath string, env []string, program string, args ...string) (*server, <-chan struct{}, error) {
 	log, err := os.Create(logPath)

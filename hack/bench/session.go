@@ -15,7 +15,7 @@ import (
 // figure is a measured quantity, such as CPU time per request.
 type figure int
 
-// The measured quantities, in report order. Those least affected by background load come first.
+// These are the measured quantities, in report order. The quantities that background load affects least come first.
 const (
 	cpuPerRequest figure = iota
 	bytesPerRequest
@@ -34,7 +34,6 @@ const (
 	figures // the number of figures
 )
 
-// heading returns the figure's title in the report and its unit for benchstat.
 func (f figure) heading() (title, unit string) {
 	switch f {
 	case cpuPerRequest:
@@ -69,37 +68,35 @@ func (f figure) heading() (title, unit string) {
 	return fmt.Sprint(int(f)), "?"
 }
 
-// point identifies one measured quantity of one workload.
 type point struct {
 	workload string
 	figure   figure
 }
 
-// session holds a running server, its clients and its measurements.
 type session struct {
 	server *server
-	// took and cpu are the wall-clock time and the CPU time of startup.
+	// The took field is the wall-clock time of startup, and cpu is its CPU time.
 	took, cpu time.Duration
 	// share is the factor by which each workload's request count is multiplied.
 	share float64
 	// allocsOnly skips latency measurements and sends one request at a time. Allocations depend on how many requests overlap in the
 	// server, which would vary between machines.
 	allocsOnly bool
-	// skipLatency omits the fixed-rate phase of each load.
+	// skipLatency omits the fixed-rate phase, in which a workload measures latency.
 	skipLatency bool
-	// user has only the RBAC role that the workloads need. admin is in system:masters, and is used for setup and metrics.
+	// The user client has only the RBAC role that the workloads need. The admin client is in system:masters, and is used for setup
+	// and metrics.
 	user, admin *client
 
 	workload string
 	measured map[point]float64
-	// created counts the objects created in each collection, and turns counts all updates.
+	// The created map counts the objects created in each collection. The turns field counts all updates.
 	created map[string]int
 	turns   int
-	// issued is the number of certificates that were requested.
+	// The issued field counts the certificates requested so far.
 	issued int
 }
 
-// newSession starts a contender and prepares it for the workloads.
 func newSession(ctx context.Context, c contender, dir string, share float64) (*session, error) {
 	began := time.Now()
 	running, err := c.start(ctx, dir)
@@ -113,7 +110,6 @@ func newSession(ctx context.Context, c contender, dir string, share float64) (*s
 	return s, nil
 }
 
-// connect records the CPU time of startup and creates the clients.
 func (s *session) connect() (err error) {
 	if s.cpu, err = cpuTime(s.server.processes); err != nil {
 		return err
@@ -141,7 +137,6 @@ func (s *session) prepare(ctx context.Context) error {
 	return s.user.awaitGrants(ctx)
 }
 
-// awaitGrants waits until the authorizer has observed the new role binding.
 func (c *client) awaitGrants(ctx context.Context) error {
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 		err := c.do(ctx, request{method: http.MethodGet, path: existingCSRs().path})
@@ -179,16 +174,16 @@ func (s *session) latencies(took []time.Duration) {
 	}
 }
 
-// percentiles sorts took and returns its median and 99th percentile, in milliseconds.
+// percentiles sorts the durations in place and returns their median and 99th percentile, in milliseconds.
 func percentiles(took []time.Duration) (median, tail float64) {
 	slices.Sort(took)
 	return took[len(took)/2].Seconds() * 1e3, took[len(took)*99/100].Seconds() * 1e3
 }
 
-// cost calls send, which makes n requests, and records the server's CPU time, allocations and throughput.
+// cost calls the given function, which must make n requests. It records the server's CPU time, allocations and throughput.
 func (s *session) cost(ctx context.Context, n int, send func() error) error {
-	// Serving /metrics allocates too, so the difference between two consecutive readings is subtracted. That overhead varies by about
-	// 20,000 allocations in kube-apiserver, so a workload must allocate far more.
+	// Reading /metrics also causes allocations. Measure that overhead with two consecutive readings, and subtract it. In
+	// kube-apiserver the overhead varies by about 20,000 allocations, so a workload must allocate far more than that.
 	var read [3]heap
 	var err error
 	for i := range 2 {
@@ -208,7 +203,7 @@ func (s *session) cost(ctx context.Context, n int, send func() error) error {
 	return nil
 }
 
-// cpuCost is like cost, but does not record allocations, so it does not need the server's /metrics endpoint.
+// cpuCost is like the cost method, but does not record allocations. It therefore works for servers without a /metrics endpoint.
 func (s *session) cpuCost(n int, send func() error) error {
 	before, err := cpuTime(s.server.processes)
 	if err != nil {
@@ -250,7 +245,6 @@ func (s *session) heap(ctx context.Context) (sum heap, err error) {
 	return sum, nil
 }
 
-// fill creates objects until the collection has n.
 func (s *session) fill(ctx context.Context, c collection, n int) error {
 	var missing []request
 	for i := s.created[c.key()]; i < n; i++ {

@@ -31,12 +31,12 @@ import (
 
 const (
 	stepCAVersion = "v0.30.2"
-	// stepCATags exclude key managers that need C libraries or that the benchmark does not use.
+	// stepCATags are build tags. They exclude the key managers that need C libraries or that the benchmark does not use.
 	stepCATags = "noyubikey,nopkcs11,notpmkms,noazurekms"
 )
 
-// buildStepCA returns the path of step-ca, and builds it if necessary. "go install" takes the dependencies from step-ca's
-// own go.mod, so that they stay out of this repository's.
+// buildStepCA returns the path of step-ca, and builds it if necessary. It uses "go install", so that step-ca's dependencies stay
+// out of this repository's go.mod.
 func buildStepCA(ctx context.Context) (string, error) {
 	dir, err := filepath.Abs(filepath.Join("bin", "tools", "step-ca-"+stepCAVersion))
 	if err != nil {
@@ -55,13 +55,13 @@ func buildStepCA(ctx context.Context) (string, error) {
 	return path, nil
 }
 
-// stepCAConfig is what "step ca init" writes, without the request log. Badger syncs each write.
+// stepCAConfig is the configuration that "step ca init" writes, with request logging removed. Its Badger database calls fsync for
+// each write.
 const stepCAConfig = `{"root": %[1]q, "crt": %[2]q, "key": %[3]q, "address": %[4]q, "dnsNames": ["127.0.0.1"],
 	"db": {"type": "badgerv2", "dataSource": %[5]q},
 	"authority": {"provisioners": [{"type": "JWK", "name": "bench",
 		"key": {"use": "sig", "kty": "EC", "kid": "bench", "crv": "P-256", "alg": "ES256", "x": %[6]q, "y": %[7]q}}]}}`
 
-// stepCA is step-ca with a JWK provisioner.
 func stepCA(program string) contender {
 	return contender{"step-ca", func(ctx context.Context, dir string) (*server, error) {
 		port, err := kube.HoldPort()
@@ -121,7 +121,6 @@ func configureStepCA(dir, address string) (string, stepIssuer, error) {
 	return config, stepIssuer{&rest.Config{Host: "https://" + address, TLSClientConfig: rest.TLSClientConfig{CAData: rootPEM}}, provisioner}, errors.Join(errs...)
 }
 
-// stepIssuer sends a CSR and a one-time token in one request.
 type stepIssuer struct {
 	config      *rest.Config
 	provisioner *ecdsa.PrivateKey

@@ -13,11 +13,10 @@ import (
 	"time"
 )
 
-// storedCount is the number of certificates to issue when measuring a server that already stores many. It must be large enough to
-// span several garbage collections, even with the largest heap.
+// storedCount is the number of certificates to issue when measuring a prefilled server. The measurement must span several garbage
+// collections, even with the largest heap.
 const storedCount = 5000
 
-// storedSize is a number of stored certificates.
 type storedSize struct {
 	name  string
 	count int
@@ -27,8 +26,8 @@ func storedSizes(share float64) []storedSize {
 	return []storedSize{{"10,000", int(10_000 * share)}, {"100,000", int(100_000 * share)}}
 }
 
-// measureStored returns Markdown tables of how the cost of a certificate, the memory and the database grow with the number of
-// stored certificates. It takes the settings of the rounds from r.
+// measureStored measures how issuance cost, memory usage and database size grow with the number of stored certificates. It
+// returns Markdown tables. The argument r supplies the settings for the rounds.
 func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, error) {
 	seed := filepath.Join(r.dir, "seed")
 	r.log("issuing the certificates to copy")
@@ -38,7 +37,8 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, err
 	sizes, load := storedSizes(r.share), enrollment{nodes, 16, storedCount}
 	r.contenders = nil
 	for _, size := range sizes {
-		// Prefill fewer CSRs, so the total reaches size.count only when the run ends. The cleaner deletes CSRs beyond 100,000.
+		// Leave room for the CSRs that the run creates, so that the total reaches size.count only at the end. The cleaner would start
+		// deleting CSRs if there were more than 100,000.
 		before := max(0, size.count-seedCount-int(float64(warmUpCount+storedCount)*r.share))
 		r.contenders = append(r.contenders, prefilledPinnace(size.name+" stored", program, seed, before))
 	}
@@ -78,7 +78,8 @@ func issueSeed(ctx context.Context, dir string, nodes *nodeRequests) error {
 	return errors.Join(enrollment{nodes, 1, seedCount}.warmUp(ctx, s), s.close(ctx))
 }
 
-// prefilledPinnace is like issuingPinnace, but starts with the data in seed plus n more CSRs and IssuedCertificates.
+// prefilledPinnace is like issuingPinnace, but the server starts with a copy of the seed directory plus n more CSRs and
+// IssuedCertificates.
 func prefilledPinnace(name, program, seed string, n int) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		if err := prefill(ctx, seed, dir, n, recordKeys, csrKeys); err != nil {
@@ -97,7 +98,7 @@ func (s *session) warmUpPrefilled(ctx context.Context, nodes *nodeRequests) erro
 	return s.settle(ctx)
 }
 
-// settle waits until the server has used less than a twentieth of a CPU for two seconds.
+// settle waits until the server's CPU usage over two seconds is below 5% of one core.
 func (s *session) settle(ctx context.Context) error {
 	const period = 2 * time.Second
 	for last := -period; ; {
@@ -114,10 +115,10 @@ func (s *session) settle(ctx context.Context) error {
 	}
 }
 
-// footprint is the memory and database size of an idle server, in bytes.
 type footprint struct{ anonymous, live, database float64 }
 
-// measureRecords returns a Markdown table of the memory and disk that IssuedCertificates use after their CSRs are deleted.
+// measureRecords measures the memory and disk usage of IssuedCertificates whose CSRs have been deleted. It returns a Markdown
+// table.
 func measureRecords(ctx context.Context, r run, seed string) (string, error) {
 	const quota = 8 << 30 // the default of --etcd-quota-bytes
 	rows := [][]string{{"Stored records, no CSRs", "Memory (MiB)", "Live heap per record (bytes)", "Database per record (bytes)",

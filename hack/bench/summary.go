@@ -16,13 +16,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
-// chartFile is written next to the performance page.
 const chartFile = "performance.svg"
 
-// comparableGC gives kube-apiserver and etcd extra heap equal to their live heap, because Pinnace allows itself 96 MiB extra.
+// comparableGC lets the heaps of kube-apiserver and etcd grow by an extra 100% of their live size between garbage collections.
+// This makes the comparison fair, because Pinnace lets its own heap grow by an extra 96 MiB.
 const comparableGC = "GOGC=200"
 
-// summaryNames are the names of the servers in the summary. tuned is the baseline server with comparableGC set.
+// summaryNames holds the names of the servers in the summary. The tuned field names the baseline server run with comparableGC.
 type summaryNames struct{ baseline, tuned, server string }
 
 // summaryRow is a table row on the performance page. In every row, a lower value is better.
@@ -51,7 +51,6 @@ func summaryRows() (rows []summaryRow) {
 	)
 }
 
-// summarize runs only the workloads of the performance page.
 func summarize(ctx context.Context, args []string) error {
 	// The performance page shows no latency or throughput, so keep measurements even if fsync latency changes.
 	set, f := newFlags("bench summary", run{rounds: 5, minRounds: 5, limit: 18 * time.Minute, allowNoisy: true, skipLatency: true})
@@ -72,7 +71,7 @@ func summarize(ctx context.Context, args []string) error {
 	return f.publish(ctx, "make bench")
 }
 
-// summary draws the chart into dir and returns the Markdown that compares the server with its peers.
+// summary writes the chart to dir and returns Markdown that compares Pinnace with the other servers.
 func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (string, error) {
 	baseline, server := names.baseline, names.server
 	table := [][]string{{"Measurement", "Requests per round", baseline, names.tuned, server, "Ratio", "Ratio, " + comparableGC}, nil}
@@ -95,7 +94,6 @@ func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (s
 	return fmt.Sprintf("![%s](%s)\n\n%s", title, chartFile, markdown(table)), drawRatios(filepath.Join(dir, chartFile), title, bars)
 }
 
-// summaryRatios returns the README's table.
 func (out *result) summaryRatios(names summaryNames) string {
 	table := [][]string{{"API requests", "Ratio to " + names.baseline, names.tuned}, nil}
 	add := func(label string, f figure, workloads ...string) {

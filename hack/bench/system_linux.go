@@ -59,9 +59,10 @@ func probeDisk(dir string) (_ time.Duration, err error) {
 
 const probes, probeSize = 200, 4 << 10
 
-// probeFrom returns the median fsync time while the thread is pinned to cpu. It then restores the affinity to usable.
+// probeFrom returns the median fsync time while the thread is pinned to one CPU. It then restores the given CPU set.
 func probeFrom(cpu int, usable unix.CPUSet, file *os.File) (_ time.Duration, err error) {
-	// Unlock the thread afterwards so that it does not exit, which would kill the servers that it started (Pdeathsig).
+	// Unlock the thread afterwards, or Go would terminate it. Because of Pdeathsig, that would kill any server started from this
+	// thread.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var only unix.CPUSet

@@ -22,8 +22,8 @@ import (
 
 const watchesPerConnection = 100
 
-// watch opens n watches on a collection, starting at its current resource version. The caller must call release, even after an
-// error.
+// watch opens n watches on a collection, starting at its current resource version. The caller must call the returned release
+// function, even after an error.
 func (s *session) watch(ctx context.Context, c collection, n int) (streams []io.ReadCloser, release func(), err error) {
 	var clients []*client
 	release = func() {
@@ -65,7 +65,7 @@ func (s *session) watch(ctx context.Context, c collection, n int) (streams []io.
 func idleWatches(ctx context.Context, s *session) error {
 	const watches = 5000
 	if s.allocsOnly {
-		return nil // no allocation count comes from this workload
+		return nil // this workload does not measure allocations
 	}
 	before, err := s.live(ctx)
 	if err != nil {
@@ -119,7 +119,7 @@ func fanOut(ctx context.Context, s *session) error {
 	)
 	changes := max(10, int(100*s.share))
 	if s.allocsOnly {
-		changes = 200 // an event allocates so little that background allocations would dominate a smaller sample
+		changes = 200 // each event allocates very little, so background allocations would dominate a smaller sample
 	}
 	sets := daemonSets(watched)
 	if err := s.fill(ctx, sets, 1); err != nil {
@@ -131,7 +131,7 @@ func fanOut(ctx context.Context, s *session) error {
 		return err
 	}
 
-	sent := make([]atomic.Int64, changes) // the send time of each update, in nanoseconds since began
+	sent := make([]atomic.Int64, changes) // the send time of each update, in nanoseconds after the start time
 	began := time.Now()
 	took := make([][]time.Duration, watchers)
 	err = s.cost(ctx, watchers*changes, func() error {
@@ -166,7 +166,8 @@ func fanOut(ctx context.Context, s *session) error {
 	return nil
 }
 
-// follow reads one event per change and returns the latencies that since reports. A missing or out-of-order event is an error.
+// follow reads one event per change and returns their latencies, which the "since" callback computes. A missing or out-of-order
+// event is an error.
 func follow(stream io.Reader, changes int, since func(turn int) time.Duration) ([]time.Duration, error) {
 	var took []time.Duration
 	events := bufio.NewReaderSize(stream, 16<<10)

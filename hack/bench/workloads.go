@@ -16,22 +16,20 @@ import (
 	"time"
 )
 
-// workload is one benchmark that runs against each server.
 type workload struct {
-	name string
-	// description is a one-sentence description for the report.
+	name        string
 	description string
 	run         func(ctx context.Context, s *session) error
 }
 
-// all returns the workloads in order, split into groups called parts. Every server runs one part, from an empty data directory,
-// before the next part starts. Parts are short so that disk latency is less likely to change between servers.
+// all returns every workload, in order and split into groups called parts. Every server runs one part, from an empty data
+// directory, before the next part starts. Parts are short so that disk latency is less likely to change between servers.
 //
-// Most workloads use the load type. A workload that creates objects must come after the workloads that list them.
+// A workload that creates objects must come after the workloads that list those objects.
 func all() [][]workload { return [][]workload{idling(), reading(), changing(), creating()} }
 
-// idling returns the idle workloads. They get their own server, because thousands of watches would change the heap for later
-// workloads.
+// idling returns the workloads that measure an idle server. They run on a separate server process, because their thousands of
+// watches would change the heap for later workloads.
 func idling() []workload {
 	return []workload{
 		{"startup", "From an empty data directory until the server is ready.", start},
@@ -104,23 +102,22 @@ func creating() []workload {
 	}
 }
 
-// load sends many requests of one kind in two phases: at full speed to measure their cost, and then at a fixed rate to measure
-// latency.
+// load is a workload that sends many requests of one kind in two phases. The first phase runs at full speed to measure cost. The
+// second phase runs at a fixed rate to measure latency.
 type load struct {
 	count          int     // requests in the first phase, the same for all servers
 	workers        int     // defaults to 16
 	minAllocsCount int     // minimum number of requests when counting allocations, if minAllocsRequests is too low
 	rate           float64 // requests per second in the second phase; 0 skips that phase
-	// prepare, if set, creates the objects that n requests need.
+	// The prepare function is optional. It creates the objects that n requests need.
 	prepare func(ctx context.Context, s *session, n int) error
-	// request returns request i. It is called once for each i.
+	// The request function returns the i-th request. It is called once for each i.
 	request func(i int) request
 }
 
-// manyWorkers is enough concurrency to saturate a server.
+// manyWorkers is a number of concurrent workers that saturates a server.
 const manyWorkers = 64
 
-// latencySeconds is the duration of the fixed-rate phase.
 const latencySeconds = 2
 
 // minAllocsRequests is the minimum number of requests for a stable allocation count. Reading /metrics adds variable overhead.
@@ -158,7 +155,8 @@ func (l load) run(ctx context.Context, s *session) error {
 	return nil
 }
 
-// withObjects returns a prepare function that creates atLeast objects or, if that is 0, one object per request.
+// withObjects returns a function for load.prepare that creates atLeast objects. If atLeast is 0, it creates one object per
+// request.
 func withObjects(c collection, atLeast int) func(context.Context, *session, int) error {
 	return func(ctx context.Context, s *session, n int) error {
 		if atLeast > 0 {
@@ -168,8 +166,8 @@ func withObjects(c collection, atLeast int) func(context.Context, *session, int)
 	}
 }
 
-// withExactly returns a prepare function that creates n objects and checks that no others exist. It also sends the measured LIST once,
-// to warm any cache.
+// withExactly returns a function for load.prepare that creates n objects and checks that no others exist. That function also
+// sends the workload's LIST request once, to warm any cache.
 func withExactly(c collection, n int, accept string) func(context.Context, *session, int) error {
 	return func(ctx context.Context, s *session, _ int) error {
 		if err := s.fill(ctx, c, n); err != nil {
@@ -207,7 +205,6 @@ func firstList(c collection, n int, accept string) func(context.Context, *sessio
 	}
 }
 
-// count returns the number of objects in a LIST of the collection.
 func (c *client) count(ctx context.Context, of collection) (int, error) {
 	body, err := c.read(ctx, request{method: http.MethodGet, path: of.path, accept: jsonType})
 	if err != nil {
@@ -218,14 +215,13 @@ func (c *client) count(ctx context.Context, of collection) (int, error) {
 	return len(list.Items), err
 }
 
-// change is a load that updates 1,000 DaemonSets in turn, with a new value each time.
+// change is a workload that updates 1,000 DaemonSets one after another, writing a new value each time.
 type change struct {
 	method      string // defaults to PATCH
 	contentType string
 	suffix      string // appended to the object's path
-	// body returns a request body that writes the value turn to the named DaemonSet.
-	body func(name, turn string) []byte
-	rate float64
+	body        func(name, turn string) []byte
+	rate        float64
 }
 
 func (c change) run(ctx context.Context, s *session) error {
@@ -263,7 +259,7 @@ const (
 	applyQuery = "?fieldManager=applier&force=true"
 )
 
-// apply returns a server-side apply of DaemonSet i that always has the same content.
+// apply returns a server-side apply request for the i-th DaemonSet. The applied content never changes.
 func apply(i int) request {
 	sets := daemonSets(present)
 	return request{method: http.MethodPatch, path: sets.object(i) + applyQuery, contentType: applyType, body: fullDaemonSet(sets.name(i), "same")}

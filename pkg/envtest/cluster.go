@@ -32,17 +32,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// DefaultGroupSuffix is the default API group suffix in aggregated mode, where kube-apiserver serves the native
-// groups.
+// DefaultGroupSuffix is the default API group suffix in aggregated mode. The suffix avoids conflicts with the groups that
+// kube-apiserver serves itself.
 const DefaultGroupSuffix = "pinnace.dev"
 
-// hostCluster registers an aggregated server with the kube-apiserver of Environment.Cluster.
 type hostCluster struct {
 	client    kubernetes.Interface
 	services  dynamic.ResourceInterface // APIServices
 	discovery discovery.DiscoveryInterface
 	options   *options.Cluster
-	// registered are the names of the APIServices that register created.
+	// The registered field lists the APIServices that were created, by name.
 	registered []string
 }
 
@@ -105,7 +104,6 @@ func (h *hostCluster) checkFrontProxy(ctx context.Context) error {
 	return nil
 }
 
-// register creates the server's APIServices, and waits until their groups appear in discovery.
 func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
 	port, err := portOf(server.url)
 	if err != nil {
@@ -148,10 +146,11 @@ func groupPriority(group string) int64 {
 	return 1000
 }
 
-// versionPriority returns an APIService's versionPriority, which is higher than that of the group's versions listed in later.
-func versionPriority(group string, later []string) int64 {
+// versionPriority returns an APIService's versionPriority, which ranks it above every version of the same group in
+// remainingVersions.
+func versionPriority(group string, remainingVersions []string) int64 {
 	priority := int64(15)
-	for _, gv := range later {
+	for _, gv := range remainingVersions {
 		if strings.HasPrefix(gv, group+"/") {
 			priority++
 		}
@@ -171,7 +170,6 @@ func portOf(address string) (int64, error) {
 	return strconv.ParseInt(port, 10, 32)
 }
 
-// awaitDiscovery waits until the group versions appear in both aggregated and per-group discovery.
 func (h *hostCluster) awaitDiscovery(ctx context.Context, groupVersions []string) error {
 	var last error
 	err := wait.PollUntilContextCancel(ctx, 50*time.Millisecond, true, func(context.Context) (bool, error) {
@@ -202,7 +200,8 @@ func (h *hostCluster) discovered(groupVersions []string) error {
 	return nil
 }
 
-// unregister deletes the APIServices. An APIService without a server blocks the deletion of every namespace.
+// unregister deletes the APIServices. If they remained after the server stopped, they would block the deletion of every
+// namespace.
 func (h *hostCluster) unregister(ctx context.Context) error {
 	var errs []error
 	h.registered = slices.DeleteFunc(h.registered, func(name string) bool {

@@ -33,7 +33,7 @@ func TestCluster(t *testing.T) {
 	}
 	flags, err := FrontProxy(t.TempDir())
 	require.NoError(t, err)
-	// Disable the native certificates group, so that Pinnace can take it over.
+	// Disable kube-apiserver's own certificates.k8s.io group, so that Pinnace can serve it.
 	cluster := &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs()}
 	for name, value := range flags {
 		cluster.Args = append(cluster.Args, "--"+name+"="+value)
@@ -108,7 +108,6 @@ func TestCluster(t *testing.T) {
 	})
 }
 
-// startAggregated starts an environment in aggregated mode, and stops it when the test ends.
 func startAggregated(t *testing.T, cluster *rest.Config, e *Environment) {
 	t.Helper()
 	e.Cluster, e.StartTimeout, e.StopTimeout = cluster, testTimeout, testTimeout
@@ -139,7 +138,7 @@ func requestCertificate(t *testing.T, config *rest.Config, group string) {
 	}
 }
 
-// registered returns the backend address of each APIService that has a Service, by name.
+// registered maps APIService names to their backend addresses. It skips APIServices that have no Service.
 func registered(t *testing.T, cluster *rest.Config) map[string]string {
 	t.Helper()
 	client, err := dynamic.NewForConfig(cluster)

@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestDocumentedCode checks that the code in docs/reference/envtest.md is code that is compiled and run.
+// TestDocumentedCode checks that every code sample in docs/reference/envtest.md also appears in a compiled test file.
 func TestDocumentedCode(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")

@@ -40,16 +40,16 @@ const (
 	DefaultStopTimeout = time.Minute
 )
 
-// Environment is a test server. The zero value runs in standalone mode. Set the fields above Config before calling
-// Start.
+// Environment is a test server. The zero value runs in standalone mode. Start sets Config and KubeconfigPath. Set any other
+// fields before calling Start.
 type Environment struct {
-	// Cluster selects aggregated mode. It is an admin client config, with a certificate or token, for a kube-apiserver on
-	// this machine that was started with the flags from FrontProxy. Start creates the APIServices and Stop deletes them,
-	// so stop the Environment before the cluster. Group names end in DefaultGroupSuffix unless Args sets
+	// Cluster, if set, selects aggregated mode. It is an admin client config for a kube-apiserver on this machine, and must contain
+	// a certificate or token. That kube-apiserver must run with the flags that FrontProxy returns. Start creates the APIServices and
+	// Stop deletes them, so stop the Environment before the cluster. Group names end in DefaultGroupSuffix unless Args sets
 	// --api-group-suffix.
 	Cluster *rest.Config
-	// Program is the path of a pinnace binary to run as a subprocess. Errors include its output. On Linux, it is
-	// terminated when the test process exits. If empty, the server runs in the test process.
+	// Program is the path of a pinnace binary to run as a subprocess. If Program is empty, the server runs in the test process.
+	// Errors include the subprocess's output. On Linux, the subprocess is terminated when the test process exits.
 	Program string
 
 	// DataDir is the directory for etcd data and certificates. If empty, Start sets it to a temporary directory that Stop
@@ -63,8 +63,8 @@ type Environment struct {
 	Options func(*options.Options)
 	// Groups are out-of-tree API groups to serve in addition to the built-in ones. They cannot be used with Program.
 	Groups []registry.Group
-	// Extension describes a custom server. Pass the same value as to app.Run. With Program it only provides the defaults of
-	// --service and --serving-secret.
+	// Extension describes a custom server. Use the same value that you pass to app.Run. If Program is set, Extension only provides
+	// the defaults of --service and --serving-secret.
 	Extension options.Extension
 	// StartTimeout and StopTimeout limit how long Start and Stop wait. Zero selects the default.
 	StartTimeout, StopTimeout time.Duration
@@ -164,8 +164,8 @@ func (e *Environment) Stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// closeIdleConnections closes the idle connections of all clients of config, which share one transport in client-go. Otherwise
-// the server's graceful shutdown waits a second for each HTTP/2 connection.
+// closeIdleConnections closes the idle connections of every client created from config. In client-go, those clients share one
+// transport. If the connections stayed open, the server's graceful shutdown would wait a second for each HTTP/2 connection.
 func closeIdleConnections(config *rest.Config) {
 	if config == nil {
 		return
@@ -175,7 +175,6 @@ func closeIdleConnections(config *rest.Config) {
 	}
 }
 
-// awaitExit waits until the server has exited.
 func (e *Environment) awaitExit(ctx context.Context) error {
 	timeout := orDefault(e.StopTimeout, DefaultStopTimeout)
 	expired := time.After(timeout)
@@ -192,8 +191,8 @@ func (e *Environment) awaitExit(ctx context.Context) error {
 	}
 }
 
-// plan builds and validates the server options. It returns a function that starts the server and, in aggregated mode, the cluster
-// options.
+// plan builds and validates the server options. It returns a function that starts the server. In aggregated mode, it also returns
+// the cluster options.
 func (e *Environment) plan() (start func(context.Context) (*instance, error), cluster *options.Cluster, err error) {
 	// The last occurrence of a flag wins, so Args can override these defaults.
 	mode, preset, args := "standalone", options.NewStandalone, []string{"--data-dir=" + e.DataDir, "--secure-port=0"}
@@ -234,7 +233,7 @@ func (e *Environment) plan() (start func(context.Context) (*instance, error), cl
 	return func(ctx context.Context) (*instance, error) { return serve(ctx, completed, e.Groups) }, completed.Cluster, completed.Validate()
 }
 
-// parse applies args to o. With Program, it parses only the cluster flags, and leaves the others to the subprocess.
+// parse applies args to the options. If e.Program is set, it parses only the cluster flags, and the subprocess parses the others.
 func (e *Environment) parse(o *options.Options, args []string) error {
 	if slices.ContainsFunc(e.Args, func(arg string) bool { return arg == "--data-dir" || strings.HasPrefix(arg, "--data-dir=") }) {
 		return errors.New("set DataDir instead of --data-dir")
@@ -257,7 +256,6 @@ func orDefault(value, fallback time.Duration) time.Duration {
 	return value
 }
 
-// userCertLifetime is the lifetime of the client certificates that AddUser issues.
 const userCertLifetime = 24 * time.Hour
 
 // AddUser returns a client config that authenticates as the given user and groups, with a certificate valid for 24

@@ -51,7 +51,7 @@ func checkLeaks(t *testing.T) {
 		goleak.IgnoreCurrent(),
 		// k8s.io/apiserver's health check cache runs for the life of the process.
 		goleak.IgnoreAnyFunction("k8s.io/apimachinery/pkg/util/wait.Forever"),
-		// Counting objects while the watch cache starts leaves a goroutine that sleeps for three seconds.
+		// If k8s.io/apiserver counts objects while the watch cache is starting, it leaves a goroutine that sleeps for three seconds.
 		goleak.IgnoreTopFunction("k8s.io/apiserver/pkg/storage/cacher.(*watchCache).waitUntilFreshLocked.func2"),
 		// k8s.io/apiserver creates the workqueue for a certificate file before the server runs, and never shuts it down if
 		// startup fails.
@@ -61,7 +61,6 @@ func checkLeaks(t *testing.T) {
 	t.Cleanup(func() { require.Eventually(t, func() error { return goleak.Find(options...) }) })
 }
 
-// namespaces lists the names of all namespaces.
 func namespaces(t *testing.T, config *rest.Config) []string {
 	t.Helper()
 	clients, err := kubernetes.NewForConfig(config)
@@ -75,7 +74,6 @@ func namespaces(t *testing.T, config *rest.Config) []string {
 	return names
 }
 
-// checkGone checks that the server's port is closed.
 func checkGone(t *testing.T, config *rest.Config) {
 	t.Helper()
 	address := strings.TrimPrefix(config.Host, "https://")
@@ -114,7 +112,7 @@ func TestZeroValue(t *testing.T) {
 	checkGone(t, config)
 	checkEmpty(t, dir)
 	if _, err := e.Start(t.Context()); err == nil || err.Error() != "the environment has already been started" {
-		t.Errorf("a second start: %v", err)
+		t.Errorf("second Start returned %v, want an already-started error", err)
 	}
 	checkEmpty(t, dir)
 }
@@ -158,7 +156,7 @@ func TestDataDirIsKept(t *testing.T) {
 			}
 		}
 		if names := namespaces(t, config); !slices.Contains(names, "kept") {
-			t.Errorf("start %d has namespaces %v, kept isn't among them", n+1, names)
+			t.Errorf("start %d has namespaces %v, want them to include \"kept\"", n+1, names)
 		}
 		require.NoError(t, e.Stop(t.Context()))
 	}
@@ -261,7 +259,7 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 				t.Errorf("Stop after a failed start: %v", err)
 			}
 			if _, err := e.Start(t.Context()); err == nil || err.Error() != "the environment has already been started" {
-				t.Errorf("a second start: %v", err)
+				t.Errorf("second Start returned %v, want an already-started error", err)
 			}
 			checkEmpty(t, dir)
 		})
@@ -304,7 +302,7 @@ func TestNoTemporaryDirectory(t *testing.T) {
 	t.Setenv("TMPDIR", "/nonexistent")
 	var e Environment
 	if _, err := e.Start(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the data directory: ") {
-		t.Errorf("error is %v", err)
+		t.Errorf("got error %v, want an error about creating the data directory", err)
 	}
 }
 
@@ -348,7 +346,7 @@ func TestInterruptedStop(t *testing.T) {
 			}
 			e.StopTimeout = 0
 			if err := e.Stop(t.Context()); err != nil {
-				t.Errorf("another Stop: %v", err)
+				t.Errorf("repeated Stop failed: %v", err)
 			}
 			checkGone(t, config)
 			checkEmpty(t, dir)
@@ -401,7 +399,6 @@ func TestConcurrentServers(t *testing.T) {
 	checkEmpty(t, dir)
 }
 
-// BenchmarkEnvironment measures the startup time of a test server.
 func BenchmarkEnvironment(b *testing.B) {
 	for b.Loop() {
 		var e Environment

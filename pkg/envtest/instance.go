@@ -12,25 +12,21 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// instance is a started server, either in this process or in a subprocess.
 type instance struct {
-	// stop begins shutdown.
 	stop context.CancelFunc
-	// done is closed when the server has exited. err is then its exit error, or nil after a clean shutdown.
+	// The done channel is closed when the server has exited. After that, err holds the exit error, or nil after a clean shutdown.
 	done chan struct{}
 	err  error
-	// ready waits until the server is ready.
+	// The ready function blocks until the server is ready.
 	ready func(context.Context) (serverInfo, error)
 }
 
-// serverInfo describes a ready server.
 type serverInfo struct {
 	url           string
 	kubeconfig    string   // standalone mode only
 	groupVersions []string // aggregated mode only
 }
 
-// run calls serve in the background.
 func (i *instance) run(serve func() error) {
 	i.done = make(chan struct{})
 	go func() {
@@ -39,7 +35,7 @@ func (i *instance) run(serve func() error) {
 	}()
 }
 
-// awaitReady waits until the server is ready or has exited. Stop returns the exit error.
+// awaitReady waits until the server is ready or has exited. If the server has exited, Environment.Stop reports the exit error.
 func (i *instance) awaitReady(ctx context.Context) (serverInfo, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -62,7 +58,8 @@ func (i *instance) awaitReady(ctx context.Context) (serverInfo, error) {
 	}
 }
 
-// serve starts a server in this process. The server outlives ctx, because callers often pass Start a short-lived context.
+// serve starts a server in this process. The server keeps running after ctx is canceled, because callers of Start often pass a
+// short-lived context.
 func serve(ctx context.Context, o options.CompletedOptions, groups []registry.Group) (*instance, error) {
 	config, err := server.NewConfig(ctx, o, groups...)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 )
 
-// hold is the argument that makes the test binary start a server subprocess, print its address, and block until it is killed.
+// When run with this argument, the test binary starts a server subprocess, prints its address, and blocks until it is killed.
 const hold = "hold"
 
 // TestMain lets the test binary also act as the pinnace command, so the tests do not need to build one.

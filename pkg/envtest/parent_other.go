@@ -7,5 +7,4 @@ package envtest
 
 import "syscall"
 
-// dieWithParent does nothing, because only Linux has Pdeathsig.
 func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }

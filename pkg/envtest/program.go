@@ -14,16 +14,15 @@ import (
 	"time"
 )
 
-// program runs the server as a subprocess.
 type program struct {
 	path string
-	// args start with the subcommand: standalone or aggregated.
+	// The first element of args is the subcommand: "standalone" or "aggregated".
 	args []string
 	// stopTimeout is the time between SIGTERM and SIGKILL.
 	stopTimeout time.Duration
 }
 
-// start starts the subprocess. It keeps running after ctx is canceled, but not after this process exits.
+// start starts the subprocess. Canceling ctx does not stop the subprocess, but it is killed when this process exits.
 func (p program) start(ctx context.Context) (*instance, error) {
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	printed := &output{ready: make(chan serverInfo, 1)}
@@ -55,7 +54,6 @@ func (p program) start(ctx context.Context) (*instance, error) {
 	return i, nil
 }
 
-// String returns the program's path and subcommand.
 func (p program) String() string { return p.path + " " + p.args[0] }
 
 // maxOutput is the number of trailing output bytes that are kept for error messages.
@@ -63,7 +61,7 @@ const maxOutput = 16 << 10
 
 // output buffers the end of a subprocess's output, and watches it for the ready message.
 type output struct {
-	// ready receives the contents of the ready message.
+	// The ready channel receives the parsed ready message.
 	ready chan serverInfo
 
 	mu    sync.Mutex
@@ -71,7 +69,6 @@ type output struct {
 	found bool
 }
 
-// Write implements io.Writer.
 func (o *output) Write(text []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

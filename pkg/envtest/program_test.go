@@ -34,7 +34,7 @@ func TestProgram(t *testing.T) {
 	config, err := e.Start(t.Context())
 	require.NoError(t, err)
 	if names := namespaces(t, config); !slices.Contains(names, "kube-system") {
-		t.Errorf("the namespaces are %v", names)
+		t.Errorf("got namespaces %v, want them to include kube-system", names)
 	}
 	if want := filepath.Join(e.DataDir, "admin.kubeconfig"); e.KubeconfigPath != want {
 		t.Errorf("the kubeconfig is %s, want %s", e.KubeconfigPath, want)

@@ -10,8 +10,8 @@ import (
 
 type proxiedKey struct{}
 
-// WithProxyDetection marks requests that were forwarded by kube-aggregator. It must run before authentication, which
-// removes the X-Remote-User header. The mark is unverified: do not base security decisions on it.
+// WithProxyDetection marks requests that were forwarded by kube-aggregator. It must run before authentication, which removes the
+// X-Remote-User header. Any client can send that header, so do not base security decisions on the mark.
 func WithProxyDetection(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("X-Remote-User") != "" {
@@ -26,8 +26,8 @@ func WithProxyDetection(next http.Handler) http.Handler {
 func WithoutDuplicateCacheControl(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Context().Value(proxiedKey{}) != nil {
-			// Set the header to nil. Deleting it would have no effect, because the timeout filter merges this map into
-			// the original.
+			// Set the header to nil instead of deleting it. The timeout filter merges this map into the original header map, so a deletion
+			// would have no effect.
 			w.Header()["Cache-Control"] = nil
 		}
 		next.ServeHTTP(w, r)

@@ -5,8 +5,8 @@ package filters
 
 import "net/http"
 
-// WithConnectionDrain adds "Connection: close" to HTTP/1 responses once shutdown is closed, so that clients reconnect
-// to another replica. HTTP/2 connections are drained with GOAWAY instead.
+// WithConnectionDrain adds "Connection: close" to HTTP/1 responses after the shutdown channel is closed, so that clients
+// reconnect to another replica. HTTP/2 connections are drained with GOAWAY instead.
 func WithConnectionDrain(next http.Handler, shutdown <-chan struct{}) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		select {

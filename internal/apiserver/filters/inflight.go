@@ -12,11 +12,11 @@ import (
 // InFlightWrites tracks requests that may create an object. A write admitted just before its namespace was deleted can
 // take seconds to validate, and the namespace controller must wait for it. The zero value is ready to use.
 type InFlightWrites struct {
-	// writes is a set of channels. Each is closed when its request completes.
+	// The keys of this map are channels, one per request. Each channel is closed when its request completes.
 	writes sync.Map
 }
 
-// Track records POST, PUT and PATCH requests while next serves them.
+// Track wraps a handler and records its POST, PUT and PATCH requests while they are in flight.
 func (f *InFlightWrites) Track(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.Method {

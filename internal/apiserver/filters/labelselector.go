@@ -17,18 +17,19 @@ import (
 
 const (
 	labelSelectorParameter = "labelSelector"
-	// shortQuery is the longest query string, in bytes, that is too short to contain an expensive selector.
+	// A query string of at most shortQuery bytes is too short to contain a selector that is expensive to parse.
 	shortQuery = 200
-	// truncatedSelector is how many bytes of an expensive selector the other filters and the audit log see.
+	// truncatedSelector is the length, in bytes, to which an expensive selector is truncated for later filters and the audit log.
 	truncatedSelector = 512
 )
 
 type selectorErrorKey struct{}
 
-// WithLabelSelectorTruncation truncates invalid label selectors that would be expensive to parse. It must wrap the
-// upstream handler chain, which parses selectors before authentication.
+// WithLabelSelectorTruncation truncates invalid label selectors that would be expensive to parse. It must wrap the upstream
+// handler chain, which parses selectors before authentication.
 //
-// A truncated selector may be valid and match other objects, so the chain must end in WithLabelSelectorRejection.
+// Truncation can turn an invalid selector into a valid one that matches unintended objects. The handler chain must therefore end
+// with WithLabelSelectorRejection.
 func WithLabelSelectorTruncation(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if len(r.URL.RawQuery) > shortQuery {

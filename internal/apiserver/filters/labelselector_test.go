@@ -21,9 +21,8 @@ func TestLabelSelectorLimit(t *testing.T) {
 	invalidValues := "a in (" + strings.Repeat("-x,", 10_000) + ")"
 	for name, test := range map[string]struct {
 		selectors []string
-		// wantSeen is the selector that the filters between truncation and rejection see.
-		wantSeen string
-		wantCode int
+		wantSeen  string
+		wantCode  int
 	}{
 		"short":               {[]string{"a=b"}, "a=b", http.StatusOK},
 		"long but valid":      {[]string{valid}, valid, http.StatusOK},

@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
-// WithPartialMetadata marks requests that negotiate a PartialObjectMetadata response. Registries need to know this in
-// advance, but k8s.io/apiserver converts the response only after they return.
+// WithPartialMetadata marks requests that negotiate a PartialObjectMetadata response. The registries need this mark, because
+// k8s.io/apiserver converts the response to PartialObjectMetadata only after the registry has returned it.
 func WithPartialMetadata(next http.Handler, codecs runtime.NegotiatedSerializer) http.Handler {
 	// This scope allows the response conversions that every endpoint supports.
 	endpoint := &handlers.RequestScope{MetaGroupVersion: metav1.SchemeGroupVersion, TableConvertor: rest.NewDefaultTableConvertor(schema.GroupResource{})}
@@ -32,7 +32,7 @@ func WithPartialMetadata(next http.Handler, codecs runtime.NegotiatedSerializer)
 func metadataOnly(r *http.Request, codecs runtime.NegotiatedSerializer, endpoint negotiation.EndpointRestrictions) bool {
 	media, _, err := negotiation.NegotiateOutputMediaType(r, codecs, endpoint)
 	if err != nil || media.Convert == nil {
-		// The response is a 406 or the full object.
+		// The client will get either a 406 error or the full object.
 		return false
 	}
 	return media.Convert.Kind == "PartialObjectMetadata" || media.Convert.Kind == "PartialObjectMetadataList"

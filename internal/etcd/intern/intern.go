@@ -1,11 +1,12 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package intern reduces the memory of watch caches by making decoded objects share equal strings, string slices, maps
-// and managedFields. Most objects of a resource repeat their labels, requester and field sets.
+// Package intern reduces the memory usage of watch caches by making decoded objects share equal strings, string slices, maps and
+// managedFields. Most objects of a resource have the same labels, requester and field sets as other objects.
 //
-// It relies on two properties of k8s.io/apiserver: objects from lists and watches are deep-copied before their maps or
-// slices are modified, and the etcd3 store decodes single-object reads with Decoder.Decode, which is not interned.
+// Sharing is safe for two reasons. First, k8s.io/apiserver deep-copies objects from lists and watches before it modifies their
+// maps or slices. Second, the etcd3 store decodes single-object reads with Decoder.Decode, and this package does not intern those
+// results.
 package intern
 
 import (
@@ -26,11 +27,11 @@ import (
 const (
 	// maxValueBytes is the size limit of an interned value. Larger values rarely repeat.
 	maxValueBytes = 256
-	// maxFieldsBytes is the size limit of an interned managedFields field set. Such sets repeat across a controller's objects.
-	maxFieldsBytes = 4 << 10
-	// generationBytes is the size limit of one generation of the pool.
+	// maxFieldsBytes is the size limit of an interned managedFields field set. Objects written by one controller often have equal
+	// sets.
+	maxFieldsBytes  = 4 << 10
 	generationBytes = 1 << 20
-	// entryOverhead approximates the fixed cost of an entry: a map with one label takes 336 bytes.
+	// entryOverhead approximates the fixed size of a pool entry, in bytes. For example, a map with one label takes 336 bytes.
 	entryOverhead = 300
 )
 
@@ -77,12 +78,12 @@ func (p *Pool) walk(v reflect.Value) {
 		if _, ok := v.Interface().(*metav1.FieldsV1); ok {
 			p.replace(v)
 		} else if v.Type().Elem().Kind() == reflect.Struct && !v.IsNil() {
-			// Pointers to scalars are skipped: they may point to a shared default.
+			// Pointers to scalars are skipped, because they may point to a default value that other objects also use.
 			p.walk(v.Elem())
 		}
 	case reflect.Struct:
 		if m, ok := v.Addr().Interface().(*metav1.ObjectMeta); ok {
-			// The other fields are unique to each object.
+			// Intern only these fields. The other metadata fields are unique to each object.
 			for _, field := range [...]any{&m.Namespace, &m.Labels, &m.Annotations, &m.OwnerReferences, &m.Finalizers, &m.ManagedFields} {
 				p.walk(reflect.ValueOf(field).Elem())
 			}
@@ -105,7 +106,7 @@ func (p *Pool) replace(v reflect.Value) {
 	if p.scratch, ok = appendKey(p.scratch[:0], v); !ok {
 		return
 	}
-	if found, ok := p.young[poolKey{v.Type(), string(p.scratch)}]; ok { // no copy of the bytes is made
+	if found, ok := p.young[poolKey{v.Type(), string(p.scratch)}]; ok { // this string conversion does not copy the bytes
 		v.Set(found)
 		return
 	}
@@ -116,7 +117,7 @@ func (p *Pool) replace(v reflect.Value) {
 	} else {
 		pooled = reflect.New(v.Type()).Elem()
 		if v.Kind() == reflect.Slice {
-			// Clip the capacity so that append copies.
+			// Limit the capacity to the length, so that a later append copies the slice instead of modifying the shared array.
 			v.Set(v.Slice3(0, v.Len(), v.Len()))
 		}
 		pooled.Set(v)
@@ -165,7 +166,7 @@ func appendKey(dst []byte, v reflect.Value) ([]byte, bool) {
 		}
 		dst = binary.AppendUvarint(dst, uint64(v.Len()))
 		if one, ok := v.Interface().(map[string]string); ok && len(one) == 1 {
-			// Fast path for a single label: reflection would allocate.
+			// This fast path for a map with one entry avoids reflection, which would allocate.
 			for key, value := range one {
 				if dst, ok = appendString(dst, key); ok {
 					dst, ok = appendString(dst, value)
@@ -210,13 +211,12 @@ func (p *Pool) Wrap(codec runtime.Codec, decoder etcd3.Decoder) (runtime.Codec, 
 	return watchCodec{codec, p}, listDecoder{decoder, p}
 }
 
-// watchCodec interns the objects of watch events. The etcd3 store uses its codec to decode nothing else.
+// watchCodec interns the objects of watch events. The etcd3 store decodes only watch events with its codec.
 type watchCodec struct {
 	runtime.Codec
 	pool *Pool
 }
 
-// Decode implements runtime.Decoder.
 func (c watchCodec) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	object, kind, err := c.Codec.Decode(data, defaults, into)
 	if err == nil {
@@ -225,13 +225,12 @@ func (c watchCodec) Decode(data []byte, defaults *schema.GroupVersionKind, into 
 	return object, kind, err
 }
 
-// listDecoder interns list items. Objects read individually may be modified, so they are left alone.
+// listDecoder interns list items. It does not intern the results of single-object reads, because callers may modify those.
 type listDecoder struct {
 	etcd3.Decoder
 	pool *Pool
 }
 
-// DecodeListItem implements etcd3.Decoder.
 func (d listDecoder) DecodeListItem(ctx context.Context, data []byte, revision uint64, newItem func() runtime.Object) (runtime.Object, error) {
 	object, err := d.Decoder.DecodeListItem(ctx, data, revision, newItem)
 	if err == nil {

@@ -211,7 +211,7 @@ func TestPoolIsBounded(t *testing.T) {
 		object.Spec.Username = fmt.Sprint("user-", n)
 		p.intern(object)
 		if p.size > generationBytes {
-			t.Fatalf("%d bytes are kept after %d objects", p.size, n)
+			t.Fatalf("the pool holds %d bytes after %d objects, want at most generationBytes", p.size, n)
 		}
 	}
 	if limit := generationBytes / entryOverhead; len(p.young) > limit || len(p.old) > limit {

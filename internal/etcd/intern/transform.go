@@ -8,8 +8,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// Transform returns an informer transform that interns the results of next. Readers of an informer's cache must not
-// modify its objects in any case.
+// Transform wraps an informer transform and interns the objects that it returns. This is safe because objects in an informer's
+// cache are read-only.
 func (p *Pool) Transform(next cache.TransformFunc) cache.TransformFunc {
 	return func(in any) (any, error) {
 		out, err := next(in)

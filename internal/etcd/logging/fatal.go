@@ -13,32 +13,34 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// FatalHook handles etcd's panic and fatal log entries, which etcd expects not to return. Before MarkStarted it records
-// the error and terminates the calling goroutine; afterwards it terminates the process.
+// FatalHook handles etcd's panic and fatal log entries. etcd expects such logging calls never to return. Until MarkStarted is
+// called, the hook records the error and terminates the calling goroutine. After that, it terminates the process.
 type FatalHook struct {
 	logger klog.Logger
 	dir    string
 	exit   func(code int)
 
-	// failed is closed when err is set.
+	// The failed channel is closed when err is set.
 	failed chan struct{}
 
 	mu      sync.Mutex
 	started bool  // guarded by mu
 	err     error // guarded by mu
 
-	// exitOnce blocks later fatal log calls until the process exits. A full disk fails several goroutines at once.
+	// exitOnce blocks later fatal log calls until the process exits. A full disk can cause several goroutines to log fatal errors at
+	// once.
 	exitOnce sync.Once
 }
 
 var _ zapcore.CheckWriteHook = (*FatalHook)(nil)
 
-// NewFatalHook returns the hook for the etcd in dir. It calls exit for a fatal entry after MarkStarted.
+// NewFatalHook returns a hook for the etcd server whose data is in dir. After MarkStarted, a fatal log entry calls the exit
+// function.
 func NewFatalHook(logger klog.Logger, dir string, exit func(int)) *FatalHook {
 	return &FatalHook{logger: logger, dir: dir, exit: exit, failed: make(chan struct{})}
 }
 
-// MarkStarted ends the startup phase, or returns the fatal error that occurred during it.
+// MarkStarted records that etcd has started. If a fatal error occurred during startup, it returns that error.
 func (h *FatalHook) MarkStarted() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -49,7 +51,7 @@ func (h *FatalHook) MarkStarted() error {
 // Failed returns a channel that is closed at the first fatal entry during startup.
 func (h *FatalHook) Failed() <-chan struct{} { return h.failed }
 
-// Err returns the first fatal entry during startup, or nil.
+// Err returns the error from the first fatal log entry during startup, or nil if there was none.
 func (h *FatalHook) Err() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -73,11 +75,12 @@ func (h *FatalHook) OnWrite(entry *zapcore.CheckedEntry, fields []zapcore.Field)
 			h.exit(1)
 		})
 	}
-	// Reached during startup, or if a test's exit function returns. The caller must not resume.
+	// Execution gets here during startup, or if a test's exit function returns. The logging call must not return to etcd.
 	runtime.Goexit()
 }
 
-// fatalError builds an error from an entry's message and its error field, or else its other fields.
+// fatalError builds an error from a log entry's message and error field. If there is no error field, it includes the other
+// fields.
 func fatalError(message string, fields []zapcore.Field) error {
 	pairs, err := keysAndValues(fields)
 	if err != nil {

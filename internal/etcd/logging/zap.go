@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package logging routes etcd's zap logs to klog and handles the entries with which etcd reports a fatal error.
+// Package logging routes etcd's zap logs to klog, and handles etcd's fatal errors.
 package logging
 
 import (
@@ -21,7 +21,7 @@ const (
 	verbosityDebug = 6
 )
 
-// boltLogger is the name of bbolt's logger. Its errors are demoted, because etcd logs them again.
+// boltLogger is the name of bbolt's logger. Its errors are logged at a lower severity, because etcd logs the same errors again.
 const boltLogger = "bbolt"
 
 // writeDepth is the number of stack frames between etcd's logging call and Write, so that klog reports etcd's file and
@@ -34,25 +34,21 @@ func NewZapLogger(logger klog.Logger, hook zapcore.CheckWriteHook) *zap.Logger {
 	return zap.New(core, zap.WithFatalHook(hook), zap.WithPanicHook(hook))
 }
 
-// klogCore is a zap core that writes structured klog lines.
 type klogCore struct {
 	logger klog.Logger
-	fields []zapcore.Field // added by With
+	fields []zapcore.Field // added by the With method
 }
 
 var _ zapcore.Core = (*klogCore)(nil)
 
-// Enabled implements zapcore.LevelEnabler.
 func (c *klogCore) Enabled(level zapcore.Level) bool {
 	return level > zapcore.InfoLevel || c.logger.V(verbosity(level)).Enabled()
 }
 
-// With implements zapcore.Core.
 func (c *klogCore) With(fields []zapcore.Field) zapcore.Core {
 	return &klogCore{logger: c.logger, fields: append(c.fields[:len(c.fields):len(c.fields)], fields...)}
 }
 
-// Check implements zapcore.Core.
 func (c *klogCore) Check(entry zapcore.Entry, checked *zapcore.CheckedEntry) *zapcore.CheckedEntry {
 	if c.Enabled(entry.Level) {
 		return checked.AddCore(entry, c)
@@ -60,7 +56,7 @@ func (c *klogCore) Check(entry zapcore.Entry, checked *zapcore.CheckedEntry) *za
 	return checked
 }
 
-// Write implements zapcore.Core. Panic and fatal entries are left to the hook.
+// Write logs an entry to klog. It skips panic and fatal entries, because the hook handles those.
 func (c *klogCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
 	pairs, err := keysAndValues(append(c.fields[:len(c.fields):len(c.fields)], fields...))
 	switch {
@@ -78,7 +74,7 @@ func (c *klogCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
 	return nil
 }
 
-// Sync implements zapcore.Core; klog flushes on its own.
+// Sync does nothing, because klog flushes its own buffers.
 func (c *klogCore) Sync() error { return nil }
 
 func verbosity(level zapcore.Level) int {
@@ -88,7 +84,7 @@ func verbosity(level zapcore.Level) int {
 	return verbosityInfo
 }
 
-// isExpectedWarning reports whether a warning is normal for a single member without listeners.
+// isExpectedWarning reports whether a warning is normal for a single-member etcd that has no network listeners.
 func isExpectedWarning(message string, err error) bool {
 	switch {
 	case errors.Is(err, context.Canceled), errors.Is(err, etcderrors.ErrCanceled):
@@ -101,11 +97,11 @@ func isExpectedWarning(message string, err error) bool {
 	switch message {
 	case "Running http and grpc server on single port. This is not recommended for production.", // there is no port
 		"simple token is not cryptographically signed", // authentication is off
-		"quota exceeds the maximum value",              // the default quota with its reserve is just above the recommended 8 GiB
+		"quota exceeds the maximum value",              // the default quota plus its reserved space slightly exceeds the recommended 8 GiB
 		// See isFirstStartError.
 		"Failed to detect schema version",
 		"Failed to detect storage schema version. Please wait till wal snapshot before upgrading cluster.",
-		"ignored file in WAL directory", // the backup of a torn segment
+		"ignored file in WAL directory", // the file is a backup of a partially written WAL segment
 		// Logged when a client closes its watch stream.
 		"failed to receive watch request from gRPC stream",
 		"failed to send watch response to gRPC stream",
@@ -118,13 +114,12 @@ func isExpectedWarning(message string, err error) bool {
 	return false
 }
 
-// isFirstStartError matches the error of every first startup: etcd reads the schema version before the first commit,
-// and retries seconds later.
+// isFirstStartError reports whether this is the harmless error that etcd logs when it first starts. etcd tries to read the schema
+// version before its first commit, fails, and retries a few seconds later.
 func isFirstStartError(message string, err error) bool {
 	return message == "failed to update storage version" && err != nil && strings.Contains(err.Error(), "missing term information")
 }
 
-// keysAndValues converts zap fields to klog key-value pairs and returns the zap.Error field separately.
 func keysAndValues(fields []zapcore.Field) ([]any, error) {
 	var err error
 	pairs := make([]any, 0, 2*len(fields))

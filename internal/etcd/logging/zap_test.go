@@ -27,7 +27,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 	for name, tt := range map[string]struct {
 		verbosity int
 		log       func(*zap.Logger)
-		want      string // without the header
+		want      string // the expected log line, without the klog header
 	}{
 		"an error with its error": {0, func(l *zap.Logger) { l.Error("failed", zap.Error(errors.New("why")), zap.Int("n", 1)) }, `E "failed" err="why" n=1`},
 		"an error without one":    {0, func(l *zap.Logger) { l.Error("failed") }, `E "failed"`},
@@ -58,7 +58,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 			got := strings.TrimSuffix(buffer.String(), "\n")
 			if header, line, ok := strings.Cut(got, "] "); ok {
 				if !strings.Contains(header, "zap_test.go:") {
-					t.Errorf("the line is attributed to %s", header)
+					t.Errorf("the line is attributed to %s, want zap_test.go", header)
 				}
 				got = header[:1] + " " + line
 			}
@@ -90,7 +90,7 @@ func TestFatalDuringStartup(t *testing.T) {
 			resumed <- true
 		}()
 		if <-resumed {
-			t.Error("the caller was resumed")
+			t.Error("the logging call returned, want it never to return")
 		}
 	}
 	<-hook.Failed()
@@ -112,11 +112,11 @@ func TestFatalAfterStartup(t *testing.T) {
 	go func() {
 		defer close(ended)
 		logger.Fatal("failed to save", zap.String("file", "x"), zap.Int("n", 2))
-		t.Error("the caller was resumed")
+		t.Error("the logging call returned, want it never to return")
 	}()
 	<-ended
 	if code != 1 {
-		t.Errorf("status %d", code)
+		t.Errorf("got exit status %d, want 1", code)
 	}
 	want := `"Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost" err="failed to save file=x n=2" dataDir="/dir"`
 	if !strings.Contains(buffer.String(), want) {
@@ -138,11 +138,10 @@ func TestConcurrentFatalsExitOnce(t *testing.T) {
 	}
 	group.Wait()
 	if output := strings.Count(buffer.String(), "Fatal etcd error"); output != 1 || exits.Load() != 1 {
-		t.Errorf("%d exits and %d log entries:\n%s", exits.Load(), output, buffer)
+		t.Errorf("got %d exits and %d log entries, want one of each:\n%s", exits.Load(), output, buffer)
 	}
 }
 
-// captureLogs returns a context whose logger writes to the buffer.
 func captureLogs(t *testing.T, verbosity int) (context.Context, *bytes.Buffer) {
 	t.Helper()
 	buffer := &bytes.Buffer{}

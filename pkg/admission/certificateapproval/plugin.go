@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificateapproval requires the "approve" permission on a signer to change the approval of its
-// CertificateSigningRequests (KEP-1513). It matches kube-apiserver's CertificateApproval plugin.
+// Package certificateapproval is an admission plugin that matches kube-apiserver's CertificateApproval plugin. To approve or deny
+// a CertificateSigningRequest, a user must have the "approve" permission on its signer (KEP-1513).
 package certificateapproval
 
 import (

@@ -12,18 +12,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// object is a runtime.Object that is a *T.
+// object constrains a type parameter to be *T and to implement runtime.Object.
 type object[T any] interface {
 	*T
 	runtime.Object
 }
 
-// Register lets scheme decode the kind Old in version gv. convert fills an empty Hub from an Old. It must also apply
-// the old version's defaults, because objects are converted before anything else sees them.
+// Register adds the type Old to the scheme in version gv, so that it can be decoded. The convert function fills an empty Hub
+// object from an Old object. It must also apply the old version's defaults, because conversion happens first.
 //
-// Conversion back to Old fails with a "not registered" error. Only the field manager attempts it, for managedFields
-// entries in the old version, and it then drops those entries. kube-apiserver drops them too, because it has no schema
-// for the version.
+// Converting from Hub to Old fails with a "not registered" error. Only the field manager attempts that conversion, for
+// managedFields entries in the old version, and it then drops those entries. kube-apiserver drops them too, because it has no
+// schema for the version.
 func Register[Old, Hub any, O object[Old], H object[Hub]](scheme *runtime.Scheme, gv schema.GroupVersion, convert func(*Old, *Hub)) error {
 	scheme.AddKnownTypes(gv, O(new(Old)))
 	err := scheme.AddConversionFunc((*Old)(nil), (*Hub)(nil), func(in, out any, _ conversion.Scope) error {

@@ -1,15 +1,15 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificatecleaning deletes CertificateSigningRequests by state and age, like kube-controller-manager's
-// cleaner (k8s.io/kubernetes/pkg/controller/certificates/cleaner), but when each is due instead of hourly. It also
-// limits their number, so that a runaway client cannot exhaust memory. It decides from the informer cache, so every
-// delete has UID and resourceVersion preconditions.
+// Package certificatecleaning deletes CertificateSigningRequests by state and age, like kube-controller-manager's cleaner
+// (k8s.io/kubernetes/pkg/controller/certificates/cleaner). Unlike that cleaner, which runs hourly, it deletes each CSR as soon as
+// it is due. It also limits the number of CSRs, so that a runaway client cannot exhaust memory. The informer cache may be stale,
+// so every delete has UID and resourceVersion preconditions.
 //
 // # Rate limiting
 //
-// CSRs are deleted one at a time, with a pause as long as the delete took, which slows the cleaner on a busy server.
-// The pause shrinks as the count approaches the limit. Above the limit, deletes run concurrently.
+// CSRs are deleted one at a time. After each delete, the cleaner pauses for as long as the delete took, so it slows down on a
+// busy server. The pause shrinks as the number of CSRs approaches the limit. Above the limit, deletes run concurrently.
 package certificatecleaning
 
 import (
@@ -41,18 +41,19 @@ const (
 	maxClockSkew = time.Hour
 )
 
-// Config holds the controller's dependencies. Events is not used.
+// Config holds the controller's dependencies. The cleaner does not use the embedded Events field.
 type Config struct {
 	certificaterequests.Config
 
-	// Limit is the maximum number of CSRs. Each CSR counts as 1, plus 1 per full 10 KiB of its size. Default: DefaultLimit.
+	// Limit is the maximum number of CSRs. A large CSR counts as one extra CSR for each full 10 KiB of its size. Limit defaults to
+	// DefaultLimit.
 	Limit int
 }
 
 // Controller deletes CSRs.
 type Controller struct {
 	config Config
-	// lastCount is the latest CSR count. Each CSR counts as 1, plus 1 per 10 KiB.
+	// lastCount is the total weight of all CSRs when they were last counted. See the weight function.
 	lastCount atomic.Int64
 }
 
@@ -77,7 +78,7 @@ func notTerminating(csr *certificatesv1.CertificateSigningRequest) bool {
 	return csr.DeletionTimestamp.IsZero()
 }
 
-// handle deletes a CSR whose retention has expired. Otherwise it returns when to check again.
+// handle deletes a CSR if its retention period has ended. Otherwise it returns the delay until the next check.
 func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) (again time.Duration, err error) {
 	now := time.Now()
 	end, reason := deletionTime(work.CSR, c.config.Signers().Retention(work.CSR.Spec.SignerName), now)
@@ -94,7 +95,6 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	return 0, nil
 }
 
-// reasonExpired is the metric label for a CSR that is deleted because its certificate expired.
 const reasonExpired = "expired"
 
 // maxRequeueDelay bounds the time between checks, because the clock may be changed or the machine suspended.
@@ -104,14 +104,14 @@ const (
 	// maxBackdate is the assumed maximum time between a certificate's notBefore and its issuance. The time of issuance must be
 	// estimated, because a CSR does not record it.
 	maxBackdate = time.Hour
-	// usualBackdate is how far most signers backdate notBefore. If notBefore is more than this long after the approval, the
-	// certificate is considered to have been issued late.
+	// usualBackdate is how far most signers backdate notBefore. A certificate counts as issued late if its notBefore is more than
+	// usualBackdate after the approval.
 	usualBackdate = 5 * time.Minute
 )
 
-// deletionTime returns when to delete a CSR, and the reason: its state, or reasonExpired. The retention of an issued
-// CSR starts at the estimated time of issuance, so that the requestor can still fetch a certificate that was issued
-// long after approval.
+// deletionTime returns when to delete a CSR, and why. The reason is either the CSR's state or reasonExpired. For an issued CSR,
+// the retention period starts at the estimated time of issuance. The requestor can therefore still fetch a certificate that was
+// issued long after approval.
 func deletionTime(csr *certificatesv1.CertificateSigningRequest, retention signing.Retention, now time.Time) (time.Time, string) {
 	state, since := certificaterequests.StateOf(csr)
 	if since.After(now.Add(maxClockSkew)) {
@@ -145,8 +145,8 @@ func deletionTime(csr *certificatesv1.CertificateSigningRequest, retention signi
 // awaitedRetention is the minimum retention of a CSR for which isAwaited is true. It lets a monthly job fetch its certificate.
 const awaitedRetention = 32 * 24 * time.Hour
 
-// isAwaited reports whether a CSR has AwaitedAnnotation and was approved manually. Excluding automatic approval keeps
-// a requestor from extending the retention on its own.
+// isAwaited reports whether a CSR has AwaitedAnnotation and was approved manually. Automatically approved CSRs are excluded, so
+// that a requestor cannot extend the retention period without an approver.
 func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
 	return csr.Annotations[certificaterequests.AwaitedAnnotation] == "true" &&
 		slices.ContainsFunc(csr.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool {
@@ -154,8 +154,9 @@ func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
 		})
 }
 
-// estimateIssuance estimates the latest time at which a certificate was issued. The estimate is notBefore plus usualBackdate, but
-// never earlier than the approval. If notBefore is long after the approval, it is notBefore plus maxBackdate.
+// estimateIssuance estimates when a certificate was issued, erring on the late side. Normally the estimate is notBefore plus
+// usualBackdate, but not earlier than the approval. If notBefore is long after the approval, the estimate is notBefore plus
+// maxBackdate.
 func estimateIssuance(certificate *x509.Certificate, approved, now time.Time) time.Time {
 	begin := certificate.NotBefore
 	switch issued := begin.Add(usualBackdate); {

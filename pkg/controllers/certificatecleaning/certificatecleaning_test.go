@@ -27,8 +27,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// at sets a CSR's creation time and requestor.
-func at(created time.Time, user string) gen.CSROption {
+func createdBy(created time.Time, user string) gen.CSROption {
 	return func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.CreationTimestamp, csr.Spec.Username = metav1.NewTime(created), user
 	}
@@ -83,7 +82,7 @@ func TestDeletionTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			end, reason := deletionTime(gen.CSR("robot", append(test.of, at(now, "ann"))...), test.retention, now)
+			end, reason := deletionTime(gen.CSR("robot", append(test.of, createdBy(now, "ann"))...), test.retention, now)
 			if !end.Equal(test.end) || reason != test.reason {
 				t.Errorf("%s because of %s, want %s because of %s", end, reason, test.end, test.reason)
 			}
@@ -96,15 +95,15 @@ func TestEvictionOrder(t *testing.T) {
 	begin := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	minute := func(i int) time.Time { return begin.Add(time.Duration(i) * time.Minute) }
 	requests := []*certificatesv1.CertificateSigningRequest{
-		gen.CSR("ann-1", at(minute(1), "ann")),
-		gen.CSR("flood-2", at(minute(2), "flood")),
-		gen.CSR("flood-3", at(minute(3), "flood")),
-		gen.CSR("flood-4-approved", at(minute(4), "flood"), decided(certificatesv1.CertificateApproved, minute(4))),
-		gen.CSR("bob-5", at(minute(5), "bob")),
-		gen.CSR("ann-6", at(minute(6), "ann")),
-		gen.CSR("denied-8", at(minute(0), "ann"), decided(certificatesv1.CertificateDenied, minute(8))),
-		gen.CSR("just-issued", at(minute(0), "cid"), decided(certificatesv1.CertificateApproved, minute(10)), gen.WithCertificate(gen.RobotCertificate())),
-		gen.CSR("issued-7", at(minute(0), "bob"), decided(certificatesv1.CertificateApproved, minute(7)), gen.WithCertificate(gen.RobotCertificate())),
+		gen.CSR("ann-1", createdBy(minute(1), "ann")),
+		gen.CSR("flood-2", createdBy(minute(2), "flood")),
+		gen.CSR("flood-3", createdBy(minute(3), "flood")),
+		gen.CSR("flood-4-approved", createdBy(minute(4), "flood"), decided(certificatesv1.CertificateApproved, minute(4))),
+		gen.CSR("bob-5", createdBy(minute(5), "bob")),
+		gen.CSR("ann-6", createdBy(minute(6), "ann")),
+		gen.CSR("denied-8", createdBy(minute(0), "ann"), decided(certificatesv1.CertificateDenied, minute(8))),
+		gen.CSR("just-issued", createdBy(minute(0), "cid"), decided(certificatesv1.CertificateApproved, minute(10)), gen.WithCertificate(gen.RobotCertificate())),
+		gen.CSR("issued-7", createdBy(minute(0), "bob"), decided(certificatesv1.CertificateApproved, minute(7)), gen.WithCertificate(gen.RobotCertificate())),
 	}
 	var got []string
 	for _, csr := range evictionOrder(requests, minute(10)) {
@@ -116,7 +115,6 @@ func TestEvictionOrder(t *testing.T) {
 	}
 }
 
-// A CSR that was just issued, long after its approval, is evicted last.
 func TestSelectVictims(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
@@ -124,7 +122,7 @@ func TestSelectVictims(t *testing.T) {
 	requests := []*certificatesv1.CertificateSigningRequest{
 		gen.CSR("came-now", approved, gen.WithCertificate(gen.CertificateBetween(t, now.Add(-5*time.Minute), now.AddDate(1, 0, 0)))),
 		gen.CSR("came-at-once", approved, gen.WithCertificate(gen.CertificateBetween(t, now.AddDate(0, 0, -1), now.AddDate(1, 0, 0)))),
-		gen.CSR("pending", at(now, "ann")),
+		gen.CSR("pending", createdBy(now, "ann")),
 	}
 	for number, want := range [][]string{nil, {"came-at-once"}, {"came-at-once", "pending"}, {"came-at-once", "pending", "came-now"}} {
 		var got []string
@@ -166,7 +164,7 @@ func TestLimit(t *testing.T) {
 	now := time.Now()
 	create := func(name, user string, finalizers ...string) {
 		t.Helper()
-		csr := gen.CSR(name, at(now, user))
+		csr := gen.CSR(name, createdBy(now, user))
 		csr.UID, csr.Finalizers = types.UID(name), finalizers
 		if user == "eve" {
 			csr.Spec.Request = append(make([]byte, 1<<20), csr.Spec.Request...)

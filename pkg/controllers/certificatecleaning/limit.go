@@ -20,23 +20,20 @@ import (
 )
 
 const (
-	// countPeriod is how often the CSRs are counted.
 	countPeriod = 5 * time.Second
 	// minWorkers and maxWorkers bound the number of concurrent deletes while the CSR limit is exceeded. maxWorkers is higher than
-	// the default --max-mutating-requests-inflight of 200, so that the count stays below twice the limit in a flood.
+	// the default --max-mutating-requests-inflight of 200. This keeps the number of CSRs below twice the limit, even if a client
+	// floods the server.
 	minWorkers, maxWorkers = 8, 256
-	// informerPeriod is how often awaitObserved polls the informer cache.
-	informerPeriod = 10 * time.Millisecond
+	informerPeriod         = 10 * time.Millisecond
 	// fetchGrace is how long a requestor may need to fetch the result of its CSR.
-	fetchGrace = time.Minute
-	// reasonLimit is the metric label for a CSR that is deleted early because of the limit.
+	fetchGrace  = time.Minute
 	reasonLimit = "limit"
-	// bytesPerWeight is the size that counts as one additional CSR toward the limit. Size matters because the limit protects
-	// memory, and one CSR can take 1.5 MB.
+	// A CSR counts as one extra CSR toward the limit for every bytesPerWeight bytes of its size. Size matters because the limit
+	// protects memory, and one CSR can take 1.5 MB.
 	bytesPerWeight = 10 << 10
 )
 
-// enforceLimit periodically counts the CSRs and deletes the excess, until ctx is canceled.
 func (c *Controller) enforceLimit(ctx context.Context) {
 	// Wait for a complete cache. Otherwise pending CSRs could be evicted instead of finished CSRs that are not cached yet.
 	if !cache.WaitForCacheSync(ctx.Done(), c.config.Informer.HasSynced) {
@@ -63,10 +60,9 @@ func (c *Controller) enforceLimit(ctx context.Context) {
 	}
 }
 
-// weight returns how much a CSR counts toward the limit.
 func weight(csr *certificatesv1.CertificateSigningRequest) int { return 1 + csr.Size()/bytesPerWeight }
 
-// count recounts the CSRs, stores the total in lastCount, and returns by how much the total exceeds the limit.
+// count stores the total weight of all CSRs in lastCount, and returns the amount by which that total exceeds the limit.
 func (c *Controller) count() int {
 	number := 0
 	for _, csr := range c.requests() {
@@ -76,8 +72,8 @@ func (c *Controller) count() int {
 	return number - c.config.Limit
 }
 
-// requests returns the cached CSRs that are not terminating. A CSR that waits for a finalizer cannot be removed, so
-// counting it would evict others in its place.
+// requests returns the cached CSRs that are not terminating. The cleaner cannot remove a CSR that is waiting for a finalizer, so
+// counting such a CSR would cause other CSRs to be evicted.
 func (c *Controller) requests() []*certificatesv1.CertificateSigningRequest {
 	var requests []*certificatesv1.CertificateSigningRequest
 	for _, object := range c.config.Informer.GetStore().List() {
@@ -88,15 +84,15 @@ func (c *Controller) requests() []*certificatesv1.CertificateSigningRequest {
 	return requests
 }
 
-// pause returns how long to wait after a delete: as long as the delete took, decreasing to zero as the count
-// approaches the limit.
+// pause returns how long to wait after a delete. With few CSRs, the pause is as long as the delete took. It shrinks to zero as
+// the number of CSRs approaches the limit.
 func (c *Controller) pause(took time.Duration) time.Duration {
 	return time.Duration(float64(took) * max(0, 1-float64(c.lastCount.Load())/float64(c.config.Limit)))
 }
 
-// evict deletes CSRs concurrently, in eviction order, until their total weight reaches number. It stops at the first error.
-func (c *Controller) evict(ctx context.Context, number, workers int) error {
-	victims := selectVictims(c.requests(), number, time.Now())
+// evict concurrently deletes CSRs, in eviction order, until their total weight reaches targetWeight. It stops at the first error.
+func (c *Controller) evict(ctx context.Context, targetWeight, workers int) error {
+	victims := selectVictims(c.requests(), targetWeight, time.Now())
 	gone, changed := make([]bool, len(victims)), make([]bool, len(victims))
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(workers)
@@ -123,32 +119,31 @@ func (c *Controller) evict(ctx context.Context, number, workers int) error {
 	return err
 }
 
-// selectVictims returns the CSRs to evict, whose total weight is at least number. CSRs whose certificate was issued just now,
-// long after approval (see recentlyIssuedLate), are chosen last.
-func selectVictims(requests []*certificatesv1.CertificateSigningRequest, number int, now time.Time) (victims []*certificatesv1.CertificateSigningRequest) {
+// selectVictims chooses CSRs to evict until their total weight reaches targetWeight. CSRs for which recentlyIssuedLate is true
+// are chosen last.
+func selectVictims(requests []*certificatesv1.CertificateSigningRequest, targetWeight int, now time.Time) (victims []*certificatesv1.CertificateSigningRequest) {
 	var late []*certificatesv1.CertificateSigningRequest
 	for _, csr := range evictionOrder(requests, now) {
 		switch {
-		case number <= 0:
+		case targetWeight <= 0:
 			return victims
 		case recentlyIssuedLate(csr, now):
 			late = append(late, csr)
 		default:
-			victims, number = append(victims, csr), number-weight(csr)
+			victims, targetWeight = append(victims, csr), targetWeight-weight(csr)
 		}
 	}
 	for _, csr := range late {
-		if number <= 0 {
+		if targetWeight <= 0 {
 			break
 		}
-		victims, number = append(victims, csr), number-weight(csr)
+		victims, targetWeight = append(victims, csr), targetWeight-weight(csr)
 	}
 	return victims
 }
 
-// recentlyIssuedLate reports whether a CSR got its certificate long after approval and so recently that the requestor
-// may not have fetched it. It is called only for eviction candidates, because parsing every certificate would take a
-// second.
+// recentlyIssuedLate reports whether a CSR's certificate was issued long after approval, and so recently that the requestor may
+// not have fetched it yet. Call it only for eviction candidates, because parsing all certificates would take about a second.
 func recentlyIssuedLate(csr *certificatesv1.CertificateSigningRequest, now time.Time) bool {
 	state, since := certificaterequests.StateOf(csr)
 	if state != certificaterequests.Issued {
@@ -158,8 +153,8 @@ func recentlyIssuedLate(csr *certificatesv1.CertificateSigningRequest, now time.
 	return err == nil && chain[0].NotBefore.After(since.Add(usualBackdate)) && now.Sub(estimateIssuance(chain[0], since, now)) < fetchGrace
 }
 
-// awaitObserved waits until the cache reflects that a CSR is gone or, after a conflict, that it has changed. Counting a
-// deleted CSR again would evict another in its place, and retrying a conflict would spin.
+// awaitObserved waits until the informer cache shows that a CSR was deleted or, after a conflict, that it has changed. Without
+// this wait, the next round would count a deleted CSR and evict too many, or retry the conflicting delete in a busy loop.
 func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, gone bool) {
 	for ctx.Err() == nil {
 		object, _, _ := c.config.Informer.GetStore().GetByKey(csr.Name) // an informer's store never fails
@@ -174,16 +169,16 @@ func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.Cert
 	}
 }
 
-// evictionOrder sorts CSRs in the order in which they are evicted. CSRs that finished more than fetchGrace ago come first, oldest
-// first. After those, the oldest CSRs of the user who has the most CSRs come first. A client that floods the server therefore
-// causes the eviction of its own CSRs.
+// evictionOrder returns the CSRs in the order in which to evict them. First come the CSRs that finished more than fetchGrace ago,
+// oldest first. Next come the oldest CSRs of whichever user has the most CSRs. A client that floods the server therefore loses
+// its own CSRs first.
 func evictionOrder(requests []*certificatesv1.CertificateSigningRequest, now time.Time) []*certificatesv1.CertificateSigningRequest {
 	type candidate struct {
 		csr     *certificatesv1.CertificateSigningRequest
 		awaited bool
 		since   time.Time
-		// newer is the total weight of this CSR and of the same user's newer CSRs, counting only candidates with awaited set.
-		newer int
+		// userWeight is the total weight of this CSR and the same user's newer CSRs. Only candidates whose awaited field is true count.
+		userWeight int
 	}
 	candidates := make([]candidate, 0, len(requests))
 	for _, csr := range requests {
@@ -196,7 +191,7 @@ func evictionOrder(requests []*certificatesv1.CertificateSigningRequest, now tim
 	for i := range candidates {
 		if c := &candidates[i]; c.awaited {
 			weightByUser[c.csr.Spec.Username] += weight(c.csr)
-			c.newer = weightByUser[c.csr.Spec.Username]
+			c.userWeight = weightByUser[c.csr.Spec.Username]
 		}
 	}
 	slices.SortStableFunc(candidates, func(a, b candidate) int {
@@ -206,7 +201,7 @@ func evictionOrder(requests []*certificatesv1.CertificateSigningRequest, now tim
 		case a.awaited != b.awaited:
 			return 1
 		}
-		return cmp.Or(cmp.Compare(b.newer, a.newer), a.since.Compare(b.since))
+		return cmp.Or(cmp.Compare(b.userWeight, a.userWeight), a.since.Compare(b.since))
 	})
 	sorted := make([]*certificatesv1.CertificateSigningRequest, 0, len(candidates))
 	for _, c := range candidates {

@@ -25,7 +25,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
-// frozenInformer has a cache that never changes.
 type frozenInformer struct {
 	cache.SharedIndexInformer
 	synced bool
@@ -56,7 +55,7 @@ func TestLimitWithStaleCache(t *testing.T) {
 				})
 				informer := informers.NewSharedInformerFactory(client, 0).Certificates().V1().CertificateSigningRequests().Informer()
 				for i, name := range []string{"older", "newer"} {
-					csr := gen.CSR(name, at(time.Now().Add(time.Duration(i)*time.Second), "ann"))
+					csr := gen.CSR(name, createdBy(time.Now().Add(time.Duration(i)*time.Second), "ann"))
 					csr.UID, csr.ResourceVersion = types.UID(name), "7"
 					require.NoError(t, informer.GetStore().Add(csr))
 				}

@@ -10,16 +10,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// Config holds the dependencies that the CSR controllers share. All fields are required, except that the cleaner does
-// not use Events.
+// Config holds the dependencies that the CSR controllers share. All fields are required, except that the cleaner does not need
+// the Events field.
 type Config struct {
-	// Requests updates and deletes CSRs.
+	// Requests is the client for updating and deleting CSRs.
 	Requests certificatesclient.CertificateSigningRequestInterface
 	// Informer caches the CSRs. The caller starts it.
 	Informer cache.SharedInformer
 	// Signers returns the signers of the current configuration.
 	Signers func() *signing.Signers
-	// Changed receives a value when the result of Signers changes. Each controller needs its own channel.
+	// The Changed channel receives a value whenever the signers configuration changes. Each controller needs its own channel.
 	Changed <-chan struct{}
 	// Events and Metrics report what happens to CSRs.
 	Events  *Events

@@ -22,7 +22,7 @@ func (e *Events) Tell(csr *certificatesv1.CertificateSigningRequest, eventType, 
 // Deprecated: Use GlobalMetrics.
 func Shown() *Metrics { return GlobalMetrics() }
 
-// Expect creates the zero-valued series of each signer.
+// Expect initializes each signer's metric series to zero.
 //
 // Deprecated: Use InitSigners.
 func (m *Metrics) Expect(signers *signing.Signers) { m.InitSigners(signers) }

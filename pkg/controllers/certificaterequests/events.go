@@ -22,7 +22,7 @@ const (
 // Events emits rate-limited Events about CSRs, which "kubectl describe csr" shows.
 type Events struct {
 	recorder record.EventRecorder
-	// Warnings have their own limit, so that routine Events cannot crowd them out.
+	// Warning Events have their own rate limit, so that a burst of Normal Events cannot cause warnings to be dropped.
 	normal, warnings *rate.Limiter
 }
 
@@ -43,8 +43,8 @@ func (e *Events) Eventf(csr *certificatesv1.CertificateSigningRequest, eventType
 	}
 }
 
-// Sink forwards Events to next until ctx is canceled. It then drops them without an error, because the server may have
-// stopped.
+// Sink wraps an event sink and forwards Events to it until ctx is canceled. After that, it drops Events without an error, because
+// the server may have stopped.
 func Sink(ctx context.Context, next record.EventSink) record.EventSink {
 	return sink{ctx: ctx, next: next}
 }
@@ -54,17 +54,14 @@ type sink struct {
 	next record.EventSink
 }
 
-// Create implements record.EventSink.
 func (s sink) Create(event *corev1.Event) (*corev1.Event, error) {
 	return s.send(event, func() (*corev1.Event, error) { return s.next.Create(event) })
 }
 
-// Update implements record.EventSink.
 func (s sink) Update(event *corev1.Event) (*corev1.Event, error) {
 	return s.send(event, func() (*corev1.Event, error) { return s.next.Update(event) })
 }
 
-// Patch implements record.EventSink.
 func (s sink) Patch(event *corev1.Event, data []byte) (*corev1.Event, error) {
 	return s.send(event, func() (*corev1.Event, error) { return s.next.Patch(event, data) })
 }

@@ -23,7 +23,7 @@ import (
 // the label value would make the cardinality unbounded.
 const otherSigners = "other"
 
-// reasonRetried is the label for signing failures that are retried.
+// reasonRetried is the "reason" label value for signing failures that will be retried.
 const reasonRetried = "Error"
 
 // Metrics holds the metrics of the approving, signing and cleaning controllers.
@@ -87,8 +87,8 @@ func (m *Metrics) registerables() []metrics.Registerable {
 	return []metrics.Registerable{m.approved, m.failures, m.removed, m.reloads, m.duration, m.lifetime, m.latest}
 }
 
-// InitSigners creates the zero-valued series of each signer. Otherwise a series would start at 1, and rate() would
-// miss the first failure.
+// InitSigners initializes each signer's metric series to zero. Otherwise a series would start at 1, and the PromQL rate()
+// function would miss the first failure.
 func (m *Metrics) InitSigners(signers *signing.Signers) {
 	for signer := range signers.All() {
 		m.duration.WithLabelValues(signer.Name())
@@ -98,7 +98,7 @@ func (m *Metrics) InitSigners(signers *signing.Signers) {
 	}
 }
 
-// Approved counts a CSR that a rule approved.
+// Approved records that an approval rule approved a CSR.
 func (m *Metrics) Approved(signer *signing.Signer, rule string) {
 	m.approved.WithLabelValues(signer.Name(), rule).Inc()
 }
@@ -115,7 +115,7 @@ func (m *Metrics) Issued(signer *signing.Signer, certificate *x509.Certificate, 
 	}
 }
 
-// Failed counts a CSR that the signer refused or failed to sign.
+// Failed records that the signer refused to sign a CSR, or failed to sign it.
 func (m *Metrics) Failed(signer *signing.Signer, err error) {
 	reason := reasonRetried
 	var refusal *signing.Refusal
@@ -125,10 +125,10 @@ func (m *Metrics) Failed(signer *signing.Signer, err error) {
 	m.failures.WithLabelValues(signer.Name(), reason).Inc()
 }
 
-// Removed counts a deleted CSR. reason must come from a small, fixed set.
+// Removed records the deletion of a CSR. The reason becomes a metric label, so it must come from a small, fixed set.
 func (m *Metrics) Removed(reason string) { m.removed.WithLabelValues(reason).Inc() }
 
-// Reloaded counts a reload of the signers configuration, which succeeded if err is nil.
+// Reloaded records a reload of the signers configuration. A nil err means that the reload succeeded.
 func (m *Metrics) Reloaded(err error) {
 	status := "success"
 	if err != nil {
@@ -137,20 +137,19 @@ func (m *Metrics) Reloaded(err error) {
 	m.reloads.WithLabelValues(status).Inc()
 }
 
-// SetSource makes each scrape report the CSRs in an informer and the expiry of the signers' CAs, until stop is called.
+// SetSource sets the data sources of the gauges: the informer for the CSR gauges, and the signers for the CA expiry gauge. The
+// gauges are reported until the returned function is called.
 func (m *Metrics) SetSource(requests cache.SharedInformer, signers func() *signing.Signers) (stop func()) {
 	source := &source{requests: requests, signers: signers}
 	m.stateCollector.source.Store(source)
 	return func() { m.stateCollector.source.CompareAndSwap(source, nil) }
 }
 
-// source provides the data for stateCollector.
 type source struct {
 	requests cache.SharedInformer
 	signers  func() *signing.Signers
 }
 
-// stateCollector computes the CSR and CA gauges at scrape time.
 type stateCollector struct {
 	metrics.BaseStableCollector
 	requests, age, authorities *metrics.Desc
@@ -171,11 +170,10 @@ func newStateCollector() *stateCollector {
 	}
 }
 
-// DescribeWithStability implements metrics.StableCollector.
-func (p *stateCollector) DescribeWithStability(ch chan<- *metrics.Desc) {
-	ch <- p.requests
-	ch <- p.age
-	ch <- p.authorities
+func (c *stateCollector) DescribeWithStability(ch chan<- *metrics.Desc) {
+	ch <- c.requests
+	ch <- c.age
+	ch <- c.authorities
 }
 
 // group identifies one series of the CSR gauges.
@@ -184,15 +182,14 @@ type group struct {
 	state  State
 }
 
-// CollectWithStability implements metrics.StableCollector.
-func (p *stateCollector) CollectWithStability(ch chan<- metrics.Metric) {
-	source := p.source.Load()
+func (c *stateCollector) CollectWithStability(ch chan<- metrics.Metric) {
+	source := c.source.Load()
 	if source == nil {
 		return
 	}
 	signers := source.signers()
 	for _, authority := range signers.Authorities() {
-		ch <- metrics.NewLazyConstMetric(p.authorities, metrics.GaugeValue, float64(authority.NotAfter.Unix()), authority.Name)
+		ch <- metrics.NewLazyConstMetric(c.authorities, metrics.GaugeValue, float64(authority.NotAfter.Unix()), authority.Name)
 	}
 	count, oldest := map[group]int{}, map[group]time.Time{}
 	// Report 0 instead of omitting a series, because dashboards would keep showing its last value.
@@ -221,13 +218,13 @@ func (p *stateCollector) CollectWithStability(ch chan<- metrics.Metric) {
 		}
 	}
 	for in, number := range count {
-		ch <- metrics.NewLazyConstMetric(p.requests, metrics.GaugeValue, float64(number), in.signer, string(in.state))
+		ch <- metrics.NewLazyConstMetric(c.requests, metrics.GaugeValue, float64(number), in.signer, string(in.state))
 		if in.state == Pending || in.state == Unissued {
 			age := 0.0
 			if number > 0 {
 				age = max(0, time.Since(oldest[in]).Seconds())
 			}
-			ch <- metrics.NewLazyConstMetric(p.age, metrics.GaugeValue, age, in.signer, string(in.state))
+			ch <- metrics.NewLazyConstMetric(c.age, metrics.GaugeValue, age, in.signer, string(in.state))
 		}
 	}
 }

@@ -65,7 +65,7 @@ pinnace_certificate_signing_failures_total{reason="Error",signer="example.com/de
 pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",signer="example.com/device"} 0
 ` + requests + `pinnace_certificate_requests{signer="example.com/device",state="unissued"} 0
 `)
-	// samples returns the values of a gauge, or the counts of a histogram, by label values.
+	// samples returns a gauge's values or a histogram's sample counts, keyed by label values.
 	samples := func(metric string) map[string]float64 {
 		families, err := registry.Gather()
 		require.NoError(t, err)
@@ -107,6 +107,6 @@ pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",sign
 ` + requests + `pinnace_certificate_requests{signer="example.com/device",state="unissued"} 1
 `)
 	if ages := samples("requests_oldest_age_seconds"); ages["example.com/device unissued"] < 3600 || ages["example.com/device pending"] != 0 {
-		t.Errorf("ages with a CSR approved an hour ago: %v", ages)
+		t.Errorf("got ages %v, want at least 3600 for unissued and 0 for pending", ages)
 	}
 }

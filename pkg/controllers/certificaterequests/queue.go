@@ -19,53 +19,52 @@ import (
 )
 
 const (
-	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
-	firstRetry, lastRetry = 200 * time.Millisecond, 1000 * time.Second
+	initialRetryDelay, maxRetryDelay = 200 * time.Millisecond, 1000 * time.Second
 	// retryRate (per second) and retryBurst limit the combined retry rate of all CSRs.
 	retryRate, retryBurst = 10, 100
 )
 
-// ErrNotYet makes a Queue retry a CSR with backoff, without logging an error.
+// ErrNotYet can be returned by Queue.Handle to retry a CSR with backoff, without logging an error.
 var ErrNotYet = errors.New("not yet")
 
-// Work is a CSR to handle. Noticed is the time at which the CSR was first queued; retries do not reset it.
+// Work is the argument of Queue.Handle. Its Noticed field is the time at which the CSR was first queued. Retries do not reset
+// that time.
 type Work struct {
 	// CSR is shared with the informer cache, so copy it before modifying it.
 	CSR     *certificatesv1.CertificateSigningRequest
 	Noticed time.Time
 }
 
-// Queue calls a handler for existing and changed CSRs. All fields except Again are required.
+// Queue calls a handler for each existing CSR, and again whenever a CSR changes. Only the Again field is optional.
 type Queue struct {
 	// Name is the controller's name, used in the workqueue metrics.
 	Name string
 	// Informer caches the CSRs. The caller starts it.
 	Informer cache.SharedInformer
-	// Concerns selects the CSRs to handle.
+	// Concerns is a filter. The queue handles only the CSRs for which it returns true.
 	Concerns func(*certificatesv1.CertificateSigningRequest) bool
-	// Handle processes one CSR. It returns a delay after which to handle it again, or zero to wait for a change. An
-	// error is retried with exponential backoff.
+	// Handle processes one CSR. It returns a delay after which the CSR is handled again, or zero to wait until the CSR changes. If
+	// it returns an error, the CSR is retried with exponential backoff.
 	Handle func(context.Context, Work) (again time.Duration, err error)
 	// Workers is the number of concurrent calls to Handle. A CSR is handled by one worker at a time.
 	Workers int
-	// Again requeues all CSRs whenever it receives a value.
+	// The Again channel triggers a resync. Whenever it receives a value, all CSRs are requeued.
 	Again <-chan struct{}
 }
 
-// run holds the state of one call to Queue.Run.
 type run struct {
 	*Queue
 	queue workqueue.TypedRateLimitingInterface[string]
 
 	mu sync.Mutex
-	// noticed maps the name of each CSR that is still being processed to the time at which it was first queued.
+	// The noticed map holds the time at which each unfinished CSR was first queued, keyed by CSR name.
 	noticed map[string]time.Time
 }
 
 // Run handles CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (q *Queue) Run(ctx context.Context) {
 	r := &run{Queue: q, noticed: map[string]time.Time{}, queue: workqueue.NewTypedRateLimitingQueueWithConfig(workqueue.NewTypedMaxOfRateLimiter(
-		workqueue.NewTypedItemExponentialFailureRateLimiter[string](firstRetry, lastRetry),
+		workqueue.NewTypedItemExponentialFailureRateLimiter[string](initialRetryDelay, maxRetryDelay),
 		&workqueue.TypedBucketRateLimiter[string]{Limiter: rate.NewLimiter(retryRate, retryBurst)},
 	), workqueue.TypedRateLimitingQueueConfig[string]{Name: q.Name})}
 	registration, err := q.Informer.AddEventHandlerWithResyncPeriod(cache.ResourceEventHandlerFuncs{
@@ -110,7 +109,6 @@ func (r *run) enqueue(object any) {
 	r.queue.Add(csr.Name)
 }
 
-// forget resets a CSR's backoff and its Noticed time.
 func (r *run) forget(name string) {
 	r.queue.Forget(name)
 	r.mu.Lock()
@@ -156,8 +154,8 @@ func (r *run) work(ctx context.Context) bool {
 	return true
 }
 
-// StripManagedFields is an informer transform that drops managedFields, which are a third of a CSR's size and unused
-// here. The server keeps the stored ones if an update omits them.
+// StripManagedFields is an informer transform that drops managedFields. They make up a third of a CSR's size, and the controllers
+// do not use them. If an update omits managedFields, the server keeps the stored ones.
 func StripManagedFields(object any) (any, error) {
 	if accessor, ok := object.(metav1.Object); ok {
 		accessor.SetManagedFields(nil)

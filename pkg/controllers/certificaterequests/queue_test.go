@@ -18,11 +18,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
-// started is a running Queue.
-type started struct {
+type queueFixture struct {
 	source *cachetesting.FakeControllerSource
-	// handled receives the argument of each handler call. results supplies the handler's return values; if no result is queued, the
-	// handler succeeds.
+	// The handled channel receives the argument of each handler call. The results channel supplies the handler's return values. If
+	// it is empty, the handler succeeds.
 	handled chan certificaterequests.Work
 	results chan result
 	again   chan struct{}
@@ -35,21 +34,21 @@ type result struct {
 }
 
 // run starts a Queue that ignores CSRs for example.com/robot.
-func run(t *testing.T) *started {
+func run(t *testing.T) *queueFixture {
 	t.Helper()
-	s := &started{
+	f := &queueFixture{
 		source: cachetesting.NewFakeControllerSource(), handled: make(chan certificaterequests.Work, 100), results: make(chan result, 100), again: make(chan struct{}, 1),
 	}
-	informer := cache.NewSharedInformer(s.source, &certificatesv1.CertificateSigningRequest{}, 0)
+	informer := cache.NewSharedInformer(f.source, &certificatesv1.CertificateSigningRequest{}, 0)
 	queue := &certificaterequests.Queue{
-		Name: "test", Informer: informer, Workers: 2, Again: s.again,
+		Name: "test", Informer: informer, Workers: 2, Again: f.again,
 		Concerns: func(csr *certificatesv1.CertificateSigningRequest) bool {
 			return csr.Spec.SignerName != "example.com/robot"
 		},
 		Handle: func(_ context.Context, work certificaterequests.Work) (time.Duration, error) {
-			s.handled <- work
+			f.handled <- work
 			select {
-			case r := <-s.results:
+			case r := <-f.results:
 				return r.again, r.err
 			default:
 				return 0, nil
@@ -63,15 +62,15 @@ func run(t *testing.T) *started {
 		defer close(ended)
 		queue.Run(ctx)
 	}()
-	s.stop = func() { end(); <-ended }
-	t.Cleanup(s.stop)
-	return s
+	f.stop = func() { end(); <-ended }
+	t.Cleanup(f.stop)
+	return f
 }
 
-func (s *started) next(t *testing.T, name string) certificaterequests.Work {
+func (f *queueFixture) next(t *testing.T, name string) certificaterequests.Work {
 	t.Helper()
 	select {
-	case work := <-s.handled:
+	case work := <-f.handled:
 		if work.CSR.Name != name {
 			t.Fatalf("%s was handled, want %s", work.CSR.Name, name)
 		}
@@ -85,31 +84,31 @@ func (s *started) next(t *testing.T, name string) certificaterequests.Work {
 func TestQueue(t *testing.T) {
 	t.Parallel()
 	const signer = "example.com/person"
-	s := run(t)
-	s.source.Add(gen.CSR("robot")) // filtered out
-	s.results <- result{err: errors.New("broken")}
-	s.results <- result{err: certificaterequests.ErrNotYet}
-	s.results <- result{again: time.Millisecond}
-	s.source.Add(gen.CSR("a", gen.WithSigner(signer)))
-	first := s.next(t, "a")
-	if second, third := s.next(t, "a"), s.next(t, "a"); !second.Noticed.Equal(first.Noticed) || !third.Noticed.Equal(first.Noticed) {
+	f := run(t)
+	f.source.Add(gen.CSR("robot")) // filtered out
+	f.results <- result{err: errors.New("broken")}
+	f.results <- result{err: certificaterequests.ErrNotYet}
+	f.results <- result{again: time.Millisecond}
+	f.source.Add(gen.CSR("a", gen.WithSigner(signer)))
+	first := f.next(t, "a")
+	if second, third := f.next(t, "a"), f.next(t, "a"); !second.Noticed.Equal(first.Noticed) || !third.Noticed.Equal(first.Noticed) {
 		t.Error("Noticed changed between retries")
 	}
-	if fourth := s.next(t, "a"); !fourth.Noticed.After(first.Noticed) {
+	if fourth := f.next(t, "a"); !fourth.Noticed.After(first.Noticed) {
 		t.Error("Noticed was not reset after a success")
 	}
-	s.source.Modify(gen.CSR("a", gen.WithSigner("example.com/other")))
-	if work := s.next(t, "a"); work.CSR.Spec.SignerName != "example.com/other" {
+	f.source.Modify(gen.CSR("a", gen.WithSigner("example.com/other")))
+	if work := f.next(t, "a"); work.CSR.Spec.SignerName != "example.com/other" {
 		t.Error("the handler got a stale CSR")
 	}
-	s.again <- struct{}{}
-	s.next(t, "a")
-	s.source.Delete(gen.CSR("a"))
-	s.source.Add(gen.CSR("b", gen.WithSigner(signer)))
-	s.next(t, "b")
-	s.stop()
+	f.again <- struct{}{}
+	f.next(t, "a")
+	f.source.Delete(gen.CSR("a"))
+	f.source.Add(gen.CSR("b", gen.WithSigner(signer)))
+	f.next(t, "b")
+	f.stop()
 	select {
-	case work := <-s.handled:
+	case work := <-f.handled:
 		t.Errorf("%s was handled after Run returned", work.CSR.Name)
 	default:
 	}

@@ -10,14 +10,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// AwaitedAnnotation with the value "true" marks a CSR whose requester may collect the result days later. If such a CSR
-// is approved manually, the cleaner keeps its certificate or failure for longer.
+// AwaitedAnnotation, when set to "true", marks a CSR whose requester may collect the result days later. If such a CSR is approved
+// manually, the cleaner keeps it for longer after it is issued or fails.
 const AwaitedAnnotation = "pinnace.dev/awaited"
 
 // State is the stage of a CSR's lifecycle.
 type State string
 
-// The states of a CSR. Denied takes precedence over all others, as for upstream's signers.
+// These are the states of a CSR. As in kube-controller-manager's signers, Denied takes precedence over all other states.
 const (
 	// Pending CSRs are neither approved nor denied.
 	Pending State = "pending"
@@ -31,8 +31,9 @@ const (
 	Issued State = "issued"
 )
 
-// StateOf returns a CSR's state and the time at which it entered that state. The time is the lastUpdateTime of the relevant
-// condition (Approved, for an issued CSR), or else the creation time. Clients can set it, so it may be in the future.
+// StateOf returns a CSR's state and the time at which it entered that state. That time is the lastUpdateTime of the matching
+// condition, and defaults to the creation time. For an issued CSR, the Approved condition is used. Clients can set
+// lastUpdateTime, so the time may be in the future.
 func StateOf(csr *certificatesv1.CertificateSigningRequest) (State, time.Time) {
 	approved, denied, failed := condition(csr, certificatesv1.CertificateApproved), condition(csr, certificatesv1.CertificateDenied), condition(csr, certificatesv1.CertificateFailed)
 	state, reason := Pending, (*certificatesv1.CertificateSigningRequestCondition)(nil)
@@ -52,8 +53,8 @@ func StateOf(csr *certificatesv1.CertificateSigningRequest) (State, time.Time) {
 	return state, reason.LastUpdateTime.Time
 }
 
-// condition returns the true condition of the given type, or nil. An empty status counts as true, because old objects
-// predate that field.
+// condition returns the condition of the given type if its status is True, and nil otherwise. An empty status counts as True,
+// because old objects predate the status field.
 func condition(csr *certificatesv1.CertificateSigningRequest, kind certificatesv1.RequestConditionType) *certificatesv1.CertificateSigningRequestCondition {
 	for i := range csr.Status.Conditions {
 		if c := &csr.Status.Conditions[i]; c.Type == kind && (c.Status == corev1.ConditionTrue || c.Status == "") {

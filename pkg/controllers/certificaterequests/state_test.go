@@ -31,7 +31,7 @@ func TestStateOf(t *testing.T) {
 	for name, test := range map[string]struct {
 		of    []gen.CSROption
 		state certificaterequests.State
-		// hours is the expected time at which the CSR entered the state, in hours after its creation.
+		// The hours field is the expected time of the last state change, in hours after the CSR was created.
 		hours int
 	}{
 		"new":                           {nil, certificaterequests.Pending, 0},

@@ -23,7 +23,8 @@ import (
 // period is how often missing namespaces are recreated, for example after one was deleted directly from etcd.
 const period = time.Minute
 
-// manager is the field manager of the namespaces. It matches upstream's, regardless of this binary's name.
+// manager is the field manager name for the created namespaces. It is the same as in Kubernetes, regardless of this binary's
+// name.
 const manager = "kube-apiserver"
 
 // Names returns the system namespaces in creation order.

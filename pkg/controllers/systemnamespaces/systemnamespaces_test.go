@@ -20,26 +20,25 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 )
 
-// namespaces is a fake client that supports only Create, which fails for the names in refused.
+// namespaces is a fake client that supports only Create. Create fails for the names in the "refused" field.
 type namespaces struct {
 	corev1client.NamespaceInterface
 	lock    sync.Mutex
 	names   []string
 	refused map[string]error
-	// raced are the namespaces that another client creates after the lister was checked.
+	// The raced map lists namespaces that another client creates just after the controller has checked the lister.
 	raced map[string]bool
 }
 
-// lister is a fake lister of the client's namespaces.
 type lister struct {
 	corev1listers.NamespaceLister
 	*namespaces
 }
 
-func (n lister) Get(name string) (*corev1.Namespace, error) {
-	n.lock.Lock()
-	defer n.lock.Unlock()
-	for _, known := range n.names {
+func (l lister) Get(name string) (*corev1.Namespace, error) {
+	l.lock.Lock()
+	defer l.lock.Unlock()
+	for _, known := range l.names {
 		if known == name {
 			return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, nil
 		}

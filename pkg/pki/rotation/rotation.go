@@ -40,16 +40,17 @@ type Inputs struct {
 	// Trusted holds the current CA bundle of each client as PEM, or nil for a client whose bundle cannot be read. The caller must
 	// read the bundles before it reads the State from the Secret.
 	Trusted [][]byte
-	// Lost is true if the Secret was missing or empty. The state is then the replica's cached copy, or the zero State.
+	// Lost is true if the Secret was missing or empty. In that case, call State.Next on the replica's cached State, or on the zero
+	// State.
 	Lost bool
 	// Random is the source of serial numbers. It defaults to crypto/rand.
 	Random io.Reader
 }
 
-// Change describes a step that Next has taken, for logging.
+// Change describes a step that State.Next has taken. It is meant for logging.
 type Change string
 
-// The steps that Next can take. CAExpired means that clients have been unable to verify the server.
+// These are the steps that State.Next can take. CAExpired means that clients have been unable to verify the server.
 const (
 	CAExpired       Change = "the CA had expired"
 	CAMade          Change = "a CA was made, which signs at once"
@@ -63,12 +64,12 @@ const (
 	Restored        Change = "what was lost was restored"
 )
 
-// Next returns the desired state and the changes that lead to it; no changes means that s is up to date. The caller
-// must store the new state before it serves the certificate. Next does not modify s or its argument.
-func (s State) Next(at Inputs) (State, []Change, error) {
-	t := transition{State: s, Inputs: at}
+// Next returns the desired state and the changes that lead to it. If there are no changes, s is up to date. The caller must store
+// the new state before it serves the certificate. Next does not modify s or the inputs.
+func (s State) Next(inputs Inputs) (State, []Change, error) {
+	t := transition{State: s, Inputs: inputs}
 	t.FormerCAs = slices.Clone(s.FormerCAs)
-	if at.Lost && t.CA.Certificate != nil {
+	if inputs.Lost && t.CA.Certificate != nil {
 		t.record(Restored)
 	}
 	t.adopt()
@@ -88,7 +89,6 @@ func (s State) Next(at Inputs) (State, []Change, error) {
 	return t.State, t.changes, nil
 }
 
-// transition holds the working state of one call to Next.
 type transition struct {
 	State
 	Inputs
@@ -101,13 +101,13 @@ func (t *transition) expired(certificate *x509.Certificate) bool {
 	return !t.Now.Before(certificate.NotAfter)
 }
 
-// due reports whether at most a third of a certificate's lifetime remains.
+// due reports whether a certificate needs renewal, which it does when at most a third of its lifetime remains.
 func (t *transition) due(certificate *x509.Certificate) bool {
 	return certificate.NotAfter.Sub(t.Now) <= certificate.NotAfter.Sub(certificate.NotBefore)/3
 }
 
-// adopt adds unknown Pinnace serving CAs in the clients' bundles to FormerCAs. Other replicas may still serve
-// certificates from them, if the Secret was lost or those replicas use another Secret.
+// adopt looks for unknown Pinnace serving CAs in the clients' bundles, and adds them to FormerCAs. Other replicas may still serve
+// certificates that those CAs issued. This happens if the Secret was lost, or if those replicas use another Secret.
 func (t *transition) adopt() {
 	for _, bundle := range t.Trusted {
 		// An invalid bundle is treated as empty.
@@ -121,7 +121,6 @@ func (t *transition) adopt() {
 	}
 }
 
-// rotate generates a CA if there is none, and advances its rotation.
 func (t *transition) rotate() (err error) {
 	if t.NextCA.Certificate != nil && t.expired(t.NextCA.Certificate) {
 		t.NextCA, t.NextPublished = pki.KeyPair{}, time.Time{}
@@ -153,7 +152,7 @@ func (t *transition) newCA(change Change) (pki.KeyPair, error) {
 	return pki.NewCA(pki.CertificateConfig{Name: caName, NotBefore: t.Now.Add(-backdate), NotAfter: t.Now.Add(caLifetime), Random: t.Random})
 }
 
-// publish promotes the next CA once it has been in every client's bundle for the propagation period.
+// publish makes NextCA the signing CA, but only after it has been in every client's bundle for the propagation period.
 func (t *transition) publish() {
 	trusted := !slices.ContainsFunc(t.Trusted, func(bundle []byte) bool {
 		// Compare parsed certificates, because the PEM may have been reformatted. An invalid bundle is treated as empty.
@@ -164,7 +163,7 @@ func (t *transition) publish() {
 	case !trusted && !since.IsZero():
 		t.NextPublished = time.Time{}
 		t.record(NextCAUntrusted)
-	case trusted && (since.IsZero() || since.After(t.Now)): // since is in the future if a clock was set back
+	case trusted && (since.IsZero() || since.After(t.Now)): // the publication time is in the future if a clock was set back
 		t.NextPublished = t.Now.Truncate(time.Second)
 		t.record(NextCATrusted)
 	case trusted && t.Now.Sub(since) >= propagation:
@@ -178,12 +177,12 @@ func (t *transition) promoteNextCA() {
 	t.record(NextCASigns)
 }
 
-// renew ensures that the serving certificate is from the current CA, has all names, and is not about to expire.
+// renew reissues the serving certificate if it was not signed by the current CA, lacks a required name, or is about to expire.
 func (t *transition) renew() (err error) {
 	names := slices.Clone(t.Names)
 	if old := t.Serving.Certificate; old != nil && old.CheckSignatureFrom(t.CA.Certificate) == nil {
 		missing := slices.ContainsFunc(names, func(name string) bool { return old.VerifyHostname(name) != nil })
-		// If the certificate already expires with the CA, a new one would not last any longer.
+		// If the certificate already expires at the same time as the CA, a new certificate would not last any longer.
 		expiring := t.due(old) && old.NotAfter.Before(t.CA.Certificate.NotAfter)
 		if !missing && !expiring && !t.Now.Before(old.NotBefore) {
 			return nil

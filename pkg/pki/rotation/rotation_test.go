@@ -19,24 +19,25 @@ import (
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// next calls Next. By default, one client trusts the current bundle.
-func next(t *testing.T, s State, at Inputs) (State, []Change) {
+// next calls State.Next. Unless the inputs say otherwise, there is one client, and it trusts the current bundle.
+func next(t *testing.T, s State, inputs Inputs) (State, []Change) {
 	t.Helper()
-	if at.Names == nil {
-		at.Names = []string{"b.example", "a.example"}
+	if inputs.Names == nil {
+		inputs.Names = []string{"b.example", "a.example"}
 	}
-	if at.Trusted == nil {
-		at.Trusted = [][]byte{s.Bundle()}
+	if inputs.Trusted == nil {
+		inputs.Trusted = [][]byte{s.Bundle()}
 	}
-	out, changes, err := s.Next(at)
+	out, changes, err := s.Next(inputs)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return out, changes
 }
 
-// first returns a state that was created at start. If rotating is set, it has a next CA that was published a day later.
-func first(t *testing.T, rotating bool) State {
+// initialState returns a State created at the test's start time. If rotating is true, the State also has a next CA that was
+// published one day later.
+func initialState(t *testing.T, rotating bool) State {
 	t.Helper()
 	s, _ := next(t, State{}, Inputs{Now: start, Lost: true})
 	if rotating {
@@ -50,55 +51,55 @@ func TestNext(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		rotating bool
-		at       Inputs
+		inputs   Inputs
 		want     []Change
 		names    []string // nil means unchanged
-		// rewritten reformats the trusted bundle with CRLF line endings.
+		// If rewritten is true, the trusted bundle is reformatted with CRLF line endings.
 		rewritten bool
 	}{
-		"nothing to do": {at: Inputs{Now: start.Add(59 * day)}},
-		"a third of the certificate's life is left": {at: Inputs{Now: start.Add(61 * day)}, want: []Change{ServingMade}},
-		"a name is removed":                         {at: Inputs{Now: start, Names: []string{"a.example"}}},
+		"nothing to do": {inputs: Inputs{Now: start.Add(59 * day)}},
+		"a third of the certificate's life is left": {inputs: Inputs{Now: start.Add(61 * day)}, want: []Change{ServingMade}},
+		"a name is removed":                         {inputs: Inputs{Now: start, Names: []string{"a.example"}}},
 		"a name is added, and old names stay for other replicas": {
-			at: Inputs{Now: start, Names: []string{"c.example", "a.example"}}, want: []Change{ServingMade}, names: []string{"a.example", "b.example", "c.example"},
+			inputs: Inputs{Now: start, Names: []string{"c.example", "a.example"}}, want: []Change{ServingMade}, names: []string{"a.example", "b.example", "c.example"},
 		},
-		"an address is added": {at: Inputs{Now: start, Names: []string{"a.example", "192.0.2.7", "2001:DB8::7"}}, want: []Change{ServingMade}},
+		"an address is added": {inputs: Inputs{Now: start, Names: []string{"a.example", "192.0.2.7", "2001:DB8::7"}}, want: []Change{ServingMade}},
 		"a removed name is dropped at renewal": {
-			at: Inputs{Now: start.Add(61 * day), Names: []string{"a.example"}}, want: []Change{ServingMade}, names: []string{"a.example"},
+			inputs: Inputs{Now: start.Add(61 * day), Names: []string{"a.example"}}, want: []Change{ServingMade}, names: []string{"a.example"},
 		},
-		"a third of the CA's life is left": {at: Inputs{Now: start.Add(487 * day)}, want: []Change{NextCAMade, ServingMade}},
-		"deleted":                          {at: Inputs{Now: start, Lost: true}, want: []Change{Restored, NextCAMade}},
-		"the CA has expired":               {at: Inputs{Now: start.Add(2 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
+		"a third of the CA's life is left": {inputs: Inputs{Now: start.Add(487 * day)}, want: []Change{NextCAMade, ServingMade}},
+		"deleted":                          {inputs: Inputs{Now: start, Lost: true}, want: []Change{Restored, NextCAMade}},
+		"the CA has expired":               {inputs: Inputs{Now: start.Add(2 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
 
-		"not trusted for long enough": {rotating: true, at: Inputs{Now: start.Add(day + 59*time.Minute)}},
-		"trusted for long enough":     {rotating: true, at: Inputs{Now: start.Add(day + time.Hour)}, want: []Change{NextCASigns, ServingMade}},
+		"not trusted for long enough": {rotating: true, inputs: Inputs{Now: start.Add(day + 59*time.Minute)}},
+		"trusted for long enough":     {rotating: true, inputs: Inputs{Now: start.Add(day + time.Hour)}, want: []Change{NextCASigns, ServingMade}},
 		"trusted in a reformatted bundle": {
-			rotating: true, at: Inputs{Now: start.Add(day + time.Hour)}, rewritten: true, want: []Change{NextCASigns, ServingMade},
+			rotating: true, inputs: Inputs{Now: start.Add(day + time.Hour)}, rewritten: true, want: []Change{NextCASigns, ServingMade},
 		},
 		"the client's bundle is unreadable": {
-			rotating: true, at: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{nil}}, want: []Change{NextCAUntrusted},
+			rotating: true, inputs: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{nil}}, want: []Change{NextCAUntrusted},
 		},
 		"replicas with another Secret are trusted": {
-			rotating: true, at: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{first(t, true).Bundle()}},
+			rotating: true, inputs: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{initialState(t, true).Bundle()}},
 			want: []Change{FormerCAAdopted, FormerCAAdopted, NextCAUntrusted},
 		},
 		"no clients": {
-			rotating: true, at: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{}}, want: []Change{NextCASigns, ServingMade},
+			rotating: true, inputs: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{}}, want: []Change{NextCASigns, ServingMade},
 		},
-		"the clock was set back":    {rotating: true, at: Inputs{Now: start}, want: []Change{NextCATrusted}},
-		"deleted during a rotation": {rotating: true, at: Inputs{Now: start.Add(day), Lost: true}, want: []Change{Restored}},
+		"the clock was set back":    {rotating: true, inputs: Inputs{Now: start}, want: []Change{NextCATrusted}},
+		"deleted during a rotation": {rotating: true, inputs: Inputs{Now: start.Add(day), Lost: true}, want: []Change{Restored}},
 		"the CA has expired, and a next CA exists": {
-			rotating: true, at: Inputs{Now: start.Add(2 * year)}, want: []Change{CAExpired, NextCASigns, ServingMade, FormerCADropped},
+			rotating: true, inputs: Inputs{Now: start.Add(2 * year)}, want: []Change{CAExpired, NextCASigns, ServingMade, FormerCADropped},
 		},
-		"both CAs have expired": {rotating: true, at: Inputs{Now: start.Add(3 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
+		"both CAs have expired": {rotating: true, inputs: Inputs{Now: start.Add(3 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			before := first(t, tt.rotating)
+			before := initialState(t, tt.rotating)
 			if tt.rewritten {
-				tt.at.Trusted = [][]byte{bytes.ReplaceAll(before.Bundle(), []byte("\n"), []byte("\r\n"))}
+				tt.inputs.Trusted = [][]byte{bytes.ReplaceAll(before.Bundle(), []byte("\n"), []byte("\r\n"))}
 			}
-			after, changes := next(t, before, tt.at)
+			after, changes := next(t, before, tt.inputs)
 			if diff := cmp.Diff(tt.want, changes); diff != "" {
 				t.Errorf("changes (-want +got):\n%s", diff)
 			}
@@ -112,7 +113,7 @@ func TestNext(t *testing.T) {
 				t.Error(err)
 			}
 			for range 3 { // allow for generating and publishing a next CA
-				after, changes = next(t, after, Inputs{Now: tt.at.Now, Names: tt.at.Names})
+				after, changes = next(t, after, Inputs{Now: tt.inputs.Now, Names: tt.inputs.Names})
 			}
 			if len(changes) > 0 {
 				t.Errorf("the state keeps changing: %v", changes)
@@ -123,7 +124,7 @@ func TestNext(t *testing.T) {
 
 func TestNextAfterLoss(t *testing.T) {
 	t.Parallel()
-	other := first(t, false)
+	other := initialState(t, false)
 	foreign, err := pki.NewCA(pki.CertificateConfig{Name: "somebody", NotBefore: start, NotAfter: start.Add(year)})
 	if err != nil {
 		t.Fatal(err)
@@ -145,24 +146,24 @@ func TestNextAfterLoss(t *testing.T) {
 func TestNextErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		state State
-		at    Inputs
-		want  string
+		state  State
+		inputs Inputs
+		want   string
 	}{
 		"a clock far behind": {
-			first(t, false), Inputs{Now: start.Add(-2 * time.Hour)}, "the CA is not valid before 2026-01-02T02:04:05Z, but the current time is 2026-01-02T01:04:05Z: check the system clock",
+			initialState(t, false), Inputs{Now: start.Add(-2 * time.Hour)}, "the CA is not valid before 2026-01-02T02:04:05Z, but the current time is 2026-01-02T01:04:05Z: check the system clock",
 		},
 		"no random numbers for a CA": {
 			State{}, Inputs{Now: start, Random: iotest.ErrReader(errors.New("no entropy"))}, `issuing a certificate for "pinnace-serving-ca": serial number: no entropy`,
 		},
 		"no random numbers for a serving certificate": {
-			first(t, false), Inputs{Now: start.Add(61 * day), Random: iotest.ErrReader(errors.New("no entropy"))}, `issuing a certificate for "pinnace": serial number: no entropy`,
+			initialState(t, false), Inputs{Now: start.Add(61 * day), Random: iotest.ErrReader(errors.New("no entropy"))}, `issuing a certificate for "pinnace": serial number: no entropy`,
 		},
-		"a bad name": {first(t, false), Inputs{Now: start, Names: []string{"a b"}}, `"a b" is not a DNS name: `},
+		"a bad name": {initialState(t, false), Inputs{Now: start, Names: []string{"a b"}}, `"a b" is not a DNS name: `},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, changes, err := tt.state.Next(tt.at)
+			got, changes, err := tt.state.Next(tt.inputs)
 			if err == nil || !strings.HasPrefix(err.Error(), tt.want) {
 				t.Errorf("error: %v, want %s", err, tt.want)
 			}

@@ -29,7 +29,7 @@ const (
 	nextPublished = "next-ca.published"
 )
 
-// Remedies that are appended to errors about invalid data.
+// These hints are appended to errors about invalid data. They tell the user how to fix the Secret.
 const (
 	foreign    = "if the Secret belongs to another application, choose a different --serving-secret; otherwise delete it to regenerate it"
 	newServing = "empty " + servingCert + " and " + servingKey + " to regenerate them"
@@ -37,7 +37,7 @@ const (
 
 // State is the content of the Secret. The zero State is an empty Secret.
 type State struct {
-	// CA is the issuer of Serving.
+	// CA is the CA that issued the serving certificate.
 	CA pki.KeyPair
 	// NextCA will replace CA. Its Certificate is nil except during a rotation.
 	NextCA pki.KeyPair
@@ -123,7 +123,6 @@ func (s *State) extractCA(data map[string][]byte, name string) (pki.KeyPair, err
 	return pki.KeyPair{CertPEM: userfile.EncodeCertificates(certificate), KeyPEM: data[name], Certificate: certificate, Key: key}, nil
 }
 
-// loadServing reads the serving certificate, which may be missing.
 func loadServing(data map[string][]byte, ca *x509.Certificate) (pki.KeyPair, error) {
 	out := pki.KeyPair{CertPEM: data[servingCert], KeyPEM: data[servingKey]}
 	switch {
@@ -163,7 +162,6 @@ func parseKey(content []byte) (crypto.Signer, error) {
 	return signer, nil
 }
 
-// keyMatches reports whether certificate is for key.
 func keyMatches(key crypto.Signer, certificate *x509.Certificate) bool {
 	public, err := x509.MarshalPKIXPublicKey(key.Public())
 	return err == nil && bytes.Equal(public, certificate.RawSubjectPublicKeyInfo)

@@ -15,7 +15,7 @@ import (
 
 func TestStoreAndLoad(t *testing.T) {
 	t.Parallel()
-	young, rotating := first(t, false), first(t, true)
+	young, rotating := initialState(t, false), initialState(t, true)
 	rotated, _ := next(t, rotating, Inputs{Now: start.Add(2 * day)})
 	for name, tt := range map[string]struct {
 		state State
@@ -56,7 +56,7 @@ func TestStoreAndLoad(t *testing.T) {
 
 func TestLoadErrors(t *testing.T) {
 	t.Parallel()
-	good, other := data(first(t, true)), data(first(t, true))
+	good, other := data(initialState(t, true)), data(initialState(t, true))
 	const notOurs = ": if the Secret belongs to another application, choose a different --serving-secret; otherwise delete it to regenerate it"
 	const regenerate = ": empty tls.crt and tls.key to regenerate them"
 	for name, tt := range map[string]struct {
@@ -88,7 +88,7 @@ func TestLoadErrors(t *testing.T) {
 			maps.Copy(changed, tt.change)
 			_, err := Load(changed)
 			if err == nil {
-				t.Fatal("no error")
+				t.Fatal("Load succeeded, want an error")
 			}
 			begin, end, _ := strings.Cut(tt.want, "…")
 			if !strings.HasPrefix(err.Error(), begin) || !strings.HasSuffix(err.Error(), end) {
@@ -101,7 +101,7 @@ func TestLoadErrors(t *testing.T) {
 // Emptying tls.crt and tls.key, as Load's errors suggest, regenerates the serving certificate.
 func TestEmptyServingCertificateIsRegenerated(t *testing.T) {
 	t.Parallel()
-	stored := data(first(t, false))
+	stored := data(initialState(t, false))
 	stored["tls.crt"], stored["tls.key"] = nil, []byte{}
 	loaded, err := Load(stored)
 	if err != nil {

@@ -17,8 +17,8 @@ const (
 	day  = 24 * time.Hour
 	year = 365 * day
 
-	// clientLag is how long a client may keep using its previous bundle, and skew is the difference between the replicas'
-	// clocks. Their sum is less than propagation.
+	// clientLag is how long a client may keep using its previous bundle, and skew is the difference between the replicas' clocks.
+	// Their sum must be less than the propagation constant.
 	clientLag = 25 * time.Minute
 	skew      = 15 * time.Minute
 )
@@ -32,7 +32,7 @@ type span struct {
 // history lists the certificates that one replica served, or the bundles that one client trusted.
 type history []span
 
-// begin starts a new span if content has changed. The previous span ends after lag.
+// begin starts a new span if the content has changed. The previous span stays in use for the additional duration lag.
 func (h *history) begin(now time.Time, content []byte, lag time.Duration) {
 	if n := len(*h); n > 0 {
 		if bytes.Equal((*h)[n-1].content, content) {
@@ -43,48 +43,45 @@ func (h *history) begin(now time.Time, content []byte, lag time.Duration) {
 	*h = append(*h, span{content: content, from: now})
 }
 
-// simulation holds the Secret and the clients, with resource versions for optimistic concurrency.
 type simulation struct {
 	t       *testing.T
 	random  *rand.Rand
 	now     time.Time
 	secret  map[string][]byte // nil when there is none
 	version int
-	// parsed caches Load(secret) for parsedVersion, because parsing the keys is slow.
+	// The parsed field caches the result of Load for the Secret at parsedVersion, because parsing the keys is slow.
 	parsed        State
 	parsedVersion int
-	// deletion is when the Secret will next be deleted.
+	// The deletion field is the time at which the Secret will next be deleted.
 	deletion time.Time
 	clients  []client
 	seen     map[Change]int
 }
 
 type client struct {
-	bundle  []byte
-	version int
-	// unreachableUntil is the time until which updates of the client's bundle fail.
+	bundle           []byte
+	version          int
 	unreachableUntil time.Time
 	history          history
 }
 
-// injectFaults randomly injects a fault at the critical steps of a rotation.
-func (w *simulation) injectFaults(changes []Change) {
+func (s *simulation) injectFaults(changes []Change) {
 	for _, change := range changes {
-		w.seen[change]++
-		skip := w.random.IntN(2) == 0
+		s.seen[change]++
+		skip := s.random.IntN(2) == 0
 		switch {
 		case skip:
 		case change == NextCAMade:
-			w.clients[w.random.IntN(len(w.clients))].unreachableUntil = w.now.Add(time.Duration(w.random.Int64N(int64(5 * day))))
+			s.clients[s.random.IntN(len(s.clients))].unreachableUntil = s.now.Add(time.Duration(s.random.Int64N(int64(5 * day))))
 		case change == NextCASigns:
 			// Delete the Secret, possibly before the other replica has seen the switch to the new CA.
-			w.deletion = w.now.Add(time.Duration(w.random.Int64N(int64(10 * time.Minute))))
+			s.deletion = s.now.Add(time.Duration(s.random.Int64N(int64(10 * time.Minute))))
 		}
 	}
 }
 
-// replica simulates a reconciliation in separate steps: read the bundles and the Secret, write the Secret, serve the
-// certificate, and update the bundles. Other events can happen between any two steps.
+// replica simulates one server replica. It reconciles in separate steps: read the bundles and the Secret, write the Secret, serve
+// the certificate, and update the bundles. Other events can happen between any two steps.
 type replica struct {
 	simulation *simulation
 	offset     time.Duration // how far the replica's clock is from the simulation's
@@ -96,7 +93,6 @@ type replica struct {
 
 func (r *replica) now() time.Time { return r.simulation.now.Add(r.offset) }
 
-// schedule sets the next step, usually soon but occasionally days later.
 func (r *replica) schedule(step func(), usual time.Duration) {
 	pause := time.Duration(r.simulation.random.Int64N(int64(usual)))
 	if r.simulation.random.IntN(20) == 0 {
@@ -161,7 +157,7 @@ func (r *replica) publish(bundle []byte, versions []int) {
 			c.history.begin(r.simulation.now, bundle, clientLag)
 		}
 	}
-	// The real controller reconciles every minute. That matters only during a rotation, so wait for days at other times.
+	// The real controller reconciles every minute. That frequency matters only during a rotation, so otherwise wait for days.
 	usual := 4 * day
 	if r.state.NextCA.Certificate != nil {
 		usual = 5 * time.Minute
@@ -213,8 +209,8 @@ func TestYears(t *testing.T) {
 	}
 }
 
-// verifyAll verifies each certificate against each bundle at the start and the end of their overlap. Validity periods
-// have no gaps, so that covers the time in between.
+// verifyAll verifies each certificate against each bundle that was in use at the same time. It checks only the start and end of
+// each overlap, which is enough because validity periods have no gaps.
 func verifyAll(t *testing.T, served, trusted history, end time.Time) {
 	t.Helper()
 	overlaps := 0

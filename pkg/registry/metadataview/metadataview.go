@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package metadataview makes PartialObjectMetadata responses match kube-apiserver's. kube-apiserver builds them from the
-// internal type, whose metadata can differ from that of the served version. Pinnace has no separate internal type, so an
-// affected resource supplies the conversion.
+// Package metadataview makes PartialObjectMetadata responses match those of kube-apiserver. kube-apiserver builds these responses
+// from the internal type, whose metadata can differ from that of the served version. Pinnace has no separate internal type.
+// Instead, each affected resource supplies a "view" function that makes the same changes to the metadata.
 package metadataview
 
 import (
@@ -21,18 +21,18 @@ import (
 
 type key struct{}
 
-// With marks ctx as belonging to a request for PartialObjectMetadata.
+// With returns a copy of ctx that is marked as a request for PartialObjectMetadata.
 func With(ctx context.Context) context.Context { return context.WithValue(ctx, key{}, true) }
 
-// In reports whether ctx was marked by With.
+// In reports whether ctx is marked as a request for PartialObjectMetadata. See [With].
 func In(ctx context.Context) bool { return ctx.Value(key{}) != nil }
 
 // MayBeRequested reports whether an Accept header mentions PartialObjectMetadata. It is only a quick check: if it returns true,
 // the caller must confirm the result by content negotiation.
 func MayBeRequested(accept string) bool { return strings.Contains(accept, "PartialObjectMetadata") }
 
-// Store applies a view function to the objects that it returns, if the request's context was marked by With. T is the
-// hub type.
+// Store wraps a registry store. For PartialObjectMetadata requests (see [In]), it applies a view function to the returned
+// objects. T is the hub type.
 type Store[T any, P interface {
 	*T
 	runtime.Object
@@ -41,7 +41,7 @@ type Store[T any, P interface {
 	view func(P) P
 }
 
-// New wraps store. view returns the object whose metadata to show, and must not modify its argument.
+// New wraps a store. The view function returns the object whose metadata the client should see. It must not modify its argument.
 func New[T any, P interface {
 	*T
 	runtime.Object
@@ -108,7 +108,7 @@ func (s *Store[T, P]) Watch(ctx context.Context, options *metainternalversion.Li
 	}), nil
 }
 
-// object applies the view to obj. Other types, such as Status, and nil are returned unchanged.
+// object applies the view function to obj. If obj is nil or has another type, such as Status, it is returned unchanged.
 func (s *Store[T, P]) object(ctx context.Context, obj runtime.Object) runtime.Object {
 	typed, ok := obj.(P)
 	if !ok || typed == nil || !In(ctx) {

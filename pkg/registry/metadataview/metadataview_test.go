@@ -29,7 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
-// newStorage returns DaemonSet storage, which has a metadata view, backed by a watch cache and a real etcd.
+// newStorage returns storage for DaemonSets, a resource that has a metadata view. The storage uses a watch cache and a real etcd.
 func newStorage(t *testing.T) *storage.Storage {
 	t.Helper()
 	server, config := etcd3testing.NewUnsecuredEtcd3TestClientServer(t)
@@ -72,12 +72,13 @@ func newDaemonSet(name string) *appsv1.DaemonSet {
 	return ds
 }
 
-// check verifies that obj lacks the template generation annotation if viewed is true, and has it otherwise.
+// check verifies the template generation annotation of obj. It must be absent if the viewed argument is true, and present
+// otherwise.
 func check(t *testing.T, what string, obj runtime.Object, viewed bool) {
 	t.Helper()
 	ds, ok := obj.(*appsv1.DaemonSet)
 	if !ok {
-		t.Errorf("%s: got %T", what, obj)
+		t.Errorf("%s: got %T, want a DaemonSet", what, obj)
 		return
 	}
 	_, shown := ds.Annotations[appsv1.DeprecatedTemplateGeneration]
@@ -99,7 +100,6 @@ func TestStore(t *testing.T) {
 	}
 }
 
-// checkAllVerbs runs every verb on an object called name and checks each response.
 func checkAllVerbs(ctx context.Context, t *testing.T, s *storage.Storage, name string, viewed bool) {
 	must := func(obj runtime.Object, err error) runtime.Object {
 		t.Helper()
@@ -117,7 +117,7 @@ func checkAllVerbs(ctx context.Context, t *testing.T, s *storage.Storage, name s
 	check(t, "get of the status", must(s.Status.Get(ctx, name, &metav1.GetOptions{})), viewed)
 	list := must(s.DaemonSet.List(ctx, selector)).(*appsv1.DaemonSetList)
 	if len(list.Items) != 1 {
-		t.Fatalf("got %d items", len(list.Items))
+		t.Fatalf("got %d items, want 1", len(list.Items))
 	}
 	check(t, "list", &list.Items[0], viewed)
 
@@ -171,7 +171,7 @@ func TestMayBeRequested(t *testing.T) {
 		"application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1": true,
 	} {
 		if got := metadataview.MayBeRequested(accept); got != want {
-			t.Errorf("%q: got %t", accept, got)
+			t.Errorf("MayBeRequested(%q) = %t, want %t", accept, got, want)
 		}
 	}
 }

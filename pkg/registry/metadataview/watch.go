@@ -20,8 +20,8 @@ type viewedWatch struct {
 	stop     sync.Once
 }
 
-// newWatch returns a watch that applies view to the events of incoming, and takes ownership of incoming. The watch also ends when
-// ctx is done, because k8s.io/apiserver does not call Stop on a watch that it fails to start serving.
+// newWatch wraps a watch and applies the view function to its events. It takes ownership of the wrapped watch. The watch also
+// ends when ctx is done, because k8s.io/apiserver does not call Stop if it fails to start serving the watch.
 func newWatch(ctx context.Context, incoming watch.Interface, view func(watch.Event) watch.Event) watch.Interface {
 	ctx, end := context.WithCancel(ctx)
 	w := &viewedWatch{incoming: incoming, view: view, result: make(chan watch.Event), end: end}

@@ -13,25 +13,24 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// incoming is a fake watch that counts calls to Stop. Stop leaves the channel open, because a real store closes it
-// only later.
-type incoming struct {
+// fakeWatch counts calls to Stop. Stop leaves the channel open, because a real store closes its channel asynchronously.
+type fakeWatch struct {
 	events  chan watch.Event
 	stopped int
 }
 
-func newIncoming() *incoming {
-	in := &incoming{events: make(chan watch.Event, 2)}
+func newFakeWatch() *fakeWatch {
+	in := &fakeWatch{events: make(chan watch.Event, 2)}
 	in.events <- watch.Event{Type: watch.Added, Object: &metav1.Status{}}
 	in.events <- watch.Event{Type: watch.Modified, Object: &metav1.Status{}}
 	return in
 }
 
-func (i *incoming) ResultChan() <-chan watch.Event { return i.events }
-func (i *incoming) Stop()                          { i.stopped++ }
+func (f *fakeWatch) ResultChan() <-chan watch.Event { return f.events }
+func (f *fakeWatch) Stop()                          { f.stopped++ }
 
-// seen returns a view that replaces each event's object with a marker and signals on viewed.
-func seen(viewed chan<- struct{}) func(watch.Event) watch.Event {
+// markingView returns a view function that replaces each event's object with a marker, and then signals the given channel.
+func markingView(viewed chan<- struct{}) func(watch.Event) watch.Event {
 	return func(event watch.Event) watch.Event {
 		viewed <- struct{}{}
 		event.Object = &metav1.Status{Message: "viewed"}
@@ -43,8 +42,8 @@ func seen(viewed chan<- struct{}) func(watch.Event) watch.Event {
 
 func TestWatchStopsWithEventInFlight(t *testing.T) {
 	before := goleak.IgnoreCurrent()
-	in, viewed := newIncoming(), make(chan struct{}, 2)
-	w := newWatch(t.Context(), in, seen(viewed))
+	in, viewed := newFakeWatch(), make(chan struct{}, 2)
+	w := newWatch(t.Context(), in, markingView(viewed))
 	<-viewed // the goroutine now holds an unread event
 	w.Stop()
 	w.Stop()
@@ -52,7 +51,7 @@ func TestWatchStopsWithEventInFlight(t *testing.T) {
 		t.Error(err)
 	}
 	if in.stopped != 1 {
-		t.Errorf("the incoming watch was stopped %d times", in.stopped)
+		t.Errorf("the incoming watch was stopped %d times, want once", in.stopped)
 	}
 	if event, open := <-w.ResultChan(); open {
 		t.Errorf("got a %s event after Stop", event.Type)
@@ -61,7 +60,7 @@ func TestWatchStopsWithEventInFlight(t *testing.T) {
 
 func TestWatchStopsWithoutAnEvent(t *testing.T) {
 	before := goleak.IgnoreCurrent()
-	w := newWatch(t.Context(), &incoming{events: make(chan watch.Event)}, seen(nil))
+	w := newWatch(t.Context(), &fakeWatch{events: make(chan watch.Event)}, markingView(nil))
 	w.Stop()
 	if err := goleak.Find(before); err != nil {
 		t.Error(err)
@@ -70,11 +69,11 @@ func TestWatchStopsWithoutAnEvent(t *testing.T) {
 
 // If k8s.io/apiserver cannot serve a watch, for example in YAML, it cancels the context without calling Stop.
 func TestWatchEndsWithItsContext(t *testing.T) {
-	for name, in := range map[string]*incoming{"with an event in flight": newIncoming(), "without an event": {events: make(chan watch.Event)}} {
+	for name, in := range map[string]*fakeWatch{"with an event in flight": newFakeWatch(), "without an event": {events: make(chan watch.Event)}} {
 		before := goleak.IgnoreCurrent()
 		ctx, end := context.WithCancel(t.Context())
 		viewed := make(chan struct{}, 2)
-		newWatch(ctx, in, seen(viewed))
+		newWatch(ctx, in, markingView(viewed))
 		if len(in.events) > 0 {
 			<-viewed
 		}
@@ -87,9 +86,9 @@ func TestWatchEndsWithItsContext(t *testing.T) {
 
 func TestWatchEndsWithItsSource(t *testing.T) {
 	before := goleak.IgnoreCurrent()
-	in := newIncoming()
+	in := newFakeWatch()
 	close(in.events)
-	w := newWatch(t.Context(), in, seen(make(chan struct{}, 2)))
+	w := newWatch(t.Context(), in, markingView(make(chan struct{}, 2)))
 	var got []watch.EventType
 	for timeout := time.After(30 * time.Second); ; {
 		select {
@@ -107,7 +106,7 @@ func TestWatchEndsWithItsSource(t *testing.T) {
 		break
 	}
 	if len(got) != 2 || got[0] != watch.Added || got[1] != watch.Modified {
-		t.Errorf("got %v", got)
+		t.Errorf("got events %v, want Added and Modified", got)
 	}
 	w.Stop() // readers also call Stop on a finished watch
 	if err := goleak.Find(before); err != nil {

@@ -21,8 +21,8 @@ func NewDeclarativeValidation(scheme *runtime.Scheme) DeclarativeValidation {
 	return DeclarativeValidation{rest.DeclarativeValidation{Scheme: scheme}}
 }
 
-// ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The limit is applied here because errs also includes
-// metadata errors, which a strategy's own Validate never sees.
+// ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The MaxErrors limit is applied here because errs also
+// includes metadata errors, which a strategy's own Validate method never sees.
 func (v DeclarativeValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Declarative validation returns the same errors as upstream, also for a subresource, and validates copies of the caller's
+// Declarative validation must return the same errors as upstream, including for a subresource. It must not modify the caller's
 // objects.
 func TestDeclarativeValidation(t *testing.T) {
 	t.Parallel()

@@ -55,6 +55,6 @@ func TestConditionsAreValidatedWhenTheyChange(t *testing.T) {
 		t.Errorf("got %v, want an error for the missing reason", errs)
 	}
 	if errs := s.ValidateUpdate(t.Context(), invalid, invalid); len(errs) > 0 {
-		t.Errorf("unchanged conditions: %v", errs)
+		t.Errorf("got %v, want no errors for unchanged conditions", errs)
 	}
 }

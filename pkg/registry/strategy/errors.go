@@ -8,8 +8,8 @@ import "k8s.io/apimachinery/pkg/util/validation/field"
 // MaxErrors is the maximum number of hand-written validation errors returned to a client.
 const MaxErrors = 3000
 
-// TruncateErrors returns the first MaxErrors of errs. k8s.io/apiserver compares every error with every other
-// (pkg/registry/rest/validate.go), which takes over 30 seconds for 40,000 invalid ports.
+// TruncateErrors returns at most the first MaxErrors errors. The limit is needed because k8s.io/apiserver compares every pair of
+// errors (pkg/registry/rest/validate.go). For an object with 40,000 invalid ports, that takes over 30 seconds.
 func TruncateErrors(errs field.ErrorList) field.ErrorList {
 	return errs[:min(len(errs), MaxErrors)]
 }

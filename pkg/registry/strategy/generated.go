@@ -46,8 +46,8 @@ func (v GeneratedValidation) ValidateDeclaratively(
 	return v.validateVersion(request.WithRequestInfo(ctx, &hubInfo), object, old, nil, kind, config)
 }
 
-// validateVersion applies the rules of the version in ctx. The empty status of a new object counts as absent, as in a custom
-// resource, because the client cannot set it.
+// validateVersion applies the validation rules of the API version in ctx. Clients cannot set the status on create, so a new
+// object's empty status is treated as absent. Custom resources behave the same way.
 func (v GeneratedValidation) validateVersion(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// WithGeneration extends a strategy to maintain metadata.generation. It starts at 1, and increases with every update that
-// changes a field outside metadata and status.
+// WithGeneration extends a strategy to maintain metadata.generation. The generation starts at 1, and increases with every update
+// that changes a field outside metadata and status.
 func WithGeneration[T Object](next Interface[T]) Interface[T] { return withGeneration[T]{next} }
 
 type withGeneration[T Object] struct{ Interface[T] }
@@ -30,8 +30,8 @@ func (s withGeneration[T]) PrepareForUpdate(ctx context.Context, obj, old T) {
 	}
 }
 
-// desiredState returns the JSON form of an object without metadata and status. Comparing Go values instead would see changes
-// that clients cannot, such as the key order in a RawExtension after a patch.
+// desiredState returns the JSON form of an object without metadata and status. Comparing Go values instead would detect changes
+// that are invisible to clients, such as reordered keys in a RawExtension after a patch.
 func desiredState(obj runtime.Object) (map[string]any, error) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	for _, name := range []string{"apiVersion", "kind", "metadata", "status"} {

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// WithoutStatus wraps next, the strategy of the main endpoint, so that the status in requests is ignored. next runs after the
-// status is reset, so it can set an initial status. T must have a Status field.
+// WithoutStatus wraps the strategy of the main endpoint so that the status in requests is ignored. The wrapped strategy runs
+// after the status is reset, so it can set an initial status. T must have a Status field.
 func WithoutStatus[T Object](next Interface[T]) Interface[T] { return withoutStatus[T]{next} }
 
 type withoutStatus[T Object] struct{ Interface[T] }
@@ -26,7 +26,7 @@ func (s withoutStatus[T]) PrepareForCreate(ctx context.Context, obj T) {
 }
 
 func (s withoutStatus[T]) PrepareForUpdate(ctx context.Context, obj, old T) {
-	// Copy the status, so that the wrapped strategy can modify obj without affecting old.
+	// Copy the status, so that the wrapped strategy can modify the new object without affecting the old object.
 	structField(obj, "Status").Set(structField(old.DeepCopyObject(), "Status"))
 	s.Interface.PrepareForUpdate(ctx, obj, old)
 }
@@ -64,7 +64,7 @@ func (s withConditions[T]) ValidateUpdate(ctx context.Context, obj, old T) field
 		return errs
 	}
 	for _, err := range metavalidation.ValidateConditions(s.conditions(obj), field.NewPath("status", "conditions")) {
-		// Declarative validation does not look inside a Condition, so it reports no error that could replace this one.
+		// Declarative validation does not check the fields of a Condition, so it cannot replace this error.
 		err.CoveredByDeclarative = false
 		errs = append(errs, err)
 	}

@@ -69,6 +69,6 @@ type DeleteRequest struct {
 	Validate rest.ValidateObjectFunc
 	// Options are the client's delete options, or nil.
 	Options *metav1.DeleteOptions
-	// Clock gives the deletion timestamp.
+	// Clock provides the time for the deletion timestamp.
 	Clock clock.PassiveClock
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// labelingStrategy embeds Base and overrides Canonicalize.
 type labelingStrategy struct {
 	strategy.Base[*corev1.Namespace]
 }
@@ -40,16 +39,16 @@ func TestBaseDefaults(t *testing.T) {
 	base.Canonicalize(created)
 	base.PrepareForUpdate(ctx, updated, old)
 	if errs := base.Validate(ctx, created); len(errs) > 0 {
-		t.Errorf("Validate: %v", errs)
+		t.Errorf("Validate returned %v, want no errors", errs)
 	}
 	if errs := base.ValidateUpdate(ctx, updated, old); len(errs) > 0 {
-		t.Errorf("ValidateUpdate: %v", errs)
+		t.Errorf("ValidateUpdate returned %v, want no errors", errs)
 	}
 	if warnings := base.WarningsOnCreate(ctx, created); len(warnings) > 0 {
-		t.Errorf("WarningsOnCreate: %q", warnings)
+		t.Errorf("WarningsOnCreate returned %q, want no warnings", warnings)
 	}
 	if warnings := base.WarningsOnUpdate(ctx, updated, old); len(warnings) > 0 {
-		t.Errorf("WarningsOnUpdate: %q", warnings)
+		t.Errorf("WarningsOnUpdate returned %q, want no warnings", warnings)
 	}
 	for label, got := range map[string]*corev1.Namespace{"created": created, "updated": updated, "old": old} {
 		if diff := cmp.Diff(object(label), got); diff != "" {

@@ -24,8 +24,8 @@ const DefaultAudience = "https://kubernetes.default.svc"
 type Authentication struct {
 	// APIAudiences are the token audiences that identify this server. Tokens for other audiences are rejected.
 	APIAudiences []string
-	// Anonymous authenticates requests without credentials as system:anonymous. AnonymousSet is true if --anonymous-auth
-	// was set explicitly; ConfigurationFile must then not configure anonymous authentication.
+	// If Anonymous is true, requests without credentials are authenticated as system:anonymous. AnonymousSet is true if
+	// --anonymous-auth was set explicitly. In that case, ConfigurationFile must not configure anonymous authentication.
 	Anonymous, AnonymousSet bool
 	// ClientCert names a file of additional CAs for client certificates.
 	ClientCert genericoptions.ClientCertAuthenticationOptions
@@ -39,7 +39,6 @@ type Authentication struct {
 	AnyProxy bool
 }
 
-// newAuthentication returns kube-apiserver's defaults and the conventional front proxy headers.
 func newAuthentication() *Authentication {
 	return &Authentication{
 		APIAudiences: []string{DefaultAudience},
@@ -78,7 +77,7 @@ func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 		"If true, and --requestheader-allowed-names is empty, any client certificate signed by a CA in --requestheader-client-ca-file can assert a user identity.")
 }
 
-// validate also reads the files, so that their errors are reported together with the flag errors.
+// validate checks the flags and reads the files that they name, so that file errors are reported together with flag errors.
 func (a *Authentication) validate() []error {
 	if a == nil {
 		return nil
@@ -124,7 +123,6 @@ func (a *Authentication) validateProxy() []error {
 	return append(errs, validateCAFile("--requestheader-client-ca-file", a.RequestHeader.ClientCAFile)...)
 }
 
-// validateCAFile checks that path, if set, is a PEM file of certificates.
 func validateCAFile(flag, path string) []error {
 	if path == "" {
 		return nil

@@ -30,7 +30,7 @@ func TestValidateAuthentication(t *testing.T) {
 	const unnamed = "--requestheader-allowed-names is empty, so any client certificate signed by a CA in " +
 		"--requestheader-client-ca-file could impersonate any user: list the proxy's common name, or set --allow-any-proxy-name"
 	for name, test := range map[string]struct {
-		// In args and want, CA is replaced by the path of a CA file, and DIR by the directory of the files above.
+		// In both fields, "CA" stands for the path of a CA file, and "DIR" stands for the directory that holds the test's files.
 		args, want []string
 	}{
 		"valid": {args: []string{

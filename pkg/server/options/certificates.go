@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Certificates configures the records of issued certificates, and CRLs.
+// Certificates configures the retention of certificate records and the serving of certificate revocation lists (CRLs).
 type Certificates struct {
 	// RecordRetention is how long the IssuedCertificate and CertificateRevocation are kept after a certificate expires.
 	RecordRetention time.Duration

@@ -48,7 +48,7 @@ type Cluster struct {
 	// requestheader-allowed-names is empty.
 	AnyProxy bool
 
-	// Authentication and Authorization are the delegation options of k8s.io/apiserver. Both use Kubeconfig.
+	// Authentication and Authorization configure delegation to the host cluster. Both connect with the Kubeconfig file.
 	Authentication *genericoptions.DelegatingAuthenticationOptions
 	Authorization  *genericoptions.DelegatingAuthorizationOptions
 }
@@ -163,7 +163,6 @@ func reservedSuffix(suffix string) bool {
 	return false
 }
 
-// complete returns a copy in which delegated authentication uses Kubeconfig.
 func (c *Cluster) complete() (*Cluster, error) {
 	if c == nil {
 		return nil, nil // standalone mode

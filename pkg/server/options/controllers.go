@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
 )
 
-// allControllers is the entry in Options.Controllers that enables every controller.
 const allControllers = "*"
 
 func knownControllers() []string {
@@ -44,8 +43,8 @@ func controllersUsage(names []string) string {
 		"All controllers: " + strings.Join(names, ", ") + "."
 }
 
-// RunsController reports whether the named controller is enabled. The first entry in Controllers that names it decides. If
-// there is none, it is enabled if the list contains "*".
+// RunsController reports whether the named controller is enabled. The first entry in o.Controllers that mentions the controller
+// takes precedence. If no entry mentions it, the controller is enabled only if the list contains "*".
 func (o *Options) RunsController(name string) bool {
 	if o.extension.omitsController(name) {
 		return false

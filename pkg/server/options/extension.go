@@ -69,13 +69,14 @@ type Controller struct {
 	Run func(ctx context.Context, config *rest.Config) error
 }
 
-// AllGroups returns the built-in groups that are not omitted, followed by Groups.
+// AllGroups returns the enabled built-in API groups, followed by e.Groups.
 func (e Extension) AllGroups() []registry.Group {
 	builtin := slices.DeleteFunc(registry.Groups(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
 	return append(builtin, e.Groups...)
 }
 
-// Extend applies e to options from NewStandalone or NewAggregated. Call it once, before AddFlags or Parse.
+// Extend applies an Extension to options that were created by NewStandalone or NewAggregated. Call it once, before AddFlags or
+// Parse.
 func (o *Options) Extend(e Extension) error {
 	if err := e.validate(); err != nil {
 		return err
@@ -135,12 +136,11 @@ func (e Extension) validate() error {
 	return errors.Join(errs...)
 }
 
-// omitsController reports whether a built-in controller needs a group that is omitted.
+// omitsController reports whether a built-in controller is unavailable because OmitBuiltinAPIs removes its API group.
 func (e Extension) omitsController(name string) bool {
 	return e.OmitBuiltinAPIs && (name == certificateapproval.Name || name == certificatecleaning.Name || name == certificatesigning.Name)
 }
 
-// controllerNames returns the valid names for --controllers.
 func (e Extension) controllerNames() []string {
 	names := slices.DeleteFunc(knownControllers(), e.omitsController)
 	for _, controller := range e.Controllers {

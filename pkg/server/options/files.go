@@ -17,9 +17,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// OpenFiles prepares the files that k8s.io/apiserver and the etcd client open by path. It validates and normalizes them,
-// and returns a copy of the options whose paths can be read repeatedly, even if the original was a pipe. The paths are
-// valid until the Closer is closed. server.NewConfig calls OpenFiles; other callers do not need to.
+// OpenFiles validates and normalizes the files that k8s.io/apiserver and the etcd client open by path. It returns a copy of the
+// options in which each path can be read repeatedly, even if the original was a pipe. The paths are valid until the returned
+// Closer is closed. server.NewConfig calls OpenFiles, so other callers do not need to.
 func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.Closer, error) {
 	o, copies := c.Options, &configfiles.Copies{}
 	var errs []error
@@ -68,7 +68,8 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 	return CompletedOptions{&completedOptions{Options: o}}, copies, nil
 }
 
-// validateFiles checks the configuration files in advance. Startup would report only the first error, without naming the flag.
+// validateFiles checks the configuration files before startup. Otherwise the user would see only the first error, with no flag
+// name.
 func validateFiles(o *Options) []error {
 	var errs []error
 	check := func(flags string, err error) { errs = append(errs, withFlag(flags, splitErrors(err))...) }

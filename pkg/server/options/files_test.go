@@ -63,7 +63,7 @@ func TestOpenFiles(t *testing.T) {
 			}
 			for range 2 {
 				if config, err := clientcmd.LoadFromFile(field(opened)); err != nil || config.CurrentContext != "here" {
-					t.Errorf("got %v, %v", config, err)
+					t.Errorf("got %v, %v; want a kubeconfig whose current context is \"here\"", config, err)
 				}
 			}
 		})

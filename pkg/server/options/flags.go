@@ -13,8 +13,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Parse applies command-line arguments, using the flags of AddFlags. Options that args do not mention keep their values.
-// It returns the first parse error.
+// Parse applies command-line arguments to the options, and returns the first parse error. It accepts the flags that AddFlags
+// registers. Options whose flags are not given keep their values.
 func (o *Options) Parse(args []string) error {
 	_, flags := o.flags()
 	if err := flags.Parse(args); err != nil {
@@ -26,7 +26,6 @@ func (o *Options) Parse(args []string) error {
 	return nil
 }
 
-// flags returns the flags, both by help section and as a single set.
 func (o *Options) flags() (cliflag.NamedFlagSets, *pflag.FlagSet) {
 	var sets cliflag.NamedFlagSets
 	o.AddFlags(&sets)
@@ -137,8 +136,8 @@ func overrideUsage(sets *cliflag.NamedFlagSets) {
 	}
 }
 
-// pick adds to flags only the named flags among those that addAll registers. It skips unknown names; TestFlags detects a
-// flag that upstream has removed.
+// pick adds a subset of upstream's flags to a flag set. The addAll function registers the upstream flags, and the names select
+// the subset. Unknown names are skipped. TestFlags fails if upstream removes a flag.
 func pick(flags *pflag.FlagSet, addAll func(*pflag.FlagSet), names ...string) {
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	addAll(all)

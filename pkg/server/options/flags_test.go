@@ -100,7 +100,7 @@ func TestFlags(t *testing.T) {
 	})
 }
 
-// omittedFlags maps each upstream flag that standalone mode omits to the reason.
+// omittedFlags returns the upstream flags that standalone mode omits, each with the reason.
 func omittedFlags() map[string]string {
 	const (
 		backend  = "determined by pkg/etcd"
@@ -193,7 +193,6 @@ func TestFlagsSetOptions(t *testing.T) {
 	}
 }
 
-// Parse keeps the options that are not mentioned, and rejects unknown flags, invalid values and positional arguments.
 func TestParse(t *testing.T) {
 	o := newStandalone(t)
 	o.DataDir, o.Etcd.StorageConfig.Transport.ServerList = "/d", []string{"http://a:1"}

@@ -60,9 +60,10 @@ type Options struct {
 	// mode runs no signers.
 	SignersConfigFile string
 
-	// Certificates configures the records of issued certificates, and CRLs.
+	// Certificates configures the retention of certificate records and the serving of CRLs.
 	Certificates Certificates
-	// DaemonSetNamespaces are the namespaces in which renamed DaemonSets run pods. It requires Cluster.GroupSuffix.
+	// DaemonSetNamespaces lists the namespaces in which DaemonSets of the suffixed API group (such as apps.pinnace.dev) run pods. It
+	// requires Cluster.GroupSuffix.
 	DaemonSetNamespaces []string
 
 	// EventTTL is how long Events are retained after their last change, in whole seconds. 0 retains them indefinitely. It
@@ -130,7 +131,6 @@ func NewStandalone() (*Options, error) {
 	return o, nil
 }
 
-// newAdmission returns admission options with Pinnace's plugins instead of the upstream defaults.
 func newAdmission() *genericoptions.AdmissionOptions {
 	o := genericoptions.NewAdmissionOptions()
 	o.Plugins = admission.Plugins()
@@ -189,7 +189,7 @@ type completedOptions struct {
 // invalid, the error also includes the validation errors, so that the user can fix all of them at once.
 func (o *Options) Complete() (CompletedOptions, error) {
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
-		// validate reports the feature gate error again, so drop that duplicate.
+		// The validate method reports the same feature gate error, so drop that duplicate.
 		others := slices.DeleteFunc(o.validate(), func(other error) bool { return other.Error() == err.Error() })
 		return CompletedOptions{}, errors.Join(fmt.Errorf("--feature-gates: %w", err), errors.Join(others...))
 	}

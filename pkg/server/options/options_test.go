@@ -94,7 +94,6 @@ func TestStandaloneDefaults(t *testing.T) {
 	}
 }
 
-// A process can run several servers, so their options must not share state.
 func TestOptionsShareNoState(t *testing.T) {
 	first, second := newStandalone(t), newStandalone(t)
 	first.Etcd.StorageConfig.Transport.ServerList = []string{"http://a:1"}
@@ -446,11 +445,11 @@ func TestUnknownFeatureGateIsReportedWithOtherErrors(t *testing.T) {
 	}
 }
 
-// 0 disables compaction, and must not be replaced by the default.
+// An interval of 0 disables compaction, so it must not be replaced by the default.
 func TestCompactionCanBeTurnedOff(t *testing.T) {
 	o := newStandalone(t)
 	require.NoError(t, o.Parse([]string{"--etcd-compaction-interval=0"}))
 	if got := o.Etcd.StorageConfig.CompactionInterval; got != time.Duration(0) {
-		t.Errorf("interval is %s", got)
+		t.Errorf("got compaction interval %s, want 0", got)
 	}
 }

@@ -73,13 +73,13 @@ func validateSigners(path string) []error {
 	return withFlag("--signers-config", splitErrors(signing.Validate(config).ToAggregate()))
 }
 
-// splitErrors splits an aggregate or joined error into its parts.
 func splitErrors(err error) []error {
 	var several utilerrors.Aggregate
 	if errors.As(err, &several) {
 		return several.Errors()
 	}
-	// Split only errors from errors.Join, which contain newlines. An error with several %w verbs is a single message.
+	// Split only errors from errors.Join, which can be recognized by their newlines. Keep a fmt.Errorf error with several %w verbs
+	// whole.
 	if joined, ok := err.(interface{ Unwrap() []error }); ok && strings.Contains(err.Error(), "\n") {
 		var errs []error
 		for _, part := range joined.Unwrap() {
@@ -93,7 +93,6 @@ func splitErrors(err error) []error {
 	return []error{err}
 }
 
-// withFlag prefixes flag to each error that does not already start with a flag name.
 func withFlag(flag string, errs []error) []error {
 	for i, err := range errs {
 		if !strings.HasPrefix(err.Error(), "--") {
@@ -119,7 +118,8 @@ func validateServing(o *Options) []error {
 	serving := *o.SecureServing.SecureServingOptions
 	if port := serving.BindPort; port < 0 || port > 65535 {
 		errs = append(errs, fmt.Errorf("--secure-port %d must be between 0 and 65535, inclusive; 0 picks a free port", port))
-		// Substitute a valid port, so that k8s.io/apiserver does not report a second error in which 0 means "no listener".
+		// Substitute a valid port to suppress the same error from k8s.io/apiserver. Its message says that 0 disables the listener,
+		// which is wrong for Pinnace.
 		serving.BindPort = DefaultPort
 	}
 	if (serving.ServerCert.CertKey.CertFile == "") != (serving.ServerCert.CertKey.KeyFile == "") {
@@ -202,7 +202,6 @@ func validateLogs(logs *logsapi.LoggingConfiguration) []error {
 	return errs
 }
 
-// dnsNameErrors validates a DNS name for a certificate. The first label may be a wildcard.
 func dnsNameErrors(name string) []string {
 	if strings.HasPrefix(name, "*.") {
 		return validation.IsWildcardDNS1123Subdomain(name)

@@ -84,7 +84,7 @@ func TestApprovalByRule(t *testing.T) {
 		name string
 		request
 		user, group string
-		// want is empty if the CSR needs manual approval. event is then the expected Event.
+		// The want field is empty if the CSR needs manual approval. In that case, the event field holds the expected Event.
 		want, event string
 	}{
 		{"somebody else's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
@@ -182,6 +182,6 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 	left, err := s.requests.Get(t.Context(), "request", metav1.GetOptions{})
 	require.NoError(t, err)
 	if status := statusOf(left); status != "" {
-		t.Errorf("the recreated CSR is %s", status)
+		t.Errorf("the recreated CSR has status %s, want it to be pending", status)
 	}
 }

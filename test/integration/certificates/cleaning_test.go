@@ -37,9 +37,9 @@ func TestCleaning(t *testing.T) {
 		name, signer string
 		verdict      certificatesv1.RequestConditionType
 		ago          time.Duration
-		// end is the certificate's remaining lifetime, or zero for no certificate.
+		// The end field is the certificate's remaining lifetime. Zero means that the CSR has no certificate.
 		end time.Duration
-		// late is the delay between approval and issuance.
+		// The late field is the delay between approval and issuance.
 		late  time.Duration
 		stays bool
 	}{
@@ -93,6 +93,6 @@ func TestCleaning(t *testing.T) {
 		return cmp.Diff(stay, left)
 	})
 	if waited := time.Since(begin); waited < time.Minute {
-		t.Errorf("the pending CSR was deleted after %s", waited)
+		t.Errorf("the pending CSR was deleted after %s, want at least a minute", waited)
 	}
 }

@@ -21,7 +21,8 @@ import (
 
 const corruptKey = "/registry/certificatesigningrequests/corrupt"
 
-// storeCorruptCSR stores garbage under corruptKey, and waits until the metric behind PinnaceStorageUnreadable shows it.
+// storeCorruptCSR writes invalid data to corruptKey. It then waits until the metric for the PinnaceStorageUnreadable alert
+// reports it.
 func storeCorruptCSR(t *testing.T, etcd *clientv3.Client, client kubernetes.Interface) {
 	t.Helper()
 	var revision int64

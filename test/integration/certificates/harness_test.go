@@ -30,7 +30,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// server is a server dedicated to one test.
 type server struct {
 	*envtest.Environment
 	config   *rest.Config
@@ -40,7 +39,7 @@ type server struct {
 	signers string
 }
 
-// start starts a server. signers is a SignersConfiguration without apiVersion and kind, or "" for the default configuration.
+// start starts a server. The signers argument is a SignersConfiguration without apiVersion and kind, or "" for the default.
 func start(t *testing.T, signers string, args ...string) *server {
 	t.Helper()
 	s := &server{Environment: &envtest.Environment{Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}}
@@ -67,14 +66,13 @@ func (s *server) connect(t *testing.T, config *rest.Config) {
 	s.config, s.client, s.requests = config, client, client.CertificatesV1().CertificateSigningRequests()
 }
 
-// configure writes the signers configuration file.
 func (s *server) configure(t *testing.T, signers string) {
 	t.Helper()
 	text := "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n" + strings.TrimSpace(signers) + "\n"
 	require.NoError(t, os.WriteFile(s.signers, []byte(text), 0o600))
 }
 
-// as returns a client for another user.
+// The as method returns a client that impersonates the given user.
 func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Interface {
 	t.Helper()
 	config := rest.CopyConfig(s.config)
@@ -84,7 +82,7 @@ func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Inte
 	return client
 }
 
-// request is a CSR that has not been created yet, and its key.
+// request holds a CSR that has not been created yet, together with its private key.
 type request struct {
 	*certificatesv1.CertificateSigningRequest
 	key []byte
@@ -109,7 +107,6 @@ func newRequest(t *testing.T, name string, subject pkix.Name, dnsNames ...string
 	}}
 }
 
-// create creates a CSR as the administrator.
 func (s *server) create(t *testing.T, csr request) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	created, err := s.requests.Create(t.Context(), csr.CertificateSigningRequest, metav1.CreateOptions{})
@@ -131,7 +128,6 @@ func (s *server) decide(
 	return decided
 }
 
-// await waits until a CSR meets a condition, and returns it.
 func (s *server) await(t *testing.T, name string, what string, is func(*certificatesv1.CertificateSigningRequest) bool) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var found *certificatesv1.CertificateSigningRequest
@@ -156,7 +152,6 @@ func hasFailed(csr *certificatesv1.CertificateSigningRequest) bool {
 	return strings.Contains(statusOf(csr), "Failed")
 }
 
-// statusOf formats the type, reason and message of each condition, and whether there is a certificate.
 func statusOf(csr *certificatesv1.CertificateSigningRequest) string {
 	var status []string
 	for _, c := range csr.Status.Conditions {
@@ -168,7 +163,6 @@ func statusOf(csr *certificatesv1.CertificateSigningRequest) string {
 	return strings.Join(status, "; ")
 }
 
-// approvalRecorder records the results of UpdateApproval calls.
 type approvalRecorder struct {
 	certificatesclient.CertificateSigningRequestInterface
 	approvals chan error

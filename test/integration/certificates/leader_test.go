@@ -27,17 +27,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// prefix is the etcd key prefix of CSRs.
 const prefix = "/registry/certificatesigningrequests/"
 
-// history records every version of each CSR in etcd.
 type history struct {
 	lock sync.Mutex
 	// certificates and approvals hold every value that a CSR has had, by CSR name.
 	certificates, approvals map[string]map[string]bool
 }
 
-// watchEtcd watches etcd until ctx is done.
 func (h *history) watchEtcd(ctx context.Context, t *testing.T, client *clientv3.Client) {
 	for changes := range client.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(1)) {
 		if err := changes.Err(); err != nil {
@@ -69,7 +66,6 @@ func (h *history) add(csr *certificatesv1.CertificateSigningRequest) {
 	}
 }
 
-// issued returns how many requests have a certificate.
 func (h *history) issued() int {
 	h.lock.Lock()
 	defer h.lock.Unlock()
@@ -158,12 +154,11 @@ func TestLeaders(t *testing.T) {
 	defer seen.lock.Unlock()
 	for name := range seen.certificates {
 		if certificates, approvals := len(seen.certificates[name]), len(seen.approvals[name]); certificates != 1 || approvals != 1 {
-			t.Errorf("%s was approved %d times and signed %d times", name, approvals, certificates)
+			t.Errorf("%s was approved %d times and signed %d times, want once each", name, approvals, certificates)
 		}
 	}
 }
 
-// newReplicas starts three servers that share a CA.
 func newReplicas(t *testing.T, args ...string) []*replica {
 	t.Helper()
 	program, signers := testserver.Binary(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}

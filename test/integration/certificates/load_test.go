@@ -32,10 +32,9 @@ import (
 )
 
 const (
-	// leaked is the number of abandoned CSRs.
-	leaked = 100_000
-	// Latency is measured in 20 windows of five seconds. The cleaner runs only in alternate windows, so that machine noise affects
-	// the results with and without it equally.
+	abandonedCSRs = 100_000
+	// Latency is measured in 20 windows of five seconds. The cleaner runs only in alternate windows, so that background noise
+	// affects both sets of results equally.
 	windows, window = 20, 5 * time.Second
 	// pause is the interval between rounds of four ordinary requests.
 	pause = 20 * time.Millisecond
@@ -56,10 +55,10 @@ func BenchmarkCleaning(b *testing.B) {
 		require.NoError(b, err)
 		begin := time.Now()
 		leak(b, config)
-		b.ReportMetric(leaked/time.Since(begin).Seconds(), "created/s")
+		b.ReportMetric(abandonedCSRs/time.Since(begin).Seconds(), "created/s")
 		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // some CSRs have expired by then
 
-		requests := &paused{CertificateSigningRequestInterface: connect(b, config).CertificatesV1().CertificateSigningRequests()}
+		requests := &pausableClient{CertificateSigningRequestInterface: connect(b, config).CertificatesV1().CertificateSigningRequests()}
 		requests.gate.Lock()
 		ctx, end := context.WithCancel(b.Context())
 		informer := informers.NewSharedInformerFactory(connect(b, config), 0).Certificates().V1().CertificateSigningRequests().Informer()
@@ -94,14 +93,13 @@ func BenchmarkCleaning(b *testing.B) {
 	}
 }
 
-// paused is a CSR client whose Delete calls block while gate is locked.
-type paused struct {
+type pausableClient struct {
 	certificatesclient.CertificateSigningRequestInterface
 	gate    sync.RWMutex
 	deleted atomic.Int64
 }
 
-func (p *paused) Delete(ctx context.Context, name string, o metav1.DeleteOptions) error {
+func (p *pausableClient) Delete(ctx context.Context, name string, o metav1.DeleteOptions) error {
 	p.gate.RLock()
 	defer p.gate.RUnlock()
 	err := p.CertificateSigningRequestInterface.Delete(ctx, name, o)
@@ -119,7 +117,7 @@ func leak(b *testing.B, config *rest.Config) {
 	var creating sync.WaitGroup
 	for range 16 {
 		creating.Go(func() {
-			for i := number.Add(1); i <= leaked; i = number.Add(1) {
+			for i := number.Add(1); i <= abandonedCSRs; i = number.Add(1) {
 				if _, err := client.CertificatesV1().CertificateSigningRequests().Create(b.Context(), gen.CSR(fmt.Sprintf("leaked-%d", i)), metav1.CreateOptions{}); err != nil {
 					b.Error(err)
 					return

@@ -25,7 +25,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// monitoring is the directory of the dashboard and the alert rules.
 var monitoring = filepath.Join("..", "..", "..", "artifacts", "monitoring")
 
 // TestMonitoring checks the dashboard and alerts against the metrics of a server with issued, failed and pending CSRs. A renamed
@@ -35,7 +34,7 @@ func TestMonitoring(t *testing.T) {
 	exported := scrapeBusyServer(t)
 	for place, used := range map[string][]queryUse{"dashboard.json": readDashboard(t), "rules.yaml": readRules(t)} {
 		if len(used) < 10 {
-			t.Errorf("%s has %d queries", place, len(used))
+			t.Errorf("%s has %d queries, want at least 10", place, len(used))
 		}
 		for _, u := range used {
 			q, err := parseQuery(u.query)
@@ -59,7 +58,6 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// queryUse is a query and the panel or alert that uses it.
 type queryUse struct {
 	name, query string
 	// labels are the labels used in a legend, column or message.

@@ -14,14 +14,12 @@ import (
 	"k8s.io/component-base/metrics/testutil"
 )
 
-// query holds the metrics and labels that a PromQL query uses.
 type query struct {
 	selectors []selector
-	// grouped are the labels that the query aggregates by, and made are the labels that it creates.
+	// The grouped field lists the labels that the query aggregates by. The made field lists the labels that the query creates.
 	grouped, made []string
 }
 
-// selector is a metric name and its label matchers.
 type selector struct {
 	metric   string
 	matchers []matcher
@@ -73,7 +71,6 @@ func (q query) labels(exported testutil.Metrics) []string {
 	return labels
 }
 
-// resultLabels returns the labels that the query's result can have.
 func (q query) resultLabels(exported testutil.Metrics) []string {
 	if len(q.grouped) > 0 {
 		return q.grouped

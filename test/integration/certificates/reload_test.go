@@ -21,7 +21,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// replaceCA writes a new CA to dir, and returns its certificate.
 func replaceCA(t *testing.T, dir string) *x509.Certificate {
 	t.Helper()
 	made, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})

@@ -27,7 +27,6 @@ type replica struct {
 	client  kubernetes.Interface
 }
 
-// start starts the process, and returns when it is ready.
 func (r *replica) start(t *testing.T) {
 	t.Helper()
 	r.command = exec.Command(r.program, r.args...)
@@ -60,21 +59,18 @@ func (r *replica) start(t *testing.T) {
 	}
 }
 
-// end sends a signal and waits for the process to exit.
 func (r *replica) end(t *testing.T, signal os.Signal) {
 	t.Helper()
 	require.NoError(t, r.command.Process.Signal(signal))
 	_ = r.command.Wait() // the error only reports the signal
 }
 
-// isLeader reports whether the replica is the leader, which approves and signs.
 func (r *replica) isLeader(t *testing.T) bool {
 	t.Helper()
 	exported, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
 	return err == nil && strings.Contains(string(exported), `leader_election_master_status{name="pinnace-certificates"} 1`)
 }
 
-// awaitLeader waits for a leader and returns it.
 func awaitLeader(t *testing.T, replicas []*replica) *replica {
 	t.Helper()
 	var leader *replica

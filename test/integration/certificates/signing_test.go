@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// whoami returns the user that a server authenticates a certificate as.
+// whoami sends a request with the given client certificate, and returns the user that the server authenticated.
 func (s *server) whoami(t *testing.T, certificate, key []byte) authenticationv1.UserInfo {
 	t.Helper()
 	config := rest.AnonymousClientConfig(s.config)
@@ -52,14 +52,14 @@ func TestApproveAndSign(t *testing.T) {
 	issued := s.await(t, "alice", "a certificate", hasCertificate)
 	user := s.whoami(t, issued.Status.Certificate, alice.key)
 	if user.Username != "alice" || !slices.Contains(user.Groups, "developers") {
-		t.Errorf("the certificate is for %s in %v", user.Username, user.Groups)
+		t.Errorf("the certificate is for %s in %v, want alice in developers", user.Username, user.Groups)
 	}
 
 	const refusal = "Approved True Checked: ; Failed True SignerValidationFailure: "
 	if got := statusOf(s.await(t, "server", "failed", hasFailed)); len(got) <= len(refusal) || got[:len(refusal)] != refusal {
-		t.Errorf("the failed CSR has %s", got)
+		t.Errorf("the failed CSR has status %s, want prefix %q", got, refusal)
 	}
-	// The controllers processed both CSRs before Alice's.
+	// The controllers have already processed these two CSRs, because they were created before Alice's CSR.
 	for name, want := range map[string]string{"elsewhere": "Approved True Checked: ", "denied": "Denied True Checked: "} {
 		left, err := s.requests.Get(t.Context(), name, metav1.GetOptions{})
 		require.NoError(t, err)
@@ -93,8 +93,8 @@ func TestDroppedNamesAreReported(t *testing.T) {
 	})
 }
 
-// eventsOf returns a prefix of the text of each Event for a CSR. It uses the same selector as "kubectl describe".
-func (s *server) eventsOf(t *testing.T, name string, most int) []string {
+// eventsOf returns the text of each Event for a CSR, truncated to maxLength. It uses the same selector as "kubectl describe".
+func (s *server) eventsOf(t *testing.T, name string, maxLength int) []string {
 	t.Helper()
 	events, err := s.client.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{
 		FieldSelector: "involvedObject.kind=CertificateSigningRequest,involvedObject.name=" + name,
@@ -103,7 +103,7 @@ func (s *server) eventsOf(t *testing.T, name string, most int) []string {
 	var told []string
 	for _, event := range events.Items {
 		text := event.Reason + ": " + event.Message
-		told = append(told, text[:min(most, len(text))])
+		told = append(told, text[:min(maxLength, len(text))])
 	}
 	return told
 }

@@ -24,13 +24,12 @@ import (
 
 const addingAResource = "docs/development/adding-a-resource.md"
 
-// maxLines is the maximum number of hand-written lines that the guide promises.
+// The guide promises that a new resource needs at most maxLines hand-written lines.
 const maxLines = 60
 
 // file matches a source file in the guide: its path in backquotes, followed by a Go block.
 var file = regexp.MustCompile("(?m)^`([^`]+\\.go)`\n```go\n((?s:.*?))^```$")
 
-// TestAddingAResource runs the steps of the guide to adding a resource in a copy of this module.
 func TestAddingAResource(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
@@ -76,7 +75,6 @@ func TestAddingAResource(t *testing.T) {
 	inModule(t, dir, "diff -r '"+original+"' pkg") // removal must restore the original tree
 }
 
-// generate runs a code generation step and compares its output.
 func generate(t *testing.T, dir string, step consoleStep) {
 	t.Helper()
 	if diff := cmp.Diff(sortedLines(step.output), sortedLines(inModule(t, dir, step.command))); diff != "" {
@@ -127,7 +125,6 @@ func scratchDir(t *testing.T, dir string) string {
 	return dir
 }
 
-// copyModule copies the module's sources to the scratch directory.
 func copyModule(t *testing.T, root string) string {
 	t.Helper()
 	dir := scratchDir(t, filepath.Join(root, "bin", "test", "adding-a-resource"))

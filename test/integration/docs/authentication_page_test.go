@@ -19,7 +19,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestAuthenticationPage runs the commands on the authentication page against a local OIDC issuer.
 func TestAuthenticationPage(t *testing.T) {
 	t.Parallel()
 	var token string
@@ -48,7 +47,8 @@ func TestAuthenticationPage(t *testing.T) {
 	}
 }
 
-// checkUserKubeconfig checks that a kubeconfig can be handed to its user: it is self-contained and has no other credentials.
+// checkUserKubeconfig checks that a kubeconfig is safe to give to its user. It must be self-contained and hold no other user's
+// credentials.
 func checkUserKubeconfig(t *testing.T, dir, user string) {
 	t.Helper()
 	adminKey, err := os.ReadFile(filepath.Join(dir, pageDataDir, "pki", "admin.key"))

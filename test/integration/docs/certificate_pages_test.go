@@ -61,7 +61,6 @@ func TestTLSClientsPage(t *testing.T) {
 	}.run(t)
 }
 
-// withFreePorts replaces ports in the text of a page.
 func withFreePorts(t *testing.T, text string, ports ...string) string {
 	t.Helper()
 	var pairs []string

@@ -18,7 +18,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// requireTools skips the test unless all the tools are in PATH.
 func requireTools(t *testing.T, tools ...string) {
 	t.Helper()
 	for _, tool := range tools {
@@ -54,7 +53,6 @@ func runSession(t *testing.T, dir string, steps []consoleStep) []string {
 	return outputs[:len(steps)]
 }
 
-// environWithout returns the environment without the named variables.
 func environWithout(names ...string) []string {
 	var kept []string
 next:
@@ -69,9 +67,7 @@ next:
 	return kept
 }
 
-// consoleStep is a command in a console block, with its expected output.
 type consoleStep struct {
-	// line is the command's line number.
 	line            int
 	command, output string
 }
@@ -126,12 +122,12 @@ func normalize(text string) string {
 		{`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"`, `"TIME"`},
 		{`X509SHA256=[0-9a-f]{64}`, "X509SHA256=HASH"},
 		{`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`, "TIME"},
-		// A serial number is random, and so is its length, which sets the width of its column.
+		// Serial numbers vary in length, so mask the column padding as well.
 		{`\b[0-9a-f]{28,40}\b *`, "SERIAL "},
 		{`(?m)^SERIAL +`, "SERIAL "},
 		{`key [0-9a-f]{16}\b`, "key ID"},
 		{`/\S*/\.local/share/`, "/HOME/.local/share/"},
-		// A kubelet's request is named after its key, and a bootstrap token is random.
+		// The name of a kubelet's CSR is derived from its key, and bootstrap tokens are random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},
 		{`system:bootstrap:[0-9a-f]{6}`, "system:bootstrap:TOKEN"},
 		// The width of the AGE column depends on its values.

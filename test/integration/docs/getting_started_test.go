@@ -24,10 +24,8 @@ const gettingStarted = "docs/tutorials/getting-started.md"
 // makeRun is the command that starts the server in the tutorial. The test runs the binary directly, to use a free port.
 const makeRun = "make run"
 
-// pageDataDir is the data directory that the pages use, relative to the working directory.
 const pageDataDir = ".pinnace"
 
-// TestGettingStarted follows the tutorial and checks that it removes the files it creates.
 func TestGettingStarted(t *testing.T) {
 	t.Parallel()
 	requireTools(t, "bash", "kubectl", "make", "openssl")
@@ -57,8 +55,8 @@ func TestGettingStarted(t *testing.T) {
 	}
 }
 
-// makeRunOutput starts the server in dir for the duration of the test. It returns what makeRun would print: make's
-// echo of its commands, followed by the server's startup message.
+// makeRunOutput starts the server in dir for the duration of the test. It returns the output that "make run" would print: the
+// commands that make echoes, followed by the server's startup message.
 func makeRunOutput(t *testing.T, root, dir, want string) string {
 	t.Helper()
 	dryRun := exec.CommandContext(t.Context(), "make", "--no-print-directory", "--dry-run", "-C", root, "run")

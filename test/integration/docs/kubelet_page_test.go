@@ -12,7 +12,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestKubeletPage follows the tutorial with a real kubelet.
 func TestKubeletPage(t *testing.T) {
 	t.Parallel()
 	require.Long(t)

@@ -7,7 +7,6 @@ import (
 	"testing"
 )
 
-// TestMonitoringPage issues the scrape certificate and reads the metrics with it.
 func TestMonitoringPage(t *testing.T) {
 	t.Parallel()
 	page{path: "docs/operations/monitoring.md", tools: []string{"openssl", "curl"}}.run(t)

@@ -17,25 +17,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// page is a documentation page whose commands run in an empty directory. envtest replaces the command that starts the server.
+// page is a documentation page whose commands run in an empty directory. The test starts the server with envtest instead of
+// running the page's own start command.
 type page struct {
 	// path is relative to the root of the module.
 	path string
 	// tools are the programs that the page's commands need besides bash and kubectl.
 	tools []string
-	// programs is a directory to add to PATH.
+	// The programs field names a directory to add to PATH.
 	programs string
-	// usesCLI puts the pinnace binary in PATH.
-	usesCLI bool
-	// edit changes the text of the page. It may be nil.
-	edit func(string) string
-	// before is called with the working directory before the server starts. after is called once the server is ready. Both may be
-	// nil.
+	usesCLI  bool
+	edit     func(string) string
+	// The "before" hook is called with the working directory before the server starts. The "after" hook is called once the server is
+	// ready. Both may be nil.
 	before func(dir string)
 	after  func(*rest.Config)
 }
 
-// run runs the commands of the page and compares their output. It returns the working directory.
 func (p page) run(t *testing.T) string {
 	t.Helper()
 	ts.SkipIfExternal(t, "the page is about Pinnace")

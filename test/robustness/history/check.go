@@ -30,7 +30,7 @@ const (
 
 type reportFunc func(format string, args ...any)
 
-// Check returns the violations of each property that does not hold.
+// Check returns the violations that it finds in the history, grouped by property.
 func (h *History) Check() map[Property][]string {
 	x, violations := newIndex(h), map[Property][]string{}
 	for property, check := range map[Property]func(reportFunc){
@@ -50,7 +50,7 @@ func (h *History) Check() map[Property][]string {
 	return violations
 }
 
-// Converged reports whether the final state leaves the controllers nothing to do.
+// Converged reports whether the controllers have finished all their work in the final state.
 func (h *History) Converged() bool {
 	converged := true
 	h.checkConvergence(func(string, ...any) { converged = false })
@@ -123,7 +123,7 @@ func (x *index) checkWatches(report reportFunc) {
 			}
 		}
 	}
-	// Delete responses have no revision, so a deletion that all watches missed is detectable only when the name is reused.
+	// Delete responses carry no revision. If no watch reported a deletion, it can be detected only when the name is reused.
 	latest := map[Key]change{}
 	for _, c := range x.changes {
 		if old, found := latest[c.Key]; found && !old.deleted && old.UID != c.UID && x.watched(c.Resource, old.Revision, c.Revision) {
@@ -144,7 +144,7 @@ func (x *index) checkLists(report reportFunc) {
 	}
 }
 
-// compareWithState returns the first difference between the lists and the state at a revision.
+// compareWithState compares each list with the known state at the given revision, and returns the first difference as an error.
 func (x *index) compareWithState(revision int64, lists ...List) error {
 	for _, list := range lists {
 		state := map[Key]change{}
@@ -183,8 +183,8 @@ func (x *index) checkCertificates(report reportFunc) {
 	}
 }
 
-// checkBackups checks that each backup matches the state at some revision. A restore hides the backup's revision, so it is
-// inferred: it is the revision of the newest object, or of a later deletion.
+// checkBackups checks that each backup matches the state at some revision. A restored backup does not reveal its revision, so the
+// check infers it. The revision must be that of the newest object in the backup, or that of a later deletion.
 func (x *index) checkBackups(report reportFunc) {
 	for _, backup := range x.Backups {
 		revision := backup.MinRevision

@@ -34,7 +34,7 @@ type History struct {
 	Watches   []Watch
 	Deletions []Deletion
 	Backups   []Backup
-	// Final has a consistent list of each resource, read after all other requests returned.
+	// Final holds a consistent list of each resource. These lists are read after all other requests have returned.
 	Final []List
 }
 
@@ -63,8 +63,8 @@ func (o Object) String() string { return fmt.Sprintf("%s/%s@%d", o.Resource, o.N
 
 // Verb is the type of an Operation.
 //
-// Update and Delete are conditional on a version that a client has read, and Append preserves the value. So no write is
-// overwritten unseen, and the history shows whether a request without a response was committed.
+// Update and Delete are conditional on a version that a client has read, and Append preserves the existing value. Every write is
+// therefore observed before it is overwritten. This lets the checks determine whether a request without a response was committed.
 type Verb string
 
 // The supported values of Verb.
@@ -110,7 +110,8 @@ type List struct {
 	Interval
 	Client   int
 	Resource Resource
-	// A Consistent list requests the latest state. Other lists request at least MinRevision, or exactly MinRevision if Exact is set.
+	// If Consistent is true, the list requested the latest state. Otherwise it requested MinRevision or newer, or exactly
+	// MinRevision if Exact is true.
 	Consistent, Exact bool
 	MinRevision       int64
 
@@ -118,7 +119,8 @@ type List struct {
 	Items    []Object
 }
 
-// Watch is one stream of all changes to a resource after revision From. An earlier recorded List or Watch ended at From.
+// Watch is one stream of all changes to a resource. Its From field is the revision after which the stream starts. That revision
+// is always the end of an earlier recorded List or Watch.
 type Watch struct {
 	Resource Resource
 	From     int64

@@ -12,21 +12,21 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// change is what happened at one revision.
+// change records the write or deletion of an object at one revision.
 type change struct {
 	Object
 	deleted bool
 }
 
-// index merges all observations into one sequence of changes. The sequence has every acknowledged create and update. It
-// can lack other changes, but only at revisions that no watch covered, such as just before a crash.
+// index merges all observations into one sequence of changes. The sequence contains every acknowledged create and update. Other
+// changes can be missing, but only at revisions that no watch covered, such as just before a crash.
 type index struct {
 	*History
 	changes     []change // sorted by revision
 	byRevision  map[int64]change
 	first, last map[types.UID]change
 	final       map[types.UID]Object
-	watches     []Watch // sorted by From
+	watches     []Watch // sorted by starting revision
 }
 
 func newIndex(h *History) *index {
@@ -56,7 +56,6 @@ func newIndex(h *History) *index {
 	return x
 }
 
-// observations returns every object that a client received.
 func (h *History) observations() []change {
 	var all []change
 	for _, object := range h.Responses {
@@ -81,7 +80,7 @@ func (h *History) observations() []change {
 	return all
 }
 
-// between returns the known changes in (from, to].
+// between returns the known changes whose revision is in the half-open interval (from, to].
 func (x *index) between(from, to int64) []change {
 	after := func(revision int64) int {
 		i, _ := slices.BinarySearchFunc(x.changes, revision+1, func(c change, r int64) int { return cmp.Compare(c.Revision, r) })
@@ -90,7 +89,7 @@ func (x *index) between(from, to int64) []change {
 	return x.changes[after(from):after(max(from, to))]
 }
 
-// watched reports whether watches of the resource covered all of (from, to].
+// watched reports whether watches of the resource covered every revision in the half-open interval (from, to].
 func (x *index) watched(resource Resource, from, to int64) bool {
 	for _, w := range x.watches {
 		if w.Resource == resource && w.From <= from {
@@ -100,7 +99,7 @@ func (x *index) watched(resource Resource, from, to int64) bool {
 	return from >= to
 }
 
-// vanished reports whether this version was deleted although no watch reported it.
+// vanished reports whether the given version of an object was deleted without any watch reporting the deletion.
 func (x *index) vanished(object Object) bool {
 	_, exists := x.final[object.UID]
 	return !exists && x.last[object.UID] == change{Object: object}

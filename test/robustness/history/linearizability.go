@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// searchTimeout bounds the search for a linearization, which normally takes milliseconds.
 const searchTimeout = 3 * time.Minute
 
 // apply models one DaemonSet: it returns an operation's outcome and the next state. The state is the DaemonSet's Value, or "" if
@@ -49,7 +48,7 @@ func model() porcupine.Model {
 			op := input.(Operation)
 			outcome, next := apply(state.(string), op)
 			if op.Outcome == Unknown {
-				return outcome == OK, next // effectiveOperations keeps only those that committed
+				return outcome == OK, next // effectiveOperations has removed the operations that did not commit
 			}
 			return outcome == op.Outcome && (outcome != OK || op.Value == next), next
 		},
@@ -60,8 +59,8 @@ func model() porcupine.Model {
 	}
 }
 
-// effectiveOperations returns all operations except those that have an unknown outcome and did not commit. Each of those would
-// double the search space.
+// effectiveOperations returns the operations to check. It drops an operation with an unknown outcome if that operation did not
+// commit, because each such operation would double the search space.
 func (x *index) effectiveOperations() []Operation {
 	written, deleted := sets.New[string](), sets.New[types.UID]()
 	lastValue := map[types.UID]string{}
@@ -90,7 +89,7 @@ func (x *index) effectiveOperations() []Operation {
 	return effective
 }
 
-// operationsByName returns the operations on each DaemonSet. A consistent list counts as a get of every name.
+// operationsByName groups the operations by DaemonSet name. A consistent list is treated as one Get of each DaemonSet.
 func (x *index) operationsByName() map[string][]porcupine.Operation {
 	operations, names := x.effectiveOperations(), sets.New[string]()
 	for _, op := range operations {

@@ -23,12 +23,13 @@ import (
 // Converter is a managedfields.TypeConverter that does not validate typed objects. Create it with New.
 type Converter struct {
 	managedfields.TypeConverter
-	// types maps each kind that needs no validation to an empty TypedValue, which provides the schema of that kind.
+	// The types map has an entry for each kind that needs no validation. The value is an empty TypedValue that provides the kind's
+	// schema.
 	types map[schema.GroupVersionKind]*typed.TypedValue
 }
 
-// New returns a Converter that wraps upstream. objects holds an empty object of each kind, with apiVersion and kind
-// set. Kinds whose Go type can violate the schema are still validated.
+// New returns a Converter that wraps the upstream converter. The objects map must hold an empty object of each kind, with
+// apiVersion and kind set. Kinds whose Go type can violate the schema are still validated.
 func New(upstream managedfields.TypeConverter, objects map[schema.GroupVersionKind]runtime.Object) (*Converter, error) {
 	c := &Converter{TypeConverter: upstream, types: map[schema.GroupVersionKind]*typed.TypedValue{}}
 	for kind, object := range objects {
@@ -43,8 +44,8 @@ func New(upstream managedfields.TypeConverter, objects map[schema.GroupVersionKi
 	return c, nil
 }
 
-// ObjectToTyped implements managedfields.TypeConverter. It omits managedFields, which the field manager would decode only to
-// strip them from its result.
+// ObjectToTyped implements managedfields.TypeConverter. It omits managedFields, because the field manager would decode them and
+// then discard them.
 func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
 	empty, known := c.types[object.GetObjectKind().GroupVersionKind()]
 	_, isTyped := object.(metav1.ObjectMetaAccessor)
@@ -85,8 +86,8 @@ func mayLackKeys(t reflect.Type, s *smdschema.Schema, ref smdschema.TypeRef, see
 	return false
 }
 
-// alwaysHasKey reports whether every item of type t serializes a key field or has a default for one. An item of a set is its
-// own key.
+// alwaysHasKey reports whether a list item of type t always has a key. It does if a key field is always serialized or has a
+// default. In a list of type "set", the item itself is the key.
 func alwaysHasKey(t reflect.Type, s *smdschema.Schema, list *smdschema.List) bool {
 	if len(list.Keys) == 0 {
 		return t.Kind() == reflect.String || t.Kind() == reflect.Bool || t.ConvertibleTo(reflect.TypeFor[float64]())
@@ -107,7 +108,6 @@ func isPlainStruct(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !value.TypeReflectEntryOf(t).CanConvertToUnstructured()
 }
 
-// withoutManagedFields returns a shallow copy of object without managedFields.
 func withoutManagedFields(object runtime.Object) runtime.Object {
 	out := reflect.New(reflect.TypeOf(object).Elem())
 	out.Elem().Set(reflect.ValueOf(object).Elem())

@@ -22,7 +22,7 @@ type Strategy struct {
 	rules authorizer.RuleResolver
 }
 
-// NewStrategy returns a strategy that lists permissions from rules.
+// NewStrategy returns a strategy that looks up permissions with the given rule resolver.
 func NewStrategy(rules authorizer.RuleResolver) Strategy { return Strategy{rules: rules} }
 
 // Check rejects a review without an authenticated user or a namespace.

@@ -44,7 +44,8 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells implements table.Columns. Older clients set count and lastTimestamp, and newer clients set series.
+// Cells implements table.Columns. Older clients set an Event's "count" and "lastTimestamp" fields. Newer clients set "series"
+// instead.
 func (c Columns) Cells(event *corev1.Event) []any {
 	first := firstSet(event.FirstTimestamp.Time, event.EventTime.Time)
 	last, count := firstSet(event.LastTimestamp.Time, first), event.Count
@@ -65,7 +66,6 @@ func (c Columns) Cells(event *corev1.Event) []any {
 
 func (c Columns) age(moment time.Time) string { return table.Age(c.clock, metav1.NewTime(moment)) }
 
-// source returns the reporting component and, if known, its host or instance.
 func source(event *corev1.Event) string {
 	component := Source(event)
 	if host := cmp.Or(event.Source.Host, event.ReportingInstance); host != "" {
