@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Named returns all groups except the core group, in discovery order.
+// Named returns the names of kube-apiserver's API groups in discovery order. The core group is not included.
 func Named() []string {
 	return []string{
 		"apiregistration.k8s.io", "apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "autoscaling", "batch", "certificates.k8s.io",

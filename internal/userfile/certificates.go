@@ -18,18 +18,18 @@ import (
 // ErrKeyMismatch means that none of the certificates matches the private key.
 var ErrKeyMismatch = errors.New("private key does not match any certificate")
 
-// Certificates returns the certificates of a PEM file in file order; there is at least one. The file may also hold the
-// private key. Other blocks, such as a CRL, produce a warning.
+// Certificates returns the certificates of a PEM file in file order. It fails if there are none. The file may also hold the
+// private key. Any other PEM block, such as a CRL, produces a warning.
 func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
 	return parseCertificates(content, false)
 }
 
-// TrustBundle is like Certificates for a set of independent CAs. It skips, with a warning, well-formed roots that Go rejects,
-// such as roots with a negative serial number in old system bundles. Skipping a root does not affect the other roots.
+// TrustBundle is like Certificates, but for a file of independent root CAs. If Go rejects a well-formed root, TrustBundle skips
+// it with a warning and returns the others. For example, old system bundles contain roots with a negative serial number.
 func TrustBundle(content []byte) ([]*x509.Certificate, Warnings, error) {
 	certificates, warnings, err := parseCertificates(content, true)
 	if err != nil {
-		return Certificates(content) // names the first invalid certificate
+		return Certificates(content) // parse strictly to get an error that names the first invalid certificate
 	}
 	return certificates, warnings, nil
 }
@@ -74,7 +74,6 @@ func notFound(want string, blocks []block) error {
 
 func (b block) isCertificate() bool { return strings.HasSuffix(b.label, "CERTIFICATE") }
 
-// isIntact reports whether the block starts with a complete DER sequence.
 func (b block) isIntact() bool {
 	var value asn1.RawValue
 	_, err := asn1.Unmarshal(b.der, &value)
@@ -112,8 +111,9 @@ func EncodeCertificates(certificates ...*x509.Certificate) []byte {
 	return out
 }
 
-// OrderChain returns the first certificate that matches key, followed by its issuers up to the root, and separately the
-// certificates that are not on that path. Duplicates are dropped. The only error is ErrKeyMismatch.
+// OrderChain builds the certificate chain for a private key. The chain starts with the first certificate that matches the key and
+// continues through its issuers to the root. The second result holds the remaining certificates. Duplicates are dropped. The only
+// possible error is ErrKeyMismatch.
 func OrderChain(certificates []*x509.Certificate, key crypto.Signer) (chain, others []*x509.Certificate, err error) {
 	for _, certificate := range certificates {
 		if !slices.ContainsFunc(others, certificate.Equal) {

@@ -17,15 +17,15 @@ var (
 )
 
 // ClusterName returns a kubeconfig cluster name, such as pinnace-127-0-0-1-7443-3b9f6c. Kubeconfigs are merged by name, so the
-// name includes the server's address and a digest of its CA, which distinguishes servers with the same loopback address. If the
-// previous name has a digest, it is reused, so that a CA rotation does not change the name.
-func ClusterName(server string, ca []byte, previous string) string {
+// name must be unique. It includes the server's address and a digest of its CA, because servers can share a loopback address.
+// If previousName already has a digest, that digest is kept, so that a CA rotation does not change the name.
+func ClusterName(server string, ca []byte, previousName string) string {
 	if u, err := url.Parse(server); err == nil && u.Host != "" {
 		server = u.Host + u.Path
 	}
 	sum := sha256.Sum256(ca)
 	id := fmt.Sprintf("%x", sum[:3])
-	if match := generatedClusterName.FindStringSubmatch(previous); match != nil {
+	if match := generatedClusterName.FindStringSubmatch(previousName); match != nil {
 		id = match[1]
 	}
 	return "pinnace-" + strings.Trim(unsafeInClusterName.ReplaceAllString(strings.ToLower(server), "-"), "-") + "-" + id

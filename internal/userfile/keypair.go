@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
-// KeyPair is a TLS certificate chain and its private key as canonical PEM, with the key's certificate first.
+// KeyPair is a TLS certificate chain and its private key, both as canonical PEM. The leaf certificate comes first.
 type KeyPair struct {
 	Cert, Key []byte
 	Leaf      *x509.Certificate

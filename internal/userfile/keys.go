@@ -14,8 +14,8 @@ import (
 // ecParameters is the label of the PEM block that "openssl ecparam" writes before a key. The key contains the same parameters.
 const ecParameters = "EC PARAMETERS"
 
-// PrivateKey returns the first private key of a PEM file, as OpenSSL and crypto/tls do, in PKCS #8, PKCS #1 or SEC 1 form.
-// The file may also hold certificates. Further keys and other blocks produce a warning.
+// PrivateKey returns the first private key in a PEM file, as OpenSSL and crypto/tls do. It accepts PKCS #8, PKCS #1 and SEC 1
+// keys. The file may also hold certificates. Additional keys and other PEM blocks produce a warning.
 func PrivateKey(content []byte) (crypto.Signer, Warnings, error) {
 	blocks, err := decodePEM(content)
 	if err != nil {

@@ -14,15 +14,15 @@ import (
 
 var (
 	pemMarker = regexp.MustCompile(`-----(BEGIN|END) ([A-Za-z0-9 #.]+)-----`)
-	// pemFragment matches what is left of a block whose BEGIN line is damaged: part of a marker, or the start of base64 DER.
+	// pemFragment detects a PEM block whose BEGIN line is damaged. It matches a partial BEGIN or END marker, or the start of
+	// base64-encoded DER data.
 	pemFragment = regexp.MustCompile(`^[> ]*(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
-	// pemComment matches the text before a PEM marker if it consists only of comment characters. If the text also has words, the
-	// marker is probably not commented out; more likely, the preceding comment has lost its newline.
+	// pemComment matches the prefix of a commented-out PEM marker, such as "# ". A prefix that contains words does not match,
+	// because it is more likely a comment line that has lost its newline.
 	pemComment = regexp.MustCompile(`^(#|;|//)[#;/\s]*$`)
 	pemData    = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
 )
 
-// block is a PEM block and the line on which it begins.
 type block struct {
 	line      int
 	label     string
@@ -45,7 +45,7 @@ func decodePEM(content []byte) ([]block, error) {
 		s.line++
 		for rest := strings.TrimSpace(line); rest != ""; rest = strings.TrimSpace(rest) {
 			scan := s.scanText
-			if s.open != nil {
+			if s.current != nil {
 				scan = s.scanBody
 			}
 			if rest, err = scan(rest); err != nil {
@@ -53,13 +53,12 @@ func decodePEM(content []byte) ([]block, error) {
 			}
 		}
 	}
-	if s.open != nil {
+	if s.current != nil {
 		return nil, s.truncated()
 	}
 	return s.blocks, nil
 }
 
-// isDER reports whether content is exactly one DER sequence.
 func isDER(content []byte) bool {
 	var der asn1.RawValue
 	rest, err := asn1.Unmarshal(content, &der)
@@ -69,9 +68,9 @@ func isDER(content []byte) bool {
 type pemScanner struct {
 	line   int
 	blocks []block
-	// open is the PEM block that is being read. body holds the base64 text that has been read from that block so far.
-	open *block
-	body strings.Builder
+	// current is the PEM block that is being read. body holds the base64 text that has been read from that block so far.
+	current *block
+	body    strings.Builder
 	// disabled is true inside a block whose BEGIN line is commented out. The block is skipped, so that its CA stays untrusted.
 	disabled bool
 }
@@ -88,7 +87,7 @@ func (s *pemScanner) scanText(text string) (string, error) {
 	prefix, begins, label, rest := text[:at[0]], text[at[2]:at[3]] == "BEGIN", text[at[4]:at[5]], text[at[1]:]
 	switch {
 	case begins && prefix == "":
-		s.open, s.disabled = &block{line: s.line, label: label}, false
+		s.current, s.disabled = &block{line: s.line, label: label}, false
 		s.body.Reset()
 	case begins && pemComment.MatchString(prefix):
 		s.disabled = true
@@ -112,10 +111,10 @@ func (s *pemScanner) fragment() error {
 // scanBody consumes text inside a block and returns the rest of the line.
 func (s *pemScanner) scanBody(text string) (string, error) {
 	if name, _, isHeader := strings.Cut(text, ":"); isHeader && s.body.Len() == 0 {
-		s.open.encrypted = s.open.encrypted || name == "DEK-Info"
+		s.current.encrypted = s.current.encrypted || name == "DEK-Info"
 		return "", nil
 	}
-	data, rest, ended := strings.Cut(text, "-----END "+s.open.label+"-----")
+	data, rest, ended := strings.Cut(text, "-----END "+s.current.label+"-----")
 	if strings.Contains(data, `\n`) {
 		return "", fmt.Errorf(`line %d: PEM block contains a literal \n; replace each one with a line break`, s.line)
 	}
@@ -129,13 +128,13 @@ func (s *pemScanner) scanBody(text string) (string, error) {
 		return "", nil
 	}
 	var err error
-	if s.open.der, err = base64.StdEncoding.DecodeString(s.body.String()); err != nil {
-		return "", fmt.Errorf("line %d: PEM block %q is truncated or corrupt: %w", s.open.line, s.open.label, err)
+	if s.current.der, err = base64.StdEncoding.DecodeString(s.body.String()); err != nil {
+		return "", fmt.Errorf("line %d: PEM block %q is truncated or corrupt: %w", s.current.line, s.current.label, err)
 	}
-	s.blocks, s.open = append(s.blocks, *s.open), nil
+	s.blocks, s.current = append(s.blocks, *s.current), nil
 	return rest, nil
 }
 
 func (s *pemScanner) truncated() error {
-	return fmt.Errorf("line %d: PEM block is truncated: missing -----END %s-----", s.open.line, s.open.label)
+	return fmt.Errorf("line %d: PEM block is truncated: missing -----END %s-----", s.current.line, s.current.label)
 }

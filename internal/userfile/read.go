@@ -21,12 +21,12 @@ import (
 const (
 	// maxSize is the maximum file size. It prevents running out of memory if a flag mistakenly names a database or similar file.
 	maxSize = 256 << 20
-	// slowPipe is how long Read waits for a pipe before it logs what it is waiting for.
-	slowPipe = 3 * time.Second
+	// slowPipeDelay is how long Read blocks on a pipe before it logs that it is waiting.
+	slowPipeDelay = 3 * time.Second
 )
 
-// Read returns the raw content of a file. Unlike os.ReadFile, it limits the size and caches the content of a pipe, so that
-// validation, startup and reloads can all read a process substitution such as <(command). Callers must not modify the result.
+// Read returns the raw content of a file. Unlike os.ReadFile, it limits the file size and caches the content of pipes. The cache
+// lets validation, startup and reloads all read a process substitution such as <(command). Callers must not modify the result.
 // Errors are of type *fs.PathError.
 func Read(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err == nil && isPipe(info) {
@@ -40,7 +40,7 @@ func Read(path string) ([]byte, error) {
 	return readAll(file)
 }
 
-// IsPipe reports whether path is a pipe or a terminal. Its content is read once and cannot be reloaded.
+// IsPipe reports whether path is a pipe or a terminal. Such a file can be read only once, so it cannot be reloaded.
 func IsPipe(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && isPipe(info)
@@ -67,7 +67,7 @@ type pipeCache struct {
 
 type pipe struct {
 	info fs.FileInfo
-	// file stays open so that no other pipe can reuse the inode in info.
+	// file is kept open, so that no other pipe can get the same inode number.
 	file *os.File
 	read func() ([]byte, error)
 }
@@ -82,7 +82,7 @@ func (c *pipeCache) get(path string, info fs.FileInfo) *pipe {
 	}
 	p := &pipe{info: info}
 	p.read = sync.OnceValues(func() (_ []byte, err error) {
-		slow := time.AfterFunc(slowPipe, func() { klog.Background().Error(nil, "Waiting for input from pipe", "file", path) })
+		slow := time.AfterFunc(slowPipeDelay, func() { klog.Background().Error(nil, "Waiting for input from pipe", "file", path) })
 		defer slow.Stop()
 		if p.file, err = os.Open(path); err != nil {
 			return nil, err

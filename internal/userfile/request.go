@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// CertificateRequest returns the only PKCS #10 request of a PEM or DER file, with a valid signature. It accepts the label
-// NEW CERTIFICATE REQUEST, which keytool and certreq write. The file may also hold the private key.
+// CertificateRequest parses a PEM or DER file that holds exactly one PKCS #10 request, and verifies the request's signature. It
+// also accepts the PEM label NEW CERTIFICATE REQUEST, which keytool and certreq write. The file may also hold the private key.
 func CertificateRequest(content []byte) (*x509.CertificateRequest, error) {
-	der, ok := unarmored(content)
+	der, ok := decodeBareDER(content)
 	if !ok {
 		blocks, err := decodePEM(content)
 		if err != nil {
@@ -41,7 +41,7 @@ func CertificateRequest(content []byte) (*x509.CertificateRequest, error) {
 
 // CertificatesOrDER is like Certificates, but also accepts a file that holds a single DER-encoded certificate.
 func CertificatesOrDER(content []byte) ([]*x509.Certificate, Warnings, error) {
-	der, ok := unarmored(content)
+	der, ok := decodeBareDER(content)
 	if !ok {
 		return Certificates(content)
 	}
@@ -52,8 +52,8 @@ func CertificatesOrDER(content []byte) ([]*x509.Certificate, Warnings, error) {
 	return []*x509.Certificate{certificate}, nil, nil
 }
 
-// unarmored returns the DER of a file that has no PEM markers: binary, or plain base64.
-func unarmored(content []byte) ([]byte, bool) {
+// decodeBareDER returns the DER data of a file that has no PEM markers. The file may be binary or plain base64.
+func decodeBareDER(content []byte) ([]byte, bool) {
 	if isDER(content) {
 		return content, true
 	}

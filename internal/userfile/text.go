@@ -35,7 +35,7 @@ func Text(content []byte) (string, error) {
 	text = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n").Replace(text)
 	// Concatenated files can have a byte order mark at the start of each part.
 	text = strings.ReplaceAll(strings.TrimLeft(text, byteOrderMark), "\n"+byteOrderMark, "\n")
-	// The Windows copy command appends Ctrl-Z, and some C programs a NUL.
+	// Remove a trailing Ctrl-Z, which the Windows copy command appends, and a trailing NUL, which some C programs append.
 	text = strings.TrimRight(text, "\x1a\x00")
 	if i := strings.IndexByte(text, 0); i >= 0 {
 		return "", fmt.Errorf("line %d: found binary data or an unsupported encoding; save the file as UTF-8 text", lineAt(text, i))
@@ -43,7 +43,6 @@ func Text(content []byte) (string, error) {
 	return text, nil
 }
 
-// utf16Order returns the byte order of UTF-16 content, or nil for other content.
 func utf16Order(content []byte) binary.ByteOrder {
 	switch {
 	case bytes.HasPrefix(content, []byte{0xff, 0xfe}):

@@ -42,7 +42,7 @@ func YAML(content []byte) ([]byte, error) {
 	lines := strings.Split(text, "\n")
 	documents, skipped, err := parseDocuments(text)
 	switch {
-	case err != nil && isJSON: // for example, with a line break before a colon
+	case err != nil && isJSON: // some valid JSON is not valid YAML, such as a line break before a colon
 		return []byte(text), nil
 	case err != nil:
 		return nil, explainSyntax(err, lines)
@@ -75,7 +75,7 @@ func unescapeJSON(escape string) string {
 	return text
 }
 
-// parseDocuments returns the documents that have content, and whether an empty one precedes them.
+// parseDocuments returns the non-empty YAML documents in text. It also reports whether an empty document comes before them.
 func parseDocuments(text string) (documents []*yaml.Node, skipped bool, err error) {
 	decoder := yaml.NewDecoder(strings.NewReader(text))
 	for {
@@ -93,12 +93,13 @@ func parseDocuments(text string) (documents []*yaml.Node, skipped bool, err erro
 	}
 }
 
-// parserLines splits text as the YAML parser counts lines, which includes the Unicode line breaks.
+// parserLines splits text into lines in the same way as the YAML parser, which also recognizes Unicode line breaks.
 func parserLines(text string) []string {
 	return strings.Split(strings.NewReplacer("\u0085", "\n", "\u2028", "\n", "\u2029", "\n").Replace(text), "\n")
 }
 
-// explainSyntax adds the likely cause to a parser error. The parser often reports no line number, or that of the enclosing block.
+// explainSyntax adds the likely cause to a parser error. The parser's own error often has no line number, or points at the start
+// of the enclosing block.
 func explainSyntax(err error, lines []string) error {
 	from := 0
 	if match := yamlErrorLine.FindStringSubmatch(err.Error()); match != nil {

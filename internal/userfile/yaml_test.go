@@ -86,6 +86,6 @@ func TestYAMLRejects(t *testing.T) {
 func TestYAMLExplainsCommentInJSON(t *testing.T) {
 	_, err := YAML([]byte("// exported\n{\n  \"a\": \"b\"\n}\n"))
 	if err == nil || !strings.HasPrefix(err.Error(), "line 1: ") || !strings.Contains(err.Error(), "comment") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error about a comment on line 1", err)
 	}
 }

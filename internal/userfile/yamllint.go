@@ -18,7 +18,7 @@ const (
 )
 
 var (
-	// anyTag matches a YAML tag in the source text, because the parser drops the "!" of "! expression" from the parsed node.
+	// anyTag matches a YAML tag in the source text. The parsed node cannot be used, because it omits the "!" of "! expression".
 	anyTag      = regexp.MustCompile(`^(&\S+\s+)?!`)
 	standardTag = regexp.MustCompile(`^!!(str|int|float|bool|null|binary|timestamp|map|seq|merge)$`)
 	octalNumber = regexp.MustCompile(`^[-+]?0+[1-7][0-7]+$`)
@@ -136,7 +136,7 @@ func (l *yamlLinter) checkKeys(mapping *yaml.Node) {
 	}
 }
 
-// mergedKeys returns the keys that the value of a "<<" key adds. Aliases can form a cycle.
+// mergedKeys returns the keys that a "<<" merge adds to a mapping. The visited set guards against alias cycles.
 func mergedKeys(node *yaml.Node, visited map[*yaml.Node]bool) []string {
 	if node == nil || visited[node] {
 		return nil

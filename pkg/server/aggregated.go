@@ -40,11 +40,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// apiServiceLookupTimeout bounds the APIService lookups at startup.
 const apiServiceLookupTimeout = 30 * time.Second
 
-// aggregatedMode wires an extension API server. The cluster provides authentication, authorization, Namespaces and
-// admission configuration.
+// aggregatedMode configures the server as an extension API server. The host cluster provides authentication, authorization,
+// Namespaces and admission configuration.
 type aggregatedMode struct {
 	*Config
 	// cluster is the client config for the host cluster's kube-apiserver.
@@ -99,8 +98,8 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 	return nil
 }
 
-// selectPKIGroup adds pki.pinnace.dev to the served groups if this server serves CSRs. That is already known at this point,
-// because selectGroups processes certificates.k8s.io first.
+// selectPKIGroup adds pki.pinnace.dev to the served groups if this server serves CSRs. It relies on selectGroups having processed
+// certificates.k8s.io first.
 func (m aggregatedMode) selectPKIGroup(group registry.Group) {
 	if _, err := m.servedAs(certificatesv1.SchemeGroupVersion); err != nil {
 		return
@@ -161,7 +160,6 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	})
 }
 
-// coreClientConfig returns a client config for the host cluster.
 func (m aggregatedMode) coreClientConfig() *rest.Config {
 	config := rest.CopyConfig(m.cluster)
 	config.ContentType = runtime.ContentTypeProtobuf
@@ -190,13 +188,13 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 
 	if !o.SecureServing.DisableHTTP2Serving {
 		m.serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
-		config.GoawayChance = 0 // disables the upstream filter
+		config.GoawayChance = 0 // disable the GOAWAY filter of k8s.io/apiserver
 		if frontProxy := config.Authentication.RequestHeaderConfig; frontProxy != nil {
 			m.serving.GoAway.FrontProxyCA = frontProxy.CAContentProvider
 		}
 	}
-	// A generated certificate exports its own metric. Expiry does not affect readiness in this mode, because the
-	// APIService may skip TLS verification.
+	// Export the expiry metric for a user-provided certificate; a generated certificate already has one. Expiry does not affect
+	// readiness in this mode, because the APIService may skip TLS verification.
 	if o.SecureServing.ServerCert.CertKey.CertFile != "" {
 		localca.ExportServingExpiry(config.SecureServing.Cert)
 	}
@@ -245,8 +243,8 @@ func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderEle
 	}
 }
 
-// applyProjection mirrors the renamed DaemonSets in the given namespaces to native DaemonSets in the host cluster. It
-// wraps admission and storage, so both must already be configured.
+// applyProjection mirrors DaemonSets from this server's renamed API group to apps/v1 DaemonSets in the host cluster. Only the
+// given namespaces are mirrored. It wraps admission and storage, so both must already be configured.
 func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespaces []string) error {
 	served, err := c.servedAs(appsv1.SchemeGroupVersion)
 	if err != nil || served == appsv1.SchemeGroupVersion {

@@ -22,7 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// wrappedShips hides fields from a list with the selector !guest, and filters watches.
+// wrappedShips hides some fields when a list request has the label selector "!guest". It also drops all watch events.
 type wrappedShips struct {
 	*genericregistry.Store
 	watches *atomic.Int32
@@ -71,7 +71,7 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 		}
 		return map[string]rest.Storage{"ships": wrappedShips{store, &watches}}, err
 	}
-	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), group)
+	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), group)
 	require.NoError(t, err)
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
@@ -101,13 +101,13 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 		defer response.Body.Close()
 	}
 	if got := watches.Load(); got != 3 {
-		t.Errorf("3 requests called Watch %d times", got)
+		t.Errorf("3 requests called Watch %d times, want 3", got)
 	}
 }
 
 func TestHasBuiltinStorage(t *testing.T) {
 	t.Parallel()
-	for _, group := range completed(t, t.TempDir(), nil).Extension().AllGroups() {
+	for _, group := range newOptions(t, t.TempDir(), nil).Extension().AllGroups() {
 		if !hasBuiltinStorage(group) {
 			t.Errorf("group %q is not recognized, so it has no list cache and no shared watches", group.Name)
 		}

@@ -25,10 +25,10 @@ func TestStrictAuditRejectsUnloggedWrites(t *testing.T) {
 		}
 	}))
 	t.Cleanup(sink.Close)
-	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) {
+	s, _ := newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) {
 		o.Audit.WebhookOptions.BatchOptions.Mode = genericoptions.ModeBlockingStrict
 		o.Audit.WebhookOptions.InitialBackoff = time.Millisecond
-		o.Audit.WebhookOptions.ConfigFile = file(t, fmt.Sprintf(`apiVersion: v1
+		o.Audit.WebhookOptions.ConfigFile = writeTempFile(t, fmt.Sprintf(`apiVersion: v1
 kind: Config
 clusters: [{name: sink, cluster: {server: %q}}]
 contexts: [{name: sink, context: {cluster: sink}}]

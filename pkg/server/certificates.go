@@ -18,13 +18,12 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// configClock delegates to Config.Clock, which callers may replace until Complete.
+// configClock reads Config.Clock on every call, because callers may replace that clock until they call Complete.
 type configClock struct{ config *Config }
 
 func (c configClock) Now() time.Time                  { return c.config.Clock.Now() }
 func (c configClock) Since(t time.Time) time.Duration { return c.config.Clock.Since(t) }
 
-// applyCertificateServices sets c.certificates if the server serves CSRs.
 func (c *Config) applyCertificateServices(ctx context.Context) error {
 	o := c.options.Certificates
 	served, err := c.servedAs(schema.GroupVersion(pkiv1alpha1.GroupVersion))

@@ -47,7 +47,6 @@ import (
 
 const informerResync = 10 * time.Minute
 
-// Subdirectories of the data directory.
 const (
 	etcdDir = datadir.EtcdDir
 	pkiDir  = datadir.PKIDir
@@ -66,7 +65,8 @@ type Config struct {
 	// Groups are the API groups to serve. Served[i] gives the name under which Groups[i] is served.
 	Groups []registry.Group
 	Served []scheme.Served
-	// Informers watch this server in standalone mode, and the cluster in aggregated mode. The server starts them.
+	// Informers is the shared informer factory, which the server starts. It watches this server in standalone mode, and the host
+	// cluster in aggregated mode.
 	Informers informers.SharedInformerFactory
 	// Clock is the time source of the registry strategies. It defaults to the real clock.
 	Clock clock.PassiveClock
@@ -83,7 +83,8 @@ type Config struct {
 	resources
 }
 
-// mode is the part of NewConfig that differs between standalone and aggregated mode. The methods are in call order.
+// mode is the part of NewConfig that differs between standalone and aggregated mode. Methods are listed in the order of their
+// calls.
 type mode interface {
 	// selectGroups sets Config.Groups and Config.Served.
 	selectGroups(ctx context.Context, available []registry.Group) error
@@ -91,7 +92,7 @@ type mode interface {
 	prepareCertificates(ctx context.Context) (genericoptions.GeneratableKeyCert, error)
 	// coreClientConfig returns a client config for the server that stores Namespaces and the other objects that admission reads.
 	coreClientConfig() *rest.Config
-	// configure sets up authentication, authorization and the mode's components. client uses coreClientConfig.
+	// configure sets up authentication, authorization and the mode's components. The client is built from coreClientConfig.
 	configure(ctx context.Context, client kubernetes.Interface) error
 	// leaderElection returns the Lease settings for the named controllers, or nil if the server cannot have other replicas.
 	leaderElection(name string) *controllermanager.LeaderElectionConfig
@@ -112,7 +113,7 @@ type components struct {
 	// postStartHooks is a slice, unlike its upstream counterpart, so that /readyz lists the hooks in a stable order.
 	postStartHooks   []postStartHook
 	preShutdownHooks []preShutdownHook
-	// tasks run in the background during Run. They must return when their context is done.
+	// tasks are functions that run in the background while the server runs. They must return when their context is done.
 	tasks []func(context.Context)
 }
 
@@ -126,10 +127,10 @@ type preShutdownHook struct {
 	run  genericapiserver.PreShutdownHookFunc
 }
 
-// NewConfig locks the data directory, starts or connects to etcd, loads certificates, binds the port and configures
-// all components. On error it releases what it has opened. others are out-of-tree API groups to serve in addition
-// to the built-in ones.
-func NewConfig(ctx context.Context, o options.CompletedOptions, others ...registry.Group) (_ *Config, err error) {
+// NewConfig locks the data directory, starts or connects to etcd, loads certificates, binds the port and configures all
+// components. On error it releases what it has opened. extraGroups lists out-of-tree API groups to serve in addition to the
+// built-in ones.
+func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...registry.Group) (_ *Config, err error) {
 	o, files, err := o.OpenFiles(ctx)
 	if err != nil {
 		return nil, err
@@ -147,7 +148,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 	if c.mode, err = newMode(c); err != nil {
 		return nil, err
 	}
-	if err := c.mode.selectGroups(ctx, append(o.Extension().AllGroups(), others...)); err != nil {
+	if err := c.mode.selectGroups(ctx, append(o.Extension().AllGroups(), extraGroups...)); err != nil {
 		return nil, err
 	}
 	cbor := utilfeature.DefaultFeatureGate.Enabled(features.CBORServingAndStorage)
@@ -188,7 +189,6 @@ func newMode(c *Config) (mode, error) {
 	return newAggregatedMode(c)
 }
 
-// newGenericConfig configures versions, TLS, the loopback client, discovery and the handler chain.
 func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoptions.GeneratableKeyCert) (*genericapiserver.Config, error) {
 	config := genericapiserver.NewConfig(c.Scheme.Codecs)
 	if err := c.options.ServerRun.ApplyTo(config); err != nil {
@@ -210,7 +210,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = c.buildHandlerChain
-	// Use kube-apiserver's definition, so that requests for unserved paths are classified the same way.
+	// Define long-running requests as kube-apiserver does, even for subresources that this server does not have.
 	config.LongRunningFunc = genericfilters.BasicLongRunningRequestCheck(
 		sets.NewString("watch", "proxy"), sets.NewString("attach", "exec", "proxy", "log", "portforward"))
 	return config, nil

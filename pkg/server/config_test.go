@@ -41,18 +41,18 @@ func TestNewConfigCleansUpOnError(t *testing.T) {
 			want:   `^configuring audit logging \(check --audit-log-path and --audit-webhook-config-file\): .*/dev/null: not a directory`,
 		},
 		"a tracing configuration of another kind": {
-			change: func(o *options.Options) { o.Tracing.ConfigFile = file(t, "apiVersion: v1\nkind: Pod\n") },
+			change: func(o *options.Options) { o.Tracing.ConfigFile = writeTempFile(t, "apiVersion: v1\nkind: Pod\n") },
 			want:   `^--tracing-config-file: failed to read tracing config: .*no kind "Pod" is registered`,
 		},
 		"a tracing rate out of range": {
 			change: func(o *options.Options) {
-				o.Tracing.ConfigFile = file(t, "apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\nsamplingRatePerMillion: -1\n")
+				o.Tracing.ConfigFile = writeTempFile(t, "apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\nsamplingRatePerMillion: -1\n")
 			},
 			want: `^--tracing-config-file: failed to validate tracing configuration: .*samplingRatePerMillion: Invalid value: -1`,
 		},
 		"an invalid encryption configuration": {
 			change: func(o *options.Options) {
-				o.Etcd.EncryptionProviderConfigFilepath = file(t, "apiVersion: v1\nkind: Pod\n")
+				o.Etcd.EncryptionProviderConfigFilepath = writeTempFile(t, "apiVersion: v1\nkind: Pod\n")
 			},
 			want: `no kind "Pod" is registered`,
 		},
@@ -61,7 +61,7 @@ func TestNewConfigCleansUpOnError(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			checkLeaks(t)
 			dir, port := filepath.Join(t.TempDir(), "data"), freePort(t)
-			c, err := NewConfig(t.Context(), completed(t, dir, func(o *options.Options) {
+			c, err := NewConfig(t.Context(), newOptions(t, dir, func(o *options.Options) {
 				o.SecureServing.BindPort = port
 				test.change(o)
 			}))
@@ -78,8 +78,8 @@ func TestNewConfigCleansUpOnError(t *testing.T) {
 
 func TestNewConfigOnAFile(t *testing.T) {
 	checkLeaks(t)
-	path := file(t, "")
-	_, err := NewConfig(t.Context(), completed(t, path, nil))
+	path := writeTempFile(t, "")
+	_, err := NewConfig(t.Context(), newOptions(t, path, nil))
 	if err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "not a directory") {
 		t.Errorf("error is %v, want one saying that %s is not a directory", err, path)
 	}
@@ -94,7 +94,7 @@ func TestNewConfigWithDamagedCertificates(t *testing.T) {
 	for _, name := range []string{"ca.crt", "ca.key"} {
 		require.NoError(t, os.WriteFile(filepath.Join(pki, name), []byte("damaged"), 0o600))
 	}
-	_, err := NewConfig(t.Context(), completed(t, dir, nil))
+	_, err := NewConfig(t.Context(), newOptions(t, dir, nil))
 	if err == nil || !strings.Contains(err.Error(), pki) {
 		t.Errorf("error is %v, want one that names a file in %s", err, pki)
 	}
@@ -109,7 +109,7 @@ func TestNewConfigCanceled(t *testing.T) {
 	cause := errors.New("cause up")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(cause)
-	_, err := NewConfig(ctx, completed(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
+	_, err := NewConfig(ctx, newOptions(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
 	if !errors.Is(err, cause) && !errors.Is(err, context.Canceled) {
 		t.Errorf("error is %v, want the context's", err)
 	}
@@ -120,7 +120,7 @@ func TestNewConfigAwaitsAnExternalEtcd(t *testing.T) {
 	checkLeaks(t)
 	port := freePort(t)
 	began := time.Now()
-	_, err := NewConfig(t.Context(), completed(t, t.TempDir(), func(o *options.Options) {
+	_, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), func(o *options.Options) {
 		o.Etcd.StorageConfig.Transport.ServerList = []string{fmt.Sprintf("http://127.0.0.1:%d", port)}
 		o.ServerRun.StorageInitializationTimeout = time.Second
 	}))
@@ -137,9 +137,9 @@ func TestNewConfigAwaitsAnExternalEtcd(t *testing.T) {
 func TestNewConfigLocksTheDataDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c := newConfig(t, completed(t, dir, nil))
+	c := newConfig(t, newOptions(t, dir, nil))
 	defer func() { _ = c.Close(t.Context()) }()
-	_, err := NewConfig(t.Context(), completed(t, dir, func(o *options.Options) {
+	_, err := NewConfig(t.Context(), newOptions(t, dir, func(o *options.Options) {
 		o.Etcd.StorageConfig.Transport.ServerList = []string{"http://127.0.0.1:1"}
 		o.ServerRun.StorageInitializationTimeout = time.Second
 	}))
@@ -152,9 +152,9 @@ func TestNewConfigLocksTheDataDirectory(t *testing.T) {
 func TestConfigClose(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c := newConfig(t, completed(t, dir, nil))
+	c := newConfig(t, newOptions(t, dir, nil))
 	port := portOf(t, c.listener)
-	_, err := NewConfig(t.Context(), completed(t, dir, nil))
+	_, err := NewConfig(t.Context(), newOptions(t, dir, nil))
 	if err == nil || !strings.Contains(err.Error(), dir) {
 		t.Errorf("error is %v, want one that names %s", err, dir)
 	}
@@ -169,7 +169,7 @@ func TestConfigClose(t *testing.T) {
 func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 	t.Parallel()
 	others := fleet()
-	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), others)
+	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), others)
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	if len(c.Groups) != len(registry.Groups())+1 || len(c.Groups) != len(c.Served) {
@@ -194,7 +194,7 @@ func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 
 func TestInvalidKubeconfig(t *testing.T) {
 	t.Parallel()
-	for name, path := range map[string]string{"missing": "/nonexistent", "malformed": file(t, "{"), "empty": file(t, "{}")} {
+	for name, path := range map[string]string{"missing": "/nonexistent", "malformed": writeTempFile(t, "{"), "empty": writeTempFile(t, "{}")} {
 		if _, err := loadKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "--kubeconfig: ") {
 			t.Errorf("%s: got the error %v, want one that names the flag", name, err)
 		}

@@ -16,19 +16,18 @@ import (
 	"github.com/pinnace-io/pinnace/internal/renamedclient"
 )
 
-// addLeaderElected runs a controller on one replica at a time, once the server accepts requests. run is called for
-// each leadership term and must return when its context is done.
+// addLeaderElected registers a controller that runs on one replica at a time, once the server accepts requests. runController is
+// called for each leadership term and must return when its context is done.
 //
-// Each name has its own Lease, so that during a rollout a replica that lacks the controller cannot block it.
-func (c *Config) addLeaderElected(name string, run func(context.Context)) error {
-	manager, err := controllermanager.NewLeaderElected(c.mode.leaderElection(name), run)
+// Each controller name has its own Lease. Otherwise, during a rollout, a replica that lacks the controller could hold the Lease.
+func (c *Config) addLeaderElected(name string, runController func(context.Context)) error {
+	manager, err := controllermanager.NewLeaderElected(c.mode.leaderElection(name), runController)
 	if err != nil {
 		return err
 	}
 	return c.addManager(name, manager)
 }
 
-// addManager starts and stops a controller manager together with the server.
 func (c *Config) addManager(name string, manager *controllermanager.Manager) error {
 	transport, err := rest.TransportFor(c.controllerClientConfig())
 	if err != nil {
@@ -57,7 +56,7 @@ func (c *Config) servedAs(native schema.GroupVersion) (schema.GroupVersion, erro
 	return schema.GroupVersion{}, fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve it under a different group name", native)
 }
 
-// servedRESTClient returns a client with which a controller reaches a built-in group of this server, even if the group is
+// servedRESTClient returns a controller's client for one of this server's built-in API groups. It also works if the group is
 // renamed.
 func (c *Config) servedRESTClient(native schema.GroupVersion, userAgent string) (rest.Interface, error) {
 	served, err := c.servedAs(native)

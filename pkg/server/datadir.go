@@ -38,7 +38,6 @@ func (c *Config) openDataDir(ctx context.Context) (err error) {
 	return nil
 }
 
-// applyBackup sets up the socket for on-demand backups, the scheduled backups, and the backup metrics.
 func (c *Config) applyBackup(ctx context.Context, o options.Backup) {
 	if c.dataDir == nil {
 		return

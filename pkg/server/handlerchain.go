@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 )
 
-// buildHandlerChain wraps the API routes in all HTTP filters. As in k8s.io/apiserver, each line wraps the ones above
-// it: a request enters at the bottom.
+// buildHandlerChain wraps the API routes in all HTTP filters. As in k8s.io/apiserver, each filter wraps the ones above it, so a
+// request passes through them from bottom to top.
 func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserver.Config) http.Handler {
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Proxied: c.proxied}
 
@@ -39,7 +39,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 
 	c.attachLoopback(handler, config)
 
-	// Authorization, flow control, impersonation, audit, authentication, timeouts and panic recovery.
+	// The default chain adds authorization, flow control, impersonation, audit, authentication, timeouts and panic recovery.
 	handler = genericapiserver.DefaultBuildHandlerChain(handler, config)
 
 	// The following filters run before authentication and audit, so they must never reject a request.

@@ -25,9 +25,9 @@ import (
 func TestOversizedLabelSelectorIsAudited(t *testing.T) {
 	t.Parallel()
 	logFile := filepath.Join(t.TempDir(), "audit.log")
-	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) {
+	s, _ := newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) {
 		o.Audit.LogOptions.Path, o.Audit.LogOptions.BatchOptions.Mode = logFile, genericoptions.ModeBlocking
-		o.Authentication.TokenFile = file(t, "valid,ann,1\n")
+		o.Authentication.TokenFile = writeTempFile(t, "valid,ann,1\n")
 	})), nil)
 	stop := run(t, s)
 	ready(t, s)
@@ -54,7 +54,6 @@ func TestOversizedLabelSelectorIsAudited(t *testing.T) {
 	}
 }
 
-// auditEvents returns the complete events in a log file.
 func auditEvents(t *testing.T, path string) (events []auditv1.Event) {
 	t.Helper()
 	content, err := os.ReadFile(path)

@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// completed returns the options of a standalone server on a free port. change, if set, modifies them.
-func completed(t *testing.T, dir string, change func(*options.Options)) options.CompletedOptions {
+// newOptions returns the options of a standalone server on a free port. The optional function modifies them.
+func newOptions(t *testing.T, dir string, change func(*options.Options)) options.CompletedOptions {
 	t.Helper()
 	o, err := options.NewStandalone()
 	require.NoError(t, err)
@@ -49,7 +49,7 @@ func newConfig(t *testing.T, o options.CompletedOptions) *Config {
 // checkReleased checks that the data directory and the port are free, by creating a Config that uses both.
 func checkReleased(t *testing.T, dir string, port int) {
 	t.Helper()
-	c, err := NewConfig(t.Context(), completed(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
+	c, err := NewConfig(t.Context(), newOptions(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
 	if err != nil {
 		t.Fatalf("the data directory or the port is still taken: %v", err)
 	}
@@ -68,7 +68,7 @@ func checkLeaks(t *testing.T) {
 		// Certificate file providers create a work queue that is shut down only if the server has run.
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*Typed[...]).updateUnfinishedWorkLoop"),
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*delayingType[...]).waitingLoop"),
-		// A request for the object count of a watch cache that is still starting leaves this goroutine for three seconds.
+		// This goroutine lingers for three seconds if the object count is requested while a watch cache is still starting.
 		goleak.IgnoreTopFunction("k8s.io/apiserver/pkg/storage/cacher.(*watchCache).waitUntilFreshLocked.func2"),
 	}
 	t.Cleanup(func() {
@@ -91,7 +91,6 @@ func portOf(t *testing.T, listener net.Listener) int {
 	return address.Port
 }
 
-// usedPort returns a port that is in use until the test ends.
 func usedPort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
@@ -108,8 +107,7 @@ func freePort(t *testing.T) int {
 	return portOf(t, listener)
 }
 
-// file writes a temporary file and returns its path.
-func file(t *testing.T, content string) string {
+func writeTempFile(t *testing.T, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file.yaml")
 	require.NoError(t, os.WriteFile(path, []byte(content), 0o600))

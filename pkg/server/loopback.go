@@ -13,8 +13,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 )
 
-// controllerClientConfig returns the client config for built-in controllers. Their requests, except watches, are served in
-// process.
+// controllerClientConfig returns the client config for built-in controllers. Their requests bypass the network, except for
+// watches.
 func (c *Config) controllerClientConfig() *rest.Config {
 	config := c.loopbackConfig()
 	config.WrapTransport = transport.Wrappers(c.inProcess.Wrap, config.WrapTransport, controllermanager.GracefulTransport)
@@ -38,10 +38,10 @@ func (c *Config) loopbackConfig() *rest.Config {
 	return config
 }
 
-// attachLoopback sends in-process requests directly to authorized, the handler that runs after authorization. Such requests
-// produce no trace spans, so they go over the network instead if tracing is enabled.
-func (c *Config) attachLoopback(authorized http.Handler, config *genericapiserver.Config) {
+// attachLoopback sends in-process requests directly to authorizedHandler, the part of the chain that runs after authorization.
+// Such requests produce no trace spans, so they go over the network instead if tracing is enabled.
+func (c *Config) attachLoopback(authorizedHandler http.Handler, config *genericapiserver.Config) {
 	if c.options.Tracing == nil || c.options.Tracing.ConfigFile == "" {
-		c.inProcess.Attach(authorized, config)
+		c.inProcess.Attach(authorizedHandler, config)
 	}
 }

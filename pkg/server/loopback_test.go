@@ -23,7 +23,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// exchange holds the response to a request and its audit events.
 type exchange struct {
 	Status            int
 	Body, ContentType string
@@ -35,7 +34,7 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	audited := map[string][]*auditinternal.Event{}
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	c.Generic.AuditPolicyRuleEvaluator = policy.NewFakePolicyRuleEvaluator(auditinternal.LevelRequest, nil)
 	c.Generic.AuditBackend = &fake.Backend{OnRequest: func(events []*auditinternal.Event) {
 		mu.Lock()
@@ -99,7 +98,7 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 // A CSR status update that is in flight at shutdown must still be able to create its IssuedCertificate with a nested request.
 func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	s, _ := newServerOf(t, c, nil)
 	inner, err := rest.HTTPClientFor(c.controllerClientConfig())
 	require.NoError(t, err)

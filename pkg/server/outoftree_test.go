@@ -32,7 +32,6 @@ func (s *Ship) DeepCopyObject() runtime.Object {
 
 func (Ship) OpenAPIModelName() string { return "test.fleet.v1.Ship" }
 
-// ShipList is a list of Ships.
 type ShipList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`
@@ -49,17 +48,14 @@ func (l *ShipList) DeepCopyObject() runtime.Object {
 
 func (ShipList) OpenAPIModelName() string { return "test.fleet.v1.ShipList" }
 
-// shipStrategy accepts every object.
 type shipStrategy struct {
 	strategy.Base[runtime.Object]
 	runtime.ObjectTyper
 	names.NameGenerator
 }
 
-// NamespaceScoped implements rest.RESTCreateStrategy.
 func (shipStrategy) NamespaceScoped() bool { return true }
 
-// fleet returns an out-of-tree group that serves Ships.
 func fleet() registry.Group {
 	newShip, newList := func() runtime.Object { return &Ship{} }, func() runtime.Object { return &ShipList{} }
 	return registry.Group{

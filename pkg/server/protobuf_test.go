@@ -15,13 +15,11 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// testRequest is a request and its expected status code.
 type testRequest struct {
 	method, path, accept, body string
 	code                       int
 }
 
-// send performs a JSON request and returns the response body.
 func send(t *testing.T, s *Server, r testRequest) string {
 	t.Helper()
 	client, err := rest.HTTPClientFor(s.loopback)
@@ -52,7 +50,7 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 		metadata  = protobuf + as + "," + runtime.ContentTypeJSON + as
 		namespace = "/api/v1/namespaces/harbour"
 	)
-	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), fleet())
+	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), fleet())
 	require.NoError(t, err)
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
@@ -79,7 +77,7 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 				t.Errorf("the response has no %s: %s", test.want, body)
 			}
 			if strings.HasPrefix(test.path, "/openapi") && strings.Contains(body, runtime.ContentTypeProtobuf) {
-				t.Error("protobuf is offered")
+				t.Error("the OpenAPI document offers protobuf for a kind that does not support it")
 			}
 		})
 	}

@@ -23,7 +23,7 @@ import (
 // on an empty database and then lag behind the writes, as they can under load.
 func TestReadyImpliesBootstrapRoles(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	roles, bindings := c.Informers.Rbac().V1().ClusterRoles(), c.Informers.Rbac().V1().ClusterRoleBindings()
 	require.NoError(t, roles.Informer().SetTransform(func(object any) (any, error) {
 		time.Sleep(100 * time.Millisecond)

@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// closeTimeout bounds how long shutdown waits for etcd.
 const closeTimeout = 15 * time.Second
 
 // Run serves until ctx is done or etcd fails, and then shuts down: /readyz fails, the listener closes, requests and
@@ -42,7 +41,6 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// watchBackend calls cancel if etcd fails.
 func (s *Server) watchBackend(ctx context.Context, cancel context.CancelCauseFunc) {
 	select {
 	case err, failed := <-s.backend.Err():

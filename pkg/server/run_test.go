@@ -31,7 +31,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// journal records events in order.
 type journal struct {
 	mu     sync.Mutex
 	events []string
@@ -55,7 +54,7 @@ type spyBackend struct {
 	journal *journal
 	// address is the server's listen address. Close records whether it still accepts connections.
 	address string
-	// stopped, if set, is returned by Err.
+	// If stopped is not nil, the Err method returns it.
 	stopped chan error
 	// closeErr is added to the result of Close.
 	closeErr error
@@ -94,10 +93,9 @@ func (w *spyBackend) Close(ctx context.Context) error {
 	return errors.Join(w.closeErr, w.Backend.Close(ctx))
 }
 
-// newServer returns a server on a spyBackend. change, if set, modifies the backend.
 func newServer(t *testing.T, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
-	return newServerOf(t, newConfig(t, completed(t, t.TempDir(), nil)), change)
+	return newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), nil)), change)
 }
 
 func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *journal) {
@@ -331,12 +329,10 @@ func TestWaitReadyKeepsLastResponse(t *testing.T) {
 	}
 }
 
-// countingListener counts open connections.
 type countingListener struct {
 	net.Listener
 	accepted, open atomic.Int32
-	// from holds the remote addresses of the open connections.
-	from sync.Map
+	remoteAddrs    sync.Map
 }
 
 func (c *countingListener) Accept() (net.Conn, error) {
@@ -347,10 +343,10 @@ func (c *countingListener) Accept() (net.Conn, error) {
 	c.accepted.Add(1)
 	c.open.Add(1)
 	client := connection.RemoteAddr().String()
-	c.from.Store(client, true)
+	c.remoteAddrs.Store(client, true)
 	return &countedConn{Conn: connection, closed: sync.OnceFunc(func() {
 		c.open.Add(-1)
-		c.from.Delete(client)
+		c.remoteAddrs.Delete(client)
 	})}, nil
 }
 
@@ -379,14 +375,14 @@ func TestStopIsQuick(t *testing.T) {
 		}
 	}
 	if shortest >= time.Second {
-		t.Errorf("shutdown took %s", shortest)
+		t.Errorf("shutdown took %s, want less than 1s", shortest)
 	}
 }
 
 // A leftover connection would delay shutdown by the HTTP/2 GOAWAY timeout.
 func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), func(o *options.Options) { o.Controllers = nil }))
+	c := newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) { o.Controllers = nil }))
 	listener := &countingListener{Listener: c.listener}
 	c.Generic.SecureServing.Listener = listener
 	s, _ := newServerOf(t, c, nil)
@@ -408,7 +404,7 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 // A connection that is still busy with a canceled request must be closed too, or it delays shutdown by a minute.
 func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	listener := &countingListener{Listener: c.listener}
 	c.Generic.SecureServing.Listener = listener
 	s, _ := newServerOf(t, c, nil)
@@ -435,7 +431,7 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	}
 	// The deadline is shorter than the request timeout, which would also close the connection.
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
-		if _, open := listener.from.Load(client); !open {
+		if _, open := listener.remoteAddrs.Load(client); !open {
 			break
 		}
 		if time.Now().After(deadline) {
@@ -465,7 +461,7 @@ func TestWaitReadyWithoutAClient(t *testing.T) {
 	t.Parallel()
 	s := &Server{loopback: &rest.Config{Host: "https://server", TLSClientConfig: rest.TLSClientConfig{CAFile: "/nonexistent"}}}
 	if err := s.WaitReady(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the loopback client: ") {
-		t.Errorf("error is %v", err)
+		t.Errorf("WaitReady returned %v, want an error about the loopback client", err)
 	}
 	s = &Server{loopback: &rest.Config{Host: "https://server:port:port"}}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -478,7 +474,7 @@ func TestWaitReadyWithoutAClient(t *testing.T) {
 // A server with an expired certificate is live but not ready.
 func TestExpiredServingCertificate(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	clock := clocktesting.NewFakePassiveClock(time.Now())
 	c.Clock = clock
 	s, _ := newServerOf(t, c, nil)

@@ -88,8 +88,8 @@ func (s *Server) StorageName() string { return s.backend.String() }
 // Deprecated: The kernel reclaims the mapped pages of the database when it needs them.
 func (s *Server) LeavePages() error { return nil }
 
-// WriteKubeconfig writes an admin kubeconfig with mode 0600 to path, and returns path. The running server rewrites the
-// file when it renews the certificate. It fails in aggregated mode.
+// WriteKubeconfig writes an admin kubeconfig with mode 0600 and returns its path. The running server rewrites the file whenever
+// it renews the admin certificate. WriteKubeconfig returns an error in aggregated mode.
 func (s *Server) WriteKubeconfig(path string) (string, error) {
 	if s.pki == nil {
 		return "", errors.New("an admin kubeconfig is available only in standalone mode; use the cluster's kubeconfig")

@@ -38,16 +38,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// toys returns a test group whose storage is created by build.
-func toys(build func() (map[string]rest.Storage, error), resources ...resource.Resource) registry.Group {
+func toyGroup(build func() (map[string]rest.Storage, error), resources ...resource.Resource) registry.Group {
 	return registry.Group{
 		Group:   resource.Group{Name: "toys.example.com", Version: "v1", Resources: resources},
 		Storage: func(registry.Deps) (map[string]rest.Storage, error) { return build() },
 	}
 }
 
-// serve adds a group to the groups that c serves.
-func serve(c *Config, group registry.Group) {
+func addGroup(c *Config, group registry.Group) {
 	c.Groups = append(c.Groups, group)
 	c.Served = append(c.Served, scheme.Served{Group: group.Group, As: group.GroupVersion()})
 }
@@ -61,27 +59,27 @@ func TestNewCleansUpOnError(t *testing.T) {
 	}{
 		"a group whose storage can't be built": {
 			change: func(_ *testing.T, c *Config) {
-				serve(c, toys(func() (map[string]rest.Storage, error) { return nil, broken }))
+				addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return nil, broken }))
 			},
 			want: "creating storage for toys.example.com/v1: broken",
 		},
 		"a resource without a type": {
 			change: func(_ *testing.T, c *Config) {
-				serve(c, toys(none, resource.Resource{Kind: "Toy", Plural: "toys", New: func() runtime.Object { return &apidiscoveryv2.APIGroupDiscovery{} }}))
+				addGroup(c, toyGroup(none, resource.Resource{Kind: "Toy", Plural: "toys", New: func() runtime.Object { return &apidiscoveryv2.APIGroupDiscovery{} }}))
 			},
 			want: "could not build the OpenAPI models: no kind ",
 		},
 		"a resource without an OpenAPI definition": {
 			change: func(_ *testing.T, c *Config) {
-				group := toys(none, resource.Resource{Kind: "APIGroupDiscovery", Plural: "toys", New: func() runtime.Object { return &apidiscoveryv2.APIGroupDiscovery{} }})
+				group := toyGroup(none, resource.Resource{Kind: "APIGroupDiscovery", Plural: "toys", New: func() runtime.Object { return &apidiscoveryv2.APIGroupDiscovery{} }})
 				c.Scheme.AddKnownTypes(group.GroupVersion(), group.Resources[0].New())
-				serve(c, group)
+				addGroup(c, group)
 			},
 			want: "could not build the OpenAPI models: cannot find model definition for ",
 		},
 		"an invalid resource path": {
 			change: func(_ *testing.T, c *Config) {
-				serve(c, toys(func() (map[string]rest.Storage, error) { return map[string]rest.Storage{"a/b/c": &empty{}}, nil }))
+				addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return map[string]rest.Storage{"a/b/c": &noopStorage{}}, nil }))
 			},
 			want: "could not install toys.example.com/v1: ",
 		},
@@ -100,7 +98,7 @@ func TestNewCleansUpOnError(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			checkLeaks(t)
 			dir := t.TempDir()
-			c := newConfig(t, completed(t, dir, nil))
+			c := newConfig(t, newOptions(t, dir, nil))
 			port := portOf(t, c.listener)
 			j := &journal{}
 			c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
@@ -121,25 +119,22 @@ func TestNewCleansUpOnError(t *testing.T) {
 	}
 }
 
-// empty is an endpoint that does nothing.
-type empty struct{}
+type noopStorage struct{}
 
-// New implements rest.Storage.
-func (*empty) New() runtime.Object { return &metav1.Status{} }
+func (*noopStorage) New() runtime.Object { return &metav1.Status{} }
 
-// Destroy implements rest.Storage.
-func (*empty) Destroy() {}
+func (*noopStorage) Destroy() {}
 
 // If creating the storage of the last group fails, the storage of the earlier groups must be destroyed.
 func TestNewDestroysStorageOnError(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	j := &journal{}
 	c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
-	serve(c, toys(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
+	addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	if _, err := New(t.Context(), c.Complete()); err == nil {
-		t.Fatal("the server was built")
+		t.Fatal("New succeeded, want an error")
 	}
 	for _, want := range []string{"destroy daemonsets.apps", "destroy namespaces", "destroy certificatesigningrequests.certificates.k8s.io"} {
 		if !slices.Contains(j.all(), want) {
@@ -152,9 +147,9 @@ func TestNewDestroysStorageOnError(t *testing.T) {
 func TestNewCleansUpWithCanceledContext(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c := newConfig(t, completed(t, dir, nil))
+	c := newConfig(t, newOptions(t, dir, nil))
 	port := portOf(t, c.listener)
-	serve(c, toys(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
+	addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := New(ctx, c.Complete()); err == nil || strings.Contains(err.Error(), "context canceled") {
@@ -166,7 +161,7 @@ func TestNewCleansUpWithCanceledContext(t *testing.T) {
 func TestServerIsClosedWithoutRun(t *testing.T) {
 	checkLeaks(t)
 	dir := t.TempDir()
-	c := newConfig(t, completed(t, dir, nil))
+	c := newConfig(t, newOptions(t, dir, nil))
 	port := portOf(t, c.listener)
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
@@ -178,7 +173,6 @@ func TestServerIsClosedWithoutRun(t *testing.T) {
 	checkReleased(t, dir, port)
 }
 
-// listener is a stub with a fixed address.
 type listener struct {
 	net.Listener
 	address net.Addr
@@ -235,7 +229,7 @@ func hasMethod(of reflect.Type, name string) bool {
 // Without API Priority and Fairness, the in-flight limit applies to anonymous users, but not to system:masters.
 func TestMaxInFlight(t *testing.T) {
 	t.Parallel()
-	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) {
+	s, _ := newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) {
 		o.Features.EnablePriorityAndFairness, o.ServerRun.MaxRequestsInFlight = false, 1
 	})), nil)
 	var armed atomic.Bool
@@ -280,7 +274,7 @@ func TestMaxInFlight(t *testing.T) {
 func TestWriteKubeconfig(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	s, err := New(t.Context(), newConfig(t, completed(t, dir, nil)).Complete())
+	s, err := New(t.Context(), newConfig(t, newOptions(t, dir, nil)).Complete())
 	require.NoError(t, err)
 	defer func() { _ = s.Close(t.Context()) }()
 
@@ -301,7 +295,7 @@ func TestWriteKubeconfig(t *testing.T) {
 		t.Errorf("server is %s, want %s", config.Host, s.URL())
 	}
 
-	path = filepath.Join(file(t, ""), "admin.kubeconfig")
+	path = filepath.Join(writeTempFile(t, ""), "admin.kubeconfig")
 	if _, err := s.WriteKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
 		t.Errorf("error is %v, want one about writing the kubeconfig", err)
 	}
@@ -310,7 +304,7 @@ func TestWriteKubeconfig(t *testing.T) {
 func TestStorageName(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c := newConfig(t, completed(t, dir, nil))
+	c := newConfig(t, newOptions(t, dir, nil))
 	defer func() { _ = c.Close(t.Context()) }()
 	s := &Server{resources: resources{backend: c.backend}}
 	if got, want := s.StorageName(), fmt.Sprintf("etcd in %s/etcd", dir); got != want {
@@ -318,12 +312,13 @@ func TestStorageName(t *testing.T) {
 	}
 }
 
-// Built-in resources use kube-apiserver's etcd keys. Other keys include the API group, so resources of one name do not collide.
+// Built-in resources use kube-apiserver's etcd keys. Other keys include the API group, so resources with the same name do not
+// collide.
 func TestKeysOfResources(t *testing.T) {
 	t.Parallel()
 	navy := fleet() // a second group with the same Go types
 	navy.Name = "navy.example.com"
-	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), fleet(), navy)
+	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), fleet(), navy)
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	for _, group := range c.Groups {
@@ -344,12 +339,12 @@ func TestKeysOfResources(t *testing.T) {
 // An unknown resource is an error, and does not fall back to the default storage.
 func TestRESTOptionsOfTheBackend(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	defer func() { _ = c.Close(t.Context()) }()
 	options, err := c.Generic.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: "apps", Resource: "daemonsets"}, c.Groups[0].Resources[0].New())
 	require.NoError(t, err)
 	if options.Decorator == nil || options.ResourcePrefix != "daemonsets" || options.StorageConfig.Prefix != "/registry" {
-		t.Errorf("options are %+v", options)
+		t.Errorf("options are %+v, want a decorator and the key prefix /registry/daemonsets", options)
 	}
 	if got := options.StorageConfig.Transport.TracerProvider; got == nil || got != c.Generic.TracerProvider {
 		t.Errorf("the storage's spans go to %v, want the server's %v", got, c.Generic.TracerProvider)

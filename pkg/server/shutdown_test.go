@@ -20,7 +20,7 @@ import (
 // HTTP/1.1 connections are kept alive until shutdown begins, and closed after each response from then on.
 func TestShutdownDrainsHTTP1(t *testing.T) {
 	t.Parallel()
-	c := newConfig(t, completed(t, t.TempDir(), func(o *options.Options) { o.SecureServing.DisableHTTP2Serving = true }))
+	c := newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) { o.SecureServing.DisableHTTP2Serving = true }))
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
 	checked := make(chan struct{})
@@ -82,7 +82,7 @@ func TestShutdownClosesStalledConnections(t *testing.T) {
 			require.NoError(t, err)
 			defer func() { _ = response.Body.Close() }()
 			if response.ProtoMajor != 2 || response.StatusCode != http.StatusOK {
-				t.Fatalf("%s %s", response.Proto, response.Status)
+				t.Fatalf("got %s %s, want HTTP/2 and status 200", response.Proto, response.Status)
 			}
 			if err := stop(); err != nil {
 				t.Errorf("Run: %v", err)

@@ -41,10 +41,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// standaloneMode wires a self-contained server, with its own CA, authentication, RBAC and controllers.
+// standaloneMode configures a self-contained server, with its own CA, authentication, RBAC and controllers.
 type standaloneMode struct{ *Config }
 
-// selectGroups serves all groups under their native names.
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
 	m.Groups = available
 	for _, group := range available {
@@ -76,11 +75,10 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 	return servingCert, nil
 }
 
-// coreClientConfig returns a client config for this server.
 func (m standaloneMode) coreClientConfig() *rest.Config { return m.controllerClientConfig() }
 
 func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interface) error {
-	now := func() time.Time { return m.Clock.Now() } // Clock may be replaced until Complete
+	now := func() time.Time { return m.Clock.Now() } // callers may replace m.Clock until they call Complete
 	m.Generic.AddReadyzChecks(m.pki.Monitor(m.Generic.SecureServing.Cert, now))
 
 	// Bursts of loopback requests leave connections that were dialed but never used. Unless they are closed, they
@@ -119,7 +117,7 @@ func (m standaloneMode) applyFlowControl() {
 		config.MemoryUsage = gctuner.MemoryUsage
 	}
 	hook := config.ApplyTo(m.Generic)
-	// Upstream registers a health check of this name only without API Priority and Fairness, and probes may refer to it.
+	// Probes may refer to this health check, so keep it. k8s.io/apiserver registers it only if API Priority and Fairness is off.
 	m.postStartHooks = append(m.postStartHooks, postStartHook{"max-in-flight-filter", hook})
 }
 
@@ -173,7 +171,7 @@ func (m standaloneMode) applyAuthentication(ctx context.Context) error {
 	return nil
 }
 
-// applyAuthorization allows system:masters everything, and authorizes other users with RBAC and optional webhooks.
+// applyAuthorization gives system:masters full access. Other users are authorized by RBAC and optional webhooks.
 func (m standaloneMode) applyAuthorization() error {
 	chain, err := authz.New(authz.Config{
 		RBAC:     rbac.New(m.Informers.Rbac().V1()),
@@ -188,7 +186,7 @@ func (m standaloneMode) applyAuthorization() error {
 	return nil
 }
 
-// addBootstrapHooks creates the bootstrap roles and system namespaces at startup. Readiness waits for both hooks.
+// addBootstrapHooks adds two startup hooks, which create the bootstrap roles and the system namespaces. Readiness waits for both.
 func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle func()) error {
 	policy, err := rbac.NewPolicy()
 	if err != nil {
@@ -212,7 +210,8 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	return nil
 }
 
-// leaderElection uses a Lease in this server's kube-system namespace. It returns nil with embedded etcd, which has no replicas.
+// leaderElection uses a Lease in this server's kube-system namespace. With embedded etcd there is only one replica, so it returns
+// nil.
 func (m standaloneMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
 	if m.options.Embedded() {
 		return nil
@@ -226,7 +225,7 @@ func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.
 		ClientConfig: m.coreClientConfig(),
 		Informers:    m.Informers,
 		Enabled:      m.options.RunsController,
-		Authorizer:   func() authorizer.Authorizer { return m.Generic.Authorization.Authorizer }, // may be replaced until Complete
+		Authorizer:   func() authorizer.Authorizer { return m.Generic.Authorization.Authorizer }, // callers may replace the authorizer
 		Replicated:   !m.options.Embedded(),
 		SignersFile:  m.options.SignersConfigFile,
 		CAs:          m.pki.Authorities(),
@@ -238,7 +237,6 @@ func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.
 	return pkicontrollers.NewStandalone(ctx, config)
 }
 
-// addControllers runs the controllers that --controllers selects.
 func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) error {
 	csr, err := m.newCSRControllers(ctx)
 	if err != nil {

@@ -18,7 +18,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// applyStorage connects the registries to etcd.
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)
 	// Each line wraps the ones above it, so a call from a registry passes through them from bottom to top.
@@ -47,7 +46,7 @@ func (c *Config) applyStorage() error {
 func (c *Config) openEtcd(ctx context.Context) error {
 	o := c.options
 	config := o.Etcd.StorageConfig
-	// Zero disables compaction in k8s.io/apiserver, but selects the default interval in pkg/etcd.
+	// An interval of zero disables compaction in k8s.io/apiserver. pkg/etcd would treat zero as "use the default", so pass -1.
 	compaction := config.CompactionInterval
 	if compaction == 0 {
 		compaction = -1

@@ -20,8 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// encrypted returns a server whose KMS plugin is unavailable.
-func encrypted(t *testing.T, reload bool) *Server {
+func newServerWithUnavailableKMS(t *testing.T, reload bool) *Server {
 	t.Helper()
 	config := fmt.Sprintf(`apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
@@ -30,8 +29,8 @@ resources:
   providers:
   - kms: {apiVersion: v2, name: unavailable, timeout: 100ms, endpoint: "unix://%s"}
 `, filepath.Join(t.TempDir(), "kms"))
-	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) {
-		o.Etcd.EncryptionProviderConfigFilepath = file(t, config)
+	s, _ := newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) {
+		o.Etcd.EncryptionProviderConfigFilepath = writeTempFile(t, config)
 		o.Etcd.EncryptionProviderConfigAutomaticReload = reload
 	})), nil)
 	return s
@@ -44,7 +43,7 @@ func TestEncryptionIsChecked(t *testing.T) {
 	for name, reload := range map[string]bool{"loaded once": false, "reloaded": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := encrypted(t, reload)
+			s := newServerWithUnavailableKMS(t, reload)
 			run(t, s)
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			defer cancel()
@@ -72,7 +71,6 @@ func TestEncryptionIsChecked(t *testing.T) {
 	}
 }
 
-// get requests path with the loopback client, and returns the status code and body.
 func get(t *testing.T, s *Server, path string) (int, string) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(s.loopback)

@@ -13,7 +13,7 @@ func ForRequest() { large(false) }
 // ForObject is like ForRequest, with the 10 KiB needed to decode an object.
 func ForObject() { middle(false) }
 
-// These functions reserve a large stack frame for a branch that never runs, so the stack grows but the memory is not zeroed.
+// The functions below declare a large array in a branch that never runs. This grows the stack without zeroing the memory.
 
 //go:noinline
 func large(use bool) {

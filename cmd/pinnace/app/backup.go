@@ -74,7 +74,6 @@ func runBackup(cmd *cobra.Command, file backup.File) (err error) {
 	return nil
 }
 
-// printArchiveContents prints what an archive includes and omits.
 func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 	database := "NOT INCLUDED: there was no embedded etcd. Use etcdctl and etcdutl for external etcd"
 	if contents.DatabaseBytes > 0 {
@@ -87,7 +86,7 @@ func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 	cmd.PrintErrf("  created   %s\n  database  %s\n  PKI       %s\n", contents.CreatedAt.Format(time.RFC3339), database, pki)
 }
 
-// progressOf returns a function that prints progress to standard error, because standard output may carry the archive.
+// progressOf returns a function that prints progress messages. They go to stderr, because the archive may be written to stdout.
 func progressOf(cmd *cobra.Command) backup.Progress {
 	return func(line string) { cmd.PrintErrln(line) }
 }

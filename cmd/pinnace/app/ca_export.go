@@ -92,7 +92,6 @@ also need the CRL of each CA above it.` + perKeyHelp,
 	}))
 }
 
-// keyPEM is the PEM-encoded root certificate or CRL for one CA key.
 type keyPEM struct {
 	ID  string `json:"id"`
 	PEM string `json:"pem"`

@@ -64,8 +64,8 @@ be reissued. It fails if something that it cannot change still trusts them.`,
 func authorityNames(ctx context.Context, authorities *caclient.Authorities) (names []string, _ error) {
 	list, err := authorities.List(ctx)
 	if err == nil && len(list.Items) > 0 {
-		// Wait until every CA has a CertificateAuthority object. The server creates missing objects in each reconcile pass. Refresh
-		// twice, because only the second response proves that the first pass has finished.
+		// Wait until every CA has a CertificateAuthority object. The server creates missing objects in each reconcile pass.
+		// Call Refresh twice, because only the second response proves that the first pass has finished.
 		for range 2 {
 			if _, err := authorities.Refresh(ctx, list.Items[0].Name); err != nil {
 				return nil, err
@@ -96,7 +96,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 		if authority.Status.Generated {
 			generated = append(generated, authority)
 		}
-		remaining = append(remaining, irreplaceable(authority, all)...)
+		remaining = append(remaining, replacementErrors(authority, all)...)
 	}
 	removals, err := authorities.Replace(ctx, generated)
 	if err != nil {
@@ -135,8 +135,8 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 	return nil
 }
 
-// irreplaceable returns an error with instructions for each key that the server cannot replace itself.
-func irreplaceable(authority *pkiv1alpha1.CertificateAuthority, all bool) (errs []error) {
+// replacementErrors returns an error for each key that the server cannot replace. Each error tells the user what to do.
+func replacementErrors(authority *pkiv1alpha1.CertificateAuthority, all bool) (errs []error) {
 	switch {
 	case authority.Status.Generated:
 	case authority.Name == signers.OwnAuthority:

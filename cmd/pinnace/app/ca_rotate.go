@@ -129,7 +129,8 @@ func usesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool
 	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
 }
 
-// reconnectingAuthorities returns a client that reloads the kubeconfig, for commands that can invalidate the user's credentials.
+// reconnectingAuthorities returns a CA client that reloads the kubeconfig when it reconnects. Use it in commands that can
+// invalidate the user's credentials.
 func (c *clientCommand) reconnectingAuthorities(ctx context.Context) (*caclient.Authorities, error) {
 	authorities, err := c.authorities(ctx)
 	authorities.Reconnect = c.authorities

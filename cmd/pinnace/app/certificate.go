@@ -53,7 +53,7 @@ func validateKeyFlags(key enrollment.KeySource) error {
 	return nil
 }
 
-// completeOptions validates options, and sets their program name and reporter.
+// completeOptions validates the enrollment options and fills in their Program and Report fields.
 func (c *clientCommand) completeOptions(options *enrollment.Options) error {
 	options.Program, options.Report = c.Root().Name(), c.report
 	if d := options.Duration; d != 0 && (d < enrollment.MinDuration || d > enrollment.MaxDuration) {
@@ -65,7 +65,7 @@ func (c *clientCommand) completeOptions(options *enrollment.Options) error {
 	return nil
 }
 
-// filesOf returns the file set for the argument NAME. It also accepts NAME.crt.
+// filesOf returns the certificate files that a command's NAME argument refers to. A ".crt" suffix on the name is ignored.
 func filesOf(name string) (certfiles.Set, error) {
 	name = strings.TrimSuffix(name, ".crt")
 	if base := filepath.Base(name); strings.HasSuffix(name, "/") || base == "." || base == ".." {

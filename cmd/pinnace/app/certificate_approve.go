@@ -38,7 +38,6 @@ func newCertificateDeny(o Options) *cobra.Command {
 	})
 }
 
-// decidedCSR describes an approved or denied CSR in the JSON output.
 type decidedCSR struct {
 	Name       string                              `json:"name"`
 	APIGroup   string                              `json:"apiGroup"`

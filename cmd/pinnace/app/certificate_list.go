@@ -28,7 +28,7 @@ type listFlags struct {
 	filter     caclient.Filter
 	state      string
 	notRenewed bool
-	// renewals is nil unless a flag needs renewal information, because computing it lists all IssuedCertificates a second time.
+	// renewals is set only if a flag needs renewal information. Computing it requires a second list of all IssuedCertificates.
 	renewals map[string]caclient.Renewal
 }
 
@@ -110,8 +110,8 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	return f.printRecordsTable(c, each, now)
 }
 
-// printRecordsJSON streams the records. After an error it leaves the JSON unterminated, so that it cannot be mistaken for a complete
-// list.
+// printRecordsJSON streams the IssuedCertificates as JSON. After an error it leaves the JSON unterminated, so that partial output
+// cannot be mistaken for a complete list.
 func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
 	type item struct {
 		*pkiv1alpha1.IssuedCertificate

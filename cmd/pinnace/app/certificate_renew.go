@@ -88,7 +88,7 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 	return err
 }
 
-// runReload runs the reload command. An interrupt cancels the command. --timeout applies only to waiting for the server.
+// runReload runs the user's reload command in a shell. An interrupt cancels the command, but --timeout does not apply to it.
 func runReload(c *clientCommand, command string) error {
 	ctx, cancel := context.WithTimeoutCause(c.Context(), reloadTimeout, fmt.Errorf("timed out after %s", formatDuration(reloadTimeout)))
 	defer cancel()

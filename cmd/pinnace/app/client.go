@@ -20,16 +20,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 )
 
-// connectionAnnotation marks the connection flags, which help and the CLI reference list separately.
+// connectionAnnotation marks the flags that configure the server connection. Help and the CLI reference list them separately.
 const connectionAnnotation = "pinnace.dev/connection"
 
-// clientCommand holds the state shared by the commands that call the certificate APIs.
 type clientCommand struct {
 	*cobra.Command
 	connection caclient.Connection
 	json       bool
 	timeout    time.Duration
-	// group is the API group given in a resource prefix of the arguments, or empty.
+	// group is the API group from an argument of the form RESOURCE.GROUP/NAME. It is empty if no argument names a group.
 	group string
 }
 
@@ -141,7 +140,7 @@ func newCommandGroup(name, short string, commands ...*cobra.Command) *cobra.Comm
 	return group
 }
 
-// oneArg requires exactly one argument. Error messages take the argument's name from cmd.Use.
+// oneArg checks that a command has exactly one argument. Its errors use the argument name that is given in cmd.Use.
 func oneArg(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return usageError{fmt.Errorf("expected one %s, but got %q", strings.Fields(cmd.Use)[1], args)}

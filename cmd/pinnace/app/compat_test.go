@@ -44,7 +44,7 @@ func describeCLI(parent string, cmd *cobra.Command) []string {
 	return lines
 }
 
-// brokenCLI returns the lines of the released CLI description that are missing from the current description of root.
+// brokenCLI returns the commands and flags of the last release that the root command no longer has.
 func brokenCLI(released []string, root *cobra.Command) []string {
 	current := describeCLI("", root)
 	return slices.DeleteFunc(slices.Clone(released), func(line string) bool { return slices.Contains(current, line) })

@@ -11,7 +11,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
 
-// prepareCompletion configures the commands for a shell completion request.
 func prepareCompletion(root *cobra.Command) error {
 	oneOf := func(values ...string) cobra.CompletionFunc {
 		return cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)

@@ -28,7 +28,8 @@ type (
 	Controller = options.Controller
 )
 
-// Run is like Execute for a custom server, which has its own name, version and default data directory. o.Name is required.
+// Run is like Execute, but runs the custom server that o describes. A custom server has its own name, version and default data
+// directory. o.Name is required.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, o Options) int {
 	root, err := newCustomRoot(o)
 	if err != nil {
@@ -43,7 +44,7 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		return nil, errors.New("the server needs a Name, which keeps its data apart from that of other servers")
 	}
 	o.Version = cmp.Or(o.Version, mainModuleVersion())
-	defaults, err := extended(options.NewAggregated, o)
+	defaults, err := customDefaults(options.NewAggregated, o)
 	if err != nil {
 		return nil, err
 	}
@@ -64,9 +65,9 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 	return root, nil
 }
 
-// extended returns the default options from preset, adjusted for the custom server that o describes.
-func extended(preset func() (*options.Options, error), o Options) (*options.Options, error) {
-	defaults, err := preset()
+// customDefaults calls newDefaults and adjusts the resulting options for the custom server that o describes.
+func customDefaults(newDefaults func() (*options.Options, error), o Options) (*options.Options, error) {
+	defaults, err := newDefaults()
 	if err != nil {
 		return nil, err
 	}

@@ -13,13 +13,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// dataDirEnv sets the default for --data-dir. The image and manifests set it, so "kubectl exec" commands can omit the flag.
+// dataDirEnv is the environment variable that holds the default for --data-dir. The image and the manifests set it, so that
+// commands run through "kubectl exec" do not need the flag.
 const dataDirEnv = "PINNACE_DATA_DIR"
 
-// localDataDirFlag adds --data-dir to a command that works on a server's data directory.
 func localDataDirFlag(flags *pflag.FlagSet, dir *string) {
 	var serverDefault string
-	// Ignore the error, which "pinnace standalone" reports.
+	// The error can be ignored here, because "pinnace standalone" reports it.
 	if preset, err := options.NewStandalone(); err == nil {
 		serverDefault = preset.DataDir
 	}
@@ -33,22 +33,21 @@ func defaultLocalDataDir(o Options) string {
 	if dir := os.Getenv(dataDirEnvOf(cmp.Or(o.Name, "pinnace"))); dir != "" {
 		return dir
 	}
-	defaults, err := extended(options.NewStandalone, o)
+	defaults, err := customDefaults(options.NewStandalone, o)
 	if err != nil {
 		return ""
 	}
 	return defaults.DataDir
 }
 
-// localDataDirAnnotation marks the flags that localDataDirFlag adds.
 const localDataDirAnnotation = "pinnace.dev/local-data-dir"
 
-// dataDirEnvOf returns a custom server's equivalent of dataDirEnv.
+// dataDirEnvOf returns the environment variable that sets the data directory of the named server, such as FLEET_DATA_DIR.
 func dataDirEnvOf(name string) string {
 	return strings.ToUpper(strings.ReplaceAll(name, "-", "_")) + "_DATA_DIR"
 }
 
-// setLocalDataDir sets a custom server's default for a --data-dir flag that localDataDirFlag added.
+// setLocalDataDir changes the default of --data-dir for a custom server. It affects only flags added by localDataDirFlag.
 func setLocalDataDir(flags *pflag.FlagSet, name, serverDefault string) {
 	if flag := flags.Lookup("data-dir"); flag != nil && flag.Annotations[localDataDirAnnotation] != nil {
 		flag.DefValue = cmp.Or(os.Getenv(dataDirEnvOf(name)), serverDefault)

@@ -35,8 +35,8 @@ type doctorFlags struct {
 
 func newDoctor(o Options) *cobra.Command {
 	flags := doctorFlags{server: &doctor.Server{Name: o.Name, Groups: o.AllGroups(), HasControllers: len(o.Controllers) > 0}}
-	// Ignore the error, which the server commands report.
-	if defaults, err := extended(options.NewAggregated, o); err == nil {
+	// The error can be ignored here, because the server commands report it.
+	if defaults, err := customDefaults(options.NewAggregated, o); err == nil {
 		flags.service, flags.secret = defaults.Cluster.Service, defaults.Cluster.ServingSecret
 	}
 	command := &cobra.Command{
@@ -92,10 +92,10 @@ func (f doctorFlags) run(ctx context.Context, out io.Writer) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	return f.show(out, report)
+	return f.printReport(out, report)
 }
 
-// restConfig loads --kubeconfig, or else the files that kubectl would use.
+// restConfig loads the file named by --kubeconfig. If the flag is not set, it loads the files that kubectl would use.
 func (f doctorFlags) restConfig(ctx context.Context) (*rest.Config, error) {
 	paths := []string{f.kubeconfig}
 	if f.kubeconfig == "" {
@@ -112,7 +112,6 @@ func (f doctorFlags) restConfig(ctx context.Context) (*rest.Config, error) {
 	return file.RESTConfig()
 }
 
-// config validates the flags and returns all errors together.
 func (f doctorFlags) config() (doctor.Config, error) {
 	var errs []error
 	namespace, name, _ := strings.Cut(f.service, "/")
@@ -131,8 +130,8 @@ func (f doctorFlags) config() (doctor.Config, error) {
 	}, errors.Join(errs...)
 }
 
-// show prints a report, and returns an error if it has any problems.
-func (f doctorFlags) show(out io.Writer, report doctor.Report) error {
+// printReport prints the report. It returns an error if the report lists any problems.
+func (f doctorFlags) printReport(out io.Writer, report doctor.Report) error {
 	if f.output == "json" {
 		if err := printJSON(out, report); err != nil {
 			return err

@@ -98,6 +98,6 @@ func TestDoctorJSON(t *testing.T) {
 	var got doctor.Report
 	require.NoError(t, json.Unmarshal([]byte(stdout.String()), &got))
 	if got.Service != "pinnace-system/pinnace" || got.Problems != 1 || len(got.Findings) != 1 || !strings.Contains(got.Findings[0].Message, "you cannot") {
-		t.Errorf("the report is %+v", got)
+		t.Errorf("report = %+v, want one permission problem for pinnace-system/pinnace", got)
 	}
 }

@@ -40,7 +40,7 @@ func (d *dayDuration) String() string {
 
 func (*dayDuration) Type() string { return "duration" }
 
-// formatDuration omits trailing units that are zero.
+// formatDuration formats d without trailing zero units, for example "1h" instead of "1h0m0s".
 func formatDuration(d time.Duration) string {
 	text := strings.Replace(d.String(), "m0s", "m", 1)
 	if !strings.HasSuffix(text, "h0m") {

@@ -33,7 +33,6 @@ func newTestCA(t *testing.T, name string) pki.KeyPair {
 	return ca
 }
 
-// startStandalone runs the command until the test ends, and returns the admin's client configuration.
 func startStandalone(t *testing.T, args ...string) *rest.Config {
 	t.Helper()
 	var stdout, stderr output
@@ -51,7 +50,7 @@ func withClientOf(t *testing.T, admin *rest.Config, ca pki.KeyPair) *rest.Config
 	return config
 }
 
-// checkUser checks that config authenticates as the user want. If want is empty, it expects a 401 response.
+// checkUser checks that config authenticates as the expected user. If that user name is empty, it expects a 401 response.
 func checkUser(t *testing.T, config *rest.Config, want string) {
 	t.Helper()
 	review, err := kubernetes.NewForConfigOrDie(config).AuthenticationV1().SelfSubjectReviews().

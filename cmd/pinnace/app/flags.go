@@ -13,8 +13,8 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 )
 
-// parse sets the flags from args and returns all errors, not only the first. help is true if --help was given.
-func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
+// parseFlags sets the flags from args and returns all errors, not only the first. The help result is true if --help was given.
+func parseFlags(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false
 	flags.BoolVarP(&help, "help", "h", false, "")
@@ -39,7 +39,7 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 		switch {
 		case errors.As(err, &syntax):
 			errs = append(errs, err)
-			args = without(args, func(arg string) bool { return arg == syntax.GetSpecifiedFlag() })
+			args = removeFirst(args, func(arg string) bool { return arg == syntax.GetSpecifiedFlag() })
 			continue
 		case errors.As(err, &missing) && missing.GetSpecifiedShortnames() != "":
 			group := missing.GetSpecifiedShortnames()
@@ -48,7 +48,7 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 				similar = []string{"--" + name}
 			}
 			errs = append(errs, fmt.Errorf("unknown flag -%s%s", group, didYouMean(similar)))
-			args = without(args, func(arg string) bool { return isShorthands(arg) && strings.HasSuffix(arg, group) })
+			args = removeFirst(args, func(arg string) bool { return isShorthands(arg) && strings.HasSuffix(arg, group) })
 			continue
 		case errors.As(err, &missing):
 			name := missing.GetSpecifiedName()
@@ -65,9 +65,9 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 	return help, errors.Join(errs...)
 }
 
-// setAll sets every flag in args that is not in unknown. It returns the errors for invalid values, and the error for the first
-// argument that cannot be parsed.
-func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (values []error, err error) {
+// setAll sets the flags in args, except those in the unknown set. valueErrs has one error for each invalid flag value. err is the
+// error for the first argument that cannot be parsed.
+func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (valueErrs []error, err error) {
 	err = flags.ParseAll(args, func(flag *pflag.Flag, value string) error {
 		if unknown[flag.Name] {
 			return nil
@@ -75,19 +75,19 @@ func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (value
 		// Collect the error, which names the flag, and keep parsing.
 		previous := flag.Value.String()
 		if err := flags.Set(flag.Name, value); err != nil {
-			values = append(values, err)
+			valueErrs = append(valueErrs, err)
 			// Restore the previous value. pflag overwrites a numeric flag even if parsing fails, which would cause a second error.
 			if flag.Value.String() != previous {
-				_ = flag.Value.Set(previous) // the command fails in any case
+				_ = flag.Value.Set(previous) // the error does not matter, because the command fails anyway
 			}
 		}
 		return nil
 	})
-	return values, err
+	return valueErrs, err
 }
 
-// without returns a copy of args without the first match.
-func without(args []string, unwanted func(string) bool) []string {
+// removeFirst returns a copy of args without the first argument for which the predicate is true.
+func removeFirst(args []string, unwanted func(string) bool) []string {
 	i := slices.IndexFunc(args, unwanted)
 	if i < 0 {
 		return nil // unreachable: pflag has just reported this argument
@@ -95,7 +95,6 @@ func without(args []string, unwanted func(string) bool) []string {
 	return slices.Delete(slices.Clone(args), i, i+1)
 }
 
-// isShorthands reports whether arg is a group of one-letter flags.
 func isShorthands(arg string) bool {
 	return strings.HasPrefix(arg, "-") && !strings.HasPrefix(arg, "--")
 }

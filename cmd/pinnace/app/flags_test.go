@@ -39,7 +39,6 @@ func TestParse(t *testing.T) {
 		args []string
 		want parsed
 		help bool
-		// errs are the expected lines of the error.
 		errs []string
 	}{
 		"nothing": {},
@@ -86,7 +85,7 @@ func TestParse(t *testing.T) {
 			t.Parallel()
 			before := strings.Join(test.args, " ")
 			var got parsed
-			help, err := parse(testFlagSets(&got), test.args)
+			help, err := parseFlags(testFlagSets(&got), test.args)
 			if help != test.help {
 				t.Errorf("help is %t, want %t", help, test.help)
 			}
@@ -107,7 +106,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// parse must terminate on any input, and fail exactly when pflag does.
+// parseFlags must terminate on any input, and fail exactly when pflag does.
 func FuzzParse(f *testing.F) {
 	for _, seed := range []string{"", "--on", "-x -x", "--=", "--- --odd 1", "-é", "-vx --name", "--number=x now", "-h=", "- --", "-x -xx -vxx"} {
 		f.Add(seed)
@@ -117,7 +116,7 @@ func FuzzParse(f *testing.F) {
 			t.Skip("longer than a realistic command line")
 		}
 		args := strings.Split(line, " ")
-		_, err := parse(testFlagSets(&parsed{}), args)
+		_, err := parseFlags(testFlagSets(&parsed{}), args)
 		// pflag stops at the first error.
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		flags.BoolP("help", "h", false, "")

@@ -18,7 +18,7 @@ const (
 	sectionAnnotation = "pinnace.dev/section"
 )
 
-// printServerHelp prints the help of a server command: the common flags, or with --help-all every flag by section.
+// printServerHelp prints the help for a server command. It lists only the common flags, unless --help-all is set.
 func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []string) {
 	cmd.Printf("%s\n\nUsage:\n  %s\n\nExamples:\n%s\n", cmd.Long, cmd.UseLine(), cmd.Example)
 	columns, _, _ := term.TerminalSize(cmd.OutOrStdout()) // 0 (no wrapping) if the output is not a terminal

@@ -16,7 +16,7 @@ func TestShortHelp(t *testing.T) {
 	for _, command := range []string{"standalone", "aggregated"} {
 		var stdout output
 		if code := Execute(t.Context(), []string{command, "--help"}, &stdout, &stdout); code != 0 {
-			t.Errorf("%s: exit code is %d", command, code)
+			t.Errorf("%s: exit code is %d, want 0", command, code)
 		}
 		checkOutput(t, command, stdout.String(), `(?s)\nExamples:\n.*\nCommon flags:\n.*--secure-port.*pinnace `+command+` --help-all`)
 		if lines := strings.Count(stdout.String(), "\n"); lines > 60 {

@@ -15,11 +15,10 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// pathFlag matches the names of the flags that take a path.
 var pathFlag = regexp.MustCompile(`(file|kubeconfig|-dir|-path|-config)$|^(csr|key|certificate-authority|client-certificate|client-key)$`)
 
-// expandHomeDirs makes all commands expand a leading ~ in their path flags and arguments. Shells do not expand it in --flag=~/x, and
-// systemd and container runtimes never do.
+// expandHomeDirs makes all commands expand a leading ~ in their path flags and arguments. This is needed because shells do not
+// expand the ~ in --flag=~/x, and systemd and container runtimes never expand it.
 func expandHomeDirs(root *cobra.Command) {
 	visitCommands(root, func(cmd *cobra.Command) {
 		for _, flags := range []*pflag.FlagSet{cmd.Flags(), cmd.PersistentFlags()} {
@@ -36,14 +35,14 @@ func expandHomeDirs(root *cobra.Command) {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			var errs []error
 			cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-				if value, ok := flag.Value.(pathValue); ok && !flag.Changed { // the default can be from the environment
+				if value, ok := flag.Value.(pathValue); ok && !flag.Changed { // a default from the environment may contain ~
 					errs = append(errs, value.Set(value.String()))
 				}
 			})
 			for i, arg := range args {
 				if expanded, err := expandHome(arg); err == nil {
 					args[i] = expanded
-				} else if arg == "~" || strings.Contains(arg, "/") { // otherwise it is a name such as ~old.tar.gz
+				} else if arg == "~" || strings.Contains(arg, "/") { // a plain file name such as ~old.tar.gz is not an error
 					errs = append(errs, err)
 				}
 			}
@@ -57,7 +56,6 @@ func expandHomeDirs(root *cobra.Command) {
 
 type pathValue struct{ pflag.Value }
 
-// Set implements pflag.Value.
 func (v pathValue) Set(path string) error {
 	path, err := expandHome(path)
 	if err != nil {
@@ -66,7 +64,6 @@ func (v pathValue) Set(path string) error {
 	return v.Value.Set(path)
 }
 
-// expandHome replaces ~ or ~user at the beginning of a path.
 func expandHome(path string) (string, error) {
 	first, _, _ := strings.Cut(path, "/")
 	name, found := strings.CutPrefix(first, "~")

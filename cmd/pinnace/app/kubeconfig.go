@@ -72,7 +72,7 @@ func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
 	return clientcmd.Write(*config)
 }
 
-// setServer changes the URL in an admin kubeconfig, and the names that derive from it.
+// setServer changes the server URL in an admin kubeconfig. It also updates the names that are derived from that URL.
 func setServer(config *clientcmdapi.Config, server string) {
 	for _, cluster := range config.Clusters {
 		cluster.Server = server

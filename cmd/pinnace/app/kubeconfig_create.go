@@ -76,7 +76,7 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 	return command
 }
 
-// restrictOutput makes redirected output unreadable to other users, because the shell creates files with the default umask.
+// restrictOutput makes out unreadable to other users if it is a file. A file created by shell redirection has the default umask.
 func restrictOutput(out io.Writer) error {
 	file, ok := out.(*os.File)
 	if !ok {

@@ -24,7 +24,7 @@ func TestKubeconfigAdmin(t *testing.T) {
 	for server, want := range map[string]string{"": address, byName: byName} {
 		var stdout, stderr bytes.Buffer
 		if code := Execute(t.Context(), []string{"kubeconfig", "admin", "--server=" + server}, &stdout, &stderr); code != 0 {
-			t.Fatalf("exit code %d: %s", code, &stderr)
+			t.Fatalf("exit code is %d, want 0: %s", code, &stderr)
 		}
 		config, err := clientcmd.RESTConfigFromKubeConfig(stdout.Bytes())
 		require.NoError(t, err)

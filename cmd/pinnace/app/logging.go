@@ -15,8 +15,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// applyLogs sends the process's logs to stderr. At verbosity 0 the text format omits Info entries, because
-// k8s.io/apiserver logs a dozen at every startup. logr has no warning level, so code that warns must use logger.Error.
+// applyLogs sends the process's logs to stderr. At verbosity 0, Info entries are omitted from text logs, because k8s.io/apiserver
+// logs a dozen of them at every startup. Warnings must therefore be logged with logger.Error; logr has no warning level.
 func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 	stream := stderr
 	if config.Verbosity == 0 && config.Format == logsapi.DefaultLogFormat {
@@ -28,8 +28,8 @@ func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 	return logsapi.ValidateAndApplyWithOptions(config, &logsapi.LoggingOptions{ErrorStream: stream, InfoStream: stream}, utilfeature.DefaultFeatureGate)
 }
 
-// ignoreCancellation drops "context canceled" errors from callers whose context is canceled, and passes others to handlers. An
-// informer reports such an error if shutdown begins just before it sends a request.
+// ignoreCancellation wraps the error handlers so that they skip "context canceled" errors if the caller's context is canceled.
+// An informer reports such an error if shutdown begins just before it sends a request.
 func ignoreCancellation(handlers []utilruntime.ErrorHandler) utilruntime.ErrorHandler {
 	return func(ctx context.Context, err error, msg string, keysAndValues ...any) {
 		if ctx.Err() != nil && errors.Is(err, context.Canceled) {

@@ -19,7 +19,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// The failure modes of failWatch.
 const (
 	canceledByShutdown   = "canceled by shutdown"
 	failedDuringShutdown = "failed during shutdown"
@@ -37,7 +36,7 @@ func TestOnlyCancellationByShutdownIsNotLogged(t *testing.T) {
 			t.Parallel()
 			var stdout, stderr output
 			if code := startChild(t.Context(), t, modeWatchError, []string{failure}, &stdout, &stderr).wait(t); code != 0 {
-				t.Errorf("exit code is %d", code)
+				t.Errorf("exit code is %d, want 0", code)
 			}
 			checkOutput(t, "stderr", stderr.String(), want)
 		})

@@ -79,12 +79,10 @@ func logEverything(verbosity string) error {
 	return nil
 }
 
-// child is a process of this test binary.
 type child struct {
 	*exec.Cmd
 }
 
-// startChild starts a child process, which is killed when ctx is canceled.
 func startChild(ctx context.Context, t *testing.T, mode string, args []string, stdout, stderr io.Writer) child {
 	t.Helper()
 	c := child{Cmd: exec.CommandContext(ctx, os.Args[0], args...)}
@@ -94,7 +92,6 @@ func startChild(ctx context.Context, t *testing.T, mode string, args []string, s
 	return c
 }
 
-// wait waits for the child to exit and returns its exit code.
 func (c child) wait(t *testing.T) int {
 	t.Helper()
 	var exit *exec.ExitError

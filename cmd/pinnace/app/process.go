@@ -14,7 +14,7 @@ import (
 
 // configureProcess applies the process-wide settings of a server. It must run before the database is loaded.
 func configureProcess(ctx context.Context) {
-	// Handle SIGPIPE, so the server survives a closed stdout or stderr. Unlike Ignore, Notify does not affect child processes.
+	// Catch SIGPIPE, so that the server survives a closed stdout or stderr. signal.Ignore would also affect child processes.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	gctuner.FollowCgroup(ctx)
 }

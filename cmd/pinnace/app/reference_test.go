@@ -92,11 +92,11 @@ func renderReference(root *cobra.Command) string {
 	return out.String()
 }
 
-// renderFlags writes one Markdown table of flags per section. The place function selects each flag's section.
-func renderFlags(out *strings.Builder, cmd *cobra.Command, place func(*pflag.Flag) (section string, include bool)) {
+// renderFlags writes one Markdown table of flags per section. sectionOf selects each flag's section.
+func renderFlags(out *strings.Builder, cmd *cobra.Command, sectionOf func(*pflag.Flag) (section string, include bool)) {
 	rows := map[string]string{}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if section, include := place(f); include && !f.Hidden {
+		if section, include := sectionOf(f); include && !f.Hidden {
 			rows[section] += flagRow(f)
 		}
 	})

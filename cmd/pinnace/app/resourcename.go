@@ -13,8 +13,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// resourceAnnotation holds a regular expression for the optional resource prefix of a command's arguments, such as "csr" in
-// "csr/web", which "kubectl get -o name" also prints. The first capture group is the API group.
+// resourceAnnotation is the command annotation that allows arguments in kubectl's RESOURCE/NAME form, such as "csr/web". Its
+// value is a regular expression for the RESOURCE prefix. The first capture group is the API group.
 const resourceAnnotation = "pinnace.dev/resource"
 
 const (
@@ -33,7 +33,7 @@ func withResourcePrefix(prefix string, command *cobra.Command) *cobra.Command {
 	return command
 }
 
-// trimResourcePrefixes returns args without their resource prefixes, and the API group in those prefixes, if any.
+// trimResourcePrefixes removes resource prefixes such as "csr/" from args. It also returns the API group, if a prefix names one.
 func trimResourcePrefixes(command *cobra.Command, args []string) (names []string, group string, _ error) {
 	prefix := command.Annotations[resourceAnnotation]
 	if prefix == "" {

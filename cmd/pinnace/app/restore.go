@@ -77,7 +77,7 @@ func (o *restoreOptions) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = input.Close() }() // read-only
+	defer func() { _ = input.Close() }() // the input was only read, so a close error does not matter
 	var result backup.Result
 	switch {
 	case o.dryRun:

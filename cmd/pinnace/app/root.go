@@ -26,7 +26,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// Exit codes: 1 for a runtime failure, 2 for an invalid command line.
 const (
 	exitFailure = 1
 	exitUsage   = 2
@@ -40,11 +39,11 @@ type usageError struct {
 func (e usageError) Error() string { return e.err.Error() }
 func (e usageError) Unwrap() error { return e.err }
 
-// Execute runs the command in args until it finishes or ctx is done, and returns the exit code. It prints each error as
-// one line on stderr. others are out-of-tree API groups to serve in addition to the built-in ones. Use Run to give
-// such a server its own name and data directory.
-func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, others ...registry.Group) int {
-	return execute(ctx, newRoot(others), args, stdout, stderr)
+// Execute runs the command in args until it finishes or ctx is done, and returns the exit code. It prints each error as one line
+// on stderr. extraGroups lists out-of-tree API groups to serve in addition to the built-in ones. To give such a server its own
+// name and data directory, use Run instead.
+func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, extraGroups ...registry.Group) int {
+	return execute(ctx, newRoot(extraGroups), args, stdout, stderr)
 }
 
 func execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
@@ -76,7 +75,6 @@ func printError(stderr io.Writer, err error) {
 
 func newRoot(others []registry.Group) *cobra.Command { return newCommands(Options{Groups: others}) }
 
-// newCommands returns the command tree with Pinnace's help texts.
 func newCommands(o Options) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "pinnace",
@@ -107,7 +105,6 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	return root
 }
 
-// flagError turns an error from cobra's flag parsing into a usageError with a suggestion.
 func flagError(cmd *cobra.Command, err error) error {
 	// If the command is misspelled, report that instead of its flags.
 	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && cmd.HasSubCommands() {

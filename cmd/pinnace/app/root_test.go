@@ -143,7 +143,7 @@ func TestVersionJSON(t *testing.T) {
 	t.Parallel()
 	var stdout, stderr output
 	if code := Execute(t.Context(), []string{"version", "--output=json"}, &stdout, &stderr); code != 0 {
-		t.Errorf("exit code is %d: %s", code, &stderr)
+		t.Errorf("exit code is %d, want 0: %s", code, &stderr)
 	}
 	var got version.Info
 	require.NoError(t, json.Unmarshal([]byte(stdout.String()), &got))
@@ -187,7 +187,6 @@ func TestUsageError(t *testing.T) {
 	}
 }
 
-// awaitKubeconfig waits until the server prints the path of its kubeconfig, and loads it.
 func awaitKubeconfig(t *testing.T, stdout, stderr *output) *rest.Config {
 	t.Helper()
 	named := regexp.MustCompile(`export KUBECONFIG=(.*)\n`)
@@ -203,7 +202,6 @@ func awaitKubeconfig(t *testing.T, stdout, stderr *output) *rest.Config {
 	return config
 }
 
-// newOptions returns the options of a standalone server on a free port.
 func newOptions(t *testing.T, dir string) options.CompletedOptions {
 	t.Helper()
 	o, err := options.NewStandalone()
@@ -222,7 +220,7 @@ func TestRunStandalone(t *testing.T) {
 	defer cancel()
 	var stdout output
 	done := make(chan error, 1)
-	go func() { done <- mode{}.serve(ctx, o, &stdout) }()
+	go func() { done <- serverCommand{}.serve(ctx, o, &stdout) }()
 	config := awaitKubeconfig(t, &stdout, &output{})
 	client, err := rest.HTTPClientFor(config)
 	require.NoError(t, err)
@@ -231,7 +229,7 @@ func TestRunStandalone(t *testing.T) {
 	require.NoError(t, err)
 	_ = response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		t.Errorf("the administrator gets %s", response.Status)
+		t.Errorf("admin request returned %s, want 200", response.Status)
 	}
 	cancel()
 	select {
@@ -266,7 +264,7 @@ func TestRunStandaloneCanceledDuringStartup(t *testing.T) {
 		}
 		time.AfterFunc(time.Duration(after)*30*time.Millisecond, cancel)
 		var stdout output
-		if err := (mode{}).serve(ctx, newOptions(t, t.TempDir()), &stdout); err != nil {
+		if err := (serverCommand{}).serve(ctx, newOptions(t, t.TempDir()), &stdout); err != nil {
 			t.Errorf("canceled after %d ms: %v", after*30, err)
 		}
 		if after == 0 {
@@ -284,7 +282,7 @@ func TestRunStandaloneWithoutAKubeconfig(t *testing.T) {
 	o := newOptions(t, dir)
 	var stdout output
 	for range 2 { // the second run proves that the lock was released
-		if err := (mode{}).serve(t.Context(), o, &stdout); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
+		if err := (serverCommand{}).serve(t.Context(), o, &stdout); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
 			t.Errorf("error is %v, want one that the kubeconfig could not be written", err)
 		}
 	}
@@ -309,7 +307,7 @@ func TestStandalone(t *testing.T) {
 			awaitKubeconfig(t, &stdout, &stderr)
 			require.NoError(t, child.Process.Signal(syscall.SIGTERM))
 			if code := child.wait(t); code != 0 {
-				t.Errorf("exit code is %d", code)
+				t.Errorf("exit code is %d, want 0", code)
 			}
 			checkOutput(t, "stderr", serverlog.WithoutMachineWarnings(stderr.String()), test.stderr)
 		})
@@ -354,7 +352,7 @@ func TestApplyLogs(t *testing.T) {
 			t.Parallel()
 			var stdout, stderr output
 			if code := startChild(t.Context(), t, modeLogs, []string{test.verbosity}, &stdout, &stderr).wait(t); code != 0 {
-				t.Errorf("exit code is %d", code)
+				t.Errorf("exit code is %d, want 0", code)
 			}
 			checkOutput(t, "stdout", stdout.String(), "")
 			checkOutput(t, "stderr", stderr.String(), test.want)

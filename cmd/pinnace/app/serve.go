@@ -26,21 +26,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// waitPeriod is the interval between log messages that say what a slow startup is waiting for.
-const waitPeriod = 10 * time.Second
+// waitLogInterval is how often a slow startup logs what it is waiting for.
+const waitLogInterval = 10 * time.Second
 
-// mode is a command that runs a server.
-type mode struct {
+type serverCommand struct {
 	use, short, long, example string
-	// common are the flags that --help shows.
-	common []string
-	// preset returns the default options.
-	preset    func() (*options.Options, error)
-	extension Options
+	// commonFlags names the flags that --help shows.
+	commonFlags []string
+	preset      func() (*options.Options, error)
+	extension   Options
 }
 
 func newStandalone(o Options) *cobra.Command {
-	return mode{
+	return serverCommand{
 		use:   "standalone",
 		short: "Run a standalone API server with embedded etcd and its own CA",
 		long: `Run a standalone API server with embedded etcd and its own CA.
@@ -55,7 +53,7 @@ access. All other users are authorized with RBAC.`,
 
   # Use custom signers and write an audit log
   pinnace standalone --signers-config=signers.yaml --audit-log-path=audit.log`,
-		common: []string{
+		commonFlags: []string{
 			"data-dir", "bind-address", "secure-port", "serving-names", "signers-config", "token-auth-file", "client-ca-file",
 			"authentication-config", "tls-cert-file", "tls-private-key-file", "etcd-servers", "audit-log-path", "v",
 		},
@@ -67,7 +65,7 @@ const groupSuffixHelp = ` Without --api-group-suffix,
 Pinnace serves only the API groups that the cluster does not serve itself.`
 
 func newAggregated(o Options) *cobra.Command {
-	return mode{
+	return serverCommand{
 		use:   "aggregated",
 		short: "Run as an extension API server behind kube-apiserver",
 		long: `Run as an extension API server registered by an APIService.
@@ -80,7 +78,7 @@ admission webhooks and admission policies apply.` + groupSuffixHelp,
   # Outside the cluster, with external etcd
   pinnace aggregated --api-group-suffix=pinnace.dev \
     --kubeconfig=cluster.kubeconfig --etcd-servers=http://127.0.0.1:2379`,
-		common: []string{
+		commonFlags: []string{
 			"kubeconfig", "api-group-suffix", "service", "serving-secret", "data-dir", "etcd-servers", "bind-address", "secure-port",
 			"tls-cert-file", "tls-private-key-file", "audit-log-path", "v",
 		},
@@ -88,14 +86,14 @@ admission webhooks and admission policies apply.` + groupSuffixHelp,
 	}.command()
 }
 
-func (m mode) command() *cobra.Command {
+func (c serverCommand) command() *cobra.Command {
 	command := &cobra.Command{
-		Use: m.use, Short: m.short, Long: m.long, Example: m.example,
+		Use: c.use, Short: c.short, Long: c.long, Example: c.example,
 		SuggestFor: []string{"serve", "server", "run", "start"},
-		// The parse function handles the flags instead, because it reports every invalid flag and cobra stops at the first.
+		// Flags are parsed by parseFlags, which reports every invalid flag. cobra would stop at the first one.
 		DisableFlagParsing: true,
 	}
-	o, err := extended(m.preset, m.extension)
+	o, err := customDefaults(c.preset, c.extension)
 	if err != nil {
 		command.RunE = func(*cobra.Command, []string) error { return err }
 		return command
@@ -109,9 +107,9 @@ func (m mode) command() *cobra.Command {
 		})
 		command.Flags().AddFlagSet(flags)
 	}
-	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, m.common) })
+	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, c.commonFlags) })
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		help, err := parse(sets, args)
+		help, err := parseFlags(sets, args)
 		if help || wantsAllFlags(cmd) {
 			return cmd.Help()
 		}
@@ -128,12 +126,13 @@ func (m mode) command() *cobra.Command {
 		if err := applyLogs(o.Logs, cmd.ErrOrStderr()); err != nil {
 			return err
 		}
-		return m.serve(cmd.Context(), completed, cmd.OutOrStdout())
+		return c.serve(cmd.Context(), completed, cmd.OutOrStdout())
 	}
 	return command
 }
 
-// validate validates the options, but returns early if ctx is done. Validation can block forever on a pipe without a writer.
+// validate checks the options, but returns early if ctx is done. Validation can block forever if a flag names a pipe that has no
+// writer.
 func validate(ctx context.Context, o options.CompletedOptions) error {
 	result := make(chan error, 1)
 	go func() { result <- o.Validate() }()
@@ -145,7 +144,7 @@ func validate(ctx context.Context, o options.CompletedOptions) error {
 	}
 }
 
-func (m mode) build(ctx context.Context, o options.CompletedOptions) (*server.Server, error) {
+func (c serverCommand) build(ctx context.Context, o options.CompletedOptions) (*server.Server, error) {
 	config, err := server.NewConfig(ctx, o)
 	if err != nil {
 		return nil, err
@@ -153,8 +152,8 @@ func (m mode) build(ctx context.Context, o options.CompletedOptions) (*server.Se
 	return server.New(ctx, config.Complete())
 }
 
-// serve runs the server until ctx is canceled. Once it is ready, it prints connection instructions to out.
-func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writer) error {
+// serve runs the server until ctx is canceled. When the server is ready, serve prints connection instructions.
+func (c serverCommand) serve(ctx context.Context, o options.CompletedOptions, out io.Writer) error {
 	started := time.Now()
 	configureProcess(ctx)
 	utilfeature.DefaultMutableFeatureGate.AddMetrics()
@@ -162,7 +161,7 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 	// Do not log the API warnings that the server's own loopback clients receive.
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 
-	s, err := m.build(ctx, o)
+	s, err := c.build(ctx, o)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return nil // shutdown was requested during startup
 	}
@@ -179,7 +178,7 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 	parent := ctx
 	ctx, stop := context.WithCancelCause(ctx)
 	var waiting sync.WaitGroup
-	defer waiting.Wait() // nothing may write to out after this function returns
+	defer waiting.Wait() // wait so that nothing is printed after this function returns
 	defer stop(nil)
 	waiting.Go(func() {
 		err := awaitReady(ctx, s)
@@ -189,7 +188,7 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 			stop(err)
 		default:
 			gctuner.Start()
-			m.printReady(out, s, kubeconfig, time.Since(started))
+			c.printReady(out, s, kubeconfig, time.Since(started))
 			gctuner.ReleaseWhenIdle(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && parent.Err() != nil {
 				_, _ = fmt.Fprintf(out, "\nShutting down. Serving for another %v so that clients can switch to other replicas.\n", left)
@@ -207,7 +206,7 @@ type startingServer interface {
 // grows with the size of etcd, and a server that fails to start exits by itself.
 func awaitReady(ctx context.Context, s startingServer) error {
 	for {
-		period, cancel := context.WithTimeout(ctx, waitPeriod)
+		period, cancel := context.WithTimeout(ctx, waitLogInterval)
 		err := s.WaitReady(period)
 		cancel()
 		if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
@@ -223,8 +222,8 @@ func awaitReady(ctx context.Context, s startingServer) error {
 	}
 }
 
-func (m mode) printReady(out io.Writer, s *server.Server, kubeconfig string, took time.Duration) {
-	name := cmp.Or(m.extension.Name, "Pinnace")
+func (c serverCommand) printReady(out io.Writer, s *server.Server, kubeconfig string, took time.Duration) {
+	name := cmp.Or(c.extension.Name, "Pinnace")
 	if kubeconfig == "" {
 		_, _ = fmt.Fprintf(out, "%s is ready after %.2f s, with %s.\n\n  address  %s\n  serves   %s\n", name, took.Seconds(), s.StorageName(), s.URL(), strings.Join(s.GroupVersions(), ", "))
 		return
@@ -239,19 +238,18 @@ Try it, in another terminal:
   export KUBECONFIG=%s
   kubectl api-resources
   kubectl get %s --all-namespaces
-`, name, took.Seconds(), s.StorageName(), s.URL(), kubeconfig, kubeconfig, m.exampleResource())
+`, name, took.Seconds(), s.StorageName(), s.URL(), kubeconfig, kubeconfig, c.exampleResource())
 }
 
-// exampleResource returns a resource name for the example "kubectl get" command.
-func (m mode) exampleResource() string {
-	for _, group := range m.extension.Groups {
+func (c serverCommand) exampleResource() string {
+	for _, group := range c.extension.Groups {
 		for _, resource := range group.Resources {
 			if resource.Stored() {
 				return resource.Plural
 			}
 		}
 	}
-	if m.extension.OmitBuiltinAPIs {
+	if c.extension.OmitBuiltinAPIs {
 		return "namespaces"
 	}
 	return "csr,daemonsets"

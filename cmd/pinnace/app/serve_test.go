@@ -18,13 +18,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server"
 )
 
-// slow is a fake server that becomes ready when the channel fires. Until then, WaitReady times out with the error in waiting.
-type slow struct {
+// slowServer is a fake server that becomes ready after a delay. Until then, WaitReady times out with the configured error.
+type slowServer struct {
 	ready   <-chan time.Time
 	waiting error
 }
 
-func (s slow) WaitReady(ctx context.Context) error {
+func (s slowServer) WaitReady(ctx context.Context) error {
 	select {
 	case <-s.ready:
 		return nil
@@ -33,10 +33,9 @@ func (s slow) WaitReady(ctx context.Context) error {
 	}
 }
 
-// broken is a fake server whose readiness check always fails.
-type broken struct{ err error }
+type failingServer struct{ err error }
 
-func (b broken) WaitReady(context.Context) error { return b.err }
+func (s failingServer) WaitReady(context.Context) error { return s.err }
 
 func TestAwaitReady(t *testing.T) {
 	t.Parallel()
@@ -54,9 +53,9 @@ func TestAwaitReady(t *testing.T) {
 				var logged []string
 				logger := funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{})
 				// The delay is long enough to show that awaitReady has no timeout of its own.
-				s := slow{ready: time.After(10*time.Minute + time.Second), waiting: test.waiting}
+				s := slowServer{ready: time.After(10*time.Minute + time.Second), waiting: test.waiting}
 				if err := awaitReady(klog.NewContext(t.Context(), logger), s); err != nil {
-					t.Errorf("error is %v", err)
+					t.Errorf("awaitReady returned %v, want nil", err)
 				}
 				if len(logged) != 60 {
 					t.Fatalf("logged %d progress messages in ten minutes, want 60", len(logged))
@@ -75,15 +74,15 @@ func TestAwaitReadyEnds(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		begun := time.Now()
-		if err := awaitReady(ctx, slow{waiting: errors.New("still starting")}); !errors.Is(err, context.DeadlineExceeded) {
+		if err := awaitReady(ctx, slowServer{waiting: errors.New("still starting")}); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("error is %v, want the context's", err)
 		}
 		if took := time.Since(begun); took != time.Second {
-			t.Errorf("it waited for %s", took)
+			t.Errorf("waited for %s, want 1s", took)
 		}
 	})
 	unable := errors.New("unable")
-	if err := awaitReady(t.Context(), broken{unable}); !errors.Is(err, unable) {
+	if err := awaitReady(t.Context(), failingServer{unable}); !errors.Is(err, unable) {
 		t.Errorf("error is %v, want %v", err, unable)
 	}
 }

@@ -34,7 +34,8 @@ func suggestFlag(flags *pflag.FlagSet, typed string) string {
 	return didYouMean(names.SuggestionsFor("--" + typed))
 }
 
-// configFileHint returns a hint if typed is a kube-apiserver flag that Pinnace replaces with a configuration file, or "".
+// configFileHint returns a hint for a kube-apiserver flag that Pinnace replaces with a configuration file. It returns "" for
+// other flags.
 func configFileHint(flags *pflag.FlagSet, typed string) string {
 	var replacement, hint string
 	switch {
@@ -45,7 +46,7 @@ func configFileHint(flags *pflag.FlagSet, typed string) string {
 	default:
 		return ""
 	}
-	// Skip hidden flags, because parse registers unknown flags as hidden.
+	// Skip hidden flags, because parseFlags registers unknown flags as hidden.
 	has := func(name string) bool { return flags.Lookup(name) != nil && !flags.Lookup(name).Hidden }
 	switch {
 	case has(replacement):

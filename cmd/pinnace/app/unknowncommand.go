@@ -36,11 +36,11 @@ func addStandardCommands(root *cobra.Command) {
 	}
 }
 
-// findCommand returns the command that args select, or an error for an unknown subcommand. cobra skips that check if --help or
-// --version is set, or if the parent is not runnable.
+// findCommand returns the command that args select, or an error if the subcommand is unknown. cobra does not report an unknown
+// subcommand if --help or --version is set, or if the parent command is not runnable.
 func findCommand(root *cobra.Command, args []string) (*cobra.Command, error) {
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
-		return root, nil // cobra adds this command when it executes
+		return root, nil // cobra adds its hidden completion command later, in Execute
 	}
 	cmd, rest, err := root.Find(args)
 	if err != nil {

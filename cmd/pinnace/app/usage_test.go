@@ -45,7 +45,7 @@ func TestHelpOfKnownCommands(t *testing.T) {
 	} {
 		var stdout, stderr output
 		if code := Execute(t.Context(), strings.Fields(line), &stdout, &stderr); code != 0 {
-			t.Errorf("%s: exit code is %d: %s", line, code, &stderr)
+			t.Errorf("%s: exit code is %d, want 0: %s", line, code, &stderr)
 		}
 		checkOutput(t, line, stdout.String(), want)
 	}

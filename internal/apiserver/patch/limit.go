@@ -34,19 +34,20 @@ import (
 type patch struct {
 	kind types.PatchType
 	body bytes.Buffer
-	// checked is true once the patch has been checked against an object.
+	// checked is true once the patch's cost has been estimated for a stored object.
 	checked bool
 	// target is the kind that the endpoint serves.
 	target schema.GroupVersionKind
 	Limiter
 }
 
-// check returns an API error for a patch that would cost too much.
-func (p *patch) check(object runtime.Object) error {
+// checkCost returns an API error if the patch is too expensive to apply to object.
+func (p *patch) checkCost(object runtime.Object) error {
 	p.checked = true
 	// The patch applies to the requested API version, whose fields can differ from those of the internal (hub) version.
 	if p.scheme.AllKnownTypes()[p.target] != reflect.TypeOf(object).Elem() {
-		// Ignore errors. An object cannot be converted to a Scale, but is larger than it. The handler reports other failures.
+		// Ignore conversion errors. Conversion to a Scale always fails, but the full object is larger, so the estimate stays safe.
+		// The patch handler reports any other conversion error.
 		if converted, err := p.scheme.Convertor.ConvertToVersion(object, p.target.GroupVersion()); err == nil {
 			object = converted
 		}
@@ -82,21 +83,20 @@ func (l Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.
 	chain.ProcessFilter(r, w)
 }
 
-// recordingBody copies a request body as the handler reads it, so the handler's size limit applies.
+// recordingBody copies a request body while the handler reads it. The handler's size limit therefore also limits the copy.
 type recordingBody struct {
 	io.ReadCloser
 	recorded *bytes.Buffer
 }
 
-// Read implements io.Reader.
 func (b *recordingBody) Read(data []byte) (int, error) {
 	n, err := b.ReadCloser.Read(data)
 	b.recorded.Write(data[:n])
 	return n, err
 }
 
-// recoverInvalidMergeKey returns 400 for a merge key that cannot be compared. The resulting panic happens before anything is
-// written, and k8s.io/apiserver rethrows it as a string.
+// recoverInvalidMergeKey responds with 400 if a patch panics because its merge key cannot be compared. That panic happens before
+// anything is written. k8s.io/apiserver rethrows it as a string.
 func (l Limiter) recoverInvalidMergeKey(r *restful.Request, w *restful.Response) {
 	reason := recover()
 	if reason == nil {
@@ -111,10 +111,8 @@ func (l Limiter) recoverInvalidMergeKey(r *restful.Request, w *restful.Response)
 	responsewriters.ErrorNegotiated(err, l.scheme.Codecs, schema.GroupVersion{Version: "v1"}, w, r.Request)
 }
 
-// limitedStorage rejects patches that are too expensive.
 type limitedStorage struct{ storage.Interface }
 
-// GuaranteedUpdate implements storage.Interface.
 func (s limitedStorage) GuaranteedUpdate(
 	ctx context.Context, key string, destination runtime.Object, ignoreNotFound bool, preconditions *storage.Preconditions, update storage.UpdateFunc,
 	cached runtime.Object,
@@ -122,7 +120,7 @@ func (s limitedStorage) GuaranteedUpdate(
 	if p, ok := ctx.Value(patchKey{}).(*patch); ok {
 		next := update
 		update = func(object runtime.Object, response storage.ResponseMeta) (runtime.Object, *uint64, error) {
-			if err := p.check(object); err != nil {
+			if err := p.checkCost(object); err != nil {
 				return nil, nil, err
 			}
 			return next(object, response)
@@ -131,18 +129,19 @@ func (s limitedStorage) GuaranteedUpdate(
 	return s.Interface.GuaranteedUpdate(ctx, key, destination, ignoreNotFound, preconditions, update, cached)
 }
 
-// Get implements storage.Interface. A dry run does not call GuaranteedUpdate; its first Get reads the object to patch.
+// Get checks the cost of a dry-run patch. A dry run never calls GuaranteedUpdate, and reads the object with its first Get
+// instead.
 func (s limitedStorage) Get(ctx context.Context, key string, options storage.GetOptions, object runtime.Object) error {
 	if err := s.Interface.Get(ctx, key, options, object); err != nil {
 		return err
 	}
 	if p, ok := ctx.Value(patchKey{}).(*patch); ok && !p.checked {
-		return p.check(object)
+		return p.checkCost(object)
 	}
 	return nil
 }
 
-// WithCostLimit returns 413 for recorded patches that are too expensive.
+// WithCostLimit wraps a storage decorator so that the storage rejects expensive patches with status 413.
 func WithCostLimit(decorate generic.StorageDecorator) generic.StorageDecorator {
 	return pinnacestorage.Wrap(decorate, func(s storage.Interface) storage.Interface { return limitedStorage{s} })
 }

@@ -40,7 +40,7 @@ func TestCostDependsOnRequestedVersion(t *testing.T) {
 	check := func(version string) error {
 		p := &patch{kind: types.ApplyYAMLPatchType, target: kind.WithVersion(version), Limiter: limiter}
 		p.body.WriteString("{}")
-		return p.check(&appsv1.ControllerRevision{Revision: patchcost.MaxKeyed + 1})
+		return p.checkCost(&appsv1.ControllerRevision{Revision: patchcost.MaxKeyed + 1})
 	}
 	if err := check("v1"); err != nil {
 		t.Errorf("v1: %v", err)

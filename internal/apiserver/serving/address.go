@@ -16,8 +16,8 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 )
 
-// keepAlive is the TCP keep-alive period that k8s.io/apiserver uses but cannot set on a wrapped connection. Go's
-// default of 15 s would end watches during a short network outage.
+// keepAlive is the same TCP keep-alive period as in k8s.io/apiserver, which cannot set it on our wrapped connections. Go's
+// default of 15 seconds would end watches during a short network outage.
 const keepAlive = 3 * time.Minute
 
 // Listen binds the secure port. Unlike in k8s.io/apiserver, port 0 selects a free port.

@@ -20,8 +20,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// maxReserve is the maximum number of file descriptors in each of the two reserves of fileLimitListener. Each reserve
-// is an eighth of the open file limit, up to this number.
+// maxReserve caps the two ranges of file descriptors that fileLimitListener reserves. Each range holds one eighth of the open
+// file limit, but at most maxReserve descriptors.
 const maxReserve = 512
 
 // fileLimitListener keeps connections from using up the file descriptors: etcd exits if it cannot open a file.
@@ -67,7 +67,6 @@ func openFileLimit() uint64 {
 	return limit.Cur
 }
 
-// descriptor returns the file descriptor of conn, or 0 if it has none.
 func descriptor(conn net.Conn) (number uint64) {
 	if socket, ok := conn.(syscall.Conn); ok {
 		if raw, err := socket.SyscallConn(); err == nil {
@@ -82,7 +81,6 @@ type reservedConn struct{ net.Conn }
 
 type reservedAddr struct{ net.Addr }
 
-// LocalAddr implements net.Conn.
 func (c reservedConn) LocalAddr() net.Addr { return reservedAddr{c.Conn.LocalAddr()} }
 
 func usesReservedConn(r *http.Request) bool {

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// maxSilent is the maximum number of connections that have never sent a request and have been idle for silentAfter.
-	// Each uses about 40 KiB, needs no credentials, and would otherwise stay open for half a minute.
+	// maxSilent is the maximum number of silent connections. A connection is silent if it has never sent a request and has been idle
+	// for silentAfter. Each one uses about 40 KiB, needs no credentials, and would otherwise stay open for 30 seconds.
 	maxSilent   = 1000
 	silentAfter = time.Second
 )
 
-// trackingListener tracks open connections, to limit silent ones and to close those that block shutdown.
+// trackingListener tracks open connections. It limits the number that never send a request, and closes any that block shutdown.
 type trackingListener struct {
 	net.Listener
 
@@ -40,13 +40,12 @@ func newTrackingListener(listener net.Listener) *trackingListener {
 type trackedConn struct {
 	net.Conn
 	listener *trackingListener
-	// used is true once the connection has carried a request.
-	used atomic.Bool
-	// waitingSince is when the pending Read began, in Unix nanoseconds, or 0. It is updated only while used is false.
+	// hadRequest is true once the connection has carried a request.
+	hadRequest atomic.Bool
+	// waitingSince is when the pending Read began, in Unix nanoseconds, or 0. It is updated only until the first request arrives.
 	waitingSince atomic.Int64
 }
 
-// Accept implements net.Listener.
 func (l *trackingListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
 	if err != nil {
@@ -63,8 +62,9 @@ func (l *trackingListener) Accept() (net.Conn, error) {
 	return c, nil
 }
 
-// closeSilent closes the connections that have been silent longest, until maxSilent remain. It reschedules itself while
-// more than maxSilent connections are open. Used connections are left to the HTTP server, which closes them gracefully.
+// closeSilent closes silent connections, longest idle first, until maxSilent remain. It reschedules itself while more than
+// maxSilent connections are open. It skips connections that have carried a request, because the HTTP server closes those
+// gracefully.
 func (l *trackingListener) closeSilent() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -79,7 +79,7 @@ func (l *trackingListener) closeSilent() {
 	var found []silent
 	before := time.Now().Add(-silentAfter).UnixNano()
 	for c := range l.open {
-		if since := c.waitingSince.Load(); since != 0 && since < before && !c.used.Load() {
+		if since := c.waitingSince.Load(); since != 0 && since < before && !c.hadRequest.Load() {
 			found = append(found, silent{c.Conn, since})
 		}
 	}
@@ -89,16 +89,14 @@ func (l *trackingListener) closeSilent() {
 	}
 }
 
-// Read implements net.Conn.
 func (c *trackedConn) Read(b []byte) (int, error) {
-	if !c.used.Load() {
+	if !c.hadRequest.Load() {
 		c.waitingSince.Store(time.Now().UnixNano())
 		defer c.waitingSince.Store(0)
 	}
 	return c.Conn.Read(b)
 }
 
-// Close implements net.Conn.
 func (c *trackedConn) Close() error {
 	c.listener.mu.Lock()
 	delete(c.listener.open, c)
@@ -119,7 +117,7 @@ type trackedAddr struct {
 func WithConnectionTracking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if address, ok := r.Context().Value(http.LocalAddrContextKey).(trackedAddr); ok {
-			address.conn.used.Store(true)
+			address.conn.hadRequest.Store(true)
 		}
 		if usesReservedConn(r) {
 			w.Header().Set("Connection", "close")
@@ -135,22 +133,22 @@ func CloseConnection(r *http.Request) {
 	}
 }
 
-// closeAfter waits until ctx is done and then for limit, and closes all connections. It returns early if stopped is
-// closed. Without it, k8s.io/apiserver would wait indefinitely to finish a response to a client that does not read.
-func (l *trackingListener) closeAfter(ctx context.Context, limit time.Duration, stopped <-chan struct{}) {
+// closeAfter closes all connections once the timeout has passed after ctx is done. It returns early if the stopped channel is
+// closed. Otherwise k8s.io/apiserver would wait forever to finish a response to a client that does not read.
+func (l *trackingListener) closeAfter(ctx context.Context, timeout time.Duration, stopped <-chan struct{}) {
 	select {
 	case <-ctx.Done():
 	case <-stopped:
 		return
 	}
 	select {
-	case <-time.After(limit):
+	case <-time.After(timeout):
 	case <-stopped:
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	klog.FromContext(ctx).Error(nil, "Closing connections that are blocking shutdown", "count", len(l.open), "after", limit)
+	klog.FromContext(ctx).Error(nil, "Closing connections that are blocking shutdown", "count", len(l.open), "after", timeout)
 	for c := range l.open {
 		// Close the TCP connection directly, because sending the TLS close_notify alert would also block.
 		_ = c.Conn.Close()

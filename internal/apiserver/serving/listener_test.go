@@ -32,7 +32,7 @@ func TestSilentConnectionsAreClosed(t *testing.T) {
 		add := func(silent time.Duration, used bool) *fakeConn {
 			conn := &fakeConn{}
 			c := &trackedConn{Conn: conn, listener: l}
-			c.used.Store(used)
+			c.hadRequest.Store(used)
 			if silent > 0 {
 				c.waitingSince.Store(time.Now().Add(-silent).UnixNano())
 			}
@@ -62,7 +62,7 @@ func TestSilentConnectionsAreClosed(t *testing.T) {
 		l.closeSilent()
 		for name, c := range connections {
 			if c.closed != c.want {
-				t.Errorf("%s: closed is %t", name, c.closed)
+				t.Errorf("%s: closed is %t, want %t", name, c.closed, c.want)
 			}
 		}
 		reset()
@@ -92,7 +92,7 @@ func TestRequestMarksConnectionUsed(t *testing.T) {
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			for c := range l.open {
-				if c.used.Load() {
+				if c.hadRequest.Load() {
 					sum++
 				}
 			}

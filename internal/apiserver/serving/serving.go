@@ -23,12 +23,12 @@ const flushTimeout = 5 * time.Second
 type Config struct {
 	// GoAway, if set, replaces the upstream HTTP server with one that drains HTTP/2 connections gracefully.
 	GoAway *goaway.Config
-	// PreShutdownTimeout is the longest that the pre-shutdown hooks keep the server accepting requests.
+	// PreShutdownTimeout is the maximum time for which the pre-shutdown hooks can keep the server accepting requests.
 	PreShutdownTimeout time.Duration
 }
 
-// Run serves until ctx is done and all connections have been drained or closed. If the listener fails, Run calls
-// cancel, which must cancel ctx. The server's handler chain must include WithConnectionTracking.
+// Run serves until ctx is done and all connections have been drained or closed. The cancel argument must be the cancel function
+// of ctx; Run calls it if the listener fails. The server's handler chain must include WithConnectionTracking.
 func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapiserver.GenericAPIServer, c Config) error {
 	buffered := bufferedconn.NewListener(&fileLimitListener{Listener: server.SecureServingInfo.Listener, logger: klog.FromContext(ctx)})
 	listener := newTrackingListener(buffered)
@@ -37,7 +37,7 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 	stopped := make(chan struct{})
 	defer close(stopped)
 	defer buffered.Flush(flushTimeout)
-	// limit is how long after the start of shutdown even the last accepted request has timed out.
+	// Once this much time has passed since the start of shutdown, even the last accepted request has timed out.
 	limit := max(server.ShutdownDelayDuration, c.PreShutdownTimeout) + server.ShutdownTimeout
 	go listener.closeAfter(ctx, limit, stopped)
 

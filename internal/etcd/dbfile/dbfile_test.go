@@ -22,7 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// newDatabase returns a directory with a database that has one revision, and "outdated" in its free pages.
+// newDatabase returns a directory with a database that has one revision. The database's free pages contain the text "outdated".
 func newDatabase(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -98,7 +98,7 @@ func TestReadReportsDamage(t *testing.T) {
 	for name, content := range map[string][]byte{"empty": nil, "truncated": metaPages, "zeroed": append(bytes.Clone(metaPages), make([]byte, len(db))...)} {
 		require.NoError(t, os.WriteFile(path, content, 0o600))
 		if err := Read(dir, func(string) bool { return true }, func(*mvccpb.KeyValue) {}); err == nil {
-			t.Errorf("%s: no error", name)
+			t.Errorf("%s: Read succeeded, want an error", name)
 		}
 	}
 }

@@ -30,9 +30,9 @@ import (
 
 const lockTimeout = 5 * time.Second
 
-// Read calls visit with the current value of each matching key in a stopped etcd. A write that is only in the
-// write-ahead log is given the highest possible ModRevision. If the files are damaged, Read visits the readable keys
-// and returns an error. It does not modify the files.
+// Read reads the data directory of a stopped etcd without modifying it. It passes the current value of each matching key to the
+// visit function. A write that is only in the write-ahead log gets the highest possible ModRevision. If the files are damaged,
+// Read visits the readable keys and returns an error.
 func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue)) error {
 	path := etcddatadir.ToBackendFileName(dir)
 	var applied uint64
@@ -71,9 +71,9 @@ func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue))
 	return logErr
 }
 
-// loggedWrite is an API server transaction from the WAL, which writes one key if the key has the expected revision.
-// Updates can be replayed unconditionally, because the API server retries those that conflict. A create that conflicts
-// is not retried, so it applies only if the key does not exist.
+// loggedWrite is an API server transaction from the write-ahead log. It writes one key if that key has the expected revision.
+// An update can always be replayed, because the API server retries updates that conflict. A create is not retried, so it is
+// replayed only if the key does not exist.
 type loggedWrite struct {
 	create bool
 	// result is nil for a deletion.
@@ -96,7 +96,7 @@ func writeOf(txn *etcdserverpb.TxnRequest) (key string, _ loggedWrite, ok bool) 
 	return "", loggedWrite{}, false
 }
 
-// readLatest visits the newest revision of each matching key, which is nil if it is a deletion.
+// readLatest visits the newest revision of each matching key. For a deleted key, it passes a nil KeyValue.
 func readLatest(tx *bbolt.Tx, match func(string) bool, visit func(string, *mvccpb.KeyValue)) error {
 	seen := map[string]bool{}
 	var previous []byte
@@ -133,6 +133,6 @@ func view(path string, read func(*bbolt.Tx) error) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = db.Close() }() // read-only
+	defer func() { _ = db.Close() }() // the database is read-only, so a close error does not matter
 	return db.View(read)
 }

@@ -19,7 +19,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// The layout of bbolt's pages, and of mvccpb.KeyValue.
+// These constants describe the binary layout of bbolt's pages and of mvccpb.KeyValue.
 const (
 	pageHeaderBytes, elementBytes, bucketHeaderBytes = 16, 16, 16
 	branchPage, bucketElement                        = 1, 1
@@ -48,7 +48,8 @@ type Scrubber struct {
 
 type span struct{ from, to int64 }
 
-// NewScrubber returns a writer for a snapshot of size bytes from the etcd in dir.
+// NewScrubber returns a Scrubber that writes to w. dir is the data directory of the running etcd, and size is the snapshot's
+// length in bytes.
 func NewScrubber(w io.Writer, dir string, size int64) (*Scrubber, error) {
 	file, err := os.Open(etcddatadir.ToBackendFileName(dir))
 	return &Scrubber{w: w, file: file, size: size - sha256.Size, sum: sha256.New()}, err
@@ -99,7 +100,7 @@ func (s *Scrubber) scan(meta []byte) (err error) {
 	s.pageSize = uint32At(meta, metaPageSize)
 	s.used, s.seen = make([]bool, s.size/s.pageSize), map[[16]byte]struct{}{}
 	s.used[0], s.used[1] = true, true
-	if freelist := uint64At(meta, metaFreelist); freelist > 0 { // it is -1 if there is none
+	if freelist := uint64At(meta, metaFreelist); freelist > 0 { // the page ID is -1 if there is no freelist
 		if _, err := s.readPage(freelist); err != nil {
 			return err
 		}
@@ -136,7 +137,8 @@ func (s *Scrubber) walkPage(id int64, revisions bool) error {
 	return s.walk(page, id*s.pageSize, revisions)
 }
 
-// walk visits the elements of the page at offset from last to first, so that it meets a key's newest revision first.
+// walk visits a page's elements in reverse order, so that it sees each key's newest revision first. offset is the position of the
+// page in the file.
 func (s *Scrubber) walk(page []byte, offset int64, revisions bool) (err error) {
 	flags, count := binary.NativeEndian.Uint16(page[8:]), binary.NativeEndian.Uint16(page[10:])
 	for i := int64(count) - 1; i >= 0 && err == nil; i-- {

@@ -19,8 +19,8 @@ import (
 // batchBytes is the amount of pending data at which Writer commits a transaction. It bounds memory use.
 const batchBytes = 4 << 20
 
-// Writer appends revisions to a database that has just been restored, and so has nothing in its write-ahead log. It
-// ignores the quota. After an error it does nothing, and Close reports the error.
+// Writer appends revisions to a freshly restored database, whose write-ahead log is still empty. It ignores the database quota.
+// After an error it skips all further writes, and Close returns the error.
 type Writer struct {
 	db *bbolt.DB
 	// batch holds the pending writes. A nil Value is a deletion.
@@ -35,7 +35,8 @@ func NewWriter(dir string) (*Writer, error) {
 	return &Writer{db: db}, err
 }
 
-// Put stores value, or deletes the key if value is nil. previous is the key's current revision, or nil if the key is new.
+// Put sets the value of a key. A nil value deletes the key. The previous argument is the key's current entry, or nil for a new
+// key.
 func (w *Writer) Put(key string, value []byte, previous *mvccpb.KeyValue) {
 	w.batch = append(w.batch, &mvccpb.KeyValue{Key: []byte(key), Value: value, CreateRevision: previous.GetCreateRevision(), Version: previous.GetVersion() + 1})
 	if w.size += len(key) + len(value); w.size >= batchBytes {

@@ -17,12 +17,10 @@ const (
 	shortPeriod = 2 * time.Millisecond
 )
 
-// progressClock is the real clock, except for the progress request timer.
 type progressClock struct{ clock.RealClock }
 
 var _ clock.WithTicker = progressClock{}
 
-// NewTimer implements clock.Clock.
 func (c progressClock) NewTimer(d time.Duration) clock.Timer {
 	if d != upstreamPeriod {
 		return c.RealClock.NewTimer(d)
@@ -32,5 +30,4 @@ func (c progressClock) NewTimer(d time.Duration) clock.Timer {
 
 type progressTimer struct{ clock.Timer }
 
-// Reset implements clock.Timer.
 func (t progressTimer) Reset(d time.Duration) bool { return t.Timer.Reset(min(d, shortPeriod)) }

@@ -30,7 +30,6 @@ func withStream(ctx context.Context, watch int64) context.Context {
 	return metadata.AppendToOutgoingContext(ctx, streamKey, strconv.FormatInt(watch, 10))
 }
 
-// Watch implements storage.Interface.
 func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	if !opts.ProgressNotify { // not the cache's watch
 		return s.Interface.Watch(ctx, key, opts)
@@ -44,8 +43,8 @@ func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.Lis
 	return stopNotifyingWatch{w, func() { s.current.CompareAndSwap(id, 0) }}, nil
 }
 
-// RequestWatchProgress implements storage.Interface. It does nothing without an open watch, because the request would open a
-// stream that stays open until the client closes. Such a stream can still be opened if the watch fails concurrently.
+// RequestWatchProgress does nothing if no watch is open. The request would otherwise open a gRPC stream that leaks until the etcd
+// client is closed. That can still happen if the watch fails during this call.
 func (s *streamPerWatch) RequestWatchProgress(ctx context.Context) error {
 	id := s.current.Load()
 	if id == 0 {
@@ -59,7 +58,6 @@ type stopNotifyingWatch struct {
 	onStop func()
 }
 
-// Stop implements watch.Interface.
 func (w stopNotifyingWatch) Stop() {
 	w.onStop()
 	w.Interface.Stop()

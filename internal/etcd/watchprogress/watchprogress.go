@@ -13,8 +13,8 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher"
 )
 
-// Accelerate returns config with a clock that shortens the progress period, and with a storage that keeps the progress
-// notifications of successive watches apart.
+// Accelerate returns a copy of config that requests progress notifications more often. It also gives each watch its own etcd
+// stream, so that a watch cannot receive a notification meant for the previous one.
 func Accelerate(config cacher.Config) cacher.Config {
 	config.Storage = &streamPerWatch{Interface: config.Storage}
 	config.Clock = progressClock{}

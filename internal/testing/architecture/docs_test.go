@@ -19,7 +19,6 @@ import (
 
 func repository() fs.FS { return os.DirFS("../../..") }
 
-// readFiles returns the contents of the repository's files whose names match pattern, by path.
 func readFiles(t *testing.T, pattern string) map[string]string {
 	t.Helper()
 	wanted := regexp.MustCompile(pattern)
@@ -54,7 +53,6 @@ func withoutCodeBlocks(markdown string) string {
 	return regexp.MustCompile("(?ms)^ *```.*?^ *```$").ReplaceAllString(markdown, "")
 }
 
-// headingAnchors returns the anchors that GitHub generates for the headings of a page.
 func headingAnchors(markdown string) []string {
 	dropped := regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN _-]`)
 	var anchors []string
@@ -71,7 +69,7 @@ func headingAnchors(markdown string) []string {
 	return anchors
 }
 
-// resolveLink checks that target, a path from the root with an optional anchor, exists.
+// resolveLink checks that a link target exists. The target is a path from the repository root, with an optional anchor.
 func resolveLink(root fs.FS, target string) error {
 	file, anchor, _ := strings.Cut(target, "#")
 	if anchor == "" || path.Ext(file) != ".md" {
@@ -129,7 +127,7 @@ func TestDocsLinks(t *testing.T) {
 	}
 }
 
-// Checks that the documentation pages named in help, errors, comments, manifests and alerts exist.
+// Every documentation page that is named in help, errors, comments, manifests or alerts must exist.
 func TestDocsNamedInCode(t *testing.T) {
 	t.Parallel()
 	reference := regexp.MustCompile(`(?:[^\w/]|\.\./)(docs/[\w/-]+\.md(?:#[\w-]+)?)`)

@@ -49,8 +49,8 @@ func listPackages(t *testing.T) []goPackage {
 	}
 }
 
-// dependOnSources reads the module's directories, so that a change in them invalidates the cached test result. The
-// cache does not see what a subprocess reads.
+// dependOnSources reads the module's directories, so that a change in them invalidates the cached test result. Go's test cache
+// does not track files that only a subprocess reads.
 func dependOnSources(t *testing.T) {
 	t.Helper()
 	err := filepath.WalkDir(filepath.Join("..", "..", ".."), func(path string, entry fs.DirEntry, err error) error {

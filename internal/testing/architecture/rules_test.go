@@ -60,7 +60,7 @@ func isTestSupport(path string) bool {
 	return isWithin(path, "internal/testing") || isWithin(path, "test") || isWithin(path, "hack")
 }
 
-// checkImport describes the rule that an import in non-test code breaks, or returns "".
+// checkImport returns a description of the rule that a non-test import violates, or "" if the import is allowed.
 func (l layers) checkImport(from, to string) string {
 	source, ours := strings.CutPrefix(from, modulePath+"/")
 	if !ours {
@@ -91,7 +91,6 @@ func (l layers) checkImport(from, to string) string {
 	return ""
 }
 
-// checkName rejects package names that do not say what the package contains. It returns "" for a good name.
 func checkName(path string) string {
 	for element := range strings.SplitSeq(strings.TrimPrefix(path, modulePath), "/") {
 		switch element {

@@ -22,8 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// Validate validates the metadata of a new object, using name to validate its name. It matches ValidateObjectMeta in
-// pkg/apis/core/validation of k8s.io/kubernetes.
+// Validate validates the metadata of a new object. The name argument is the function that validates metadata.name. Validate
+// matches ValidateObjectMeta in pkg/apis/core/validation of k8s.io/kubernetes.
 func Validate(meta *metav1.ObjectMeta, namespaced bool, name validation.ValidateNameFunc, path *field.Path) field.ErrorList {
 	errs := validation.ValidateObjectMeta(meta, namespaced, name, path)
 	return append(errs, validateFinalizers(meta.Finalizers, path.Child("finalizers"))...)
@@ -46,7 +46,6 @@ func validateFinalizers(finalizers []string, path *field.Path) field.ErrorList {
 	return errs
 }
 
-// standardFinalizer reports whether name is one of the unqualified finalizers that Kubernetes itself uses.
 func standardFinalizer(name string) bool {
 	switch name {
 	case string(corev1.FinalizerKubernetes), metav1.FinalizerOrphanDependents, metav1.FinalizerDeleteDependents:

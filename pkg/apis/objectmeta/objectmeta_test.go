@@ -16,8 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// metas returns the test inputs. The expected errors come from upstream.
-func metas() map[string]*metav1.ObjectMeta {
+func testMetadata() map[string]*metav1.ObjectMeta {
 	return map[string]*metav1.ObjectMeta{
 		"nothing set":                      {},
 		"a plain name":                     {Name: "a", ResourceVersion: "1", UID: "u"},
@@ -34,8 +33,8 @@ func metas() map[string]*metav1.ObjectMeta {
 	}
 }
 
-// texts formats errors in order, treating nil and empty lists alike.
-func texts(errs field.ErrorList) []string {
+// errorTexts formats the errors in order. It returns the same result for a nil list and an empty list.
+func errorTexts(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
 		out = append(out, string(err.Type)+" "+err.Error()+" "+err.Origin)
@@ -45,12 +44,12 @@ func texts(errs field.ErrorList) []string {
 
 func TestValidate(t *testing.T) {
 	t.Parallel()
-	for name, meta := range metas() {
+	for name, meta := range testMetadata() {
 		for _, namespaced := range []bool{false, true} {
 			path := field.NewPath("metadata")
 			got := objectmeta.Validate(meta, namespaced, apimachineryvalidation.NameIsDNSSubdomain, path)
 			want := upstream.ValidateObjectMeta(meta, namespaced, apimachineryvalidation.NameIsDNSSubdomain, path)
-			if diff := cmp.Diff(texts(want), texts(got)); diff != "" {
+			if diff := cmp.Diff(errorTexts(want), errorTexts(got)); diff != "" {
 				t.Errorf("%s (namespaced: %t): errors (-upstream +got):\n%s", name, namespaced, diff)
 			}
 		}
@@ -60,15 +59,15 @@ func TestValidate(t *testing.T) {
 func TestValidateUpdate(t *testing.T) {
 	t.Parallel()
 	now := metav1.Now()
-	olds := metas()
+	olds := testMetadata()
 	olds["being deleted"] = &metav1.ObjectMeta{Name: "a", DeletionTimestamp: &now, Finalizers: []string{"example.com/x"}, ResourceVersion: "1"}
 	for oldName, oldMeta := range olds {
-		for newName, newMeta := range metas() {
+		for newName, newMeta := range testMetadata() {
 			path := field.NewPath("metadata")
 			// Update validation may copy immutable fields from the old to the new metadata, so each call gets its own copies.
 			got := objectmeta.ValidateUpdate(newMeta.DeepCopy(), oldMeta.DeepCopy(), path)
 			want := upstream.ValidateObjectMetaUpdate(newMeta.DeepCopy(), oldMeta.DeepCopy(), path)
-			if diff := cmp.Diff(texts(want), texts(got)); diff != "" {
+			if diff := cmp.Diff(errorTexts(want), errorTexts(got)); diff != "" {
 				t.Errorf("from %s to %s: errors (-upstream +got):\n%s", oldName, newName, diff)
 			}
 		}

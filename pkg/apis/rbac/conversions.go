@@ -14,7 +14,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// allAuthenticated is the group of all authenticated users.
 const allAuthenticated = "system:authenticated"
 
 // RegisterConversions registers v1alpha1 under the served group name.

@@ -42,7 +42,7 @@ type parts struct {
 	role     *rbacv1.RoleRef
 }
 
-// partsOf returns the validated fields of obj. The result is empty if obj is nil, as the old object is on create.
+// partsOf returns the fields of obj that are validated. It returns empty fields for nil, which is the old object of a create.
 func partsOf(obj any) parts {
 	switch obj := obj.(type) {
 	case *rbacv1.Role:
@@ -57,7 +57,7 @@ func partsOf(obj any) parts {
 	return parts{}
 }
 
-// validateDeclaratively validates the parts, skipping those that an update leaves unchanged.
+// validateDeclaratively applies the declarative rules to obj. On update, it skips the fields that have not changed.
 func validateDeclaratively(ctx context.Context, op operation.Operation, obj, old parts) field.ErrorList {
 	changed := func(part, oldPart any) bool {
 		return op.Type != operation.Update || !equality.Semantic.DeepEqual(part, oldPart)

@@ -16,8 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
-// declarative runs a scheme's declarative validation. old is nil on create.
-func declarative(t *testing.T, scheme *runtime.Scheme, obj, old runtime.Object, subresources ...string) field.ErrorList {
+func runDeclarative(t *testing.T, scheme *runtime.Scheme, obj, old runtime.Object, subresources ...string) field.ErrorList {
 	t.Helper()
 	if old == nil {
 		return scheme.Validate(t.Context(), nil, obj, subresources...)
@@ -29,13 +28,13 @@ func TestDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	require.NoError(t, rbac.Install(scheme, rbacv1.SchemeGroupVersion))
-	random(t, func(t *testing.T, obj, old runtime.Object) {
+	forRandomObjects(t, func(t *testing.T, obj, old runtime.Object) {
 		for _, subresources := range [][]string{nil, {"status"}} {
-			if diff := cmp.Diff(describe(declarative(t, legacyscheme.Scheme, obj, old, subresources...)), describe(declarative(t, scheme, obj, old, subresources...))); diff != "" {
+			if diff := cmp.Diff(describe(runDeclarative(t, legacyscheme.Scheme, obj, old, subresources...)), describe(runDeclarative(t, scheme, obj, old, subresources...))); diff != "" {
 				t.Errorf("subresources %v: errors (-upstream +got):\n%s", subresources, diff)
 			}
 		}
-		if old != nil && len(declarative(t, scheme, obj, obj.DeepCopyObject())) > 0 {
+		if old != nil && len(runDeclarative(t, scheme, obj, obj.DeepCopyObject())) > 0 {
 			t.Error("an unchanged object was validated again")
 		}
 	})

@@ -36,7 +36,7 @@ func TestDefaults(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("defaults (-want +got):\n%s", diff)
 	}
-	random(t, func(t *testing.T, obj, _ runtime.Object) {
+	forRandomObjects(t, func(t *testing.T, obj, _ runtime.Object) {
 		theirs := obj.DeepCopyObject()
 		legacyscheme.Scheme.Default(theirs)
 		scheme.Default(obj)

@@ -27,15 +27,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
-// internal converts an object to kube-apiserver's internal type.
-func internal(t *testing.T, obj runtime.Object) runtime.Object {
+func toInternal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	out, err := legacyscheme.Scheme.ConvertToVersion(obj, schema.GroupVersion{Group: rbacv1.GroupName, Version: runtime.APIVersionInternal})
 	require.NoError(t, err)
 	return out
 }
 
-// validate returns Pinnace's errors for an update, or for a create if old is nil.
 func validate(obj, old runtime.Object) field.ErrorList {
 	switch obj := obj.(type) {
 	case *rbacv1.Role:
@@ -57,7 +55,6 @@ func errorsOf[T runtime.Object](create func(T) field.ErrorList, update func(obj,
 	return update(obj, old.(T))
 }
 
-// upstreamErrors returns upstream's errors for an update, or for a create if old is nil.
 func upstreamErrors(t *testing.T, obj, old runtime.Object) field.ErrorList {
 	t.Helper()
 	strategy := map[reflect.Type]rest.RESTCreateUpdateStrategy{
@@ -67,9 +64,9 @@ func upstreamErrors(t *testing.T, obj, old runtime.Object) field.ErrorList {
 		reflect.TypeFor[*rbacv1.ClusterRoleBinding](): clusterrolebinding.Strategy,
 	}[reflect.TypeOf(obj)]
 	if old == nil {
-		return strategy.Validate(t.Context(), internal(t, obj))
+		return strategy.Validate(t.Context(), toInternal(t, obj))
 	}
-	return strategy.ValidateUpdate(t.Context(), internal(t, obj), internal(t, old))
+	return strategy.ValidateUpdate(t.Context(), toInternal(t, obj), toInternal(t, old))
 }
 
 func messages(errs field.ErrorList) []string {
@@ -90,7 +87,7 @@ func describe(errs field.ErrorList) []string {
 	return out
 }
 
-// checkErrors checks that got has the messages in want and equals upstream's errors.
+// checkErrors checks that the errors have the expected messages and equal upstream's errors.
 func checkErrors(t *testing.T, want []string, got, upstream field.ErrorList) {
 	t.Helper()
 	if diff := cmp.Diff(want, messages(got)); diff != "" {
@@ -101,8 +98,8 @@ func checkErrors(t *testing.T, want []string, got, upstream field.ErrorList) {
 	}
 }
 
-// random runs body with many random objects of each kind. Half of the calls are creates, where old is nil.
-func random(t *testing.T, body func(t *testing.T, obj, old runtime.Object)) {
+// forRandomObjects calls the given function with many random objects of each kind. In half of the calls, the old object is nil.
+func forRandomObjects(t *testing.T, body func(t *testing.T, obj, old runtime.Object)) {
 	t.Helper()
 	for _, kind := range gen.RBACKinds() {
 		t.Run(kind, func(t *testing.T) {

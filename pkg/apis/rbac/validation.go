@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// The rules in this file match pkg/apis/rbac/validation in k8s.io/kubernetes. An error marked with MarkCoveredByDeclarative is
-// replaced by the equivalent error from declarative.go if that declarative rule is enforced.
+// The rules in this file match pkg/apis/rbac/validation in k8s.io/kubernetes. Errors marked with MarkCoveredByDeclarative have an
+// equivalent rule in declarative.go. If that rule is enforced, its error replaces the one from this file.
 
 // ValidateName validates the name of a role or binding. Any URL path segment is valid, such as "system:masters".
 func ValidateName(name string, _ bool) []string {
@@ -147,7 +147,6 @@ func validateRoleRef(role rbacv1.RoleRef, kinds ...string) field.ErrorList {
 // same JSON.
 type internalRoleRef struct{ APIGroup, Kind, Name string }
 
-// validateSameRole checks that roleRef is unchanged.
 func validateSameRole(role, old rbacv1.RoleRef) field.ErrorList {
 	errs := apivalidation.ValidateImmutableField(internalRoleRef(role), internalRoleRef(old), field.NewPath("roleRef"))
 	return errs.WithOrigin("immutable").MarkCoveredByDeclarative()

@@ -117,7 +117,7 @@ func TestValidation(t *testing.T) {
 
 func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
-	random(t, func(t *testing.T, obj, old runtime.Object) {
+	forRandomObjects(t, func(t *testing.T, obj, old runtime.Object) {
 		if diff := cmp.Diff(describe(upstreamErrors(t, obj, old)), describe(validate(obj, old))); diff != "" {
 			t.Errorf("not upstream's errors (-upstream +got):\n%s", diff)
 		}

@@ -27,40 +27,42 @@ const (
 	maxReorderFactor = 20
 	// shiftCost is the cost of shifting one list item for an insertion or a removal.
 	shiftCost = 15
-	// decodeCost is the cost of decoding one byte, paid once for each list or map that encloses it. Each pass also allocates 3
-	// bytes.
+	// decodeCost is the cost of decoding one byte. A byte is decoded once for each list or map that encloses it, and each time
+	// allocates 3 bytes of memory.
 	decodeCost = 25
 	// encodeCost is the cost of encoding one byte, paid once for each list or map that encloses it.
 	encodeCost = 10
 
-	// uncheckedSize is the combined size of patch and object, in bytes, up to which a patch is too cheap to need an estimate.
+	// uncheckedSize is a size in bytes. If the patch and the object together are no larger, the patch is cheap and needs no
+	// estimate.
 	uncheckedSize = 12 << 10
 )
 
 // Estimator estimates costs from the same schemas that the field manager uses. It is safe for concurrent use once all kinds
 // are registered.
 type Estimator struct {
-	// Stored objects have a Go type but no kind; apply configurations are unstructured and have a kind.
+	// Stored objects are looked up by Go type, because their kind is not set. Apply configurations are looked up by kind.
 	byType map[reflect.Type]fieldType
 	byKind map[schema.GroupVersionKind]fieldType
 	sets   Sets
 }
 
-// NewEstimator returns an Estimator with no registered kinds. For fields without a schema, the Estimator assumes that every map,
-// every list of maps, and every list named in sets is merged item by item.
+// NewEstimator returns an Estimator with no registered kinds. If a field has no schema, the Estimator assumes that maps and lists
+// of maps are merged item by item. It assumes the same for the list fields that the sets argument names.
 func NewEstimator(sets Sets) *Estimator {
 	return &Estimator{byType: map[reflect.Type]fieldType{}, byKind: map[schema.GroupVersionKind]fieldType{}, sets: sets}
 }
 
-// Register looks up the schema of a kind in converter and records it. empty is a typed object with only apiVersion and kind set.
-func (e *Estimator) Register(converter managedfields.TypeConverter, empty runtime.Object) error {
-	kind := empty.GetObjectKind().GroupVersionKind()
-	value, err := converter.ObjectToTyped(empty)
+// Register records the schema that converter has for a kind. emptyObject must be a typed object with only apiVersion and kind
+// set.
+func (e *Estimator) Register(converter managedfields.TypeConverter, emptyObject runtime.Object) error {
+	kind := emptyObject.GetObjectKind().GroupVersionKind()
+	value, err := converter.ObjectToTyped(emptyObject)
 	if err != nil {
 		return fmt.Errorf("looking up the schema of %s: %w", kind, err)
 	}
 	root := fieldType{schema: value.Schema()}.child(value.TypeRef(), smdschema.Separable)
-	e.byType[reflect.TypeOf(empty)], e.byKind[kind] = root, root
+	e.byType[reflect.TypeOf(emptyObject)], e.byKind[kind] = root, root
 	return nil
 }
 
@@ -71,8 +73,8 @@ func Check(kind types.PatchType, patch []byte, object runtime.Object, sets Sets)
 	return NewEstimator(sets).Check(kind, patch, object)
 }
 
-// Check returns a 413 API error if patch is too expensive to apply to object, which it does not modify. A malformed patch
-// passes, so that the patch handler rejects it with the usual error.
+// Check returns a 413 API error if the patch is too expensive to apply to the object. It does not modify the object. It returns
+// nil for a malformed patch, so that the patch handler can reject it with the usual error.
 func (e *Estimator) Check(kind types.PatchType, patch []byte, object runtime.Object) error {
 	if sized, ok := object.(interface{ Size() int }); ok && len(patch)+sized.Size() <= uncheckedSize && !hasAliases(kind, patch) {
 		return nil
@@ -115,5 +117,5 @@ func mergePatchCost(patch []byte, object runtime.Object) (int64, error) {
 	}
 	changes := measure(patch, maxDepth)
 	// The object is decoded only as deep as the patch reaches.
-	return decodeCost * (changes.read + measure(stored, changes.depth).read), nil
+	return decodeCost * (changes.scannedBytes + measure(stored, changes.depth).scannedBytes), nil
 }

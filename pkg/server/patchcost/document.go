@@ -6,20 +6,19 @@ package patchcost
 // maxDepth is the nesting limit of encoding/json.
 const maxDepth = 10_000
 
-// document holds the statistics of a JSON document.
 type document struct {
-	// depth is how deep lists and maps are nested, and longest is the length of the longest list.
-	depth, longest int
-	// read is the number of bytes scanned when each nesting level is decoded separately.
-	read int64
+	// depth is the maximum nesting depth of lists and maps. longestList is the length of the longest list.
+	depth, longestList int
+	// scannedBytes is the number of bytes scanned if each nesting level is decoded separately.
+	scannedBytes int64
 	// squares is the sum of the squares of the lengths of all lists and maps.
 	squares int64
 }
 
-// measure returns the statistics of valid JSON content. Nesting levels beyond deepest do not add to document.read.
-func measure(content []byte, deepest int) document {
+// measure returns the statistics of a valid JSON document. Levels deeper than depthLimit are not counted in scannedBytes.
+func measure(content []byte, depthLimit int) document {
 	var d document
-	// One entry per open list or map.
+	// Both slices are stacks with one entry for each list or map that encloses the current position.
 	var lengths []int
 	var isList []bool
 	for i := 0; i < len(content); i++ {
@@ -31,7 +30,7 @@ func measure(content []byte, deepest int) document {
 					i++
 				}
 			}
-			d.read += int64(i-start) * int64(min(len(lengths), deepest))
+			d.scannedBytes += int64(i-start) * int64(min(len(lengths), depthLimit))
 		case '[', '{':
 			lengths, isList = append(lengths, 1), append(isList, content[i] == '[')
 			d.depth = max(d.depth, len(lengths))
@@ -41,7 +40,7 @@ func measure(content []byte, deepest int) document {
 				d.squares += int64(2*lengths[open] + 1)
 				lengths[open]++
 				if isList[open] {
-					d.longest = max(d.longest, lengths[open])
+					d.longestList = max(d.longestList, lengths[open])
 				}
 			}
 		case ']', '}':
@@ -49,7 +48,7 @@ func measure(content []byte, deepest int) document {
 				lengths, isList = lengths[:open], isList[:open]
 			}
 		}
-		d.read += int64(min(len(lengths), deepest))
+		d.scannedBytes += int64(min(len(lengths), depthLimit))
 	}
 	return d
 }

@@ -56,17 +56,18 @@ func isSet(list spec.Extensions) bool {
 // Deprecated: Use Estimator.Keyed.
 func Keyed(object runtime.Object, sets Sets) (int, error) { return NewEstimator(sets).Keyed(object) }
 
-// Keyed estimates the field manager's cost for all associative lists and granular maps in object. The cost is expressed as the
-// length of a single, equally expensive list. Results up to MaxKeyed may be overestimates.
+// Keyed estimates the field manager's cost for all associative lists and granular maps in object. The result is the length of a
+// single list that would cost the same. A result of at most MaxKeyed may be an overestimate.
 func (e *Estimator) Keyed(object runtime.Object) (int, error) {
 	if sized, ok := object.(interface{ Size() int }); ok && sized.Size() <= MaxKeyed*minItemSize {
 		return sized.Size() / minItemSize, nil
 	}
-	return e.count(object, nil)
+	return e.keyedAfterMerge(object, nil)
 }
 
-// count returns the Keyed estimate for the result of merging configuration, a decoded apply configuration or nil, into object.
-func (e *Estimator) count(object runtime.Object, configuration any) (int, error) {
+// keyedAfterMerge returns what Keyed would return after a decoded apply configuration is merged into object. The configuration
+// may be nil.
+func (e *Estimator) keyedAfterMerge(object runtime.Object, configuration any) (int, error) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
 		return 0, err
@@ -75,7 +76,7 @@ func (e *Estimator) count(object runtime.Object, configuration any) (int, error)
 	if !ok {
 		root = e.byKind[object.GetObjectKind().GroupVersionKind()]
 	}
-	return int(math.Sqrt(e.squares(root, "", content, configuration))), nil
+	return int(math.Sqrt(e.sumOfSquares(root, "", content, configuration))), nil
 }
 
 // keyedAfterApply returns an upper bound of Keyed for the result of a server-side apply.
@@ -99,7 +100,7 @@ func (e *Estimator) keyedAfterApply(kind types.PatchType, patch []byte, object r
 	if err != nil {
 		return 0, nil // the patch handler reports the malformed patch
 	}
-	return e.count(object, configuration)
+	return e.keyedAfterMerge(object, configuration)
 }
 
 // maxItems returns an upper bound on the number of items in an apply patch that has no YAML aliases.
@@ -107,7 +108,7 @@ func maxItems(kind types.PatchType, patch []byte) int {
 	if kind != types.ApplyYAMLPatchType {
 		return len(patch)
 	}
-	// Each item but the first has a comma or a line break before it.
+	// Every item except the first is preceded by a comma or a line break.
 	most := 1
 	for _, separator := range []string{",", "\n", "\r", "\u0085", "\u2028", "\u2029"} {
 		most += bytes.Count(patch, []byte(separator))
@@ -115,14 +116,14 @@ func maxItems(kind types.PatchType, patch []byte) int {
 	return most
 }
 
-// hasAliases reports whether an apply patch may have more items than maxItems returns, either because it may contain YAML aliases
-// or because it is not UTF-8.
+// hasAliases reports whether an apply patch may contain YAML aliases or is not UTF-8. In both cases, maxItems can undercount.
 func hasAliases(kind types.PatchType, patch []byte) bool {
-	return kind == types.ApplyYAMLPatchType && (bytes.IndexByte(patch, 0) >= 0 || hasName(patch, '&') && hasName(patch, '*'))
+	return kind == types.ApplyYAMLPatchType && (bytes.IndexByte(patch, 0) >= 0 || hasAnchorName(patch, '&') && hasAnchorName(patch, '*'))
 }
 
-// hasName reports whether patch contains mark followed by a YAML anchor name. The & and * in embedded shell scripts rarely match.
-func hasName(patch []byte, mark byte) bool {
+// hasAnchorName reports whether patch contains the given character (& or *) followed by a YAML anchor name. Shell scripts in a
+// patch also use these characters, but rarely match.
+func hasAnchorName(patch []byte, mark byte) bool {
 	for {
 		at := bytes.IndexByte(patch, mark) + 1
 		if at == 0 || at == len(patch) {

@@ -8,13 +8,13 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 const (
 	// minFieldSize is the minimum length of a field in managedFields, in bytes.
 	minFieldSize = 8
-	// managerMergeCost is the cost of merging the oldest managedFields entries, which the field manager does to limit their number.
-	// It applies per byte and per manager, and is a multiple of the cost of shifting one list item.
+	// managerMergeCost is a cost factor per byte and per manager, in units of one list item shift. It covers the work that the field
+	// manager does when it merges the oldest managedFields entries to limit their number.
 	managerMergeCost = 2
 )
 
-// TooManyOwned reports whether client-supplied managedFields cost more to decode than those of an object with MaxKeyed list
-// items.
+// TooManyOwned reports whether client-supplied managedFields are too expensive to decode. The limit is the cost for an object
+// that has MaxKeyed list items.
 func TooManyOwned(managers []metav1.ManagedFieldsEntry) bool {
 	size := 0
 	for i := range managers {

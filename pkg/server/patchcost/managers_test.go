@@ -34,7 +34,7 @@ func TestTooManyOwned(t *testing.T) {
 				managers = append(managers, metav1.ManagedFieldsEntry{FieldsV1: fields})
 			}
 			if got := patchcost.TooManyOwned(managers); got != test.want {
-				t.Errorf("got %t", got)
+				t.Errorf("TooManyOwned() = %t, want %t", got, test.want)
 			}
 		})
 	}

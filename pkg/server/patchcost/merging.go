@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 )
 
-// The directives of strategic merge patches that matter here:
+// These strategic merge patch directives affect the cost. See
 // https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md
 const (
 	directive  = "$patch"
@@ -35,10 +35,10 @@ func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error)
 	if err != nil {
 		return 0, err
 	}
-	cost := comparisonCost * comparisons(stored, []map[string]any{changes}, schema, false)
+	cost := comparisonCost * countComparisons(stored, []map[string]any{changes}, schema, false)
 	// Estimating the sort is itself expensive, so do it only when it can change the outcome.
 	if cost > maxSteps/maxReorderFactor && cost <= maxSteps {
-		cost = comparisonCost * comparisons(stored, []map[string]any{changes}, schema, true)
+		cost = comparisonCost * countComparisons(stored, []map[string]any{changes}, schema, true)
 	}
 	return cost, nil
 }
@@ -49,21 +49,21 @@ type change struct {
 	patches int64
 	// maps holds the patches if the field is a map. items holds the patches to its elements if the field is a list of maps.
 	maps, items []map[string]any
-	// The numbers of ordinary items, $patch directives and $setElementOrder entries.
+	// These fields count the ordinary list items, the $patch directives and the $setElementOrder entries, respectively.
 	written, deleted, ordered int
 	// orders holds the lists that determine the order of the merged items.
 	orders [][]any
-	// directed is true if the field name has a directive prefix. The list is then compared regardless of its patch strategy.
-	directed bool
+	// hasDirectivePrefix is true for $setElementOrder and $deleteFromPrimitiveList. Both compare items whatever the patch strategy.
+	hasDirectivePrefix bool
 	// replaced is true if the list contains "$patch: replace".
 	replaced bool
 }
 
-// comparisons returns the number of list item comparisons needed to merge patches into object, one after another. There are
-// several patches when a list repeats a merge key. If sorted is true, the result includes the cost of reordering lists.
-func comparisons(object map[string]any, patches []map[string]any, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
+// countComparisons returns how many list item comparisons it takes to merge each patch into object in turn. There is more than
+// one patch if a list repeats a merge key. If includeSorting is true, the result includes the cost of reordering lists.
+func countComparisons(object map[string]any, patches []map[string]any, schema strategicpatch.LookupPatchMeta, includeSorting bool) int64 {
 	var sum int64
-	for field, c := range changes(patches) {
+	for field, c := range changesByField(patches) {
 		old, exists := object[field]
 		if !exists && c.patches < 2 && c.ordered == 0 {
 			continue // copied without merging
@@ -75,15 +75,15 @@ func comparisons(object map[string]any, patches []map[string]any, schema strateg
 			}
 			known, _ := old.(map[string]any)
 			if !slices.Contains(meta.GetPatchStrategies(), "replace") {
-				sum += comparisons(known, c.maps, inner, sorted)
+				sum += countComparisons(known, c.maps, inner, includeSorting)
 			}
 		}
 		inner, merge, err := schema.LookupPatchMetadataForSlice(field)
-		if err != nil || !c.directed && !slices.Contains(merge.GetPatchStrategies(), "merge") {
+		if err != nil || !c.hasDirectivePrefix && !slices.Contains(merge.GetPatchStrategies(), "merge") {
 			continue
 		}
 		items, _ := old.([]any)
-		if c.replaced && c.patches == 1 && c.deleted == 1 && !c.directed {
+		if c.replaced && c.patches == 1 && c.deleted == 1 && !c.hasDirectivePrefix {
 			// The stored items are discarded. The new ones are still sorted, which compares them with each other.
 			sum += int64(len(items)) + int64(c.written)*int64(c.written)
 			continue
@@ -91,18 +91,18 @@ func comparisons(object map[string]any, patches []map[string]any, schema strateg
 		all := int64(len(items) + c.written)
 		sum += max(c.patches, 1) * all * (all + int64(c.deleted+c.ordered))
 		key := merge.GetPatchMergeKey()
-		if sorted {
-			sum += c.sorting(items, key)
+		if includeSorting {
+			sum += c.sortComparisons(items, key)
 		}
 		if key != "" {
-			sum += nestedComparisons(items, c.items, key, inner, sorted)
+			sum += nestedComparisons(items, c.items, key, inner, includeSorting)
 		}
 	}
 	return sum
 }
 
-// nestedComparisons sums comparisons over the items of a list with the given merge key.
-func nestedComparisons(items []any, changes []map[string]any, key string, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
+// nestedComparisons returns the total number of comparisons needed to patch the list's items. key is the list's merge key.
+func nestedComparisons(items []any, changes []map[string]any, key string, schema strategicpatch.LookupPatchMeta, includeSorting bool) int64 {
 	patches := map[any][]map[string]any{}
 	for _, c := range changes {
 		if name := mergeKeyOf(c, key); name != nil {
@@ -113,21 +113,21 @@ func nestedComparisons(items []any, changes []map[string]any, key string, schema
 	for _, item := range items {
 		object, _ := item.(map[string]any)
 		if name := mergeKeyOf(object, key); len(patches[name]) > 0 {
-			sum += comparisons(object, patches[name], schema, sorted)
+			sum += countComparisons(object, patches[name], schema, includeSorting)
 			// The patches apply only to the first item with this merge key.
 			delete(patches, name)
 		}
 	}
 	for _, added := range patches {
 		if len(added) > 1 { // a single new item is copied without merging
-			sum += comparisons(nil, added, schema, sorted)
+			sum += countComparisons(nil, added, schema, includeSorting)
 		}
 	}
 	return sum
 }
 
-// sorting returns the additional comparisons needed to put a list in the order of the patches.
-func (c *change) sorting(items []any, key string) int64 {
+// sortComparisons returns the additional comparisons needed to sort a list into the order that the patches specify.
+func (c *change) sortComparisons(items []any, key string) int64 {
 	var sum int64
 	for _, order := range c.orders {
 		places := make(map[any]int, len(order))
@@ -144,8 +144,8 @@ func (c *change) sorting(items []any, key string) int64 {
 			if found[i] >= found[j] {
 				return false
 			}
-			// Each comparison scans the order list for both items. Only about half of the comparisons reach this line,
-			// so count twice.
+			// In the real sort, each comparison scans the order list to find both items. Double the count, because only about half of
+			// the comparisons reach this line.
 			sum += 2 * int64(found[i]+found[j])
 			return true
 		})
@@ -167,8 +167,7 @@ func mergeKeyOf(item any, key string) any {
 	return item
 }
 
-// changes groups the content of patches by field.
-func changes(patches []map[string]any) map[string]*change {
+func changesByField(patches []map[string]any) map[string]*change {
 	out := map[string]*change{}
 	for _, patch := range patches {
 		if _, whole := patch[directive]; whole {
@@ -178,8 +177,8 @@ func changes(patches []map[string]any) map[string]*change {
 			list, _ := value.([]any)
 			field, order := strings.CutPrefix(name, orderOf)
 			field, deletion := strings.CutPrefix(field, deleteFrom)
-			// Skip a $deleteFromPrimitiveList of primitive values, which is cheap. Count the other forms: with maps, the directive merges
-			// those maps, and with an empty list, it sorts the stored list.
+			// A $deleteFromPrimitiveList directive with primitive values is cheap, so skip it. Its other forms must be counted. If it
+			// lists maps, those maps are merged. If it is empty, the stored list is sorted.
 			if deletion && len(list) > 0 && !slices.ContainsFunc(list, isMap) {
 				continue
 			}
@@ -188,7 +187,7 @@ func changes(patches []map[string]any) map[string]*change {
 				c = &change{}
 				out[field] = c
 			}
-			c.directed = c.directed || order || deletion
+			c.hasDirectivePrefix = c.hasDirectivePrefix || order || deletion
 			if len(list) > 0 {
 				c.orders = append(c.orders, list)
 			}

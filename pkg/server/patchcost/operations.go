@@ -13,16 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// operations summarizes a JSON patch.
 type operations struct {
-	// shifts counts list insertions and removals, growing counts additions, and copies counts copy operations.
-	shifts, growing, copies int64
-	// longest is the length of the longest stored or written list.
-	longest int
-	// depth is the maximum nesting depth of the patched object. reach is the deepest level that an operation accesses.
-	depth, reach int
-	// read is the number of bytes scanned to decode the values that the patch writes. See document.read.
-	read int64
+	// shifts counts list insertions and removals. additions counts operations that add a value. copies counts copy operations.
+	shifts, additions, copies int64
+	// longestList is the length of the longest list in the stored object or in the patch.
+	longestList int
+	// depth is the maximum nesting depth of the patched object. accessDepth is the deepest level that any operation accesses.
+	depth, accessDepth int
+	// scannedBytes is the number of bytes scanned to decode the values that the patch writes.
+	scannedBytes int64
 	// relocates is true if a value is moved or copied, which can change its depth.
 	relocates bool
 }
@@ -40,20 +39,20 @@ func jsonPatchCost(patch []byte, object runtime.Object) (int64, error) {
 		return 0, err
 	}
 	before := measure(stored, maxDepth)
-	o := operations{longest: before.longest, depth: before.depth}
+	o := operations{longestList: before.longestList, depth: before.depth}
 	for _, operation := range decoded {
 		o.add(operation)
 	}
 	all := int64(len(patch) + len(stored))
 	// json-patch limits the total size of copies.
 	copied := min(o.copies*all, atomic.LoadInt64(&jsonpatch.AccumulatedCopySizeLimit))
-	o.read += measure(stored, o.reach).read + copied*int64(o.reach)
+	o.scannedBytes += measure(stored, o.accessDepth).scannedBytes + copied*int64(o.accessDepth)
 	var written int64
 	if o.relocates {
 		written = (all + copied) * int64(min(o.depth, maxDepth))
 	}
-	// An average operation runs after half of the additions, so it sees a list that has grown by o.growing/2 items.
-	return shiftCost*o.shifts*(int64(o.longest)+o.growing/2) + decodeCost*o.read + encodeCost*written, nil
+	// On average, an operation runs after half of the additions, so assume that the list has grown by that many items.
+	return shiftCost*o.shifts*(int64(o.longestList)+o.additions/2) + decodeCost*o.scannedBytes + encodeCost*written, nil
 }
 
 // add counts an operation. Errors are ignored because a malformed operation fails the patch anyway.
@@ -61,14 +60,14 @@ func (o *operations) add(operation jsonpatch.Operation) {
 	path, _ := operation.Path()
 	from, _ := operation.From()
 	place, source := strings.Count(path, "/"), strings.Count(from, "/")
-	o.reach = max(o.reach, place, source)
+	o.accessDepth = max(o.accessDepth, place, source)
 	if value := operation["value"]; value != nil {
 		written := measure(*value, maxDepth)
-		o.longest = max(o.longest, written.longest)
+		o.longestList = max(o.longestList, written.longestList)
 		o.depth = max(o.depth, place+written.depth)
 		// A "test" operation decodes the object as deep as its value.
-		o.reach = max(o.reach, place+written.depth)
-		o.read += written.read + int64(len(*value)*place)
+		o.accessDepth = max(o.accessDepth, place+written.depth)
+		o.scannedBytes += written.scannedBytes + int64(len(*value)*place)
 	}
 	kind := operation.Kind()
 	switch kind {
@@ -78,19 +77,19 @@ func (o *operations) add(operation jsonpatch.Operation) {
 		if kind == "copy" {
 			o.copies++
 		} else {
-			o.shifts += shift(from)
+			o.shifts += shiftCount(from)
 		}
 		fallthrough
 	case "add":
-		o.growing++
+		o.additions++
 		fallthrough
 	case "remove":
-		o.shifts += shift(path)
+		o.shifts += shiftCount(path)
 	}
 }
 
-// shift returns 1 if the last segment of path is a number, and so may be a list index. Otherwise it returns 0.
-func shift(path string) int64 {
+// shiftCount returns 1 if the last segment of path is a number, and so may be a list index. Otherwise it returns 0.
+func shiftCount(path string) int64 {
 	if _, err := strconv.Atoi(path[strings.LastIndexByte(path, '/')+1:]); err != nil {
 		return 0
 	}

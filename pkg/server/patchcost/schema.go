@@ -16,7 +16,7 @@ import (
 type fieldType struct {
 	schema *smdschema.Schema
 	smdschema.Atom
-	// inAtomic is true below an atomic list or map, where map entries have no owner of their own.
+	// inAtomic is true inside an atomic list or map. The field manager does not track the owners of map entries there.
 	inAtomic bool
 }
 
@@ -25,7 +25,6 @@ func (t fieldType) child(ref smdschema.TypeRef, parent smdschema.ElementRelation
 	return fieldType{t.schema, atom, t.inAtomic || parent == smdschema.Atomic}
 }
 
-// field returns the type of a map entry.
 func (t fieldType) field(name string) fieldType {
 	if t.Map == nil {
 		return fieldType{inAtomic: t.inAtomic}
@@ -37,7 +36,6 @@ func (t fieldType) field(name string) fieldType {
 	return t.child(ref, t.Map.ElementRelationship)
 }
 
-// item returns the type of a list item.
 func (t fieldType) item() fieldType {
 	if t.List == nil {
 		return fieldType{inAtomic: t.inAtomic}
@@ -45,14 +43,15 @@ func (t fieldType) item() fieldType {
 	return t.child(t.List.ElementType, t.List.ElementRelationship)
 }
 
-// key returns a string that identifies item in an associative list with the key fields names. In a set, the item is its own key.
-func (t fieldType) key(item any, names []string) string {
+// itemKey returns a string that identifies an item in an associative list. keyFields names the list's key fields. In a set, the
+// item itself is the key.
+func (t fieldType) itemKey(item any, keyFields []string) string {
 	fields, ok := item.(map[string]any)
 	if !ok || t.Map == nil {
 		return fmt.Sprint(item)
 	}
 	var key strings.Builder
-	for _, name := range names {
+	for _, name := range keyFields {
 		value, ok := fields[name]
 		if !ok {
 			field, _ := t.Map.FindField(name)
@@ -63,9 +62,9 @@ func (t fieldType) key(item any, names []string) string {
 	return key.String()
 }
 
-// squares sums the squared lengths of the granular maps and associative lists that result from merging two decoded values of
-// the named field. Either value may be nil.
-func (e *Estimator) squares(t fieldType, name string, live, applied any) float64 {
+// sumOfSquares estimates the cost of merging the live and applied values of a field. It adds up the squared length of every
+// granular map and associative list in the merged value. Either value may be nil.
+func (e *Estimator) sumOfSquares(t fieldType, name string, live, applied any) float64 {
 	var sum float64
 	liveMap, _ := live.(map[string]any)
 	appliedMap, _ := applied.(map[string]any)
@@ -83,12 +82,12 @@ func (e *Estimator) squares(t fieldType, name string, live, applied any) float64
 func (e *Estimator) mapSquares(t fieldType, live, applied map[string]any) float64 {
 	sum, length := 0.0, float64(len(live))
 	for name, value := range live {
-		sum += e.squares(t.field(name), name, value, applied[name])
+		sum += e.sumOfSquares(t.field(name), name, value, applied[name])
 	}
 	for name, value := range applied {
 		if _, counted := live[name]; !counted {
 			length++
-			sum += e.squares(t.field(name), name, nil, value)
+			sum += e.sumOfSquares(t.field(name), name, nil, value)
 		}
 	}
 	if t.inAtomic || t.Map != nil && t.Map.ElementRelationship == smdschema.Atomic {
@@ -108,7 +107,7 @@ func (e *Estimator) listSquares(t fieldType, name string, live, applied []any) f
 	itemType := t.item()
 	sumOf := func(items []any) (sum float64) {
 		for _, item := range items {
-			sum += e.squares(itemType, "", item, nil)
+			sum += e.sumOfSquares(itemType, "", item, nil)
 		}
 		return sum
 	}
@@ -125,29 +124,29 @@ func (e *Estimator) listSquares(t fieldType, name string, live, applied []any) f
 	return sum
 }
 
-// associativeSquares is like squares, for an associative list. An item that is in both lists counts only once, so that reapplying
-// an accepted configuration does not exceed the limit.
+// associativeSquares is like sumOfSquares, but for an associative list. An item that is in both lists counts only once, so that
+// reapplying an accepted configuration does not exceed the limit.
 func (e *Estimator) associativeSquares(t fieldType, live, applied []any) float64 {
 	itemType := t.item()
 	unmatched := map[string][]any{}
 	for _, item := range applied {
-		key := itemType.key(item, t.List.Keys)
+		key := itemType.itemKey(item, t.List.Keys)
 		unmatched[key] = append(unmatched[key], item)
 	}
 	sum, length := 0.0, float64(len(live))
 	for _, item := range live {
 		var match any
 		if len(applied) > 0 {
-			if key := itemType.key(item, t.List.Keys); len(unmatched[key]) > 0 {
+			if key := itemType.itemKey(item, t.List.Keys); len(unmatched[key]) > 0 {
 				match, unmatched[key] = unmatched[key][0], unmatched[key][1:]
 			}
 		}
-		sum += e.squares(itemType, "", item, match)
+		sum += e.sumOfSquares(itemType, "", item, match)
 	}
 	for _, items := range unmatched {
 		for _, item := range items {
 			length++
-			sum += e.squares(itemType, "", nil, item)
+			sum += e.sumOfSquares(itemType, "", nil, item)
 		}
 	}
 	return sum + length*length

@@ -67,7 +67,7 @@ func TestAtomicValuesAreNotCounted(t *testing.T) {
 	}{
 		"8,000 subjects":          {bindingKind, `{"subjects":` + list(8000, `{"kind":"User","name":"u#"}`) + `}`},
 		"rules":                   {roleKind, `{"rules":` + list(n, `{"verbs":["v#"]}`) + `}`},
-		"list in a merged list":   {daemonSetKind, containers(`[{"name":"c","envFrom":` + list(n, `{"prefix":"p#"}`) + `}]`)},
+		"list in a merged list":   {daemonSetKind, containersPatch(`[{"name":"c","envFrom":` + list(n, `{"prefix":"p#"}`) + `}]`)},
 		"atomic map":              {daemonSetKind, podSpec(`"nodeSelector":` + stringMap(n))},
 		"map in an atomic struct": {daemonSetKind, `{"spec":{"selector":{"matchLabels":` + stringMap(n) + `}}}`},
 		"map in an atomic list":   {roleKind, `{"aggregationRule":{"clusterRoleSelectors":[{"matchLabels":` + stringMap(n) + `}]}}`},
@@ -101,8 +101,8 @@ func TestAtomicValuesAreNotCounted(t *testing.T) {
 func TestOnlyMergedItemsAreCounted(t *testing.T) {
 	t.Parallel()
 	estimator := newEstimator(t)
-	env := func(items string) string { return containers(`[{"name":"c","env":` + items + `}]`) }
-	ports := func(item string) string { return containers(`[{"name":"c","ports":` + list(8000, item) + `}]`) }
+	env := func(items string) string { return containersPatch(`[{"name":"c","env":` + items + `}]`) }
+	ports := func(item string) string { return containersPatch(`[{"name":"c","ports":` + list(8000, item) + `}]`) }
 	variables, annotations := env(list(8000, `{"name":"v#"}`)), `{"metadata":{"annotations":`+stringMap(14_000)+`}}`
 	finalizers := `{"metadata":{"finalizers":` + list(8000, `"a/#"`) + `}}`
 	for name, test := range map[string]struct {

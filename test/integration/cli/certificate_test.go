@@ -46,7 +46,6 @@ signers:
 - {signerName: example.org/*, authority: domain}
 `
 
-// TestCertificateCommands runs the client commands against one standalone server.
 func TestCertificateCommands(t *testing.T) {
 	runWithServer(t, map[string]func(*testing.T, session){
 		"request": testRequest, "existing request": testExistingRequest, "resume": testResume, "refusal": testRefusal, "signers": testSignerChoice,
@@ -54,7 +53,6 @@ func TestCertificateCommands(t *testing.T) {
 	})
 }
 
-// runWithServer starts a server, and runs the tests in parallel as its administrator.
 func runWithServer(t *testing.T, tests map[string]func(*testing.T, session)) {
 	t.Helper()
 	dir := t.TempDir()
@@ -69,7 +67,7 @@ func runWithServer(t *testing.T, tests map[string]func(*testing.T, session)) {
 	require.NoError(t, err)
 	admin := session{kubeconfig: filepath.Join(dir, "data", "admin.kubeconfig")}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { test(t, admin.in(t)) })
+		t.Run(name, func(t *testing.T) { test(t, admin.forSubtest(t)) })
 	}
 }
 
@@ -165,11 +163,11 @@ func testRefusal(_ *testing.T, s session) {
 func testSignerChoice(t *testing.T, s session) {
 	s.ok("certificate request @kiosk --common-name=kiosk --signer=example.org/any --approve", "^Issued")
 	if got := s.verify("kiosk").ExtKeyUsage; !cmp.Equal(got, []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}) {
-		t.Errorf("usages are %v", got)
+		t.Errorf("usages are %v, want only client auth", got)
 	}
 	for _, name := range []string{"example.org/any", "domain"} {
 		if got := s.ok("ca bundle "+name, ""); got != s.read("kiosk-ca.crt") {
-			t.Errorf("the bundle of %s is %s", name, got)
+			t.Errorf("the bundle of %s is %s, want the content of kiosk-ca.crt", name, got)
 		}
 	}
 	s.fails("ca bundle absent", `CA "absent" not found; the CAs are: domain, pinnace, rotating, serving, urgent`)
@@ -264,7 +262,8 @@ func testUser(t *testing.T, s session) {
 	s.ok("certificate revoke @bob.kubeconfig", `\(CN=bob,O=(dev|ops).O=(dev|ops)\)`)
 }
 
-// testRotate renews as a user who cannot read IssuedCertificates, so the command identifies the signer by its root certificates.
+// testRotate renews a certificate as a user who cannot read IssuedCertificates. The command must then identify the signer from
+// the root certificates.
 func testRotate(t *testing.T, s session) {
 	requester := s.newUser("rob", "--group=requesters")
 	requester.ok("certificate request @node --dns=node.test --signer=example.com/rotating", "Issued")

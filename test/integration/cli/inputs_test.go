@@ -134,7 +134,7 @@ func testOutputPerKey(t *testing.T, s session) {
 			}
 			for _, file := range files {
 				if content, err := os.ReadFile(file); err != nil || strings.Count(string(content), "-----BEGIN") != 1 {
-					t.Errorf("%s has not exactly one PEM block: %v", file, err)
+					t.Errorf("%s does not have exactly one PEM block: %v", file, err)
 				}
 			}
 		}

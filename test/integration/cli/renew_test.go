@@ -33,13 +33,13 @@ func (s session) csrClient() certificatesclient.CertificateSigningRequestInterfa
 	return kubernetes.NewForConfigOrDie(s.restConfig()).CertificatesV1().CertificateSigningRequests()
 }
 
-// deleteCSR deletes a CSR as the cleaner would.
+// deleteCSR deletes a CSR, as the CSR cleaner controller would.
 func (s session) deleteCSR(name string) {
 	s.t.Helper()
 	require.NoError(s.t, s.csrClient().Delete(s.t.Context(), name, metav1.DeleteOptions{}))
 }
 
-// failingCRL returns a session whose CRL requests get the status code in status, unless that is zero.
+// failingCRL returns a session whose CRL requests fail with the given HTTP status code. They succeed while that code is zero.
 func (s session) failingCRL(status *atomic.Int32) session {
 	config := s.restConfig()
 	target, err := url.Parse(config.Host)

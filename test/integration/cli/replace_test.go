@@ -39,7 +39,6 @@ func noError(t *testing.T, err error) {
 	require.NoError(t, err)
 }
 
-// adminOf returns a session whose directory is a server's data directory.
 func adminOf(t *testing.T, dataDir string) session {
 	return session{t: t, kubeconfig: filepath.Join(dataDir, "admin.kubeconfig"), dir: dataDir}
 }
@@ -51,7 +50,7 @@ func (s session) restConfig() *rest.Config {
 	return config
 }
 
-// certify returns a certificate for a new key, which is self-signed if issuer is nil.
+// certify generates a key and a certificate for it. If issuer is nil, the certificate is self-signed.
 func certify(t *testing.T, template *x509.Certificate, issuer *pki.KeyPair) pki.KeyPair {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -68,7 +67,6 @@ func certify(t *testing.T, template *x509.Certificate, issuer *pki.KeyPair) pki.
 	return pki.KeyPair{Certificate: certificate, CertPEM: userfile.EncodeCertificates(certificate), Key: key, KeyPEM: keyPEM}
 }
 
-// agedCA returns the template of a CA in the last fifth of its life.
 func agedCA(name string) *x509.Certificate {
 	return &x509.Certificate{
 		Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().AddDate(1, 0, 0),

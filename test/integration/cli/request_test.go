@@ -19,7 +19,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// writeRequest writes NAME.csr. extensions maps the last number of an OID under 2.5.29 to a value in hexadecimal.
+// writeRequest writes NAME.csr. In the extensions map, key n stands for OID 2.5.29.n, and each value is in hexadecimal.
 func (s session) writeRequest(name string, template x509.CertificateRequest, extensions map[int]string) {
 	s.t.Helper()
 	for id, text := range extensions {
@@ -34,7 +34,6 @@ func (s session) writeRequest(name string, template x509.CertificateRequest, ext
 	ts.WriteFile(s.t, s.path(name+".csr"), string(der))
 }
 
-// issuerAndUsages returns the issuer and the usages of the certificate in NAME.crt.
 func (s session) issuerAndUsages(name string) string {
 	s.t.Helper()
 	chain, err := certfiles.ReadCertificates(s.path(name + ".crt"))

@@ -38,7 +38,7 @@ func testRevokedNextKey(t *testing.T, s session) {
 	}
 }
 
-// testLeakedNextKey covers a pending new key that predates the revocation, and so may have leaked with the directory.
+// testLeakedNextKey covers a replacement key that was generated before the revocation. It may have leaked along with the old key.
 func testLeakedNextKey(t *testing.T, s session) {
 	for name, command := range map[string]string{"stolen-a": "renew @stolen-a --force", "stolen-b": "request @stolen-b --dns=stolen.test"} {
 		s.ok("certificate request --dns=stolen.test --approve @"+name, "^Issued")

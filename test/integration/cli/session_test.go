@@ -34,8 +34,8 @@ type session struct {
 	kubeconfig, dir string
 }
 
-// in returns the session for a parallel subtest, with its own directory.
-func (s session) in(t *testing.T) session {
+// forSubtest marks t as parallel and returns a copy of the session with its own directory.
+func (s session) forSubtest(t *testing.T) session {
 	t.Parallel()
 	return session{t: t, kubeconfig: s.kubeconfig, dir: t.TempDir()}
 }
@@ -60,20 +60,19 @@ func (o *output) String() string {
 	return o.text.String()
 }
 
-// running is a command in the background.
-type running struct {
+type backgroundCommand struct {
 	t              *testing.T
 	stdout, stderr output
 	interrupt      context.CancelFunc
 	code           chan int
 }
 
-// start runs a command line in the background. In it, @ stands for the session's directory. line is split at spaces, so pass
-// arguments that contain spaces in more.
-func (s session) start(line string, more ...string) *running {
+// start runs a command line in the background, replacing @ with the session's directory. The line is split at spaces, so
+// arguments that contain spaces must be passed in extraArgs.
+func (s session) start(line string, extraArgs ...string) *backgroundCommand {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*ts.Timeout)
-	r := &running{t: s.t, interrupt: cancel, code: make(chan int, 1)}
-	args := append(strings.Fields(line), append(more, "--kubeconfig="+s.kubeconfig)...)
+	r := &backgroundCommand{t: s.t, interrupt: cancel, code: make(chan int, 1)}
+	args := append(strings.Fields(line), append(extraArgs, "--kubeconfig="+s.kubeconfig)...)
 	for i := range args {
 		args[i] = strings.ReplaceAll(args[i], "@", s.dir+"/")
 	}
@@ -84,15 +83,17 @@ func (s session) start(line string, more ...string) *running {
 	return r
 }
 
-func (r *running) text() string { return ts.WithoutProgress(r.stderr.String()) + r.stdout.String() }
+func (c *backgroundCommand) text() string {
+	return ts.WithoutProgress(c.stderr.String()) + c.stdout.String()
+}
 
 // await waits for output that matches a pattern, and returns the last group of the match.
-func (r *running) await(pattern string) (found string) {
-	r.t.Helper()
-	require.Eventually(r.t, func() error {
-		match := regexp.MustCompile(pattern).FindStringSubmatch(r.text())
+func (c *backgroundCommand) await(pattern string) (found string) {
+	c.t.Helper()
+	require.Eventually(c.t, func() error {
+		match := regexp.MustCompile(pattern).FindStringSubmatch(c.text())
 		if match == nil {
-			return fmt.Errorf("output %q does not match %q", r.text(), pattern)
+			return fmt.Errorf("output %q does not match %q", c.text(), pattern)
 		}
 		found = match[len(match)-1]
 		return nil
@@ -100,13 +101,14 @@ func (r *running) await(pattern string) (found string) {
 	return found
 }
 
-// exits waits for the command, checks its exit code, and matches pattern against stderr followed by stdout. It returns stdout.
-func (r *running) exits(code int, pattern string) string {
-	r.t.Helper()
-	if got := <-r.code; got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(r.text()) {
-		r.t.Fatalf("exit code is %d, want %d and a match of %q:\n%s", got, code, pattern, r.text())
+// exits waits for the command to finish and checks its exit code. The pattern must match stderr followed by stdout. It returns
+// stdout.
+func (c *backgroundCommand) exits(code int, pattern string) string {
+	c.t.Helper()
+	if got := <-c.code; got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(c.text()) {
+		c.t.Fatalf("exit code is %d, want %d and a match of %q:\n%s", got, code, pattern, c.text())
 	}
-	return r.stdout.String()
+	return c.stdout.String()
 }
 
 func (s session) ok(line, pattern string) string {
@@ -126,7 +128,7 @@ func (s session) read(name string) string {
 	return string(content)
 }
 
-// verify checks that NAME.crt matches NAME.key and chains to NAME-ca.crt, and returns it.
+// verify checks that NAME.crt matches NAME.key and chains to NAME-ca.crt. It returns the certificate.
 func (s session) verify(name string) *x509.Certificate {
 	s.t.Helper()
 	pair, err := userfile.ReadKeyPair(s.path(name+".crt"), s.path(name+".key"))
@@ -139,7 +141,6 @@ func (s session) verify(name string) *x509.Certificate {
 	return pair.Leaf
 }
 
-// newUser creates a kubeconfig and returns a session that uses it.
 func (s session) newUser(name, flags string) session {
 	s.t.Helper()
 	content := s.ok("kubeconfig create --approve "+name+" "+flags, "^Issued certificate")
@@ -148,7 +149,6 @@ func (s session) newUser(name, flags string) session {
 	return s
 }
 
-// authenticatesAs checks that the server authenticates the session's kubeconfig as the given user.
 func (s session) authenticatesAs(name string) {
 	s.t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
@@ -159,7 +159,7 @@ func (s session) authenticatesAs(name string) {
 	}
 }
 
-// abandon interrupts a command that waits for approval, and returns the name of its CSR.
+// abandon starts a command and interrupts it while it waits for approval. It returns the name of the command's CSR.
 func (s session) abandon(line string) string {
 	s.t.Helper()
 	waiting := s.start(line)
@@ -169,7 +169,6 @@ func (s session) abandon(line string) string {
 	return name
 }
 
-// awaitCertificate returns the certificate of a CSR.
 func (s session) awaitCertificate(name string) string {
 	s.t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)

@@ -73,7 +73,7 @@ func normalize(t *testing.T, manifests []byte) map[string]unstructured.Unstructu
 	return out
 }
 
-// inlineEtcdSettings replaces the ConfigMap of the external-etcd component with literal flags, as the chart has them.
+// inlineEtcdSettings replaces the external-etcd component's ConfigMap with literal flags, to match what the chart renders.
 func inlineEtcdSettings(t *testing.T, all map[string]unstructured.Unstructured) {
 	t.Helper()
 	for key, configMap := range all {
@@ -173,7 +173,7 @@ func TestChartOmitsEmptyPriorityClass(t *testing.T) {
 	out := renderChart(t, "--set=priorityClassName=")
 	for _, workload := range []string{"pinnace", "pinnace-etcd"} {
 		if class := containerOf(t, out, workload).pod.Spec.PriorityClassName; class != "" {
-			t.Errorf("%s has the priority class %q", workload, class)
+			t.Errorf("%s has the priority class %q, want none", workload, class)
 		}
 	}
 }

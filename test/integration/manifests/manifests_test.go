@@ -31,7 +31,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// artifacts is the directory under test.
 const artifacts = "../../../artifacts"
 
 // tools holds a cluster and an administrator's kubectl.
@@ -89,7 +88,6 @@ func (k tools) apply(t *testing.T, manifests []byte) {
 	}
 }
 
-// render returns the objects of a kustomization.
 func (k tools) render(t *testing.T, dir string) []byte {
 	t.Helper()
 	out, err := k.run(t, nil, "kustomize", dir)
@@ -97,7 +95,6 @@ func (k tools) render(t *testing.T, dir string) []byte {
 	return out
 }
 
-// install applies a kustomization and returns its objects.
 func (k tools) install(t *testing.T, dir string) []byte {
 	t.Helper()
 	manifests := k.render(t, dir)
@@ -111,7 +108,6 @@ func (k tools) install(t *testing.T, dir string) []byte {
 	return manifests
 }
 
-// objects reads YAML documents.
 func objects(t *testing.T, manifests []byte) []unstructured.Unstructured {
 	t.Helper()
 	var out []unstructured.Unstructured
@@ -129,7 +125,7 @@ func objects(t *testing.T, manifests []byte) []unstructured.Unstructured {
 	}
 }
 
-// podOf returns a workload's pod with empty volumes in place of claims, or nil if the object is not a workload.
+// podOf returns the pod that a workload would create, or nil for other objects. Volume claims are replaced with empty volumes.
 func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
 	t.Helper()
 	var workload struct {
@@ -175,7 +171,8 @@ func TestCluster(t *testing.T) {
 	})
 }
 
-// checkAccepted applies a kustomization and creates a pod for each workload, because Pod Security admission enforces only on pods.
+// checkAccepted applies a kustomization and creates a pod for each workload. Pod Security admission rejects only pods, not
+// workloads.
 func checkAccepted(t *testing.T, k tools, dir string) {
 	workloads := 0
 	for _, object := range objects(t, k.install(t, dir)) {
@@ -220,11 +217,10 @@ func TestServiceMonitor(t *testing.T) {
 		kinds[object.GetKind()]++
 	}
 	if kinds["ServiceMonitor"] != 1 || kinds["Deployment"] != 1 {
-		t.Errorf("the objects are %v", kinds)
+		t.Errorf("object counts are %v, want one ServiceMonitor and one Deployment", kinds)
 	}
 }
 
-// TestEtcdImageVersion checks that the etcd image has the same version as the embedded etcd.
 func TestEtcdImageVersion(t *testing.T) {
 	t.Parallel()
 	content, err := os.ReadFile(filepath.Join(artifacts, "components", "etcd", "statefulset.yaml"))

@@ -38,23 +38,21 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// container is a workload's container, run as a local process.
 type container struct {
 	corev1.Container
 	pod     *corev1.Pod
 	process *exec.Cmd
-	// ended is closed when the process exits. The log and err are valid only after that.
-	ended chan struct{}
-	log   bytes.Buffer
-	err   error
+	// exited is closed when the process exits. The log and err fields are valid only after that.
+	exited chan struct{}
+	log    bytes.Buffer
+	err    error
 }
 
-// containerOf finds the container of a workload.
 func containerOf(t *testing.T, manifests []byte, workload string) *container {
 	t.Helper()
 	for _, object := range objects(t, manifests) {
 		if pod := podOf(t, object); pod != nil && object.GetName() == workload {
-			return &container{Container: pod.Spec.Containers[0], pod: pod, ended: make(chan struct{})}
+			return &container{Container: pod.Spec.Containers[0], pod: pod, exited: make(chan struct{})}
 		}
 	}
 	t.Fatalf("there is no workload %s", workload)
@@ -63,37 +61,36 @@ func containerOf(t *testing.T, manifests []byte, workload string) *container {
 
 // start runs a program with the container's arguments and any extra ones. In-cluster addresses and paths are replaced with local
 // ones.
-func (c *container) start(t *testing.T, program string, here *strings.Replacer, further ...string) {
+func (c *container) start(t *testing.T, program string, toLocal *strings.Replacer, extraArgs ...string) {
 	t.Helper()
 	var args []string
 	for _, arg := range c.Args {
-		args = append(args, here.Replace(arg))
+		args = append(args, toLocal.Replace(arg))
 	}
-	c.process = exec.Command(program, append(args, further...)...)
+	c.process = exec.Command(program, append(args, extraArgs...)...)
 	c.process.Env = append(os.Environ(), programVariable+"=yes")
 	c.process.Stdout, c.process.Stderr = &c.log, &c.log
 	require.NoError(t, c.process.Start())
 	go func() {
-		defer close(c.ended)
+		defer close(c.exited)
 		c.err = c.process.Wait()
 	}()
 	t.Cleanup(func() {
 		_ = c.process.Process.Kill()
-		<-c.ended
+		<-c.exited
 		if t.Failed() {
 			t.Logf("the log of %s:\n%s", c.Name, c.log.String())
 		}
 	})
 }
 
-// stop terminates the process as the kubelet does.
 func (c *container) stop(t *testing.T) {
 	t.Helper()
 	if err := c.process.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Error(err)
 	}
 	select {
-	case <-c.ended:
+	case <-c.exited:
 	case <-time.After(require.Timeout):
 		t.Fatal("the process did not exit")
 	}
@@ -113,7 +110,7 @@ func (c *container) awaitProbe(t *testing.T, name string, probe *corev1.Probe, p
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	require.Eventually(t, func() error {
 		select {
-		case <-c.ended:
+		case <-c.exited:
 			t.Fatalf("%s probe %s: the process exited: %v", name, url, c.err)
 		default:
 		}
@@ -153,8 +150,8 @@ func ports(t *testing.T, n int) []int {
 	return out
 }
 
-// checkPermissionsSuffice runs etcd and Pinnace as their containers would run, with the certificates from etcd's script and only the
-// service account's token. No request may be forbidden.
+// checkPermissionsSuffice checks that none of Pinnace's requests is forbidden. It runs etcd and Pinnace with their container
+// arguments. Pinnace gets only the service account's token and the certificates from the etcd certificate script.
 func checkPermissionsSuffice(t *testing.T, k tools) {
 	overlays := map[string][]byte{}
 	for overlay := range apiServiceRights() {
@@ -171,9 +168,9 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 	), fmt.Sprintf("--initial-cluster=pinnace-etcd-0=https://localhost:%d", peer)) // the other two members do not run
 	etcd.awaitProbes(t, metrics)
 
-	here := []string{"/etc/pinnace/etcd", secrets["pinnace-etcd-client"]}
+	toLocal := []string{"/etc/pinnace/etcd", secrets["pinnace-etcd-client"]}
 	for member := range 3 {
-		here = append(here, fmt.Sprintf("pinnace-etcd-%d.pinnace-etcd.pinnace-system.svc:2379", member), fmt.Sprint("localhost:", client))
+		toLocal = append(toLocal, fmt.Sprintf("pinnace-etcd-%d.pinnace-etcd.pinnace-system.svc:2379", member), fmt.Sprint("localhost:", client))
 	}
 	for overlay, manifests := range overlays {
 		t.Run(overlay, func(t *testing.T) {
@@ -182,7 +179,7 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 			require.NoError(t, err)
 			kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 			require.NoError(t, kube.WriteKubeconfig(kubeconfig, config))
-			pinnace, port := startPinnace(t, manifests, strings.NewReplacer(here...), "--kubeconfig="+kubeconfig)
+			pinnace, port := startPinnace(t, manifests, strings.NewReplacer(toLocal...), "--kubeconfig="+kubeconfig)
 			k.connectAPIServices(t, port)
 			if pinnace.stop(t); strings.Contains(strings.ToLower(pinnace.log.String()), "forbidden") {
 				t.Error("a request of the service account was forbidden")
@@ -191,8 +188,8 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 	}
 }
 
-// connectAPIServices points the APIServices at a local port and waits until they are available, which requires Pinnace to have issued its
-// serving certificate and set the caBundle.
+// connectAPIServices points the APIServices at a local port and waits until they are available. They become available once
+// Pinnace has issued its serving certificate and set the caBundle.
 func (k tools) connectAPIServices(t *testing.T, port int) {
 	t.Helper()
 	require.NoError(t, k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port))
@@ -223,19 +220,18 @@ func TestStandalone(t *testing.T) {
 	pinnace.stop(t)
 }
 
-// startPinnace starts Pinnace on a free port and waits until its probes pass.
-func startPinnace(t *testing.T, manifests []byte, here *strings.Replacer, further ...string) (*container, int) {
+func startPinnace(t *testing.T, manifests []byte, toLocal *strings.Replacer, extraArgs ...string) (*container, int) {
 	t.Helper()
 	self, err := os.Executable()
 	require.NoError(t, err)
 	port := ports(t, 1)[0]
 	pinnace := containerOf(t, manifests, "pinnace")
-	pinnace.start(t, self, here, append(further, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--shutdown-delay-duration=0")...)
+	pinnace.start(t, self, toLocal, append(extraArgs, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--shutdown-delay-duration=0")...)
 	pinnace.awaitProbes(t, port)
 	return pinnace, port
 }
 
-// etcdSecrets applies the Secrets from etcd's script and returns directories with their contents.
+// etcdSecrets applies the Secrets that the etcd certificate script generates. It returns directories with their contents.
 func etcdSecrets(t *testing.T, k tools) map[string]string {
 	t.Helper()
 	if _, err := k.run(t, nil, "apply", "--filename="+filepath.Join(artifacts, "aggregated", "namespace.yaml")); err != nil {

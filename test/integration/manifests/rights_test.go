@@ -28,7 +28,6 @@ list,watch mutatingadmissionpolicies,mutatingadmissionpolicybindings,mutatingweb
 list,watch flowschemas,prioritylevelconfigurations.flowcontrol.apiserver.k8s.io
 patch flowschemas/status.flowcontrol.apiserver.k8s.io`
 
-// apiServiceRights lists the permissions on APIServices, by overlay.
 func apiServiceRights() map[string]string {
 	return map[string]string{
 		"renamed":  "\nget,patch,watch apiservices.apiregistration.k8s.io v1.apps.pinnace.dev,v1.certificates.pinnace.dev,v1alpha1.pki.pinnace.dev",
@@ -36,8 +35,7 @@ func apiServiceRights() map[string]string {
 	}
 }
 
-// checkPermissions compares the service account's permissions with the expected ones, so that any added permission must also be listed
-// here.
+// checkPermissions compares the service account's permissions with the lists above, so a new permission must be added there too.
 func checkPermissions(t *testing.T, k tools, overlay, apiServices string) {
 	k.install(t, filepath.Join(artifacts, "overlays", overlay))
 	pinnace, err := k.cluster.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")

@@ -22,7 +22,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// TestRevocationTakesFullEffect checks effects beyond rejecting one certificate, such as on its key, the audit log and watches.
+// A revocation does more than reject one certificate. This test checks its effects on the key, the audit log and open watches.
 func TestRevocationTakesFullEffect(t *testing.T) {
 	t.Parallel()
 	dir, auditLog := t.TempDir(), filepath.Join(t.TempDir(), "audit.log")
@@ -42,7 +42,7 @@ func TestRevocationTakesFullEffect(t *testing.T) {
 		},
 		"watch": func(t *testing.T) {
 			// The certificate lasts ten seconds, so that even a busy machine can open the watch before it expires.
-			s.as(issueOffline(t, dir, "brief", 10*time.Second)).openWatch(t)()
+			s.withCredential(issueOffline(t, dir, "brief", 10*time.Second)).openWatch(t)()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -86,10 +86,10 @@ func testCompromisedKey(t *testing.T, s server) {
 	// Other reasons do not revoke the key, and do not prevent a later keyCompromise.
 	_, err := s.revoke(t, spec{Certificate: string(later.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
 	require.NoError(t, err)
-	require.NoError(t, s.as(earlier).login(t.Context()))
+	require.NoError(t, s.withCredential(earlier).login(t.Context()))
 	s.mustRevoke(t, later)
 
-	s.as(earlier).wantUnauthorized(t)
+	s.withCredential(earlier).wantUnauthorized(t)
 	for _, c := range []credential{earlier, later, serving} {
 		s.wantRecord(t, c, pkiv1alpha1.ReasonKeyCompromise)
 	}
@@ -107,19 +107,19 @@ func testKeyOfAnotherSigner(t *testing.T, s server) {
 		t.Errorf("got %v, want Forbidden with the serial number that stays valid", err)
 	}
 	s.wantRecord(t, serving, pkiv1alpha1.ReasonKeyCompromise)
-	require.NoError(t, s.as(login).login(t.Context()))
+	require.NoError(t, s.withCredential(login).login(t.Context()))
 
 	if _, err := s.revoke(t, compromise); !apierrors.IsAlreadyExists(err) {
 		t.Errorf("repeating as the administrator: got %v, want AlreadyExists", err)
 	}
-	s.as(login).wantUnauthorized(t)
+	s.withCredential(login).wantUnauthorized(t)
 }
 
 func testKeyOfExpiredCertificate(t *testing.T, s server, dir string) {
 	expired := issueOffline(t, dir, "carol", -time.Minute)
 	renewed := s.issueForKeyOf(t, loginSigner, expired)
 	s.mustRevoke(t, expired)
-	s.as(renewed).wantUnauthorized(t)
+	s.withCredential(renewed).wantUnauthorized(t)
 	s.wantKeyRefused(t, expired)
 }
 

@@ -20,14 +20,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// opensslVerify checks a certificate against roots and CRLs, and returns the output.
 func opensslVerify(t *testing.T, c credential, roots []byte, args ...string) string {
 	t.Helper()
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("openssl is not installed")
 	}
 	args = append(append([]string{"verify", "-crl_check", "-CAfile", writeFile(t, roots)}, args...), writeFile(t, c.certPEM))
-	output, _ := exec.CommandContext(t.Context(), "openssl", args...).CombinedOutput() // the output has the result
+	output, _ := exec.CommandContext(t.Context(), "openssl", args...).CombinedOutput() // callers check the output instead of the exit code
 	return string(output)
 }
 

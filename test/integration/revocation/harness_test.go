@@ -92,7 +92,6 @@ func signersFlag(t *testing.T, body string) string {
 	return "--signers-config=" + writeFile(t, []byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+body))
 }
 
-// credential is a certificate, its key and its CSR.
 type credential struct {
 	*x509.Certificate
 	certPEM, keyPEM []byte
@@ -166,8 +165,7 @@ func (s server) storeExternally(t *testing.T, certPEM []byte, options metav1.Upd
 	return err
 }
 
-// as connects with another client certificate.
-func (s server) as(c credential) server {
+func (s server) withCredential(c credential) server {
 	config := rest.AnonymousClientConfig(s.config)
 	config.CertData, config.KeyData = c.certPEM, c.keyPEM
 	return connect(config)
@@ -225,7 +223,7 @@ func (s server) mustRevoke(t *testing.T, c credential) *pkiv1alpha1.CertificateR
 	return revocation
 }
 
-// revoker returns a connection as a user who may revoke for the given signers only.
+// revoker returns a copy of s that authenticates as a user who may revoke certificates only for the given signers.
 func (s server) revoker(t *testing.T, signers ...string) server {
 	t.Helper()
 	meta := metav1.ObjectMeta{Name: ts.UniqueName("revoker")}
@@ -279,7 +277,6 @@ func (s server) patchAuthority(t *testing.T, authority, format string, id string
 	require.NoError(t, err)
 }
 
-// trustBundle returns a signer's published roots as PEM.
 func (s server) trustBundle(t *testing.T, signer string) (roots []byte) {
 	t.Helper()
 	require.Eventually(t, func() error {

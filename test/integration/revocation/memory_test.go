@@ -30,7 +30,6 @@ func secret(name string, size int) *corev1.Secret {
 	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string][]byte{"data": make([]byte, size)}}
 }
 
-// editor returns a client of a user who has the role edit.
 func (s server) editor(t *testing.T, login credential) kubernetes.Interface {
 	t.Helper()
 	name := login.Subject.CommonName
@@ -38,7 +37,7 @@ func (s server) editor(t *testing.T, login credential) kubernetes.Interface {
 		ObjectMeta: metav1.ObjectMeta{Name: name}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: name}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
-	client := protobufClient(s.as(login).config)
+	client := protobufClient(s.withCredential(login).config)
 	require.Eventually(t, func() error {
 		_, err := client.CoreV1().Secrets("default").List(t.Context(), metav1.ListOptions{})
 		return err
@@ -46,7 +45,7 @@ func (s server) editor(t *testing.T, login credential) kubernetes.Interface {
 	return client
 }
 
-// fillMemory calls create concurrently until it is refused, and returns the number of successes.
+// fillMemory creates objects concurrently until the server refuses one. It returns the number of objects created.
 func fillMemory(t *testing.T, writers int, create func(name string) error) int {
 	t.Helper()
 	var attempts, created atomic.Int64
@@ -107,7 +106,8 @@ func TestMemoryLimit(t *testing.T) {
 	w.Stop()
 	stop()
 
-	// Update one Secret so often that its old versions alone would exceed the memory limit, in the watch cache and etcd's log.
+	// Update one Secret many times. Its old versions in the watch cache and in etcd's log would be enough to exceed the memory
+	// limit.
 	churned, err := secrets.Create(ctx, secret("churned", 1_000_000), metav1.CreateOptions{})
 	require.NoError(t, err)
 	for range 130 {
@@ -142,7 +142,7 @@ func TestMemoryLimit(t *testing.T) {
 	wantAll(other)
 	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/api/v1/secrets", Accept: ts.ContentYAML}, http.StatusInsufficientStorage)
 	s.mustRevoke(t, login)
-	s.as(login).wantUnauthorized(t)
+	s.withCredential(login).wantUnauthorized(t)
 
 	_ = p.Stop(t, syscall.SIGKILL)
 	restarted := protobufClient(ts.StartWithMemoryLimit(t, memoryLimitMiB, dir).Config)

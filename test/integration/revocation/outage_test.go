@@ -32,7 +32,7 @@ import (
 type link struct {
 	net.Listener
 	mu sync.Mutex
-	// up is a context that is canceled when the link is cut.
+	// The up context is canceled when the link is cut.
 	up   context.Context
 	down context.CancelFunc
 }
@@ -100,7 +100,7 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 	b := connect(ts.StartProcess(t, dirs[1], "--etcd-servers=http://"+link.Addr().String(), tokens).Config)
 	withToken := rest.AnonymousClientConfig(b.config)
 	withToken.BearerToken = "secret"
-	carol, watchEnded := connect(withToken), b.as(bob).openWatch(t)
+	carol, watchEnded := connect(withToken), b.withCredential(bob).openWatch(t)
 
 	link.down()
 	a.mustRevoke(t, ada)
@@ -108,7 +108,7 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 		t.Errorf("CRL during the outage: got %v, want 503", err)
 	}
 	require.Eventually(t, func() error {
-		if _, err := b.as(bob).get(t, "/api"); !apierrors.IsServiceUnavailable(err) {
+		if _, err := b.withCredential(bob).get(t, "/api"); !apierrors.IsServiceUnavailable(err) {
 			return fmt.Errorf("login during the outage: want 503, got: %w", err)
 		}
 		return nil
@@ -122,12 +122,12 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 	link.repair(t)
 	require.Eventually(t, func() error {
 		_, unready := carol.get(t, "/readyz")
-		if _, err := b.as(ada).get(t, "/api"); err == nil {
+		if _, err := b.withCredential(ada).get(t, "/api"); err == nil {
 			t.Fatal("the revoked certificate was accepted")
 		}
 		return unready
 	})
-	require.NoError(t, b.as(bob).login(t.Context()))
+	require.NoError(t, b.withCredential(bob).login(t.Context()))
 	if !onCRL(t, carol.crls(t, "pinnace"), ada) {
 		t.Error("the CRL lacks the revocation")
 	}
@@ -149,11 +149,11 @@ func TestUnreadableRevocation(t *testing.T) {
 	wantEnforced := func() {
 		t.Helper()
 		for _, c := range []credential{ada, bob} {
-			if s.as(c).wantUnauthorized(t); !onCRL(t, s.crls(t, "pinnace"), c) {
+			if s.withCredential(c).wantUnauthorized(t); !onCRL(t, s.crls(t, "pinnace"), c) {
 				t.Errorf("the CRL lacks %s", c.Subject)
 			}
 		}
-		require.NoError(t, s.as(carol).login(t.Context()))
+		require.NoError(t, s.withCredential(carol).login(t.Context()))
 	}
 	wantEnforced()
 	require.NoError(t, process.Stop(t, syscall.SIGTERM))

@@ -35,7 +35,6 @@ func protobufClient(config *rest.Config) kubernetes.Interface {
 	return kubernetes.NewForConfigOrDie(config)
 }
 
-// wantInsufficientStorage checks for a 507 that names a limit.
 func wantInsufficientStorage(t *testing.T, err error, limit string) {
 	t.Helper()
 	if status, ok := errors.AsType[*apierrors.StatusError](err); !ok || status.Status().Code != http.StatusInsufficientStorage || !strings.Contains(err.Error(), limit) {
@@ -81,7 +80,7 @@ func TestFullDatabase(t *testing.T) {
 			}
 
 			s.mustRevoke(t, alice)
-			s.as(alice).wantUnauthorized(t)
+			s.withCredential(alice).wantUnauthorized(t)
 			record, err := s.pki.IssuedCertificates().Get(ctx, alice.serial(), metav1.GetOptions{})
 			require.NoError(t, err)
 			if record.Status.RevocationTime == nil {

@@ -30,7 +30,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// foreignCertificate signs a template with a new key, under any issuer name.
+// foreignCertificate creates a certificate that claims the given issuer but is signed with a newly generated key.
 func foreignCertificate(t *testing.T, template, issuer *x509.Certificate) []byte {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)

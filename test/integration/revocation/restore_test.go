@@ -52,7 +52,6 @@ func (s *site) kill(t *testing.T) {
 	_ = s.process.Stop(t, syscall.SIGKILL) // the error only reports the signal
 }
 
-// run runs a command on the data directory, and returns its messages.
 func (s *site) run(t *testing.T, args ...string) string {
 	t.Helper()
 	output, err := exec.CommandContext(t.Context(), ts.Binary(t), append(args, "--data-dir="+s.dir)...).CombinedOutput()
@@ -69,7 +68,6 @@ func (s *site) backUp(t *testing.T) string {
 	return file
 }
 
-// replaceKey rotates a CA and retires its previous key.
 func (s *site) replaceKey(t *testing.T, authority string) {
 	t.Helper()
 	old := s.awaitKeys(t, authority, active)[0].ID
@@ -149,9 +147,9 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			}
 
 			s.start(t)
-			s.as(ada).wantUnauthorized(t)
-			s.as(admin).wantUnauthorized(t)
-			require.NoError(t, s.as(bob).login(t.Context()))
+			s.withCredential(ada).wantUnauthorized(t)
+			s.withCredential(admin).wantUnauthorized(t)
+			require.NoError(t, s.withCredential(bob).login(t.Context()))
 			require.Eventually(t, func() error { // the kill may have preceded the replacement of the key
 				config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(s.dir, "admin.kubeconfig"))
 				require.NoError(t, err)

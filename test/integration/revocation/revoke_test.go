@@ -74,7 +74,7 @@ func TestRevocationReachesEveryReplica(t *testing.T) {
 	var watchEnded []func()
 	for _, replica := range replicas {
 		for _, c := range []credential{ada, altered} {
-			connection := replica.as(c)
+			connection := replica.withCredential(c)
 			connections, watchEnded = append(connections, connection), append(watchEnded, connection.openWatch(t))
 		}
 	}
@@ -88,7 +88,7 @@ func TestRevocationReachesEveryReplica(t *testing.T) {
 	}
 	t.Logf("all connections and watches were rejected after %s", time.Since(start))
 	for _, replica := range replicas {
-		require.NoError(t, replica.as(bob).login(t.Context()))
+		require.NoError(t, replica.withCredential(bob).login(t.Context()))
 	}
 }
 
@@ -98,7 +98,7 @@ func TestRevocationIsIrreversible(t *testing.T) {
 	process := ts.StartProcess(t, dir)
 	s := connect(process.Config)
 	ada := s.issue(t, loginSigner, "ada")
-	require.NoError(t, s.as(ada).login(t.Context()))
+	require.NoError(t, s.withCredential(ada).login(t.Context()))
 	revocation := s.mustRevoke(t, ada)
 	if record := s.records(t, "")[0]; record.State(time.Now()) != pkiv1alpha1.StateRevoked || record.Status.RevocationReason != pkiv1alpha1.ReasonKeyCompromise {
 		t.Errorf("record status = %+v, want it revoked for keyCompromise", record.Status)
@@ -125,10 +125,10 @@ func TestRevocationIsIrreversible(t *testing.T) {
 			t.Errorf("patch %s: got %v, want Invalid", patch, err)
 		}
 	}
-	s.as(ada).wantUnauthorized(t)
+	s.withCredential(ada).wantUnauthorized(t)
 
 	_ = process.Stop(t, syscall.SIGKILL) // the error only reports the signal
-	connect(ts.StartProcess(t, dir).Config).as(ada).wantUnauthorized(t)
+	connect(ts.StartProcess(t, dir).Config).withCredential(ada).wantUnauthorized(t)
 }
 
 func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
@@ -173,7 +173,7 @@ func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
 		t.Errorf("server-side apply: got %v, want NotFound", err)
 	}
 	for _, c := range []credential{ada, unrecorded, copied} {
-		require.NoError(t, s.as(c).login(t.Context()))
+		require.NoError(t, s.withCredential(c).login(t.Context()))
 	}
 
 	// The file also has the private key, which must not be stored.
@@ -187,7 +187,7 @@ func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
 	_, err = allKubernetes.revoke(t, spec{SerialNumber: unrecorded.serial(), Authority: "pinnace"})
 	require.NoError(t, err)
 	for _, c := range []credential{ada, unrecorded, copied} {
-		s.as(c).awaitUnauthorized(t)
+		s.withCredential(c).awaitUnauthorized(t)
 	}
 }
 
@@ -200,12 +200,12 @@ func TestRevokeAdministrator(t *testing.T) {
 	require.NoError(t, process.Stop(t, syscall.SIGTERM))
 	require.NoError(t, os.Remove(filepath.Join(dir, "pki/admin.crt")))
 	s := connect(ts.StartProcess(t, dir).Config)
-	require.NoError(t, s.as(earlier).login(t.Context()))
+	require.NoError(t, s.withCredential(earlier).login(t.Context()))
 
 	// Revoking by serial number affects only that certificate, not others with the same key.
 	_, err := s.revoke(t, spec{SerialNumber: earlier.serial(), Authority: "pinnace"})
 	require.NoError(t, err)
-	s.as(earlier).awaitUnauthorized(t)
+	s.withCredential(earlier).awaitUnauthorized(t)
 	require.NoError(t, s.login(t.Context()))
 
 	current := newCredential(t, s.config.CertData, s.config.KeyData)
@@ -232,11 +232,11 @@ func TestRevokeCertificateOfClientCA(t *testing.T) {
 	require.NoError(t, err)
 	ada := newCredential(t, pair.CertPEM, pair.KeyPEM)
 	s := start(t, &envtest.Environment{Args: []string{"--client-ca-file=" + writeFile(t, ca.CertPEM)}})
-	require.NoError(t, s.as(ada).login(t.Context()))
+	require.NoError(t, s.withCredential(ada).login(t.Context()))
 	if revocation := s.revoker(t, loginSigner).mustRevoke(t, ada); revocation.Status.Authority != "" {
 		t.Errorf("authority = %q, want none", revocation.Status.Authority)
 	}
-	s.as(ada).awaitUnauthorized(t)
+	s.withCredential(ada).awaitUnauthorized(t)
 }
 
 func TestRevocationBySerialCoversCAsWithTheSameName(t *testing.T) {

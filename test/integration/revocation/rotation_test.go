@@ -132,7 +132,7 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 	handshakes := func(c credential, roots []byte) {
 		t.Helper()
 		for _, replica := range replicas {
-			config := replica.as(c).config
+			config := replica.withCredential(c).config
 			config.CAData, config.Dial = roots, (&net.Dialer{}).DialContext
 			client, err := rest.HTTPClientFor(config)
 			require.NoError(t, err)
@@ -156,10 +156,10 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 		return bob.Issuer.CommonName != "pinnace-ca"
 	})
 
-	s = s.as(awaitAdmin(t, dirs[0], "pinnace-ca-2"))
+	s = s.withCredential(awaitAdmin(t, dirs[0], "pinnace-ca-2"))
 	s.config.CAData = s.trustBundle(t, loginSigner)
 	s = connect(s.config)
-	watchEnded := replicas[1].as(ada).openWatch(t)
+	watchEnded := replicas[1].withCredential(ada).openWatch(t)
 	s.patchAuthority(t, authority, retireNow, oldKey)
 	require.Until(t, "the old root to be retired", func() bool {
 		roots := s.trustBundle(t, loginSigner)
@@ -169,10 +169,10 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 	watchEnded()
 	for i, replica := range replicas {
 		replica.config.CAData = s.config.CAData
-		require.NoError(t, replica.as(awaitAdmin(t, dirs[i], "pinnace-ca-2")).login(t.Context()))
+		require.NoError(t, replica.withCredential(awaitAdmin(t, dirs[i], "pinnace-ca-2")).login(t.Context()))
 		// The response can also be 403: a TLS client omits its certificate if the server no longer lists the issuing CA.
 		require.Eventually(t, func() error {
-			if err := replica.as(ada).login(t.Context()); !apierrors.IsUnauthorized(err) && !apierrors.IsForbidden(err) {
+			if err := replica.withCredential(ada).login(t.Context()); !apierrors.IsUnauthorized(err) && !apierrors.IsForbidden(err) {
 				return errors.Join(errors.New("a certificate of the retired key is still accepted"), err)
 			}
 			return nil

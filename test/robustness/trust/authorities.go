@@ -48,7 +48,7 @@ func (r *run) rotate(ca authority) error {
 	return nil
 }
 
-// retire retires a CA key that signed a certificate that is still valid.
+// retire is a step that retires a CA key while one of the certificates that it signed is still valid.
 func retire(r *run) error {
 	ca := pick(r, loginCA(), loginCA(), servingCA())
 	if _, err := r.request(r.must, ca); err != nil {
@@ -71,7 +71,7 @@ func replaceOne(r *run) error {
 	return r.replace(ca.name, ca)
 }
 
-// replaceAll replaces all CAs, as an operator would after the leak of a backup that was taken during a rotation.
+// replaceAll replaces all CAs. It simulates the response to a leaked backup that was taken during a CA rotation.
 func replaceAll(r *run) error {
 	if err := r.publishRoot(loginCA()); err != nil {
 		return err
@@ -118,7 +118,7 @@ func (r *run) markRetired(p *replica, keys []string) {
 	r.acknowledged, r.handler = time.Now(), p
 }
 
-// keysIn returns the IDs of a CA's keys in a phase.
+// keysIn returns the IDs of the CA's keys that are in the given phase.
 func (r *run) keysIn(p *replica, ca authority, phase pkiv1alpha1.KeyPhase) (ids []string) {
 	var keys []pkiv1alpha1.AuthorityKey
 	r.check(r.retry(func() (err error) {
@@ -171,7 +171,7 @@ func provideCA(r *run) error {
 	return errors.Join(errs...)
 }
 
-// writeSigners writes a signers configuration with the model's CAs, plus a CA named extra if extra is not empty.
+// writeSigners writes a signers configuration with the model's CAs. A non-empty argument is the name of one additional CA.
 func (r *run) writeSigners(extra string) {
 	if extra != "" {
 		extra = "{name: " + extra + "}"

@@ -27,7 +27,7 @@ import (
 	"k8s.io/client-go/util/keyutil"
 )
 
-// backUp backs up every replica, and adds certificates signed by the archived keys to the model.
+// backUp backs up every replica. It then signs certificates with the CA keys in each backup, and adds them to the model.
 func backUp(r *run) error {
 	for _, p := range r.replicas {
 		archive := r.newName("backup") + ".tar.gz"
@@ -49,7 +49,8 @@ func backUp(r *run) error {
 	return nil
 }
 
-// restoreAndRotate restores a backup that lacks a certificate's IssuedCertificate, then rotates the key that signed it.
+// restoreAndRotate issues a certificate and restores an earlier backup, which has no record of it. It then rotates the signing
+// key.
 func restoreAndRotate(r *run) error {
 	r.do("back up")
 	ca, p := pick(r, allCAs()...), r.anyReplica()
@@ -76,7 +77,6 @@ func (r *run) restore(p *replica, archive string) error {
 	return r.must(p, "restore", archive, "--overwrite")
 }
 
-// unpack returns the files of an archive that are in pki/.
 func (r *run) unpack(archive string) map[string][]byte {
 	uncompressed, err := gzip.NewReader(bytes.NewReader(r.read(archive)))
 	r.check(err)
@@ -93,8 +93,8 @@ func (r *run) unpack(archive string) map[string][]byte {
 	}
 }
 
-// signWithArchived signs a certificate with each key of a CA in a backup, including a Pending one. The certificate must be
-// rejected once its key is retired.
+// signWithArchived signs one certificate with each of the CA's keys in a backup, including any Pending key. Each certificate must
+// be rejected once its signing key is retired.
 func (r *run) signWithArchived(ca authority, files map[string][]byte, dir string) {
 	type key struct{ Certificate, PrivateKey string }
 	ring := struct{ Keys []key }{[]key{{Certificate: string(files[dir+"ca.crt"])}}}
@@ -120,7 +120,7 @@ func (r *run) signWithArchived(ca authority, files map[string][]byte, dir string
 	}
 }
 
-// newOldRoot returns a name-constrained root in the last tenth of its lifetime.
+// newOldRoot returns a name-constrained root certificate that has used 9 of its 10 years of validity.
 func (r *run) newOldRoot(commonName string) (certificatePEM, keyPEM []byte) {
 	return r.sign(&x509.Certificate{
 		Subject: pkix.Name{CommonName: commonName}, NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().AddDate(1, 0, 0),
@@ -128,7 +128,7 @@ func (r *run) newOldRoot(commonName string) (certificatePEM, keyPEM []byte) {
 	}, nil)
 }
 
-// sign returns a certificate for a new key, and that key. If issuer is nil, the certificate is self-signed.
+// sign generates a key and returns it with its certificate. If issuer is nil, the certificate is self-signed.
 func (r *run) sign(template *x509.Certificate, issuer *tls.Certificate) (certificatePEM, keyPEM []byte) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	r.check(err)

@@ -92,7 +92,7 @@ func revokeKey(r *run) error {
 	return nil
 }
 
-// reuseKey asks for a certificate for every compromised key. Each command must fail or use another key.
+// reuseKey requests a certificate for every compromised key. Each command must either fail or switch to another key.
 func reuseKey(r *run) error {
 	if len(filter(r.certificates, r.compromisedAndIssued)) == 0 {
 		r.do("revoke a key")
@@ -134,7 +134,7 @@ func revokeAdmin(r *run) error {
 	})
 }
 
-// runner is run.must or run.try.
+// runner runs a pinnace command. It is either (*run).must, which retries, or (*run).try, which does not.
 type runner func(p *replica, args ...string) error
 
 // anyValid returns a valid certificate of a CA, and requests one if there is none.
@@ -145,7 +145,7 @@ func (r *run) anyValid(ca authority) (*certificate, error) {
 	return r.request(r.must, ca)
 }
 
-// request gets a certificate that outlives all earlier ones, so that it alone decides how long its root is needed.
+// request obtains a certificate that expires after all earlier ones. Its expiry therefore determines how long its root is needed.
 func (r *run) request(pinnace runner, ca authority, flags ...string) (*certificate, error) {
 	name, subject := r.newName("server"), "--dns="
 	if ca == loginCA() {
@@ -177,7 +177,7 @@ func (r *run) renew(pinnace runner, old *certificate, flags ...string) (*certifi
 	return r.addIssued(name, old.ca)
 }
 
-// addIssued adds the files that a command has written to the model, and checks that they fit together.
+// addIssued adds a newly issued certificate to the model. It checks that the files written by the command are consistent.
 func (r *run) addIssued(name string, ca authority) (*certificate, error) {
 	c, err := r.add(name, ca, r.read(name+".crt"), r.read(name+".key"))
 	if err != nil {

@@ -22,11 +22,10 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// check compares one replica with the model.
 type check struct {
 	name string
 	run  func(*run, *view)
-	// always is set if the check also applies to a replica that is starting or cannot reach etcd.
+	// If always is true, the check also applies to a replica that is starting or cannot reach etcd.
 	always bool
 }
 
@@ -55,7 +54,7 @@ type view struct {
 	// err is set if the replica is not ready or the view is incomplete.
 	err error
 
-	// fail reports a difference from the model, which is a violation if it is observed after the deadline.
+	// fail reports a difference from the model. The difference counts as a violation only if it is observed after the deadline.
 	fail func(deadline time.Time, format string, args ...any)
 	// limit is the deadline for checks whose result has no documented time limit.
 	limit time.Time
@@ -70,7 +69,6 @@ func (r *run) observe(p *replica) *view {
 	return v
 }
 
-// load reads the objects that describe the CAs and their certificates.
 func (r *run) load(v *view) (err error) {
 	p := v.replica
 	for _, ca := range allCAs() {
@@ -87,7 +85,7 @@ func (r *run) load(v *view) (err error) {
 	return err
 }
 
-// keys returns the keys that a CA lists now, and adds them to the model.
+// keys returns the keys in a CertificateAuthority's current status, and adds them to the model.
 func (r *run) keys(p *replica, ca authority) ([]pkiv1alpha1.AuthorityKey, error) {
 	var object pkiv1alpha1.CertificateAuthority
 	err := p.observer.get(pkiPath+"certificateauthorities/"+ca.name, &object)
@@ -126,7 +124,7 @@ func checkReadiness(r *run, v *view) {
 	}
 }
 
-// checkLogins presents every client certificate, in a new handshake and on a connection from an earlier step.
+// checkLogins tries to authenticate with every client certificate. It uses both a new connection and one from an earlier step.
 func checkLogins(r *run, v *view) {
 	for _, c := range filter(r.certificates, func(c *certificate) bool { return c.ca == loginCA() }) {
 		if v.open[c] == nil {
@@ -157,7 +155,8 @@ func (v *view) state() string {
 	return "ready"
 }
 
-// checkCRLs checks that a CRL has every acknowledged revocation, and every entry of the CRLs with lower numbers.
+// checkCRLs checks that each CRL lists every acknowledged revocation. A CRL must also keep all entries of CRLs with lower
+// numbers.
 func checkCRLs(r *run, v *view) {
 	for _, ca := range allCAs() {
 		content, err := v.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+ca.name+"/crl", "")
@@ -201,7 +200,7 @@ func lists(crl *x509.RevocationList, serial *big.Int) bool {
 	return slices.ContainsFunc(crl.RevokedCertificateEntries, func(entry x509.RevocationListEntry) bool { return entry.SerialNumber.Cmp(serial) == 0 })
 }
 
-// dropsEntry reports whether next lacks an entry of previous, even though its CRL number is at least as high.
+// dropsEntry reports whether the second CRL lacks an entry of the first, even though its CRL number is at least as high.
 func dropsEntry(previous, next *x509.RevocationList) bool {
 	return next.Number.Cmp(previous.Number) >= 0 &&
 		slices.ContainsFunc(previous.RevokedCertificateEntries, func(entry x509.RevocationListEntry) bool { return !lists(next, entry.SerialNumber) })
@@ -232,7 +231,6 @@ func checkRoots(r *run, v *view) {
 	}
 }
 
-// checkOpenSSL verifies every certificate against the published roots and CRLs.
 func checkOpenSSL(r *run, v *view) {
 	for _, ca := range allCAs() {
 		certificates := filter(r.certificates, func(c *certificate) bool { return c.ca == ca })
@@ -261,7 +259,7 @@ func checkOpenSSL(r *run, v *view) {
 	}
 }
 
-// checkRecords checks the state of the records. A restore may have removed some.
+// checkRecords checks the state of each IssuedCertificate. Missing ones are allowed, because a restore may have removed them.
 func checkRecords(r *run, v *view) {
 	for _, c := range r.certificates {
 		state, found := v.records[c.serial()]
@@ -271,8 +269,8 @@ func checkRecords(r *run, v *view) {
 	}
 }
 
-// checkServerKeys checks that admin.kubeconfig works, that the server's certificate is from a published root, and that
-// neither has a key that must be discarded.
+// checkServerKeys checks that admin.kubeconfig works and that the serving certificate chains to a published root. It also checks
+// that neither uses a private key that should have been discarded.
 func checkServerKeys(r *run, v *view) {
 	certificatePEM, keyPEM, rootsPEM, err := v.admin()
 	r.check(err)

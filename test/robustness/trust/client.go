@@ -35,7 +35,6 @@ const (
 	signersFile, auditFile = "signers.yaml", "audit.log"
 )
 
-// replica is a server and the test's connections to it.
 type replica struct {
 	*cluster.Server
 	name string
@@ -43,7 +42,7 @@ type replica struct {
 	cutAt time.Time
 	// observer and editor are clients that authenticate with tokens, so revocations and rotations do not affect them.
 	observer, editor *client
-	// open has a connection for each certificate that stays open between steps.
+	// open maps each certificate to a client whose connection stays open between steps.
 	open map[*certificate]*client
 }
 
@@ -66,13 +65,12 @@ func (p *replica) admin() (certificate, key, roots []byte, err error) {
 	return config.CertData, config.KeyData, config.CAData, nil
 }
 
-// client sends requests with one credential to one replica.
 type client struct {
 	ctx       context.Context
 	url       string
 	token     string
 	transport *http.Transport
-	// served is the server's certificate in the last response.
+	// served is the serving certificate that came with the last response.
 	served *x509.Certificate
 }
 
@@ -86,7 +84,6 @@ func (r *run) newClient(p *replica, certificate *tls.Certificate) *client {
 	return &client{ctx: r.t.Context(), url: p.Admin.Host, transport: &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true}}
 }
 
-// statusError is a response that is not a success.
 type statusError struct {
 	code int
 	body string
@@ -142,14 +139,14 @@ func (c *client) login() error {
 	return err
 }
 
-// login logs in with a new TLS handshake.
+// login authenticates with the certificate on a new TLS connection.
 func (r *run) login(p *replica, certificate *tls.Certificate) error {
 	c := r.newClient(p, certificate)
 	defer c.transport.CloseIdleConnections()
 	return c.login()
 }
 
-// command returns a command whose home and working directory are the test's.
+// command returns a command that uses the test's directory as its home and working directory.
 func (r *run) command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, program, args...)
 	command.Dir, command.Env = r.dir, []string{"HOME=" + r.dir}
@@ -195,7 +192,6 @@ func (r *run) write(name string, content []byte) string {
 	return path
 }
 
-// parsePEM parses each block of a PEM file.
 func parsePEM[T any](content []byte, parse func([]byte) (T, error)) (parsed []T, err error) {
 	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
 		item, err := parse(block.Bytes)

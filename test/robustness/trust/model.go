@@ -18,7 +18,6 @@ const staleness = 10 * time.Second
 // authority is a generated CA and its signer.
 type authority struct{ name, signer string }
 
-// loginCA issues the certificates that log in to Pinnace.
 func loginCA() authority   { return authority{"pinnace", "kubernetes.io/kube-apiserver-client"} }
 func servingCA() authority { return authority{"pinnace-serving", "pinnace.dev/serving"} }
 func allCAs() []authority  { return []authority{loginCA(), servingCA()} }
@@ -29,7 +28,7 @@ type certificate struct {
 	// name is unique. The files name.crt and name.key never change.
 	name string
 	ca   authority
-	// issued is true if the certificate was issued through a CSR. Other certificates are not guaranteed to keep working.
+	// issued is true if the certificate was issued through a CSR. Only those certificates are guaranteed to keep working.
 	issued bool
 	// revoked is set once a command has acknowledged the revocation.
 	revoked bool
@@ -45,20 +44,20 @@ type model struct {
 	// caKeys maps the subject key ID of every CA key seen so far to its CA. retired has the IDs of keys that are no longer trusted.
 	caKeys  map[string]authority
 	retired map[string]bool
-	// signedWith has the CA keys from backups with which the test has signed a certificate.
+	// signedWith holds the IDs of the backed-up CA keys that the test has already used to sign a certificate.
 	signedWith map[string]bool
 	// compromised has the public keys that were revoked with the reason keyCompromise.
 	compromised map[string]bool
-	// archived maps the public key of each serving or admin key in a backup to its file name. discarded is the subset that was
-	// backed up before all CAs were replaced, which the server must no longer use.
+	// archived maps the public key of each serving or admin key in a backup to its file name. discarded holds the entries that were
+	// backed up before all CAs were replaced. The server must no longer use those keys.
 	archived, discarded map[string]string
 	// crls has the distinct CRLs of each CA key.
 	crls map[string][]*x509.RevocationList
 	// unreadable is set while etcd has a revocation that cannot be decoded. Replicas may then be unavailable.
 	unreadable bool
 
-	// acknowledged is when the last command that invalidates certificates returned. handler, if set, is the replica that must
-	// already enforce that command's result at that time.
+	// acknowledged is the time at which the most recent command that invalidates certificates returned. If handler is set, that
+	// replica must enforce the command's result immediately.
 	acknowledged time.Time
 	handler      *replica
 }
@@ -74,7 +73,7 @@ func issuerOf(c *x509.Certificate) string    { return string(c.AuthorityKeyId) }
 func keyIDOf(root *x509.Certificate) string  { return string(root.SubjectKeyId) }
 func publicKeyOf(c *x509.Certificate) string { return string(c.RawSubjectPublicKeyInfo) }
 
-// distrust returns why a certificate must be rejected, or "" if it need not be.
+// distrust returns the reason why a certificate must be rejected, or "" if there is none.
 func (m *model) distrust(c *certificate) string {
 	switch {
 	case m.retired[issuerOf(c.Leaf)]:
@@ -87,7 +86,7 @@ func (m *model) distrust(c *certificate) string {
 	return ""
 }
 
-// valid reports whether a certificate must be accepted. None expires during a test.
+// valid reports whether a certificate must be accepted. It ignores expiry, because no certificate expires during a test.
 func (m *model) valid(c *certificate) bool { return c.issued && m.distrust(c) == "" }
 
 // rejectBy returns the deadline for a replica to start rejecting a distrusted certificate. The zero time means immediately.

@@ -30,20 +30,19 @@ type Config struct {
 	Cluster cluster.Config
 	// Start starts the cluster, and so determines its topology.
 	Start func(*testing.T, cluster.Config) *cluster.Cluster
-	// Seed selects the order and the targets of the steps. Each of the Rounds runs every step that the topology supports.
+	// Seed determines the order and the targets of the steps. Rounds is how many times each supported step runs.
 	Seed   uint64
 	Rounds int
 	// Shards is the number of clusters that the steps are divided among. Shard is the index of this run's cluster.
 	Shard, Shards int
 	// Steps, if set, replaces the random sequence of a round.
 	Steps []string
-	// KeepGoing continues after a violation, and reports each one once.
+	// KeepGoing makes the test continue after a violation. Each distinct violation is reported once.
 	KeepGoing bool
 	// Patience is how long to wait for a result that has no documented time limit.
 	Patience time.Duration
 }
 
-// run is one sequence of steps.
 type run struct {
 	Config
 	model
@@ -54,14 +53,13 @@ type run struct {
 	dir      string
 	replicas []*replica
 	tokens   struct{ observer, editor string }
-	// names counts the names that newName has returned.
-	names int
+	names    int
 	// trace has the steps and commands so far.
 	trace    []string
 	reported map[string]bool
 }
 
-// Run starts a cluster, runs the steps, and fails the test if a check does.
+// Run starts a cluster and runs the steps. It fails the test if any check fails.
 func Run(t *testing.T, config Config) {
 	r := &run{
 		Config: config, model: newModel(), t: t, random: rand.New(rand.NewPCG(config.Seed, uint64(1+config.Shard))), dir: t.TempDir(), reported: map[string]bool{},
@@ -78,7 +76,6 @@ func Run(t *testing.T, config Config) {
 	}
 }
 
-// plan returns the names of the steps to run.
 func (r *run) plan() []string {
 	var names []string
 	for _, s := range steps() {
@@ -96,7 +93,7 @@ func (r *run) plan() []string {
 	}
 	names = slices.Repeat(names, r.Rounds)
 	rand.New(rand.NewPCG(r.Seed, 0)).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-	// The first step takes a backup and the last step restores it, which tests that a restore undoes none of the steps between.
+	// The first step takes a backup and the last step restores it. This tests that a restore undoes none of the other steps.
 	plan := []string{"back up"}
 	for i := r.Shard; i < len(names); i += r.Shards {
 		plan = append(plan, names[i])
@@ -125,7 +122,6 @@ func (r *run) start() {
 	r.verify()
 }
 
-// do runs a step and then the checks.
 func (r *run) do(name string) {
 	i := slices.IndexFunc(steps(), func(s step) bool { return s.name == name })
 	r.t.Logf("%s %s", time.Now().Format(time.TimeOnly), name)
@@ -136,8 +132,8 @@ func (r *run) do(name string) {
 	r.verify()
 }
 
-// verify repeats all checks until they pass, or until one fails after its deadline. It also runs while a replica starts
-// or reconnects, which is when stale state would show.
+// verify repeats all checks until they pass, or until one fails after its deadline. The checks also run while a replica is
+// starting or reconnecting, because it is then most likely to serve stale state.
 func (r *run) verify() {
 	limit, shown := time.Now().Add(r.Patience), map[string]bool{}
 	r.cluster.Await("the checks to pass", func(context.Context) error {
@@ -170,7 +166,6 @@ func (r *run) verify() {
 	r.settle()
 }
 
-// report fails the test.
 func (r *run) report(check, message string) {
 	r.reported[summary(message)] = true
 	r.note("  VIOLATION of %s: %s", check, message)
@@ -180,7 +175,7 @@ func (r *run) report(check, message string) {
 	}
 }
 
-// summary identifies a violation. The details after the first colon can vary.
+// summary returns the part of a violation message before the first colon. That part identifies the violation; the rest can vary.
 func summary(message string) string {
 	before, _, _ := strings.Cut(message, ": ")
 	return before

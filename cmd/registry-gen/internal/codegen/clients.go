@@ -24,26 +24,26 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 )
 
-// clients generates apply configurations, a clientset, listers and informers for the served versions.
-func (g *Generator) clients() error {
+// generateClients generates apply configurations, a clientset, listers and informers for the served versions.
+func (g *Generator) generateClients() error {
 	served := slices.DeleteFunc(slices.Clone(g.versions), func(v apiVersion) bool { return v.Unserved })
 
 	applyArgs := applyargs.New()
-	applyArgs.OutputDir, applyArgs.OutputPkg = g.output("applyconfiguration")
+	applyArgs.OutputDir, applyArgs.OutputPkg = g.outputPackage("applyconfiguration")
 	applyArgs.OpenAPISchemaFilePath = g.scratchPath(schemaFile)
 	if err := g.addClientGoConfigurations(applyArgs.ExternalApplyConfigurations); err != nil {
 		return err
 	}
 
 	clientArgs := clientargs.New()
-	clientArgs.OutputDir, clientArgs.OutputPkg = g.output("clientset")
+	clientArgs.OutputDir, clientArgs.OutputPkg = g.outputPackage("clientset")
 	clientArgs.ClientsetName, clientArgs.ApplyConfigurationPackage, clientArgs.Groups = "versioned", applyArgs.OutputPkg, clientGroups(served)
 
 	listerArgs := listerargs.New()
-	listerArgs.OutputDir, listerArgs.OutputPkg = g.output("listers")
+	listerArgs.OutputDir, listerArgs.OutputPkg = g.outputPackage("listers")
 
 	informerArgs := informerargs.New()
-	informerArgs.OutputDir, informerArgs.OutputPkg = g.output("informers")
+	informerArgs.OutputDir, informerArgs.OutputPkg = g.outputPackage("informers")
 	informerArgs.VersionedClientSetPackage, informerArgs.ListersPackage = path.Join(clientArgs.OutputPkg, clientArgs.ClientsetName), listerArgs.OutputPkg
 
 	for _, t := range []tool{
@@ -96,8 +96,8 @@ func (g *Generator) addClientGoConfigurations(external map[types.Name]string) er
 	return nil
 }
 
-// modelNameReplacers returns replacers that convert between two forms of OpenAPI model names: the types' own names, which the
-// fake clientset looks up, and the names that applyconfiguration-gen derives from import paths.
+// modelNameReplacers returns replacers that convert between two forms of OpenAPI model name. The fake clientset uses the name
+// that each type declares. applyconfiguration-gen uses a name derived from the type's import path.
 func (g *Generator) modelNameReplacers() (toPathNames, toModelNames *strings.Replacer) {
 	var forward, backward []string
 	for _, v := range g.versions {

@@ -54,13 +54,13 @@ type Config struct {
 // Generator holds the types of the declared groups. The upstream generators have global state, so only one can be in use at a time.
 type Generator struct {
 	Config
-	// base contains the directories apis, registry and generated.
+	// base is the directory that contains apis/, registry/ and generated/.
 	base     string
 	context  *generator.Context
 	versions []apiVersion
 	// reachable is the set of declared kinds and all named types that their fields use, directly or indirectly.
 	reachable map[*types.Type]bool
-	// local holds this module's packages that define a type in reachable, by import path.
+	// local holds the packages in this module that define a reachable type. It is keyed by import path.
 	local map[string]*source.Package
 	// scratch is a temporary directory in the module, relative to Root.
 	scratch string
@@ -76,7 +76,7 @@ type apiVersion struct {
 
 func (v apiVersion) isSpoke() bool { return v.Name != v.group.Version }
 
-// Load loads the Go types of the groups in base/apis, and adds an error to problems for each unsupported type.
+// Load loads the Go types of the API groups under the base directory. Each unsupported type is added to the problems list.
 func Load(config Config, base string, groups []*declaration.Group, problems *problem.List) (*Generator, error) {
 	g := &Generator{Config: config, base: base, reachable: map[*types.Type]bool{}, local: map[string]*source.Package{}, files: map[string][]byte{}}
 	roots, err := g.findRoots(groups)
@@ -97,7 +97,7 @@ func Load(config Config, base string, groups []*declaration.Group, problems *pro
 	}
 	for _, root := range roots {
 		if t := g.lookup(root.Package, root.Name); t != nil {
-			g.reach(t)
+			g.markReachable(t)
 		}
 	}
 	if err := g.loadReachable(); err != nil {
@@ -107,7 +107,7 @@ func Load(config Config, base string, groups []*declaration.Group, problems *pro
 	return g, nil
 }
 
-// findRoots locates the versions' packages, and returns the top-level types of requests and responses.
+// findRoots locates the package of each API version. It returns the top-level types that requests and responses use.
 func (g *Generator) findRoots(groups []*declaration.Group) ([]types.Name, error) {
 	var problems problem.List
 	var roots []types.Name
@@ -157,7 +157,8 @@ func rootsOf(group *declaration.Group, r declaration.Resource) []types.Name {
 	return roots
 }
 
-// loadReachable reads the tags, comments and constants in the packages of the reachable types, which gengo omits for dependencies.
+// loadReachable loads the tags, comments and constants of every package that defines a reachable type. By default, gengo does not
+// load them for dependencies.
 func (g *Generator) loadReachable() error {
 	packages := map[string]bool{}
 	for t := range g.reachable {
@@ -176,10 +177,10 @@ func (g *Generator) loadReachable() error {
 	return err
 }
 
-// Universe returns the loaded types. They lack their generated methods.
+// Universe returns the loaded types. Generated methods, such as DeepCopy, are not included.
 func (g *Generator) Universe() types.Universe { return g.context.Universe }
 
-// Run returns the generated files by their paths in the module.
+// Run runs the generators and returns the content of each generated file, keyed by its path in the module.
 func (g *Generator) Run() (_ map[string][]byte, err error) {
 	// The go command can build a directory that starts with an underscore, but leaves it out of "./...".
 	scratch, err := os.MkdirTemp(filepath.Join(g.Root, g.base), "_registry-gen-")
@@ -194,7 +195,7 @@ func (g *Generator) Run() (_ map[string][]byte, err error) {
 	if err := errors.Join(g.deepCopy(), g.register(), g.defaults(), g.conversions(), g.checkValidationTags(), g.validations()); err != nil {
 		return nil, err
 	}
-	for _, step := range []func() error{g.openAPI, g.buildSchema, g.clients} {
+	for _, step := range []func() error{g.openAPI, g.buildSchema, g.generateClients} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -206,7 +207,7 @@ func (g *Generator) report(format string, args ...any) {
 	fmt.Fprintf(g.Progress, "registry-gen: "+format+"\n", args...)
 }
 
-// lookup returns a type, or nil. Universe.Type would create a missing one.
+// lookup returns the named type, or nil if it does not exist. Unlike Universe.Type, it never creates the type.
 func (g *Generator) lookup(pkg, name string) *types.Type {
 	return g.context.Universe.Package(pkg).Types[name]
 }
@@ -221,8 +222,7 @@ func packagesOf(versions []apiVersion) []string {
 	return packages
 }
 
-// output returns the absolute directory and the import path of a package in base/generated.
-func (g *Generator) output(name string) (dir, importPath string) {
+func (g *Generator) outputPackage(name string) (dir, importPath string) {
 	relative := path.Join(g.base, "generated", name)
 	return filepath.Join(g.Root, relative), g.Tree.ImportPath(relative)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// newModule extracts an archive in testdata into a module that depends on this checkout.
+// newModule extracts the named archive from testdata. The result is a Go module that depends on this checkout.
 func newModule(t *testing.T, name string) string {
 	t.Helper()
 	if testing.Short() {
@@ -80,7 +80,7 @@ func TestProblemsHavePositions(t *testing.T) {
 			require.NoError(t, err)
 			out, err := generate(t, dir)
 			if err == nil {
-				t.Error("registry-gen succeeded")
+				t.Error("registry-gen succeeded, want an error")
 			}
 			var problems strings.Builder
 			for line := range strings.Lines(out) {

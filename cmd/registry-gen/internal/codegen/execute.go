@@ -33,7 +33,6 @@ type tool struct {
 	targets     func(*generator.Context) []generator.Target
 }
 
-// execute runs a generator on packages that are already loaded, and adds its output to g.files.
 func (g *Generator) execute(t tool, packages []string) error {
 	if len(packages) == 0 {
 		return nil
@@ -48,7 +47,7 @@ func (g *Generator) execute(t tool, packages []string) error {
 		for _, target := range t.targets(&c) {
 			dir, _ := g.Tree.Dir(target.Path())
 			c.FileTypes[generator.GoFileType] = memoryFile{g, t.name, dir}
-			if err := c.ExecuteTarget(redirected{target, filepath.Join(g.Root, g.scratch)}); err != nil {
+			if err := c.ExecuteTarget(redirectedTarget{target, filepath.Join(g.Root, g.scratch)}); err != nil {
 				return err
 			}
 		}
@@ -60,13 +59,13 @@ func (g *Generator) execute(t tool, packages []string) error {
 	return nil
 }
 
-// redirected overrides a gengo target's output directory, so that gengo does not create the original directory.
-type redirected struct {
+// redirectedTarget overrides a gengo target's output directory, so that gengo does not create the original directory.
+type redirectedTarget struct {
 	generator.Target
 	dir string
 }
 
-func (r redirected) Dir() string { return r.dir }
+func (r redirectedTarget) Dir() string { return r.dir }
 
 // memoryFile is a generator.FileType that adds files to a Generator instead of writing them.
 type memoryFile struct {
@@ -82,11 +81,11 @@ func (m memoryFile) AssembleFile(file *generator.File, _ string) error {
 	if err != nil {
 		return err
 	}
-	return m.generator.add(m.tool, path.Join(m.dir, file.Name), formatted)
+	return m.generator.addFile(m.tool, path.Join(m.dir, file.Name), formatted)
 }
 
-// add stores a generated file with the module's header in place of the generator's.
-func (g *Generator) add(tool, file string, text []byte) error {
+// addFile records a generated file. It replaces the generator's header comment with the module's header.
+func (g *Generator) addFile(tool, file string, text []byte) error {
 	head, code, _ := bytes.Cut(text, []byte("DO NOT EDIT.\n"))
 	constraint := ""
 	if bytes.Contains(head, []byte(gengo.StdBuildTag)) {
@@ -100,8 +99,8 @@ func (g *Generator) add(tool, file string, text []byte) error {
 	return nil
 }
 
-// catchFatal calls run and turns klog.Fatal and panics into an error. The upstream generators use both to report invalid input.
-func catchFatal(run func() error) (err error) {
+// catchFatal calls fn and turns klog.Fatal and panics into an error. The upstream generators use both to report invalid input.
+func catchFatal(fn func() error) (err error) {
 	var lastMessage string
 	state, exit := klog.CaptureState(), klog.OsExit
 	klog.SetLoggerWithOptions(klog.Logger{}, klog.WriteKlogBuffer(func(message []byte) { lastMessage = string(message) }))
@@ -113,7 +112,7 @@ func catchFatal(run func() error) (err error) {
 			err = fmt.Errorf("%v", r)
 		}
 	}()
-	return run()
+	return fn()
 }
 
 var (
@@ -122,7 +121,8 @@ var (
 	typeReference = regexp.MustCompile(`([\w.~/-]+/\w+)\.([A-Z]\w*)(?:(?:\.|: )(\w+))?`)
 )
 
-// locate returns a generator's error message with the source position of the innermost local type or field that it mentions.
+// locate turns a generator's message into an error with a source position. The position is that of the innermost local type or
+// field that the message mentions.
 func (g *Generator) locate(tool, message string) error {
 	message = strings.Join(strings.Fields(klogHeader.ReplaceAllString(message, "")), " ")
 	for _, match := range slices.Backward(typeReference.FindAllStringSubmatch(message, -1)) {
@@ -134,7 +134,6 @@ func (g *Generator) locate(tool, message string) error {
 	return fmt.Errorf("%s: %s", tool, message)
 }
 
-// goCommand runs the go command in the module and returns its standard output.
 func (g *Generator) goCommand(args ...string) ([]byte, error) {
 	cmd := exec.Command("go", args...)
 	cmd.Dir = g.Root

@@ -22,8 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// reach adds a type and the types of its serialized fields to g.reachable.
-func (g *Generator) reach(t *types.Type) {
+func (g *Generator) markReachable(t *types.Type) {
 	if t == nil || g.reachable[t] {
 		return
 	}
@@ -34,11 +33,11 @@ func (g *Generator) reach(t *types.Type) {
 		return
 	}
 	for _, part := range []*types.Type{t.Key, t.Elem, t.Underlying} {
-		g.reach(part)
+		g.markReachable(part)
 	}
 	for _, member := range t.Members {
 		if jsonName(member) != "-" && (member.Embedded || token.IsExported(member.Name)) {
-			g.reach(member.Type)
+			g.markReachable(member.Type)
 		}
 	}
 }
@@ -156,7 +155,8 @@ func dereference(t *types.Type) *types.Type {
 	return t
 }
 
-// position returns the position of a local type's field, or of the type itself if there is no field with that index.
+// position returns the source position of the field with the given index in t. If there is no such field, it returns the position
+// of t, which must be a type in this module.
 func (g *Generator) position(t *types.Type, field int) token.Position {
 	pkg := g.local[t.Name.Package]
 	spec := pkg.Type(t.Name.Name)

@@ -17,7 +17,7 @@ import (
 	"k8s.io/gengo/v2/types"
 )
 
-// checkListKeys reports list tags that would make the server fail at startup, or on every apply.
+// checkListKeys reports invalid list tags. Such tags would make server startup or every server-side apply fail.
 func checkListKeys(member types.Member) error {
 	keys := slices.Concat(tagValues(member.CommentLines, "listMapKey"), tagValues(member.CommentLines, "k8s:listMapKey"))
 	list := underlying(member.Type)
@@ -40,7 +40,7 @@ func checkListKeys(member types.Member) error {
 	return nil
 }
 
-// checkDefault reports a +default tag that the generated code could not decode, which would panic during a request.
+// checkDefault reports a +default tag whose value cannot be decoded. The generated code would panic on it during a request.
 func checkDefault(t *types.Type, comments []string) error {
 	for _, line := range comments {
 		text, ok := strings.CutPrefix(strings.TrimSpace(line), "+default=")
@@ -58,7 +58,6 @@ func checkDefault(t *types.Type, comments []string) error {
 	return nil
 }
 
-// matchesType reports whether a decoded JSON value has the structure of a Go type.
 func matchesType(value any, t *types.Type) bool {
 	if definesSchema(dereference(t)) {
 		return decodesAs(value, dereference(t))
@@ -91,7 +90,8 @@ func matchesType(value any, t *types.Type) bool {
 	return true
 }
 
-// decodesAs reports whether a type with its own JSON syntax accepts a value. It is true for unknown types.
+// decodesAs reports whether value is valid for t, a type with custom JSON decoding such as Quantity. It returns true if t is not
+// one of the types listed below.
 func decodesAs(value any, t *types.Type) bool {
 	target, known := map[string]json.Unmarshaler{
 		"k8s.io/apimachinery/pkg/api/resource.Quantity":   &resource.Quantity{},
@@ -107,7 +107,6 @@ func decodesAs(value any, t *types.Type) bool {
 	return err == nil && target.UnmarshalJSON(text) == nil
 }
 
-// fieldType returns the type of the field with a JSON name, or nil.
 func fieldType(t *types.Type, name string) *types.Type {
 	for _, member := range dereference(t).Members {
 		if jsonName(member) == name {

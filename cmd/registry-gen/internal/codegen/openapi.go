@@ -21,10 +21,10 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// openAPI generates the definitions of the reachable types, whichever module they are in.
+// openAPI generates OpenAPI definitions for all reachable types, including those from other modules.
 func (g *Generator) openAPI() error {
 	args := openapiargs.New()
-	args.OutputDir, args.OutputPkg = g.output("openapi")
+	args.OutputDir, args.OutputPkg = g.outputPackage("openapi")
 	args.OutputFile, args.OutputModelNameFile = path.Base(OpenAPIFile), source.GeneratedPrefix+"model_name.go"
 	args.ReportFilename = g.scratchPath("api-violations")
 	header, err := gengo.GoBoilerplate("", gengo.StdBuildTag, gengo.StdGeneratedBy)
@@ -53,11 +53,10 @@ func (o onlyTypes) Filter(_ *generator.Context, t *types.Type) bool { return o.t
 //go:embed schema.go.tmpl
 var schemaProgram string
 
-// schemaFile is the OpenAPI v2 document in the scratch directory.
 const schemaFile = "swagger.json"
 
-// buildSchema compiles the types with the files generated so far, and evaluates their definitions as the server does at startup.
-// applyconfiguration-gen needs the result for Extract functions and for the fake clientset's field manager.
+// buildSchema compiles the types together with the files generated so far. It then builds their OpenAPI schema, as the server
+// does at startup. applyconfiguration-gen needs the schema for Extract functions and for the fake clientset's field manager.
 func (g *Generator) buildSchema() error {
 	g.report("compiling the types and checking their schemas")
 	overlay := map[string]string{}
@@ -75,7 +74,7 @@ func (g *Generator) buildSchema() error {
 	if err != nil {
 		return err
 	}
-	_, definitions := g.output("openapi")
+	_, definitions := g.outputPackage("openapi")
 	program := strings.Replace(schemaProgram, "DEFINITIONS", definitions, 1)
 	if err := errors.Join(g.writeScratch("overlay.json", config), g.writeScratch("schema.go", []byte(program))); err != nil {
 		return err

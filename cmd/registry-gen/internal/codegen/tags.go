@@ -55,7 +55,6 @@ func (g *Generator) addTags() {
 	}
 }
 
-// clientTags returns the client-gen tags for the verbs and subresources that the server supports.
 func clientTags(r declaration.Resource) []string {
 	tags := []string{"genclient", "resourceName=" + r.Plural}
 	if !r.Namespaced {
@@ -91,15 +90,15 @@ func clientTags(r declaration.Resource) []string {
 }
 
 func addMissing(comments *[]string, tags ...string) {
-	*comments = append(*comments, missing(*comments, tags)...)
+	*comments = append(*comments, missingTags(*comments, tags)...)
 }
 
 func addMissingToType(t *types.Type, tags ...string) {
-	t.CommentLines = append(t.CommentLines, missing(slices.Concat(t.SecondClosestCommentLines, t.CommentLines), tags)...)
+	t.CommentLines = append(t.CommentLines, missingTags(slices.Concat(t.SecondClosestCommentLines, t.CommentLines), tags)...)
 }
 
-// missing returns comment lines for the tags whose keys are not in comments.
-func missing(comments, tags []string) []string {
+// missingTags returns a comment line for each tag that the given comments do not already set.
+func missingTags(comments, tags []string) []string {
 	var lines []string
 	for _, tag := range tags {
 		if key, _, _ := strings.Cut(tag, "="); len(tagValues(comments, key)) == 0 {
@@ -113,7 +112,7 @@ func tagValues(comments []string, key string) []string {
 	var values []string
 	for _, line := range comments {
 		if name, value, _ := strings.Cut(strings.TrimSpace(line), "="); name == "+"+key {
-			value, _, _ = strings.Cut(value, " ") // a comment may follow
+			value, _, _ = strings.Cut(value, " ") // ignore any text after the value
 			values = append(values, strings.Trim(value, `"`))
 		}
 	}

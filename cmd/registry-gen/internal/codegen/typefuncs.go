@@ -24,7 +24,6 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// withArgs binds the arguments of a generator's GetTargets function.
 func withArgs[A any](getTargets func(*generator.Context, A) []generator.Target, args A) func(*generator.Context) []generator.Target {
 	return func(c *generator.Context) []generator.Target { return getTargets(c, args) }
 }
@@ -67,7 +66,7 @@ func (g *Generator) conversions() error {
 }
 
 var (
-	// autoConversion matches a generated function: its public name, signature, input type and body.
+	// autoConversion matches a generated conversion function. It captures the public name, signature, input type and body.
 	autoConversion = regexp.MustCompile(`(?s)\nfunc auto(Convert_\w+)(\(in \*(?:\w+\.)?(\w+),.*?) \{\n(.*?)\n\}\n`)
 	skippedField   = regexp.MustCompile(`// WARNING: in\.(\w+)`)
 	inconvertible  = regexp.MustCompile(`// FIXME: (.*)`)

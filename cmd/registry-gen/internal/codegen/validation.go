@@ -21,7 +21,8 @@ import (
 
 const validationGen = "k8s.io/code-generator/cmd/validation-gen"
 
-// validations runs validation-gen. It cannot be used as a library, so it runs on copies of the packages with the tags added.
+// validations runs validation-gen. That generator is not available as a library, so it cannot see tags that were added in memory.
+// It therefore runs on copies of the packages that include those tags.
 func (g *Generator) validations() error {
 	if len(g.local) == 0 {
 		return nil
@@ -42,12 +43,12 @@ func (g *Generator) validations() error {
 		file := path.Join(pkg.Dir, ValidationsFile)
 		text, err := os.ReadFile(g.scratchPath(file))
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // +k8s:validation-gen=false
+			continue // the package opts out with +k8s:validation-gen=false
 		} else if err != nil {
 			return err
 		}
 		if code := restorePaths.Replace(string(text)); strings.Contains(code, "\nfunc ") {
-			if err := g.add("validation-gen", file, []byte(code)); err != nil {
+			if err := g.addFile("validation-gen", file, []byte(code)); err != nil {
 				return err
 			}
 		}
@@ -59,7 +60,6 @@ func (g *Generator) copyPath(pkg *source.Package) string {
 	return g.Tree.ImportPath(path.Join(g.scratch, pkg.Dir))
 }
 
-// edit replaces a range of bytes.
 type edit struct {
 	start, end int
 	text       string
@@ -85,7 +85,7 @@ func (g *Generator) copyAnnotated(pkg *source.Package) error {
 		}
 	}
 	// validation-gen's linter enforces the stability policy of Kubernetes' own APIs, so turn it off.
-	tags := missing(g.context.Universe.Package(pkg.Path).Comments, []string{"k8s:validation-gen=TypesWithField=TypeMeta", "k8s:validation-gen-nolint"})
+	tags := missingTags(g.context.Universe.Package(pkg.Path).Comments, []string{"k8s:validation-gen=TypesWithField=TypeMeta", "k8s:validation-gen-nolint"})
 	return g.writeScratch(path.Join(pkg.Dir, "doc.go"), []byte(doc+"\n"+comment(tags)))
 }
 
@@ -161,7 +161,8 @@ func (g *Generator) subresourceTags(t *types.Type) []string {
 	return tags
 }
 
-// opaqueTags returns the tags that skip validation of other modules' types, whose validation functions cannot be imported.
+// opaqueTags returns the tags that turn off validation for types from other modules. The validation functions of those types
+// cannot be imported.
 func (g *Generator) opaqueTags(t *types.Type) []string {
 	foreign := func(t *types.Type) bool {
 		return t != nil && named(dereference(t)) && g.local[dereference(t).Name.Package] == nil
@@ -179,8 +180,8 @@ func (g *Generator) opaqueTags(t *types.Type) []string {
 	return tags
 }
 
-// needsPlaceholder reports whether a field has no validation rules but has a type that validation-gen would still reject, such as
-// a map of maps.
+// needsPlaceholder reports whether a field's type must be hidden from validation-gen. The generator rejects some types, such as
+// a map of maps, even if the field has no validation rules.
 func (g *Generator) needsPlaceholder(member types.Member) bool {
 	t := member.Type
 	if t.Elem == nil || underlying(t.Elem).Elem == nil || member.Embedded {

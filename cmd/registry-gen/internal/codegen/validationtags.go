@@ -21,7 +21,6 @@ var (
 	otherTag = regexp.MustCompile(`-|^k8s:(validation|supportsSubresource|isSubresource|deprecated)$`)
 )
 
-// validationTag returns the name of the validation rule in a comment line, or "".
 func validationTag(line string) string {
 	if match := k8sTag.FindStringSubmatch(line); match != nil && !otherTag.MatchString(match[1]) {
 		return match[1]

@@ -16,7 +16,7 @@ import (
 type Problem struct {
 	// Pos is where to fix the error. Its Filename is relative to the module root.
 	Pos token.Position
-	// Marker is the marker that the error is about, in source syntax.
+	// Marker is the marker comment that caused the error, as it is written in the source.
 	Marker string
 	// Text describes the error and how to fix it.
 	Text string

@@ -17,15 +17,13 @@ import (
 )
 
 const (
-	workers       = 4
-	progressEvery = 5 * time.Second
-	// shrinkTries limits the attempts to minimize one differing input.
-	shrinkTries = 1500
-	// maxShrinksPerKind limits how many inputs are minimized for each kind of difference.
+	workers           = 4
+	progressEvery     = 5 * time.Second
+	shrinkTries       = 1500
 	maxShrinksPerKind = 2
-	// repeats is how many times an object is resent before its responses count as different. Servers report validation
-	// errors for map keys in random order.
-	repeats = 8
+	// maxResends is how many times an object is resent before its responses count as different. Resending is needed because servers
+	// report validation errors for map keys in random order.
+	maxResends = 8
 )
 
 // Config configures a fuzzing run.
@@ -37,8 +35,8 @@ type Config struct {
 	Seed     uint64
 	Duration time.Duration
 	Log      func(string, ...any)
-	// Workers is the number of concurrent cases, or 0 for the default. With more than one, scheduling decides which
-	// case is reported for a difference.
+	// Workers is the number of objects to test concurrently, or 0 for the default. With several workers, the object that is reported
+	// for a difference can vary between runs.
 	Workers int
 }
 
@@ -80,7 +78,7 @@ func Run(ctx context.Context, c Config) ([]Finding, error) {
 		return nil, err
 	}
 	c.Log("seed %d", c.Seed)
-	// Minimization uses ctx rather than timed, so that it can finish after the deadline.
+	// Only the generation of new objects has a deadline. Minimization uses the parent context, so it can finish after that deadline.
 	timed, cancel := context.WithTimeout(ctx, c.Duration)
 	defer cancel()
 	err = r.work(ctx, timed)
@@ -94,7 +92,7 @@ func (r *run) work(ctx, timed context.Context) error {
 	for i := range r.Workers {
 		wait.Go(func() {
 			for timed.Err() == nil && errs[i] == nil {
-				errs[i] = r.one(ctx, r.number())
+				errs[i] = r.runCase(ctx, r.number())
 			}
 		})
 	}
@@ -138,14 +136,14 @@ func percent(part, whole int) int {
 	return part * 100 / whole
 }
 
-// one runs case number n.
-func (r *run) one(ctx context.Context, n uint64) error {
+// runCase sends the nth generated object to both servers. If the responses differ, it minimizes the object and records a Finding.
+func (r *run) runCase(ctx context.Context, n uint64) error {
 	object := Generate(r.Seed, n)
 	ours, theirs, different, err := r.compare(ctx, object)
 	if err != nil {
 		return err
 	}
-	if !r.count(ours, theirs, different) {
+	if !r.recordResult(ours, theirs, different) {
 		return nil
 	}
 	small := shrink(object, shrinkTries, func(candidate map[string]any) bool {
@@ -163,8 +161,8 @@ func (r *run) one(ctx context.Context, n uint64) error {
 	return nil
 }
 
-// count updates the statistics and reports whether the input should be minimized.
-func (r *run) count(ours, theirs reply, different bool) bool {
+// recordResult updates the statistics and reports whether the input should be minimized.
+func (r *run) recordResult(ours, theirs reply, different bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.cases++
@@ -191,10 +189,10 @@ func (r *run) add(n uint64, f Finding) {
 	r.Log("case %d of seed %d got different responses:\n%s", n, r.Seed, f.Object)
 }
 
-// compare resends an object until the two servers have returned a matching response or the repeats run out.
+// compare sends an object to both servers until their responses match. It gives up after maxResends retries.
 func (r *run) compare(ctx context.Context, object map[string]any) (ours, theirs reply, different bool, err error) {
 	fromOurs, fromTheirs := map[reply]bool{}, map[reply]bool{}
-	for range 1 + repeats {
+	for range 1 + maxResends {
 		if ours, theirs, err = r.send(ctx, object); err != nil {
 			return ours, theirs, false, err
 		}

@@ -23,8 +23,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// fake starts a server that responds using the given function, with a new UID and timestamps each time.
-func fake(t *testing.T, reply func(body string, header http.Header) (int, string)) *rest.Config {
+// fakeServer starts a server that responds using the given function. Each response has a new UID and new timestamps.
+func fakeServer(t *testing.T, reply func(body string, header http.Header) (int, string)) *rest.Config {
 	t.Helper()
 	var mu sync.Mutex
 	n := 0
@@ -69,7 +69,7 @@ func TestDifferenceIsFoundAndMinimized(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := Config{Ours: fake(t, ours), Theirs: fake(t, plain), Namespace: "ns", Seed: 1, Workers: 1, Duration: 200 * time.Millisecond, Log: t.Logf}
+			c := Config{Ours: fakeServer(t, ours), Theirs: fakeServer(t, plain), Namespace: "ns", Seed: 1, Workers: 1, Duration: 200 * time.Millisecond, Log: t.Logf}
 			findings, err := Run(t.Context(), c)
 			require.NoError(t, err)
 			if len(findings) != 1 {
@@ -79,10 +79,10 @@ func TestDifferenceIsFoundAndMinimized(t *testing.T) {
 				t.Errorf("the object was not minimized:\n%s", findings[0].Object)
 			}
 			if lines := strings.Count(string(findings[0].Object), "\n"); lines > 5 {
-				t.Errorf("the object has %d lines:\n%s", lines, findings[0].Object)
+				t.Errorf("the object has %d lines, want at most 5:\n%s", lines, findings[0].Object)
 			}
 			if findings[0].Ours == findings[0].Theirs {
-				t.Errorf("both responses are %s", findings[0].Ours)
+				t.Errorf("both responses are %s, want them to differ", findings[0].Ours)
 			}
 		})
 	}
@@ -91,14 +91,14 @@ func TestDifferenceIsFoundAndMinimized(t *testing.T) {
 func TestServersThatAgreeGiveNoFindings(t *testing.T) {
 	same := func(string, http.Header) (int, string) { return http.StatusCreated, "made" }
 	var logged []string
-	c := Config{Ours: fake(t, same), Theirs: fake(t, same), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond,
+	c := Config{Ours: fakeServer(t, same), Theirs: fakeServer(t, same), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond,
 		Log: func(format string, args ...any) { logged = append(logged, fmt.Sprintf(format, args...)) }}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
 		t.Fatalf("%v, %v, want no findings", findings, err)
 	}
 	if len(logged) < 2 || logged[0] != "seed 7" || !strings.Contains(logged[len(logged)-1], "0% rejected, 0 with different responses") {
-		t.Errorf("logged %q", logged)
+		t.Errorf("logged %q, want the seed first and the statistics last", logged)
 	}
 }
 
@@ -111,7 +111,7 @@ func TestResponseOrderIsIgnored(t *testing.T) {
 		n++
 		return http.StatusUnprocessableEntity, []string{"a, b", "b, a", "b, a"}[n%3]
 	}
-	c := Config{Ours: fake(t, anyOrder), Theirs: fake(t, anyOrder), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond, Log: t.Logf}
+	c := Config{Ours: fakeServer(t, anyOrder), Theirs: fakeServer(t, anyOrder), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond, Log: t.Logf}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
 		t.Fatalf("%v, %v, want no findings", findings, err)
@@ -122,9 +122,9 @@ func TestUnreachableServerIsAnError(t *testing.T) {
 	gone := httptest.NewServer(http.NotFoundHandler())
 	gone.Close()
 	same := func(string, http.Header) (int, string) { return http.StatusCreated, "made" }
-	c := Config{Ours: &rest.Config{Host: gone.URL}, Theirs: fake(t, same), Namespace: "ns", Seed: 1, Duration: time.Minute}
+	c := Config{Ours: &rest.Config{Host: gone.URL}, Theirs: fakeServer(t, same), Namespace: "ns", Seed: 1, Duration: time.Minute}
 	if _, err := Run(t.Context(), c); err == nil {
-		t.Error("no error")
+		t.Error("Run succeeded, want an error")
 	}
 }
 
@@ -188,20 +188,19 @@ func TestGenerateIsTheSameForASeed(t *testing.T) {
 		seen[one] = true
 	}
 	if len(seen) < 150 {
-		t.Errorf("%d of 200 objects are different", len(seen))
+		t.Errorf("%d of 200 objects are distinct, want at least 150", len(seen))
 	}
 }
 
-// TestGenerateUsesEveryField checks that every field of PodSpec, Container and VolumeSource is generated.
 func TestGenerateUsesEveryField(t *testing.T) {
 	missing := map[string]bool{}
-	for _, of := range []reflect.Type{reflect.TypeFor[corev1.PodSpec](), reflect.TypeFor[corev1.Container](), reflect.TypeFor[corev1.VolumeSource]()} {
-		for _, f := range fieldsOf(of) {
+	for _, typ := range []reflect.Type{reflect.TypeFor[corev1.PodSpec](), reflect.TypeFor[corev1.Container](), reflect.TypeFor[corev1.VolumeSource]()} {
+		for _, f := range fieldsOf(typ) {
 			missing[f.name] = true
 		}
 	}
 	for n := uint64(0); n < 20000 && len(missing) > 0; n++ {
-		spec := under(Generate(1, n), "spec", "template", "spec")
+		spec := nestedObject(Generate(1, n), "spec", "template", "spec")
 		places := append(append(objects(spec["containers"]), objects(spec["volumes"])...), spec)
 		for _, place := range places {
 			for key := range place {
@@ -232,7 +231,7 @@ func parse(t *testing.T, text string) map[string]any {
 	t.Helper()
 	out, ok := (&generator{}).clone(text).(map[string]any)
 	if !ok {
-		t.Fatalf("%s is no object", text)
+		t.Fatalf("%s is not an object", text)
 	}
 	return out
 }

@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	// maxItems is the maximum length of a generated list or map.
 	maxItems = 3
-	// malformedOneIn means that 1 in 400 values has a wrong type or an unknown field, in objects that are allowed to be invalid.
+	// malformedOneIn sets how often a value gets a wrong type or an unknown field: 1 time in 400. It applies only to objects that
+	// may be invalid.
 	malformedOneIn = 400
 )
 
@@ -33,7 +33,6 @@ func Generate(seed, n uint64) map[string]any {
 	return object
 }
 
-// generator fills types of k8s.io/api by reflection.
 type generator struct {
 	*rand.Rand
 
@@ -79,7 +78,7 @@ func (g *generator) fill(at place) any {
 	if g.invalidRate > 0 && g.IntN(malformedOneIn) == 0 {
 		return pick[any](g.Rand, nil, "text", int64(7), true, []any{}, map[string]any{}, map[string]any{"nobodyKnows": "this"})
 	}
-	if value, ok := g.listed(at); ok {
+	if value, ok := g.predefinedValue(at); ok {
 		return value
 	}
 	switch at.typ.Kind() {
@@ -100,12 +99,13 @@ func (g *generator) fill(at place) any {
 	}
 }
 
-// listed picks a predefined value, looked up by qualified field name, then by type, then by bare field name.
-func (g *generator) listed(at place) (any, bool) {
+// predefinedValue picks one of the predefined values for a field. It looks up "Type.field" first, then the type name, and then
+// the field name alone.
+func (g *generator) predefinedValue(at place) (any, bool) {
 	_, name, _ := strings.Cut(at.field, ".")
 	for _, key := range []string{at.field, at.typ.Name(), name} {
-		from, ok := g.values.of[key]
-		if !ok || key == name && !fits(at.typ, from) {
+		from, ok := g.values.choices[key]
+		if !ok || key == name && !fitsType(at.typ, from) {
 			continue
 		}
 		if len(from.invalid) > 0 && g.maybe(g.invalidRate) {
@@ -118,10 +118,10 @@ func (g *generator) listed(at place) (any, bool) {
 	return nil, false
 }
 
-// fits reports whether the choices for a bare field name suit type t. For example, "mode" is a number in some structs
-// and a string in others.
-func fits(t reflect.Type, from choice) bool {
-	text := len(from.valid) > 0 && strings.HasPrefix(from.valid[0], `"`)
+// fitsType reports whether the candidate values suit type t. Values that are registered for a field name alone may not: for
+// example, "mode" is a number in some structs and a string in others.
+func fitsType(t reflect.Type, candidates choice) bool {
+	text := len(candidates.valid) > 0 && strings.HasPrefix(candidates.valid[0], `"`)
 	switch t.Kind() {
 	case reflect.String:
 		return text
@@ -132,7 +132,6 @@ func fits(t reflect.Type, from choice) bool {
 	}
 }
 
-// clone decodes a predefined JSON value.
 func (g *generator) clone(text string) any {
 	var out any
 	decoder := json.NewDecoder(strings.NewReader(text))
@@ -164,7 +163,7 @@ func withIntegers(value any) any {
 	return value
 }
 
-// object generates a struct with its required fields and some optional ones, or one member if it is a union.
+// object generates a struct that has all required fields and some optional ones. For a union type, it sets only one field.
 func (g *generator) object(t reflect.Type) any {
 	out := map[string]any{}
 	fields := fieldsOf(t)
@@ -186,7 +185,7 @@ func (g *generator) object(t reflect.Type) any {
 		case only != "" && f.name != only:
 			continue
 		case only == f.name:
-		case g.values.never[key]:
+		case g.values.forbidden[key]:
 			if !g.maybe(g.invalidRate) {
 				continue
 			}
@@ -213,7 +212,7 @@ func (g *generator) optionalRate(t reflect.Type) float64 {
 func (g *generator) fieldToFill(t reflect.Type, fields []field) string {
 	var names []string
 	for _, f := range fields {
-		if !g.values.never[t.Name()+"."+f.name] {
+		if !g.values.forbidden[t.Name()+"."+f.name] {
 			names = append(names, f.name)
 		}
 	}
@@ -247,7 +246,6 @@ func (g *generator) table(at place) any {
 	return out
 }
 
-// field describes a struct field's JSON encoding.
 type field struct {
 	name             string
 	typ              reflect.Type

@@ -7,14 +7,14 @@ import "strconv"
 
 // repair makes independently generated fields consistent, so that names are unique and mounted volumes exist.
 func repair(object map[string]any) {
-	spec := under(object, "spec", "template", "spec")
+	spec := nestedObject(object, "spec", "template", "spec")
 	if spec == nil {
 		return
 	}
-	unique(spec["volumes"], "name")
-	unique(spec["resourceClaims"], "name")
-	unique(spec["schedulingGates"], "name")
-	unique(spec["topologySpreadConstraints"], "topologyKey")
+	makeUnique(spec["volumes"], "name")
+	makeUnique(spec["resourceClaims"], "name")
+	makeUnique(spec["schedulingGates"], "name")
+	makeUnique(spec["topologySpreadConstraints"], "topologyKey")
 	names := map[string]bool{}
 	ports := map[string]bool{}
 	for _, list := range []string{"containers", "initContainers"} {
@@ -37,8 +37,8 @@ func repair(object map[string]any) {
 }
 
 func repairContainer(container map[string]any, hostPorts map[string]bool, spec map[string]any) {
-	unique(container["volumeMounts"], "mountPath")
-	unique(container["ports"], "name")
+	makeUnique(container["volumeMounts"], "mountPath")
+	makeUnique(container["ports"], "name")
 	if policies, ok := container["resizePolicy"].([]any); ok && len(policies) > 1 {
 		container["resizePolicy"] = policies[:1]
 	}
@@ -72,8 +72,8 @@ func hasVolume(spec map[string]any, name string) bool {
 	return false
 }
 
-// unique renames items so that their values for key are distinct.
-func unique(list any, key string) {
+// makeUnique renames the items of a list so that no two have the same value in the given field.
+func makeUnique(list any, key string) {
 	seen := map[string]bool{}
 	for _, item := range objects(list) {
 		rename(item, key, seen)
@@ -103,8 +103,7 @@ func objects(list any) []map[string]any {
 	return out
 }
 
-// under returns the nested object at a path of keys, or nil.
-func under(object map[string]any, keys ...string) map[string]any {
+func nestedObject(object map[string]any, keys ...string) map[string]any {
 	for _, key := range keys {
 		object, _ = object[key].(map[string]any)
 	}

@@ -18,7 +18,6 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// server is a client for one of the two servers being compared.
 type server struct {
 	client    *http.Client
 	url       string
@@ -39,7 +38,7 @@ func newServer(config *rest.Config, namespace string) (*server, error) {
 	return &server{client: client, url: target.String(), generated: regexp.MustCompile(`"(uid|creationTimestamp|time)":"[^"]*"`)}, nil
 }
 
-// reply holds the compared parts of an HTTP response.
+// reply holds the parts of an HTTP response that are compared between the servers.
 type reply struct {
 	code     int
 	warnings string // one per line

@@ -9,22 +9,21 @@ import (
 	"strings"
 )
 
-// edit removes or replaces one value in an object.
 type edit struct {
 	path   []any // keys and indexes
 	remove bool
 	value  any // the replacement, unless remove is set
 }
 
-// shrink returns a smaller copy of object for which interesting is still true, calling it at most tries times.
-func shrink(object map[string]any, tries int, interesting func(map[string]any) bool) map[string]any {
+// shrink returns a smaller copy of object that still satisfies the predicate. It calls the predicate at most maxTries times.
+func shrink(object map[string]any, maxTries int, predicate func(map[string]any) bool) map[string]any {
 	for changed := true; changed; {
 		changed = false
 		edits := editsOf(object)
-		for i := 0; i < len(edits) && tries > 0; {
+		for i := 0; i < len(edits) && maxTries > 0; {
 			candidate := edits[i].apply(object)
-			tries--
-			if !interesting(candidate) {
+			maxTries--
+			if !predicate(candidate) {
 				i++
 				continue
 			}
@@ -95,7 +94,6 @@ func firstHalf(s string) string { return strings.ToValidUTF8(s[:len(s)/2], "") }
 
 func abs(n int64) int64 { return max(n, -n) }
 
-// apply returns a copy of object with the edit applied.
 func (e edit) apply(object map[string]any) map[string]any {
 	changed, _ := e.rebuild(object, e.path).(map[string]any)
 	return changed
@@ -130,13 +128,13 @@ func (e edit) rebuild(value any, path []any) any {
 
 func at(value any, path []any) any {
 	for _, step := range path {
-		switch of := value.(type) {
+		switch choices := value.(type) {
 		case map[string]any:
 			key, _ := step.(string)
-			value = of[key]
+			value = choices[key]
 		case []any:
 			i, _ := step.(int)
-			value = of[i]
+			value = choices[i]
 		}
 	}
 	return value

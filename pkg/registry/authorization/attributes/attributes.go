@@ -33,8 +33,8 @@ func Subject(spec *authorizationv1.SubjectAccessReviewSpec) user.Info {
 	return subject
 }
 
-// Authorize checks whether subject may make the request described by resource or, if resource is nil, the non-resource request
-// described by path.
+// Authorize checks whether subject may make a request. The resource argument describes the request. If it is nil, the path
+// argument describes a non-resource request instead.
 func Authorize(ctx context.Context, a authorizer.Authorizer, subject user.Info, resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes) authorizationv1.SubjectAccessReviewStatus {
 	record := authorizer.AttributesRecord{User: subject}
 	if resource != nil {
@@ -131,7 +131,7 @@ func fieldRequirements(selector *authorizationv1.FieldSelectorAttributes) (field
 	return known, errors.Join(errs...)
 }
 
-// evaluationError returns status.evaluationError: the authorizer's error and any ignored selectors.
+// evaluationError returns the text for status.evaluationError. It includes the authorizer's error and mentions ignored selectors.
 func evaluationError(err error, record *authorizer.AttributesRecord) string {
 	var texts []string
 	if err != nil {

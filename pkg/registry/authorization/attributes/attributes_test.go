@@ -24,7 +24,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/authorization/attributes"
 )
 
-// recordedAttributes is a comparable copy of authorizer.Attributes.
 type recordedAttributes struct {
 	User, UID                                                  string
 	Groups                                                     []string
@@ -52,7 +51,7 @@ func describe(a authorizer.Attributes) recordedAttributes {
 func TestAttributesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	for seed := range int64(2000) {
-		spec := random(seed)
+		spec := randomSpec(seed)
 		var theirs internal.SubjectAccessReviewSpec
 		require.NoError(t, conversion.Convert_v1_SubjectAccessReviewSpec_To_authorization_SubjectAccessReviewSpec(spec, &theirs, nil))
 		failure := errors.New("webhook unavailable")
@@ -72,8 +71,8 @@ func TestAttributesMatchUpstream(t *testing.T) {
 	}
 }
 
-// random returns a review spec whose selectors are often valid.
-func random(seed int64) *authorizationv1.SubjectAccessReviewSpec {
+// randomSpec returns a review spec whose selectors are often valid.
+func randomSpec(seed int64) *authorizationv1.SubjectAccessReviewSpec {
 	source := rand.New(rand.NewSource(seed))
 	pick := func(values ...string) string { return values[source.Intn(len(values))] }
 	spec := &authorizationv1.SubjectAccessReviewSpec{}

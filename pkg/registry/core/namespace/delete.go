@@ -54,7 +54,7 @@ func ShouldDeleteDuringUpdate(ctx context.Context, key string, ns, existing *cor
 	return len(ns.Spec.Finalizers) == 0 && genericregistry.ShouldDeleteDuringUpdate(ctx, key, ns, existing)
 }
 
-// withUID returns a copy of options with a UID precondition. The client's precondition takes precedence over uid.
+// withUID returns a copy of options with uid as a precondition. If the client has already set a UID precondition, it is kept.
 func withUID(options *metav1.DeleteOptions, uid types.UID) *metav1.DeleteOptions {
 	if options == nil {
 		options = metav1.NewDeleteOptions(0)
@@ -70,7 +70,6 @@ func withUID(options *metav1.DeleteOptions, uid types.UID) *metav1.DeleteOptions
 	return options
 }
 
-// checkPreconditions returns a Conflict error if the UID or resourceVersion precondition does not match ns.
 func checkPreconditions(store *genericregistry.Store, ns *corev1.Namespace, want *metav1.Preconditions) error {
 	conflict := func(field, want, got string) error {
 		return apierrors.NewConflict(store.DefaultQualifiedResource, ns.Name,
@@ -126,9 +125,9 @@ func toStatusError(store *genericregistry.Store, name string, err error) error {
 	return err
 }
 
-// garbageCollectionFinalizers returns finalizers adjusted to the propagation policy in options: Orphan and Foreground
-// each select their finalizer, and Background removes both. Without a policy, the list is unchanged. It does not
-// modify its argument.
+// garbageCollectionFinalizers returns the finalizer list that the propagation policy in options requires. The Orphan and
+// Foreground policies each have their own finalizer, and Background uses neither. Without a policy, the list is unchanged. The
+// input slice is not modified.
 func garbageCollectionFinalizers(finalizers []string, options *metav1.DeleteOptions) []string {
 	hadOrphan := slices.Contains(finalizers, metav1.FinalizerOrphanDependents)
 	hadForeground := slices.Contains(finalizers, metav1.FinalizerDeleteDependents)

@@ -26,7 +26,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// deletionTime is the time of the fake clock.
 func deletionTime() time.Time { return time.Date(2026, 5, 4, 3, 2, 1, 0, time.UTC) }
 
 func stored(changes ...func(*corev1.Namespace)) *corev1.Namespace {
@@ -74,7 +73,6 @@ func preconditions(uid types.UID, resourceVersion string) *metav1.DeleteOptions 
 	return &metav1.DeleteOptions{Preconditions: p}
 }
 
-// outcome is the observable result of a delete request.
 type outcome struct {
 	Err       string
 	Code      int32
@@ -98,68 +96,68 @@ func TestDeleteAsUpstream(t *testing.T) {
 		"not found": {want: fails(404, `namespaces "x" not found`)},
 		"no options: marked as terminating": {
 			stored: stored(), want: func(t *testing.T, got outcome) {
-				marked(t, got, "")
+				checkTerminating(t, got, "")
 				if at := got.Left.DeletionTimestamp; !at.Time.Equal(deletionTime()) {
 					t.Errorf("marked at %v, want the clock's time", at)
 				}
 			},
 		},
 		"no policy: garbage collection finalizers are kept": {
-			stored: stored(metaFinalizers(orphan)), want: func(t *testing.T, got outcome) { marked(t, got, orphan) },
+			stored: stored(metaFinalizers(orphan)), want: func(t *testing.T, got outcome) { checkTerminating(t, got, orphan) },
 		},
 		"background: only garbage collection finalizers are removed": {
 			stored: stored(metaFinalizers("a.io/b", orphan, foreground)), options: propagation(metav1.DeletePropagationBackground),
-			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b") },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, "a.io/b") },
 		},
 		"background, no finalizers": {
 			stored: stored(), options: propagation(metav1.DeletePropagationBackground),
-			want: func(t *testing.T, got outcome) { marked(t, got, "") },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, "") },
 		},
 		"foreground": {
 			stored: stored(metaFinalizers("a.io/b")), options: propagation(metav1.DeletePropagationForeground),
-			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b,"+foreground) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, "a.io/b,"+foreground) },
 		},
 		"foreground replaces the orphan finalizer": {
 			stored: stored(metaFinalizers(orphan)), options: propagation(metav1.DeletePropagationForeground),
-			want: func(t *testing.T, got outcome) { marked(t, got, foreground) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, foreground) },
 		},
 		"foreground finalizer already present": {
 			stored: stored(metaFinalizers(foreground, "a.io/b")), options: propagation(metav1.DeletePropagationForeground),
-			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b,"+foreground) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, "a.io/b,"+foreground) },
 		},
 		"orphan": {
 			stored: stored(metaFinalizers(foreground)), options: propagation(metav1.DeletePropagationOrphan),
-			want: func(t *testing.T, got outcome) { marked(t, got, orphan) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, orphan) },
 		},
 		"deprecated orphanDependents=true": {
 			stored: stored(metaFinalizers(foreground)), options: orphanDependents(true),
-			want: func(t *testing.T, got outcome) { marked(t, got, orphan) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, orphan) },
 		},
 		"deprecated orphanDependents=false means foreground": {
 			stored: stored(metaFinalizers(orphan)), options: orphanDependents(false),
-			want: func(t *testing.T, got outcome) { marked(t, got, foreground) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, foreground) },
 		},
 		"duplicate finalizers are merged if the list changes": {
 			stored: stored(metaFinalizers("a.io/b", "a.io/b")), options: propagation(metav1.DeletePropagationOrphan),
-			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b,"+orphan) },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, "a.io/b,"+orphan) },
 		},
 		"duplicate finalizers are kept if the list is unchanged": {
 			stored: stored(metaFinalizers("a.io/b", "a.io/b")),
-			want:   func(t *testing.T, got outcome) { marked(t, got, "a.io/b,a.io/b") },
+			want:   func(t *testing.T, got outcome) { checkTerminating(t, got, "a.io/b,a.io/b") },
 		},
 		"no finalizers in spec: the first request still only marks": {
-			stored: stored(specFinalizers()), want: func(t *testing.T, got outcome) { marked(t, got, "") },
+			stored: stored(specFinalizers()), want: func(t *testing.T, got outcome) { checkTerminating(t, got, "") },
 		},
 		"dry run writes nothing": {
 			stored: stored(), options: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
 			want: func(t *testing.T, got outcome) {
 				if got.Returned.Status.Phase != corev1.NamespaceTerminating || got.Left.Status.Phase != corev1.NamespaceActive || got.Left.DeletionTimestamp != nil {
-					t.Errorf("returned %v, left %v", got.Returned.Status, got.Left.Status)
+					t.Errorf("returned status %v and stored status %v, want Terminating and Active", got.Returned.Status, got.Left.Status)
 				}
 			},
 		},
 		"matching UID": {
-			stored: stored(), options: preconditions("1-2-3", ""), want: func(t *testing.T, got outcome) { marked(t, got, "") },
+			stored: stored(), options: preconditions("1-2-3", ""), want: func(t *testing.T, got outcome) { checkTerminating(t, got, "") },
 		},
 		"mismatched UID": {
 			stored: stored(), options: preconditions("4-5-6", ""),
@@ -175,7 +173,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 		},
 		"empty preconditions": {
 			stored: stored(), options: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{}},
-			want: func(t *testing.T, got outcome) { marked(t, got, "") },
+			want: func(t *testing.T, got outcome) { checkTerminating(t, got, "") },
 		},
 		"admission refuses": {
 			stored: stored(), validate: refuse, want: fails(403, `namespaces "x" is forbidden: this namespace may not be deleted`),
@@ -194,7 +192,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(terminating), validate: refuse,
 			want: func(t *testing.T, got outcome) {
 				if got.Err != "" || got.Immediate || got.Left == nil {
-					t.Errorf("got %+v", got)
+					t.Errorf("got %+v, want the namespace to remain", got)
 				}
 			},
 		},
@@ -202,7 +200,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(terminating, metaFinalizers(orphan)), options: propagation(metav1.DeletePropagationBackground),
 			want: func(t *testing.T, got outcome) {
 				if got.Err != "" || got.Immediate || got.Returned == nil || !slices.Equal(got.Left.Finalizers, []string{orphan}) {
-					t.Errorf("got %+v", got)
+					t.Errorf("got %+v, want the namespace to remain with only the orphan finalizer", got)
 				}
 			},
 		},
@@ -210,7 +208,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(terminating, specFinalizers()),
 			want: func(t *testing.T, got outcome) {
 				if got.Err != "" || !got.Immediate || got.Returned == nil || got.Left != nil {
-					t.Errorf("got %+v", got)
+					t.Errorf("got %+v, want immediate deletion", got)
 				}
 			},
 		},
@@ -222,7 +220,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(terminating, specFinalizers(), metaFinalizers("a.io/b")),
 			want: func(t *testing.T, got outcome) {
 				if got.Err != "" || got.Immediate || got.Left == nil {
-					t.Errorf("got %+v", got)
+					t.Errorf("got %+v, want the namespace to remain", got)
 				}
 			},
 		},
@@ -248,7 +246,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 
 			obj, immediate, err = b.upstream.Delete(t.Context(), "x", tc.validate, tc.options.DeepCopy())
 			left, getErr = b.upstream.Get(t.Context(), "x", &metav1.GetOptions{})
-			want := newOutcome(t, obj, immediate, err, left, getErr, versioned)
+			want := newOutcome(t, obj, immediate, err, left, getErr, toV1)
 			b.clear(t)
 
 			tc.want(t, got)
@@ -262,15 +260,14 @@ func TestDeleteAsUpstream(t *testing.T) {
 	}
 }
 
-// marked checks that a namespace was marked as terminating and has the given finalizers.
-func marked(t *testing.T, got outcome, finalizers string) {
+func checkTerminating(t *testing.T, got outcome, finalizers string) {
 	t.Helper()
 	if got.Err != "" || got.Immediate {
 		t.Fatalf("got error %q, immediate %t", got.Err, got.Immediate)
 	}
 	for _, ns := range []*corev1.Namespace{got.Returned, got.Left} {
 		if ns.Status.Phase != corev1.NamespaceTerminating || ns.DeletionTimestamp == nil {
-			t.Errorf("phase %q, deletion timestamp %v", ns.Status.Phase, ns.DeletionTimestamp)
+			t.Errorf("got phase %q and deletion timestamp %v, want Terminating and a timestamp", ns.Status.Phase, ns.DeletionTimestamp)
 		}
 		if names := strings.Join(ns.Finalizers, ","); names != finalizers {
 			t.Errorf("finalizers %q, want %q", names, finalizers)
@@ -294,8 +291,8 @@ func asIs(_ testing.TB, obj runtime.Object) *corev1.Namespace {
 	return obj.(*corev1.Namespace)
 }
 
-// newOutcome normalizes what differs between two stores: resource versions, and the order of finalizers, which is
-// random upstream.
+// newOutcome builds an outcome that can be compared between the two stores. It normalizes resource versions and sorts the
+// finalizers, whose order is random upstream.
 func newOutcome(t *testing.T, obj runtime.Object, immediate bool, err error, left runtime.Object, getErr error, convert func(testing.TB, runtime.Object) *corev1.Namespace) outcome {
 	t.Helper()
 	out := outcome{Immediate: immediate, Returned: comparable(convert(t, obj))}
@@ -432,10 +429,10 @@ func TestUpdateCompletesDeletionAsUpstream(t *testing.T) {
 			left, getErr := b.ours.Namespace.Get(t.Context(), "x", &metav1.GetOptions{})
 			got := newOutcome(t, nil, false, nil, left, getErr, asIs)
 
-			_, _, err = upstreamUpdate(ctx, "x", rest.DefaultUpdatedObjectInfo(internal(t, next)), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
+			_, _, err = upstreamUpdate(ctx, "x", rest.DefaultUpdatedObjectInfo(toInternal(t, next)), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
 			require.NoError(t, err)
 			left, getErr = b.upstream.Get(t.Context(), "x", &metav1.GetOptions{})
-			want := newOutcome(t, nil, false, nil, left, getErr, versioned)
+			want := newOutcome(t, nil, false, nil, left, getErr, toV1)
 
 			if gone := got.Left == nil; gone != tc.wantGone {
 				t.Errorf("gone: %t, want %t", gone, tc.wantGone)

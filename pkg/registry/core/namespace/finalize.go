@@ -23,7 +23,7 @@ func NewFinalizeStrategy(main Strategy) FinalizeStrategy {
 	return FinalizeStrategy{Strategy: main}
 }
 
-// PrepareForUpdate restores the stored status.
+// PrepareForUpdate discards any change to the status.
 func (FinalizeStrategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 	ns.Status = old.Status
 }

@@ -28,16 +28,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/core/namespace/storage"
 )
 
-// internal returns a namespace in kube-apiserver's internal type.
-func internal(t testing.TB, ns *corev1.Namespace) *internalcore.Namespace {
+func toInternal(t testing.TB, ns *corev1.Namespace) *internalcore.Namespace {
 	t.Helper()
 	out := &internalcore.Namespace{}
 	require.NoError(t, upstreamv1.Convert_v1_Namespace_To_core_Namespace(ns.DeepCopy(), out, nil))
 	return out
 }
 
-// versioned converts a namespace from kube-apiserver's internal type to v1.
-func versioned(t testing.TB, obj runtime.Object) *corev1.Namespace {
+func toV1(t testing.TB, obj runtime.Object) *corev1.Namespace {
 	t.Helper()
 	if obj == nil {
 		return nil
@@ -113,7 +111,7 @@ func (b backends) put(t *testing.T, ns *corev1.Namespace) {
 	t.Helper()
 	key := "/namespaces/" + ns.Name
 	require.NoError(t, b.ourRaw.Create(t.Context(), key, ns.DeepCopy(), nil, 0))
-	require.NoError(t, b.upstreamRaw.Create(t.Context(), key, internal(t, ns), nil, 0))
+	require.NoError(t, b.upstreamRaw.Create(t.Context(), key, toInternal(t, ns), nil, 0))
 }
 
 // requestContext returns the context of a request for the Namespace object named "x". As in the real server, the namespace of the

@@ -22,7 +22,7 @@ func NewStatusStrategy(main Strategy) StatusStrategy {
 	return StatusStrategy{Strategy: main}
 }
 
-// PrepareForUpdate restores the stored spec.
+// PrepareForUpdate discards any change to the spec.
 func (StatusStrategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 	ns.Spec = old.Spec
 }

@@ -47,7 +47,7 @@ func (Strategy) Canonicalize(ns *corev1.Namespace) {
 	core.LabelWithName(ns)
 }
 
-// PrepareForUpdate restores the stored spec.finalizers and status, which only the subresources can change.
+// PrepareForUpdate discards changes to spec.finalizers and status, which only the subresources can change.
 func (Strategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 	ns.Spec.Finalizers = old.Spec.Finalizers
 	ns.Status = old.Status

@@ -84,7 +84,7 @@ func TestCreateAsUpstream(t *testing.T) {
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			theirs := internal(t, tc.in)
+			theirs := toInternal(t, tc.in)
 			upstream.Strategy.PrepareForCreate(t.Context(), theirs)
 			theirErrs := upstream.Strategy.Validate(t.Context(), theirs)
 			upstream.Strategy.Canonicalize(theirs)
@@ -100,7 +100,7 @@ func TestCreateAsUpstream(t *testing.T) {
 			if diff := cmp.Diff(texts(theirErrs), texts(errs)); diff != "" {
 				t.Errorf("errors differ from upstream's (-upstream +ours):\n%s", diff)
 			}
-			if diff := cmp.Diff(versioned(t, theirs), ours); diff != "" {
+			if diff := cmp.Diff(toV1(t, theirs), ours); diff != "" {
 				t.Errorf("differs from upstream (-upstream +ours):\n%s", diff)
 			}
 			if diff := cmp.Diff(tc.finalizers, ours.Spec.Finalizers); diff != "" {
@@ -119,7 +119,6 @@ func TestCreateAsUpstream(t *testing.T) {
 	}
 }
 
-// endpoints returns Pinnace's and upstream's strategy for each endpoint.
 func endpoints() map[string]struct {
 	ours     strategy.Interface[*corev1.Namespace]
 	upstream rest.RESTUpdateStrategy
@@ -197,7 +196,7 @@ func TestUpdateAsUpstream(t *testing.T) {
 		for endpoint, s := range endpoints() {
 			t.Run(name+"/"+endpoint, func(t *testing.T) {
 				t.Parallel()
-				theirs, theirOld := internal(t, tc.ns), internal(t, tc.old)
+				theirs, theirOld := toInternal(t, tc.ns), toInternal(t, tc.old)
 				s.upstream.PrepareForUpdate(t.Context(), theirs, theirOld)
 				theirErrs := s.upstream.ValidateUpdate(t.Context(), theirs, theirOld)
 				s.upstream.Canonicalize(theirs)
@@ -213,7 +212,7 @@ func TestUpdateAsUpstream(t *testing.T) {
 				if diff := cmp.Diff(texts(theirErrs), texts(errs)); diff != "" {
 					t.Errorf("errors differ from upstream's (-upstream +ours):\n%s", diff)
 				}
-				if diff := cmp.Diff(versioned(t, theirs), ours); diff != "" {
+				if diff := cmp.Diff(toV1(t, theirs), ours); diff != "" {
 					t.Errorf("differs from upstream (-upstream +ours):\n%s", diff)
 				}
 				if diff := cmp.Diff(tc.old, old); diff != "" {
@@ -262,7 +261,7 @@ func TestColumnsAsUpstream(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			convertor := printerstorage.TableConvertor{TableGenerator: printers.NewTableGenerator().With(printersinternal.AddHandlers)}
-			theirs, err := convertor.ConvertToTable(t.Context(), internal(t, tc.ns), nil)
+			theirs, err := convertor.ConvertToTable(t.Context(), toInternal(t, tc.ns), nil)
 			require.NoError(t, err)
 			ours, err := table.NewConvertor(namespace.NewColumns(clock.RealClock{})).ConvertToTable(t.Context(), tc.ns, nil)
 			require.NoError(t, err)
@@ -279,7 +278,6 @@ func TestColumnsAsUpstream(t *testing.T) {
 	}
 }
 
-// aged backdates creationTimestamp. Choose a duration whose printed form does not change while the test runs.
 func aged(ago time.Duration) func(*corev1.Namespace) {
 	return func(ns *corev1.Namespace) { ns.CreationTimestamp = metav1.NewTime(time.Now().Add(-ago)) }
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// maxShownSANs is the maximum number of subject alternative names shown in a table row.
 const maxShownSANs = 3
 
 // Columns defines the table columns of IssuedCertificates.

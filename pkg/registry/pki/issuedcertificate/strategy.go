@@ -32,8 +32,8 @@ func (Strategy) PrepareForCreate(_ context.Context, record *pkiv1alpha1.IssuedCe
 	record.ManagedFields = nil
 }
 
-// Validate validates a new IssuedCertificate. Its creator must be in system:masters: the server, or an administrator restoring
-// it.
+// Validate validates a new IssuedCertificate. Only members of system:masters may create one: normally the server itself, or an
+// administrator who is restoring the object.
 func (s Strategy) Validate(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) field.ErrorList {
 	errs, spec := append(s.Default.Validate(ctx, record), validateOwners(record)...), field.NewPath("spec")
 	if creator, ok := request.UserFrom(ctx); !ok || !slices.Contains(creator.GetGroups(), user.SystemPrivilegedGroup) {
