@@ -28,12 +28,13 @@ too_slow_for_race='^TestDaemonSetManagedFieldsTooLong$'
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {
-  local name=$1 hide=none
+  local name=$1 hide=none jobs=$((cpus + 2))
   shift
   [[ $mode == quick ]] && hide=skipped
+  [[ $name == race ]] && jobs=$((cpus + 1))
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
   "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \
-    -vet=off -timeout=30m -p="$((cpus > 4 ? cpus : 4))" -parallel="$((cpus > 8 ? cpus : 8))" "$@" || status=1
+    -vet=off -timeout=30m -p="$jobs" -parallel="$jobs" "$@" || status=1
 }
 
 # except prints the packages that match the patterns before "--" and none of those after it, in order.

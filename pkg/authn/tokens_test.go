@@ -72,6 +72,7 @@ const (
 
 func TestTokenFile(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	path := filepath.Join(t.TempDir(), "tokens.csv")
 	write(t, path, "sesame,ann,7,\"developers,testers\"\nopen,bob,8\n")
 	a := newAuthenticator(t, authn.Config{TokenFile: path, Anonymous: true, Audiences: authenticator.Audiences{"here"}})

@@ -127,6 +127,7 @@ func TestStopWithoutStart(t *testing.T) {
 
 func TestServerOutlivesTheContextOfStart(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	e := &Environment{}
 	ctx, cancel := context.WithCancel(t.Context())
 	config, err := e.Start(ctx)
@@ -142,6 +143,7 @@ func TestServerOutlivesTheContextOfStart(t *testing.T) {
 
 func TestDataDirIsKept(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := filepath.Join(t.TempDir(), "data")
 	for n := range 2 {
 		e := &Environment{DataDir: dir}
@@ -167,6 +169,7 @@ func TestDataDirIsKept(t *testing.T) {
 
 func TestArgsAndOptions(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	address := listener.Addr().String()
@@ -308,6 +311,7 @@ func TestNoTemporaryDirectory(t *testing.T) {
 
 // An interrupted Stop keeps the data directory, which is still in use. A second Stop completes the cleanup.
 func TestInterruptedStop(t *testing.T) {
+	require.Long(t)
 	dir := isolateTempDir(t)
 	for name, test := range map[string]struct {
 		change func(*Environment)
@@ -356,6 +360,7 @@ func TestInterruptedStop(t *testing.T) {
 
 // Servers in the same process must be able to start concurrently, and must not share data.
 func TestConcurrentServers(t *testing.T) {
+	require.Long(t)
 	checkLeaks(t)
 	dir := isolateTempDir(t)
 	var all sync.WaitGroup

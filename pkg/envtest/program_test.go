@@ -28,6 +28,7 @@ func self(t *testing.T) string {
 }
 
 func TestProgram(t *testing.T) {
+	require.Long(t)
 	checkLeaks(t)
 	dir := isolateTempDir(t)
 	e := &Environment{Program: self(t), Args: []string{"--profiling"}, StartTimeout: testTimeout, StopTimeout: testTimeout}
@@ -115,6 +116,7 @@ func TestProgramThatIgnoresSIGTERMIsKilled(t *testing.T) {
 
 // A test that is killed or times out cannot call Stop, so the subprocess must exit on its own.
 func TestProgramDiesWithTheTest(t *testing.T) {
+	require.Long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("not applicable: only Linux has Pdeathsig")
 	}

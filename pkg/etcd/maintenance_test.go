@@ -73,6 +73,7 @@ func store20MiB(t *testing.T, e *Embedded, keys int) {
 
 func TestFullDatabase(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	const (
 		clearedLine = `"Cleared the NOSPACE alarm: the etcd database is below its quota and accepts writes again"`
 		fullLine    = `"etcd's database is full (alarm NOSPACE): only reads and deletes are accepted. Delete objects, or restart with a higher quota"`
@@ -130,6 +131,7 @@ func TestFullDatabase(t *testing.T) {
 // If the database is still full after space recovery, the log says how to fix it.
 func TestFullOfObjects(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t), QuotaBackendBytes: MinQuotaBackendBytes})
 	require.NoError(t, err)
@@ -150,6 +152,7 @@ func TestFullOfObjects(t *testing.T) {
 
 func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	e := start(t, quota(MinQuotaBackendBytes))
 	fill(t, e)
 	e.recoverSpace() // this call alone may free enough, because old revisions take most of the space
@@ -204,6 +207,7 @@ func TestDefragment(t *testing.T) {
 
 func TestDefragmentAtStart(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	for name, tt := range map[string]struct {
 		threshold int64
 		disk      uint64

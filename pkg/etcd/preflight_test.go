@@ -34,6 +34,7 @@ import (
 
 func TestKilledWhileWriting(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := newDir(t)
 	stored := map[string]bool{}
 	for range 3 {
@@ -72,6 +73,7 @@ func TestKilledWhileWriting(t *testing.T) {
 // etcd must start again, regardless of when during its first startup it was killed.
 func TestKilledDuringFirstStart(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	discarded := 0
 	for n := range 20 {
 		dir := newDir(t)

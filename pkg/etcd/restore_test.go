@@ -75,6 +75,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 // Clients that saw revisions newer than the backup must be forced to relist.
 func TestRenumber(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := newDir(t)
 	e := start(t, inDir(dir))
 	put := func(e *Embedded, key string) int64 {
@@ -139,6 +140,7 @@ func saveSnapshot(t *testing.T, e *Embedded) string {
 // Revisions must never repeat, even when each restore uses a new directory that has no record of the revisions clients have seen.
 func TestRevisionsNeverRepeat(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	e := start(t)
 	last, err := e.client.Put(t.Context(), "/key", "value")
 	require.NoError(t, err)
@@ -166,6 +168,7 @@ func TestRevisionsNeverRepeat(t *testing.T) {
 
 func TestRenumberWithoutWrites(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := newDir(t)
 	var previous int64
 	for range 3 {

@@ -154,6 +154,7 @@ func TestWatchList(t *testing.T) {
 }
 
 func TestPaginatedLists(t *testing.T) {
+	require.Long(t)
 	resetFeatures(t)
 	e := start(t)
 	config := podConfig(t, false)

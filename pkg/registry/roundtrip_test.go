@@ -149,6 +149,7 @@ func info(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType strin
 
 func TestRoundTrip(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s := newScheme(t)
 	forEachResource(t, func(t *testing.T, r servedResource) {
 		for seed := range int64(objectsPerResource) {
@@ -274,6 +275,7 @@ func TestStoredBytes(t *testing.T) {
 // Decoding a partial object, with defaulting and normalization, gives the same result as in kube-apiserver.
 func TestDecodedLikeKubeAPIServer(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s := newScheme(t)
 	forEachResource(t, func(t *testing.T, r servedResource) {
 		if !r.upstream() {

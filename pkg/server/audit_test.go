@@ -13,11 +13,13 @@ import (
 
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 func TestStrictAuditRejectsUnloggedWrites(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	var failing atomic.Bool
 	sink := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if failing.Load() {

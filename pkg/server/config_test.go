@@ -151,6 +151,7 @@ func TestNewConfigLocksTheDataDirectory(t *testing.T) {
 
 func TestConfigClose(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := t.TempDir()
 	c := newConfig(t, newOptions(t, dir, nil))
 	port := portOf(t, c.listener)

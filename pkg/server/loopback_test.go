@@ -32,6 +32,7 @@ type exchange struct {
 
 func TestInProcessRequestsMatchNetwork(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	var mu sync.Mutex
 	audited := map[string][]*auditinternal.Event{}
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
@@ -98,6 +99,7 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 // A CSR status update that is in flight at shutdown must still be able to create its IssuedCertificate with a nested request.
 func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	s, _ := newServerOf(t, c, nil)
 	inner, err := rest.HTTPClientFor(c.controllerClientConfig())

@@ -42,6 +42,7 @@ func send(t *testing.T, s *Server, r testRequest) string {
 // A kind without protobuf support can be stored, is served in other formats, and is deleted with its namespace.
 func TestAKindWithoutProtobuf(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	const (
 		ships     = "/apis/fleet.test/v1/namespaces/harbour/ships"
 		protobuf  = runtime.ContentTypeProtobuf

@@ -202,6 +202,7 @@ func TestRunWaitsForTasks(t *testing.T) {
 
 func TestRunStopsWhenEtcdFails(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	stopped := make(chan error, 1)
 	s, j := newServer(t, func(w *spyBackend) { w.stopped = stopped })
 	done := make(chan error, 1)
@@ -287,6 +288,7 @@ func waitReadyUntilDeadline(t *testing.T, s *Server) error {
 
 func TestWaitReadyNamesFailingChecks(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s, _ := newServer(t, nil)
 	var healthy atomic.Bool
 	custom := healthz.NamedCheck("custom", func(*http.Request) error {
@@ -313,6 +315,7 @@ func TestWaitReadyNamesFailingChecks(t *testing.T) {
 // A request that hangs until the deadline must not hide the previous response.
 func TestWaitReadyKeepsLastResponse(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s, _ := newServer(t, nil)
 	var asked atomic.Int32
 	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("custom", func(r *http.Request) error {
@@ -363,6 +366,7 @@ func (c *countedConn) Close() error {
 // Loopback clients must not delay shutdown by the one-second HTTP/2 GOAWAY timeout.
 func TestStopIsQuick(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	var shortest time.Duration
 	for range 3 { // try up to three times, because the machine may be busy
 		s, _ := newServer(t, nil)
@@ -382,6 +386,7 @@ func TestStopIsQuick(t *testing.T) {
 // A leftover connection would delay shutdown by the HTTP/2 GOAWAY timeout.
 func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) { o.Controllers = nil }))
 	listener := &countingListener{Listener: c.listener}
 	c.Generic.SecureServing.Listener = listener
@@ -404,6 +409,7 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 // A connection that is still busy with a canceled request must be closed too, or it delays shutdown by a minute.
 func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	listener := &countingListener{Listener: c.listener}
 	c.Generic.SecureServing.Listener = listener
@@ -447,6 +453,7 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 
 func TestWaitReadyWithoutResponse(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s, _ := newServer(t, nil)
 	defer func() { _ = s.Close(t.Context()) }()
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)

@@ -146,6 +146,7 @@ func TestNewDestroysStorageOnError(t *testing.T) {
 // A canceled startup still waits for etcd to stop.
 func TestNewCleansUpWithCanceledContext(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := t.TempDir()
 	c := newConfig(t, newOptions(t, dir, nil))
 	port := portOf(t, c.listener)

@@ -20,6 +20,7 @@ import (
 // HTTP/1.1 connections are kept alive until shutdown begins, and closed after each response from then on.
 func TestShutdownDrainsHTTP1(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) { o.SecureServing.DisableHTTP2Serving = true }))
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
@@ -63,6 +64,7 @@ func TestShutdownDrainsHTTP1(t *testing.T) {
 // A client that does not read its response cannot block shutdown.
 func TestShutdownClosesStalledConnections(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	for name, goAway := range map[string]*goaway.Config{"upstream server": nil, "goaway server": {}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -39,12 +39,14 @@ resources:
 // An unavailable KMS plugin fails readiness, but not liveness.
 func TestEncryptionIsChecked(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	const hook = "start-encryption-provider-config-automatic-reload"
 	for name, reload := range map[string]bool{"loaded once": false, "reloaded": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newServerWithUnavailableKMS(t, reload)
 			run(t, s)
+			require.Until(t, "the server to be live", func() bool { code, _ := get(t, s, "/livez"); return code == http.StatusOK })
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			defer cancel()
 			err := s.WaitReady(ctx)

@@ -14,6 +14,7 @@ import (
 
 func TestRenumber(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := t.TempDir()
 	renumber := func(code int, stdout, stderr string) {
 		t.Helper()

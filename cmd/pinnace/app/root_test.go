@@ -257,6 +257,7 @@ $`)
 // Canceling the context at any point during startup must stop the server without an error.
 func TestRunStandaloneCanceledDuringStartup(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	for after := range 12 {
 		ctx, cancel := context.WithCancel(t.Context())
 		if after == 0 {
@@ -276,6 +277,7 @@ func TestRunStandaloneCanceledDuringStartup(t *testing.T) {
 // If the kubeconfig cannot be written, the command fails and releases the data directory.
 func TestRunStandaloneWithoutAKubeconfig(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, "admin.kubeconfig")
 	require.NoError(t, os.MkdirAll(filepath.Join(path, "in-the-way"), 0o700))

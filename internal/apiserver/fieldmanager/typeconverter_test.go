@@ -69,6 +69,7 @@ func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind)
 // managedFields and errors are byte for byte those of the upstream converter, for every kind of write.
 func TestManagedFieldsMatchUpstream(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s, ours, upstream := converters(t)
 	kinds := []schema.GroupVersionKind{appsv1.SchemeGroupVersion.WithKind("DaemonSet"), certificatesv1.SchemeGroupVersion.WithKind("CertificateSigningRequest")}
 	for _, kind := range gen.RBACKinds() {

@@ -113,6 +113,7 @@ func valid() *corev1.Event {
 
 func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	source := rand.New(rand.NewPCG(1, 1))
 	validCases, invalidCases := 0, 0
 	for i := range 20000 {

@@ -155,6 +155,7 @@ func finalize(client *fake.Clientset) {
 // When one user creates too many CSRs, even with finalizers, the cleaner enforces the limit without evicting other users' CSRs.
 func TestLimit(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"))
 	require.NoError(t, err)
 	made, err := signing.New(t.Context(), config, signing.Options{})

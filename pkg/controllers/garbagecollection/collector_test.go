@@ -157,6 +157,7 @@ func TestFailuresAreRetried(t *testing.T) {
 // If an object is updated constantly, every delete with a resourceVersion precondition fails. It must still be collected.
 func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			if r.Method != http.MethodDelete {
@@ -195,6 +196,7 @@ func (l pausedBody) Read(buffer []byte) (int, error) {
 // Removing thousands of owner references from one object must succeed, although the server rejects expensive patches.
 func TestThousandsOfOwnersAreGone(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper { return next })
 	const kind = "ControllerRevision"
 	owner := s.create("owner")

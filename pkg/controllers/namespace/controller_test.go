@@ -79,6 +79,7 @@ func daemonSetDeleteFault(code int, body string) responseFault {
 // fault clears.
 func TestFaultsMatchUpstream(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	config := start(t)
 	for name, test := range map[string]struct {
 		discoveryFault discoveryFault

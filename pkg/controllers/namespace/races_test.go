@@ -86,6 +86,7 @@ func recreate(ctx context.Context, client kubernetes.Interface, name string) err
 // The controller must not modify a namespace that is recreated during a sync. Iteration N recreates it before request N.
 func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	config := start(t)
 	client := kubernetes.NewForConfigOrDie(config)
 	for step := 1; ; step++ {

@@ -11,6 +11,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -170,6 +172,7 @@ func (r *replica) publish(bundle []byte, versions []int) {
 // that time.
 func TestYears(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()

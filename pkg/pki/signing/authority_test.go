@@ -62,6 +62,7 @@ func certPEM(certificates ...*x509.Certificate) []byte {
 // OpenSSL must accept the certificates for every combination of CA and leaf key type.
 func TestGeneratedCAs(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	for _, algorithm := range []string{
 		"RSA, keySize: 2048", "RSA", "ECDSA", "ECDSA, keySize: 384", "ECDSA, keySize: 521", "Ed25519",
 	} {

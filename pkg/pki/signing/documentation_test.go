@@ -41,6 +41,7 @@ func page(t *testing.T) (text string, examples []string) {
 
 func TestDocumentedFiles(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	text, examples := page(t)
 	dir := t.TempDir()
 	ca := makeCA(t, nil, "ECDSA P-256", func(*x509.Certificate) {})

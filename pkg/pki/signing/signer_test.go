@@ -30,6 +30,7 @@ func extension(critical bool, id ...int) pkix.Extension {
 
 func TestPolicies(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	masters := pkix.Name{CommonName: "ann", Organization: []string{"developers", "system:masters"}}
 	const domain = "rules: [{name: a, expression: \"csr.dnsNames.all(name, name.endsWith('.example.com'))\"}]"
 	for name, tt := range map[string]struct {

@@ -36,6 +36,7 @@ func event(t *testing.T, codecs runtime.NegotiatedSerializer, mediaType string, 
 }
 
 func TestEventsMatchUpstream(t *testing.T) {
+	require.Long(t)
 	theirs := upstreamCodecs(t)
 	objects := []runtime.Object{
 		// The objects of an ERROR event and of a BOOKMARK event.

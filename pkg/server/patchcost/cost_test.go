@@ -102,6 +102,7 @@ func nested(levels int, inner string) string {
 
 func TestCheck(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	const variable, old = `{"name":"new#"}`, `{"name":"old#"}`
 	sets, estimator := sets(), newEstimator(t)
 	long, path := `"`+strings.Repeat("a", 1<<20)+`"`, strings.Repeat("/x", 1000)
@@ -222,6 +223,7 @@ func TestCheck(t *testing.T) {
 // Keyed counts only the items whose ownership managedFields tracks individually.
 func TestKeyed(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	strings := make([]string, 20_000)
 	for i := range strings {
 		strings[i] = fmt.Sprint(i)
