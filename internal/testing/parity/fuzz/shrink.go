@@ -128,13 +128,13 @@ func (e edit) rebuild(value any, path []any) any {
 
 func at(value any, path []any) any {
 	for _, step := range path {
-		switch choices := value.(type) {
+		switch container := value.(type) {
 		case map[string]any:
 			key, _ := step.(string)
-			value = choices[key]
+			value = container[key]
 		case []any:
 			i, _ := step.(int)
-			value = choices[i]
+			value = container[i]
 		}
 	}
 	return value
