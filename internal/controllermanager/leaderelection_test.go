@@ -61,6 +61,7 @@ func (s flakyLeases) Update(ctx context.Context, lease *coordinationv1.Lease, op
 // only after lead has returned.
 func TestLeaderElection(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		leases := flakyLeases{fake.NewClientset().CoordinationV1().Leases(metav1.NamespaceSystem), &atomic.Bool{}}
 		lease := func() coordinationv1.LeaseSpec {
@@ -113,6 +114,7 @@ func TestLeaderElection(t *testing.T) {
 
 func TestCAMismatchIsLogged(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	for caFingerprint, want := range map[string]int{"a": 0, "b": 1} {
 		synctest.Test(t, func(t *testing.T) {
 			leases := fake.NewClientset().CoordinationV1()

@@ -86,6 +86,7 @@ const (
 // Clients that receive a load-balancing GOAWAY must reconnect without losing a request.
 func TestRebalance(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	_, client, loopback := start(t, 1, nil)
 	var clients sync.WaitGroup
 	for range 4 {
@@ -106,6 +107,7 @@ func TestRebalance(t *testing.T) {
 
 func TestDrain(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	s, client, loopback := start(t, 0, nil)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -286,6 +288,7 @@ func handshake(t *testing.T, host string) []string {
 
 func TestGoAwayIsSentOnce(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	_, _, loopback := start(t, 1, nil)
 	config, err := rest.TLSConfigFor(loopback)
 	require.NoError(t, err)
