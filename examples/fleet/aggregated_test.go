@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// alphaPolicy names only v1alpha1, so the server must convert a v1 request to evaluate it.
+// alphaPolicy matches only v1alpha1, so the server must convert a v1 request before it evaluates the policy.
 const alphaPolicy = `
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

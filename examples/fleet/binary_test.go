@@ -49,7 +49,6 @@ func TestCommandLine(t *testing.T) {
 	}
 }
 
-// loopbackPlugin admits everything, and keeps the client configuration that it is given.
 type loopbackPlugin struct {
 	*admission.Handler
 	config *rest.Config

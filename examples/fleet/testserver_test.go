@@ -29,7 +29,6 @@ const fleetGroup = "fleet.example.com"
 // portField maps each version to its name for the port field, the only field that differs between versions.
 var portField = map[string]string{"v1": "port", "v1alpha1": "destination"}
 
-// testServer has untyped clients, which show exactly what the server sent.
 type testServer struct {
 	*envtest.Environment
 	kube    kubernetes.Interface
@@ -106,7 +105,6 @@ func (s *testServer) patch(t *testing.T, version, name string, kind types.PatchT
 	return result
 }
 
-// checkVersions checks both the aggregated and the legacy discovery document.
 func (s *testServer) checkVersions(t *testing.T, want ...string) {
 	t.Helper()
 	all, err := s.kube.Discovery().ServerGroups()

@@ -27,7 +27,7 @@ import (
 
 const alphaWarning = "fleet.example.com/v1alpha1 Ship is deprecated; use fleet.example.com/v1 Ship"
 
-// release returns server options that simulate different version markers. The controller is disabled, so only the test writes.
+// release returns server options with the given API versions. The controller is disabled, so that only the test writes objects.
 func release(storage string, versions ...resource.Version) app.Options {
 	o := serverOptions()
 	o.Controllers = nil

@@ -38,7 +38,7 @@ func (id identity) clientConfig() *tls.Config {
 	}
 }
 
-// certificate reads the key and the chain at once, so that they match even during a renewal.
+// certificate reads the private key and the certificate chain from one file, so that they match even during a renewal.
 func (id identity) certificate() (*tls.Certificate, error) {
 	bundle, err := os.ReadFile(filepath.Join(id.dir, "credentials.pem"))
 	if err != nil {
@@ -48,7 +48,6 @@ func (id identity) certificate() (*tls.Certificate, error) {
 	return &certificate, err
 }
 
-// verify checks the peer's chain against the trust bundle, and then its SPIFFE ID.
 func (id identity) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage) error {
 	if len(chain) == 0 {
 		return errors.New("the peer sent no certificate")

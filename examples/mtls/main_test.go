@@ -23,7 +23,6 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// selfSigned returns a certificate for spiffe://test/<name> and its key, in PEM.
 func selfSigned(t *testing.T, name string) (certificate, key string) {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(nil)

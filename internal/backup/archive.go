@@ -35,7 +35,7 @@ type Manifest struct {
 	FormatVersion  int       `json:"formatVersion"`
 	PinnaceVersion string    `json:"pinnaceVersion"`
 	CreatedAt      time.Time `json:"createdAt"`
-	// ScheduleID identifies the schedule that wrote the archive and may delete it. It is empty in a manual backup.
+	// ScheduleID identifies the backup schedule that wrote the archive and may delete it. It is empty in a manual backup.
 	ScheduleID string `json:"scheduleID,omitempty"`
 }
 
@@ -55,7 +55,7 @@ type checksums struct {
 	hashes []hash.Hash
 }
 
-// add returns the writer for an entry's content.
+// add registers an archive entry. It returns the hash to which the caller must write the entry's content.
 func (c *checksums) add(name string) io.Writer {
 	sum := sha256.New()
 	c.names, c.hashes = append(c.names, name), append(c.hashes, sum)

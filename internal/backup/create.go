@@ -24,8 +24,8 @@ const (
 	serverWaitRetry = 200 * time.Millisecond
 )
 
-// Create writes an archive of dataDir to w and verifies it while writing. The server may be running or stopped. If a
-// stopped server's disk is full, Create opens a copy of the database in one of scratchDirs or in the temporary directory.
+// Create writes an archive of dataDir to w, and verifies the archive while writing it. The server may be running or stopped. If
+// it is stopped and its disk is full, Create first copies the database to one of scratchDirs or to the temporary directory.
 func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress, scratchDirs ...string) (Contents, error) {
 	offline := offlineEtcd{scratchDirs: append(scratchDirs, os.TempDir()), freeBytes: datadir.FreeBytes, progress: progress}
 	if !hasData(dataDir) {
@@ -54,7 +54,6 @@ func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress,
 	}
 }
 
-// createOffline backs up a stopped server.
 func createOffline(ctx context.Context, dataDir string, w io.Writer, offline offlineEtcd) (contents Contents, err error) {
 	if err := datadir.PrepareShared(klog.FromContext(ctx), dataDir); err != nil {
 		return Contents{}, err
@@ -74,19 +73,19 @@ func createOffline(ctx context.Context, dataDir string, w io.Writer, offline off
 		return err
 	}
 	if datadir.HasDatabase(dataDir) {
-		err = offline.with(ctx, filepath.Join(dataDir, datadir.EtcdDir), write)
+		err = offline.withEtcd(ctx, filepath.Join(dataDir, datadir.EtcdDir), write)
 	} else {
 		err = write("", nil)
 	}
 	return contents, err
 }
 
-// copyVerified sends the archive that produce writes both to w and through Verify.
-func copyVerified(ctx context.Context, w io.Writer, progress Progress, produce func(io.Writer) error) (Contents, error) {
+// copyVerified calls writeArchive, copies its output to w, and verifies that output at the same time.
+func copyVerified(ctx context.Context, w io.Writer, progress Progress, writeArchive func(io.Writer) error) (Contents, error) {
 	reader, writer := io.Pipe()
 	produced := make(chan error, 1)
 	go func() {
-		produced <- produce(io.MultiWriter(w, writer))
+		produced <- writeArchive(io.MultiWriter(w, writer))
 		_ = writer.Close()
 	}()
 	contents, err := Verify(ctx, reader, progress)
@@ -97,7 +96,7 @@ func copyVerified(ctx context.Context, w io.Writer, progress Progress, produce f
 	return contents, err
 }
 
-// hasData reports whether dataDir has a database, a CA, or an interrupted restore that will provide them.
+// hasData reports whether dataDir contains a database, a CA, or the data of an interrupted restore.
 func hasData(dataDir string) bool {
 	return datadir.HasDatabase(dataDir) || datadir.HasCA(dataDir) || datadir.Exists(filepath.Join(dataDir, swappingDir))
 }

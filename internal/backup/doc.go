@@ -3,9 +3,9 @@
 
 // Package backup backs up and restores a server's data directory.
 //
-// An archive contains the CA keys, so the API never serves one. A running server offers it on a Unix socket in the data
-// directory, which only users who can already read those keys can reach.
+// An archive contains the CA keys, so the API never serves one. Instead, a running server offers archives on a Unix socket in the
+// data directory. Only users who can already read the CA keys can reach that socket.
 //
-// A restore builds the new data next to the old data, copies in the old data's revocations and CA keys (keep.go), and
-// commits with one rename. swap.go describes how it survives a crash.
+// A restore builds the new data next to the old data. It copies the revocations and CA keys from the old data (keep.go), and then
+// commits with one rename. swap.go describes how a restore survives a crash.
 package backup

@@ -28,12 +28,12 @@ const (
 type File struct {
 	Path      string
 	Overwrite bool
-	// DataDir is the directory that is backed up. The archive is not allowed to fill its file system.
+	// DataDir is the directory that is backed up. Write fails rather than fill the file system that holds its database.
 	DataDir string
 }
 
-// Write creates the file with mode 0600. The file appears only when write has succeeded and its output is on disk.
-func (f File) Write(ctx context.Context, write func(io.Writer) error) error {
+// Write creates the file with mode 0600. The file appears only after writeContent has succeeded and its output is on disk.
+func (f File) Write(ctx context.Context, writeContent func(io.Writer) error) error {
 	if err := f.checkTarget(); err != nil {
 		return err
 	}
@@ -44,13 +44,13 @@ func (f File) Write(ctx context.Context, write func(io.Writer) error) error {
 		return fmt.Errorf("creating a file in %s: %w", dir, datadir.StripPath(err))
 	}
 	defer func() { _, _ = os.Remove(temp.Name()), temp.Close() }() // Sync has reported any write error
-	// Ignore the error: on a file system without locks, removeAbandoned cannot lock the file either, so it skips it.
+	// Ignore the error. If the file system has no locks, removeAbandoned cannot lock the file either, and skips it.
 	_ = datadir.Flock(ctx, temp, time.Second, nil)
 	var w io.Writer = temp
 	if sameDevice(dir, filepath.Join(f.DataDir, datadir.EtcdDir)) {
-		w = reservingWriter{w: temp, dir: dir, reserve: reserveBytes}
+		w = reservingWriter{w: temp, dir: dir, minFreeBytes: reserveBytes}
 	}
-	if err := write(w); err != nil {
+	if err := writeContent(w); err != nil {
 		return err
 	}
 	if err := temp.Sync(); err != nil {
@@ -104,8 +104,8 @@ func CheckDestination(dataDir, path string) error {
 	return nil
 }
 
-// removeAbandoned removes the temporary files and directories of killed backups, on a best-effort basis. It skips locked
-// and empty ones, because a running backup takes the lock before its first write.
+// removeAbandoned tries to remove the temporary files and directories that killed backup processes left behind. It skips entries
+// that are locked, and so in use. It also skips empty entries, because a running backup may not have locked them yet.
 func removeAbandoned(ctx context.Context, dir string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
@@ -134,16 +134,16 @@ func sameDevice(a, b string) bool {
 	return syscall.Stat(a, &statA) == nil && syscall.Stat(b, &statB) == nil && statA.Dev == statB.Dev
 }
 
-// reservingWriter fails a write that would leave fewer than reserve bytes free in dir.
+// reservingWriter fails any write that would reduce the free space in dir below minFreeBytes.
 type reservingWriter struct {
-	w       io.Writer
-	dir     string
-	reserve uint64
+	w            io.Writer
+	dir          string
+	minFreeBytes uint64
 }
 
 // Write implements io.Writer.
 func (r reservingWriter) Write(p []byte) (int, error) {
-	if err := checkFreeSpace(r.dir, r.reserve+uint64(len(p))); err != nil {
+	if err := checkFreeSpace(r.dir, r.minFreeBytes+uint64(len(p))); err != nil {
 		return 0, fmt.Errorf("the backup would fill the database's disk: %w", err)
 	}
 	return r.w.Write(p)

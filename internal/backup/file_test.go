@@ -34,6 +34,6 @@ func TestFileIsWrittenAtomically(t *testing.T) {
 }
 
 func TestBackupLeavesSpaceForTheDatabase(t *testing.T) {
-	_, err := reservingWriter{w: io.Discard, dir: t.TempDir(), reserve: 1 << 62}.Write([]byte("x"))
+	_, err := reservingWriter{w: io.Discard, dir: t.TempDir(), minFreeBytes: 1 << 62}.Write([]byte("x"))
 	wantError(t, err, "would fill the database's disk")
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// tree maps relative paths to file contents.
 type tree map[string]string
 
 func wantError(t *testing.T, err error, part string) {

@@ -20,60 +20,59 @@ type Kept struct {
 	Notes, Warnings []string
 }
 
-// keeper copies revocations, records and CA keys from the replaced data into the restored data. It runs before the swap,
-// so that no server starts without them. It is idempotent, so it can run again after a crash.
-type keeper struct {
-	// restored is the directory with the new data.
+// trustMerger copies revocations, certificate records and CA keys from the replaced data into the restored data. It runs before
+// the restored data is moved into place, so that no server starts without them. It is safe to run again after a crash.
+type trustMerger struct {
 	restored string
 	Kept
 }
 
-func (k *keeper) notef(format string, args ...any) {
-	k.Notes = append(k.Notes, fmt.Sprintf(format, args...))
+func (m *trustMerger) notef(format string, args ...any) {
+	m.Notes = append(m.Notes, fmt.Sprintf(format, args...))
 }
 
-func (k *keeper) warnf(format string, args ...any) {
-	k.Warnings = append(k.Warnings, fmt.Sprintf(format, args...))
+func (m *trustMerger) warnf(format string, args ...any) {
+	m.Warnings = append(m.Warnings, fmt.Sprintf(format, args...))
 }
 
-// keepTrust ensures that a restore does not undo a certificate revocation or a CA key retirement in dataDir, which the
-// caller has locked. Unreadable data in dataDir causes only a warning, because it is a common reason to restore.
+// keepTrust ensures that a restore does not undo a certificate revocation or a CA key retirement. The caller must have locked
+// dataDir. Unreadable data in dataDir causes only a warning, because damaged data is a common reason to restore.
 func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
-	k := &keeper{restored: restored}
+	m := &trustMerger{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
 	needKeys, needDatabase := restoresKeys, restoresDatabase
 	// If dataDir is incomplete or from another server, an earlier restore may have moved this server's data aside.
 	for _, source := range slices.Concat([]string{dataDir}, replacedDirs(dataDir)) {
-		var cas comparison
+		var cas caComparison
 		var err error
 		if needKeys {
-			cas, err = k.keepKeys(ctx, source)
+			cas, err = m.keepKeys(ctx, source)
 			needKeys = !cas.related
 		} else if !restoresKeys {
 			cas.current = authoritiesIn(source)
 		}
 		if err == nil && needDatabase && datadir.HasDatabase(source) {
 			var complete bool
-			complete, err = k.keepObjects(source, cas)
+			complete, err = m.keepObjects(source, cas)
 			needDatabase = !complete
 		}
 		if err != nil {
 			return Kept{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
 		}
-		// Warn even if the loop goes on to find keys that an earlier restore moved aside, because they may be outdated.
+		// Warn now, even though a later iteration may find keys that an earlier restore moved aside. Those keys may be outdated.
 		if source == dataDir && needKeys {
-			k.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
+			m.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
 				`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)
 		}
 		if source == dataDir && needDatabase {
-			k.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
+			m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
 				`was replaced. Revoke them again`)
 		}
 	}
-	return k.Kept, context.Cause(ctx)
+	return m.Kept, context.Cause(ctx)
 }
 
-// replacedDirs returns the data that earlier restores have moved aside, newest first.
+// replacedDirs returns the directories into which earlier restores moved the old data, newest first.
 func replacedDirs(dataDir string) (dirs []string) {
 	entries, _ := os.ReadDir(dataDir)
 	for _, entry := range slices.Backward(entries) {

@@ -117,7 +117,6 @@ func TestRestoreMergesKeys(t *testing.T) {
 	}
 }
 
-// newDatabase returns a data directory whose database has the given values.
 func newDatabase(t *testing.T, values map[string]string) string {
 	t.Helper()
 	dataDir := t.TempDir()

@@ -20,11 +20,10 @@ import (
 )
 
 // comparison describes how the CAs in the replaced data relate to those in the restored data.
-type comparison struct {
-	// related is true if both copies of the server's own CA have a key in common, and unrelated is true if they have
-	// none. Both are false if that CA cannot be read.
+type caComparison struct {
+	// These flags say whether the two versions of the server's own CA share a key. Both are false if that CA cannot be read.
 	related, unrelated bool
-	// current lists the CAs that are at least as new in the replaced data as in the backup, and outdated lists the others.
+	// These are CA names. A CA is outdated if the backup has a newer version than the replaced data, and current otherwise.
 	current, outdated []string
 }
 
@@ -35,7 +34,6 @@ func ringDir(dataDir, authority string) keyring.Dir {
 	return keyring.Dir(filepath.Join(dataDir, datadir.PKIDir, datadir.AuthoritiesDir, authority))
 }
 
-// authoritiesIn returns the names of the CAs in a data directory, starting with the server's own.
 func authoritiesIn(dataDir string) []string {
 	if !datadir.Exists(filepath.Join(dataDir, datadir.PKIDir)) {
 		return nil
@@ -43,27 +41,27 @@ func authoritiesIn(dataDir string) []string {
 	return append([]string{signers.OwnAuthority}, datadir.Authorities(dataDir)...)
 }
 
-// keepKeys merges the CAs of source into the restored ones.
-func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ error) {
-	for _, authority := range authoritiesIn(source) {
-		own, target := authority == signers.OwnAuthority, ringDir(k.restored, authority)
+// keepKeys merges the CA keys in sourceDataDir into the restored data.
+func (m *trustMerger) keepKeys(ctx context.Context, sourceDataDir string) (c caComparison, _ error) {
+	for _, authority := range authoritiesIn(sourceDataDir) {
+		own, target := authority == signers.OwnAuthority, ringDir(m.restored, authority)
 		archived, found, _ := target.Load(ctx) // the server reports invalid restored files at startup
-		replaced, err := ringDir(source, authority).Salvage(ctx, archived)
+		replaced, err := ringDir(sourceDataDir, authority).Salvage(ctx, archived)
 		switch {
 		case err != nil:
-			k.warnf("cannot read the replaced CA %q, so keys that it has retired may be trusted again: %v", authority, err)
+			m.warnf("cannot read the replaced CA %q, so keys that it has retired may be trusted again: %v", authority, err)
 			continue
 		case !found && (own || c.unrelated):
 			continue
 		case !found:
-			k.notef("Kept CA %q, which is not in the backup.", authority)
+			m.notef("Kept CA %q, which is not in the backup.", authority)
 			archived = replaced
 		case c.related && !replaced.IsRelated(archived): // the CA files were replaced by hand, perhaps after a key leak
-			k.reportKeys(authority, archived, replaced, replaced)
+			m.reportKeys(authority, archived, replaced, replaced)
 			archived, found = replaced, false
 		case !replaced.IsRelated(archived):
 			if own || !c.unrelated {
-				k.warnf("CA %q in the backup has no key in common with the one that was in %s, whose certificates are no longer trusted", authority, source)
+				m.warnf("CA %q in the backup has no key in common with the one that was in %s, whose certificates are no longer trusted", authority, sourceDataDir)
 			}
 			c.unrelated = c.unrelated || own
 			continue
@@ -77,16 +75,16 @@ func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ e
 		if err != nil {
 			return c, err
 		}
-		k.reportKeys(authority, archived, replaced, merged)
+		m.reportKeys(authority, archived, replaced, merged)
 		if isCurrent {
 			c.current = append(c.current, authority)
 		} else {
 			c.outdated = append(c.outdated, authority)
 		}
-		// Copy the certificates before saving the key ring. After a crash, a saved ring could count as newer and skip this
-		// step.
+		// Copy the certificates before saving the key ring. In the opposite order, a retry after a crash could treat the saved
+		// key ring as newer and never copy the certificates.
 		if own && isCurrent {
-			err = k.keepServerCertificates(source, merged)
+			err = m.keepServerCertificates(sourceDataDir, merged)
 		}
 		if err == nil && (!found || !sameRing(merged, archived)) {
 			err = target.Save(ctx, merged)
@@ -95,9 +93,9 @@ func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ e
 			return c, err
 		}
 	}
-	for _, authority := range datadir.Authorities(k.restored) {
-		if c.related && !slices.Contains(datadir.Authorities(source), authority) {
-			k.warnf("CA %q is back with the keys in the backup. If it was removed on purpose, remove its directory again", authority)
+	for _, authority := range datadir.Authorities(m.restored) {
+		if c.related && !slices.Contains(datadir.Authorities(sourceDataDir), authority) {
+			m.warnf("CA %q is back with the keys in the backup. If it was removed on purpose, remove its directory again", authority)
 		}
 	}
 	return c, nil
@@ -109,15 +107,15 @@ func sameRing(a, b keyring.Ring) bool {
 	})
 }
 
-func (k *keeper) reportKeys(authority string, archived, replaced, merged keyring.Ring) {
+func (m *trustMerger) reportKeys(authority string, archived, replaced, merged keyring.Ring) {
 	if ids := keysOnlyIn(archived, merged); ids != "" {
-		k.notef("CA %q no longer trusts the backup's key %s. If it has not leaked and you need it, restore into a new --data-dir.", authority, ids)
+		m.notef("CA %q no longer trusts the backup's key %s. If it has not leaked and you need it, restore into a new --data-dir.", authority, ids)
 	}
 	if ids := keysOnlyIn(merged, archived); ids != "" {
-		k.notef("CA %q keeps the newer key %s.", authority, ids)
+		m.notef("CA %q keeps the newer key %s.", authority, ids)
 	}
 	if ids := keysOnlyIn(replaced, merged); ids != "" {
-		k.warnf("CA %q no longer trusts key %s, because the backup has retired or replaced its keys since", authority, ids)
+		m.warnf("CA %q no longer trusts key %s, because the backup has retired or replaced its keys since", authority, ids)
 	}
 }
 
@@ -131,10 +129,10 @@ func keysOnlyIn(ring, other keyring.Ring) string {
 	return strings.Join(ids, ", ")
 }
 
-// keepServerCertificates replaces the archive's serving and admin keys with those of source, because the archived ones may
-// have leaked or been revoked since. The server regenerates any that source lacks.
-func (k *keeper) keepServerCertificates(source string, ring keyring.Ring) error {
-	from, to := filepath.Join(source, datadir.PKIDir), filepath.Join(k.restored, datadir.PKIDir)
+// keepServerCertificates replaces the restored serving and admin key pairs with those in sourceDataDir. The pairs in the archive
+// may have leaked or been revoked since the backup. If sourceDataDir lacks a pair, the server regenerates it.
+func (m *trustMerger) keepServerCertificates(sourceDataDir string, ring keyring.Ring) error {
+	from, to := filepath.Join(sourceDataDir, datadir.PKIDir), filepath.Join(m.restored, datadir.PKIDir)
 	for _, name := range []string{"serving", "admin"} {
 		for _, file := range []string{name + ".crt", name + ".key"} {
 			if err := os.Remove(filepath.Join(to, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -158,7 +156,7 @@ func (k *keeper) keepServerCertificates(source string, ring keyring.Ring) error 
 	return datadir.Sync(to)
 }
 
-// isOtherServer reports whether two data directories have CAs without a key in common.
+// isOtherServer reports whether two data directories belong to different servers, that is, their CAs share no key.
 func isOtherServer(ctx context.Context, a, b string) bool {
 	first, foundFirst, _ := ringDir(a, signers.OwnAuthority).Load(ctx)
 	second, foundSecond, _ := ringDir(b, signers.OwnAuthority).Load(ctx)

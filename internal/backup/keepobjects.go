@@ -32,7 +32,7 @@ const (
 // encryptedValue matches the provider and the name of the key in a value that is encrypted at rest.
 var encryptedValue = regexp.MustCompile(`^k8s:enc:[a-z]+:v\d+:[^:]*`)
 
-// resourceOf returns the resource of an etcd key, or "" if a restore does not keep that resource.
+// resourceOf returns the API resource that an etcd key belongs to. It returns "" unless restores carry that resource over.
 func resourceOf(key string) string {
 	if path.Base(path.Dir(key)) == trustBundles {
 		return trustBundles
@@ -40,9 +40,9 @@ func resourceOf(key string) string {
 	return etcdkeys.Resource(key)
 }
 
-// publishes reports whether kv is the CertificateAuthority or a server-managed ClusterTrustBundle of a CA in c.current.
-// CAs that are stored outside the data directory cannot be compared, so their bundles match if sameDatabase is true.
-func (c comparison) publishes(kv *mvccpb.KeyValue, sameDatabase bool) bool {
+// publishesCurrentCA reports whether kv is the CertificateAuthority or a server-managed ClusterTrustBundle of a CA in c.current.
+// The bundles of a CA stored outside the data directory cannot be checked, so they count as current if sameDatabase is true.
+func (c caComparison) publishesCurrentCA(kv *mvccpb.KeyValue, sameDatabase bool) bool {
 	name := path.Base(string(kv.Key))
 	switch resourceOf(string(kv.Key)) {
 	case authorities:
@@ -55,8 +55,7 @@ func (c comparison) publishes(kv *mvccpb.KeyValue, sameDatabase bool) bool {
 	return false
 }
 
-// isObject reports whether a stored value looks like an API object. It cannot decrypt values, so it checks only the
-// format.
+// isObject reports whether a stored value has the format of an API object. It does not decrypt the value.
 func isObject(kv *mvccpb.KeyValue) bool {
 	const protobufMagic, cborMagic = "k8s\x00", "\xd9\xd9\xf7"
 	if encryptedValue.Match(kv.Value) || bytes.HasPrefix(kv.Value, []byte(protobufMagic)) || bytes.HasPrefix(kv.Value, []byte(cborMagic)) {
@@ -66,8 +65,8 @@ func isObject(kv *mvccpb.KeyValue) bool {
 	return json.Unmarshal(kv.Value, &object) == nil && object.Kind != "" && object.Name == path.Base(string(kv.Key))
 }
 
-// isSameDatabase reports whether the replaced database may be a later state of the restored one, and not a database that
-// was created separately. It compares the system namespaces, which rarely change.
+// isSameDatabase reports whether the replaced database may be a later state of the restored database, rather than an unrelated
+// one. It compares their system Namespace objects, which rarely change.
 func isSameDatabase(restored, replaced string) (same bool) {
 	isSystem := func(key string) bool { return strings.Contains(key, "/namespaces/kube-") }
 	namespaces := map[string]bool{}
@@ -77,17 +76,17 @@ func isSameDatabase(restored, replaced string) (same bool) {
 	return same || len(namespaces) == 0 // aggregated mode stores no namespaces
 }
 
-// keepObjects copies revocations, records, and the CertificateAuthorities and ClusterTrustBundles of current CAs from the
-// database in source. It copies the stored bytes, so it needs no encryption keys. complete is false if that database is
-// damaged or unrelated to the restored one.
-func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ error) {
-	dir, sourceDir := filepath.Join(k.restored, datadir.EtcdDir), filepath.Join(source, datadir.EtcdDir)
+// keepObjects copies objects from the database in sourceDataDir into the restored database: revocations, certificate records, and
+// the objects that publish current CAs. It copies the stored bytes, so it needs no encryption keys. It returns false if the
+// source database is damaged or unrelated to the restored one.
+func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (complete bool, _ error) {
+	dir, sourceDir := filepath.Join(m.restored, datadir.EtcdDir), filepath.Join(sourceDataDir, datadir.EtcdDir)
 	isKept := func(key string) bool { return resourceOf(key) != "" }
 	sameDatabase := isSameDatabase(dir, sourceDir)
 	archived, unpublished, archivedKeys := map[string]*mvccpb.KeyValue{}, map[string]bool{}, map[string]bool{}
 	if err := dbfile.Read(dir, isKept, func(kv *mvccpb.KeyValue) {
 		if resourceOf(string(kv.Key)) == trustBundles {
-			unpublished[string(kv.Key)] = cas.publishes(kv, sameDatabase)
+			unpublished[string(kv.Key)] = cas.publishesCurrentCA(kv, sameDatabase)
 		}
 		archivedKeys[string(encryptedValue.Find(kv.Value))] = true
 		archived[string(kv.Key)] = &mvccpb.KeyValue{CreateRevision: kv.CreateRevision, ModRevision: kv.ModRevision, Version: kv.Version}
@@ -105,17 +104,17 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 		delete(unpublished, key)
 		switch {
 		case resource == authorities || resource == trustBundles:
-			if !cas.publishes(kv, sameDatabase) || kv.ModRevision == previous.GetModRevision() {
+			if !cas.publishesCurrentCA(kv, sameDatabase) || kv.ModRevision == previous.GetModRevision() {
 				return
 			}
 		case kv.ModRevision <= previous.GetModRevision():
 			return
-		// An unrelated server may have used the same CA files, so keep its revocations, unless they are encrypted with
-		// that server's encryption keys. Skip its IssuedCertificates.
+		// The replaced data is from an unrelated server. Keep its revocations, because it may have used the same CA files. Skip
+		// its IssuedCertificates, and anything encrypted with its encryption keys.
 		case cas.unrelated && !sameDatabase && (resource == records || encryptionKey != ""):
 			return
 		}
-		// Copy a damaged revocation if the backup lacks it, because its name alone revokes the serial number.
+		// Copy an undecodable CertificateRevocation if the backup lacks it. Its name identifies the revoked serial number.
 		if !isObject(kv) && (previous != nil || resource != revocations) {
 			return
 		}
@@ -128,22 +127,22 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 		}
 	})
 	if damage != nil {
-		k.warnf("cannot read all of the replaced database: %v", damage)
+		m.warnf("cannot read all of the replaced database: %v", damage)
 	} else if sameDatabase {
 		for _, key := range slices.Sorted(maps.Keys(unpublished)) {
 			if !unpublished[key] {
-				k.warnf("ClusterTrustBundle %s is back; if it was deleted on purpose, delete it again", path.Base(key))
+				m.warnf("ClusterTrustBundle %s is back; if it was deleted on purpose, delete it again", path.Base(key))
 				continue
 			}
 			writer.Put(key, nil, archived[key])
-			k.notef("ClusterTrustBundle %s stays deleted.", path.Base(key))
+			m.notef("ClusterTrustBundle %s stays deleted.", path.Base(key))
 		}
 	}
 	if len(added) > 0 {
-		k.notef("Kept what is newer than the backup: %d revocations, %d certificate records.", added[revocations], added[records])
+		m.notef("Kept what is newer than the backup: %d revocations, %d certificate records.", added[revocations], added[records])
 	}
 	for _, key := range slices.Sorted(maps.Keys(newKeys)) {
-		k.notef("Some kept objects need the encryption key %s in --encryption-provider-config.", strings.TrimPrefix(key, "k8s:enc:"))
+		m.notef("Some kept objects need the encryption key %s in --encryption-provider-config.", strings.TrimPrefix(key, "k8s:enc:"))
 	}
 	return damage == nil && sameDatabase, writer.Close()
 }

@@ -35,8 +35,8 @@ func RecordSuccess(dataDir string) error {
 	return errors.Join(temp.Close(), os.Rename(temp.Name(), stampPath(dataDir)))
 }
 
-// ExportMetrics exports the backup metrics of dataDir. interval is 0 without a schedule. If a process has several
-// servers, the last call wins.
+// ExportMetrics exports the backup metrics of dataDir. Pass an interval of 0 if no backups are scheduled. If a process runs
+// several servers, only the last call takes effect.
 func ExportMetrics(dataDir string, interval time.Duration) {
 	registeredCollector().server.Store(&monitoredServer{dataDir, interval})
 }

@@ -17,11 +17,12 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// offlineQuota is the etcd quota during an offline backup, which only reads. It is the largest that etcd accepts
-// without a warning.
+// offlineQuota is the largest storage quota that etcd accepts without a warning. It is safe, because an offline backup only
+// reads.
 const offlineQuota = 8 << 30
 
-// offlineEtcd starts the etcd of a stopped server, because after a crash the latest writes are only in the WAL.
+// offlineEtcd starts etcd on the data of a stopped server. Copying the database file is not enough, because after a crash the
+// latest writes are only in the write-ahead log.
 type offlineEtcd struct {
 	// scratchDirs are directories to which the database can be copied if its own disk is full.
 	scratchDirs []string
@@ -29,8 +30,8 @@ type offlineEtcd struct {
 	progress    Progress
 }
 
-// with starts etcd in dir, or in a temporary copy if the disk is full, and calls use.
-func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, e *etcd.Embedded) error) (err error) {
+// withEtcd starts etcd in dir and passes it to fn. If the disk is full, it uses a temporary copy of dir.
+func (o offlineEtcd) withEtcd(ctx context.Context, dir string, fn func(dir string, e *etcd.Embedded) error) (err error) {
 	if free, _ := o.freeBytes(dir); free < reserveBytes {
 		copied, copyErr := o.copyElsewhere(ctx, dir)
 		if copyErr == nil {
@@ -44,7 +45,7 @@ func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, 
 	if err != nil {
 		return err
 	}
-	return errors.Join(use(dir, e), e.Close(context.WithoutCancel(ctx)))
+	return errors.Join(fn(dir, e), e.Close(context.WithoutCancel(ctx)))
 }
 
 // copyElsewhere copies dir to a scratch directory. The returned handle locks the copy, so that removeAbandoned skips it.
@@ -69,7 +70,7 @@ func (o offlineEtcd) copyElsewhere(ctx context.Context, dir string) (*os.File, e
 		lock, err := os.Open(copied)
 		if err == nil {
 			_ = datadir.Flock(ctx, lock, time.Second, nil) // the error is ignored for the same reason as in File.Write
-			// etcd logs an error about directories that are not private.
+			// Create the directories first with private permissions. Otherwise etcd logs an error.
 			err = errors.Join(os.MkdirAll(etcddatadir.ToSnapDir(copied), datadir.DirMode), os.Mkdir(etcddatadir.ToWALDir(copied), datadir.DirMode),
 				os.CopyFS(etcddatadir.ToMemberDir(copied), os.DirFS(etcddatadir.ToMemberDir(dir))))
 		}

@@ -21,7 +21,7 @@ func (p Progress) printf(format string, args ...any) {
 	}
 }
 
-// reader wraps r, which has size bytes, so that it reports its position periodically and fails once ctx is done.
+// reader wraps r in a reader that reports its progress periodically and fails once ctx is done. size is the length of r in bytes.
 func (p Progress) reader(ctx context.Context, r io.Reader, size int64) io.Reader {
 	return &progressReader{ctx: ctx, r: r, progress: p, size: size, reported: time.Now()}
 }

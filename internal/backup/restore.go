@@ -27,7 +27,7 @@ type Restorer struct {
 	DataDir string
 	// Overwrite allows replacing existing data, which is moved aside and never deleted.
 	Overwrite bool
-	// OnRestart stages the restore and lets the server apply it at its next startup, so the server may be running now.
+	// OnRestart only prepares the restore, which the server applies at its next startup. The server does not have to be stopped.
 	OnRestart bool
 	Progress  Progress
 }
@@ -35,7 +35,7 @@ type Restorer struct {
 // Result describes a restore.
 type Result struct {
 	Contents
-	// Revision is the etcd revision of the restored database after the revision bump, or 0 if no database was restored.
+	// Revision is the new, increased etcd revision of the restored database. It is 0 if no database was restored.
 	Revision int64
 	// Replaced is the directory that holds the previous data, if any was moved aside.
 	Replaced string
@@ -50,7 +50,7 @@ func (r Restorer) FromArchive(ctx context.Context, archive io.Reader) (Result, e
 	})
 }
 
-// FromDatabase restores only the database, from an etcd snapshot or from member/snap/db without its write-ahead log.
+// FromDatabase restores only the database, from an etcd snapshot or a member/snap/db file. It does not read the write-ahead log.
 func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, error) {
 	info, err := file.Stat()
 	if err != nil {
@@ -87,8 +87,8 @@ func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, erro
 	})
 }
 
-// restore calls stage to fill the staging directory, and then commits it.
-func (r Restorer) restore(ctx context.Context, stage func() (Contents, error)) (result Result, err error) {
+// restore calls fillStagingDir to write the new data, and then commits that data.
+func (r Restorer) restore(ctx context.Context, fillStagingDir func() (Contents, error)) (result Result, err error) {
 	hasData := slices.ContainsFunc(dataDirs(), func(name string) bool { return datadir.Exists(filepath.Join(r.DataDir, name)) })
 	if r.OnRestart && !hasData {
 		return Result{}, fmt.Errorf("no server has used %s: check --data-dir, or omit --on-restart", r.DataDir)
@@ -114,7 +114,7 @@ func (r Restorer) restore(ctx context.Context, stage func() (Contents, error)) (
 	if err := r.checkTarget(); err != nil {
 		return Result{}, err
 	}
-	if result.Contents, err = stage(); err != nil {
+	if result.Contents, err = fillStagingDir(); err != nil {
 		return Result{}, err
 	}
 	if err := checkSwappable(r.DataDir, result.Contents); err != nil {
@@ -152,10 +152,10 @@ func (r Restorer) checkTarget() error {
 
 func (r Restorer) staged(name string) string { return filepath.Join(r.DataDir, stagingDir, name) }
 
-// stageFile is an entryFunc that writes to the staging directory.
+// stageFile writes one archive entry to the staging directory.
 func (r Restorer) stageFile(name string, size int64, content io.Reader) error {
 	if name == snapshotName {
-		// Twice the size is enough, because each step of buildDatabase makes one copy and then removes its input.
+		// Require space for two copies of the snapshot. Each step of buildDatabase makes a copy and then removes its input.
 		if err := checkFreeSpace(r.DataDir, 2*uint64(size)+datadir.WALBytes+preflight.MinFreeBytes); err != nil {
 			return err
 		}
@@ -171,7 +171,7 @@ func (r Restorer) stageFile(name string, size int64, content io.Reader) error {
 	return errors.Join(err, file.Close())
 }
 
-// buildDatabase turns the staged snapshot into an etcd data directory, and returns its bumped revision.
+// buildDatabase turns the staged snapshot into an etcd data directory. It increases the etcd revision and returns the new value.
 func (r Restorer) buildDatabase(ctx context.Context) (int64, error) {
 	snapshot, dir := r.staged(snapshotName), r.staged(datadir.EtcdDir)
 	r.Progress.printf("Restoring the database")
@@ -188,7 +188,6 @@ func (r Restorer) buildDatabase(ctx context.Context) (int64, error) {
 	return etcd.Renumber(ctx, dir)
 }
 
-// syncTree flushes dir and everything below it to disk.
 func syncTree(dir string) error {
 	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil {

@@ -40,8 +40,8 @@ type Schedule struct {
 	Clock     clock.Clock
 }
 
-// Run takes a backup whenever the newest archive is Interval old, until ctx is done. A restart therefore neither postpones
-// a backup nor causes an extra one that would push an older archive out of retention.
+// Run takes a backup whenever the age of the newest archive reaches s.Interval, until ctx is done. A server restart therefore
+// does not postpone a backup. Nor does it cause an extra backup, which could get an older archive deleted early.
 func (s Schedule) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		wait, err := s.backUpIfDue(ctx)
@@ -56,7 +56,6 @@ func (s Schedule) Run(ctx context.Context) {
 	}
 }
 
-// backUpIfDue takes a backup if one is due, and returns the time until the next one.
 func (s Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 	if err := os.MkdirAll(s.Dir, datadir.DirMode); err != nil {
 		return 0, err
@@ -70,7 +69,7 @@ func (s Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	now := s.Clock.Now()
-	// An archive from the future, written while the clock was wrong, must not suspend the schedule.
+	// Ignore archives dated in the future. They were written while the clock was wrong, and would suspend the schedule.
 	times = slices.DeleteFunc(times, now.Before)
 	if len(times) > 0 {
 		if wait := times[len(times)-1].Add(s.Interval).Sub(now); wait > 0 {
@@ -96,8 +95,8 @@ func (s Schedule) path(created time.Time) string {
 	return filepath.Join(s.Dir, created.UTC().Format(nameLayout))
 }
 
-// id identifies the current database and CA keys. A schedule deletes only archives with its own ID, so a server that has
-// lost its database or a key keeps the archives that could restore it.
+// id returns the schedule's ID, which is derived from the current database and CA keys. A schedule deletes only archives with its
+// own ID. If a server loses its database or a key, the ID changes, so the archives needed for recovery are kept.
 func (s Schedule) id() (string, error) {
 	database, err := s.databaseID()
 	if err != nil {
@@ -119,7 +118,7 @@ func (s Schedule) id() (string, error) {
 	return fmt.Sprintf("%s-%x", database, sha256.Sum256(keys)), nil
 }
 
-// databaseID returns a random identifier that is stored in etcd's member directory and lost with it.
+// databaseID returns a random ID that is stored in etcd's member directory. The ID therefore changes if the database is lost.
 func (s Schedule) databaseID() (string, error) {
 	dir := runDir(s.Source.DataDir)
 	if s.Source.Etcd != nil {
@@ -134,7 +133,6 @@ func (s Schedule) databaseID() (string, error) {
 	return id, errors.Join(os.MkdirAll(dir, datadir.DirMode), os.WriteFile(path, []byte(id), datadir.FileMode))
 }
 
-// list returns the creation times of this schedule's archives, oldest first.
 func (s Schedule) list(id string) ([]time.Time, error) {
 	entries, err := os.ReadDir(s.Dir)
 	var times []time.Time
@@ -147,7 +145,6 @@ func (s Schedule) list(id string) ([]time.Time, error) {
 	return times, err
 }
 
-// scheduleID returns the ScheduleID of an archive, or "" if it cannot be read.
 func scheduleID(path string) string {
 	file, err := os.Open(path)
 	if err != nil {

@@ -30,11 +30,10 @@ const (
 	stallTimeout = time.Minute
 )
 
-// errNoServer means that nothing listens on the socket.
 var errNoServer = errors.New("no server is listening")
 
-// Serve offers archives on the data directory's socket until ctx is done. A failure is only logged: some file systems
-// do not support sockets, and the API works without this one.
+// Serve serves backup archives on a Unix socket in the data directory until ctx is done. It only logs a failure, because some
+// file systems do not support sockets and the API server works without the socket.
 func (s Source) Serve(ctx context.Context) {
 	if err := s.serve(ctx, stallTimeout); !errors.Is(err, http.ErrServerClosed) {
 		klog.FromContext(ctx).Error(err, "Cannot listen on the backup socket; manual backups require stopping the server", "dataDir", s.DataDir)
@@ -86,7 +85,6 @@ func socketAddress(dir *os.File) string {
 	return address
 }
 
-// deadlineWriter gives each write its own deadline.
 type deadlineWriter struct {
 	w       http.ResponseWriter
 	timeout time.Duration
@@ -100,7 +98,6 @@ func (d deadlineWriter) Write(p []byte) (int, error) {
 	return d.w.Write(p)
 }
 
-// dial connects to the server in dataDir, or returns errNoServer.
 func dial(ctx context.Context, dataDir string) (conn net.Conn, err error) {
 	// A relative address that begins with @ would name an abstract socket.
 	if dataDir, err = filepath.Abs(dataDir); err != nil {
@@ -120,7 +117,6 @@ func dial(ctx context.Context, dataDir string) (conn net.Conn, err error) {
 	return conn, nil
 }
 
-// download copies an archive from the server at the other end of conn to w.
 func download(ctx context.Context, conn net.Conn, w io.Writer) error {
 	transport := &http.Transport{
 		DialContext:       func(context.Context, string, string) (net.Conn, error) { return conn, nil },

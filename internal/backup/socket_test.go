@@ -48,7 +48,7 @@ func TestSocket(t *testing.T) {
 		info, err := os.Stat(path)
 		require.NoError(t, err)
 		if info.Mode().Perm()&0o077 != 0 {
-			t.Errorf("%s has mode %s", path, info.Mode())
+			t.Errorf("%s has mode %s, want access only for the owner", path, info.Mode())
 		}
 	}
 	require.NoError(t, os.RemoveAll(filepath.Join(dir, "pki")))

@@ -26,12 +26,12 @@ import (
 // Source is a data directory that this process has locked.
 type Source struct {
 	DataDir string
-	// Etcd is nil with external etcd.
+	// Etcd is the embedded etcd server. It is nil if the server uses external etcd.
 	Etcd *etcd.Embedded
-	// RequireCA makes a backup fail if the CA's files are missing. It is false in aggregated mode, which has no such CA.
+	// RequireCA makes a backup fail if the server's own CA is missing. It is false in aggregated mode, which has no such CA.
 	RequireCA bool
 
-	// etcdDir is set if Etcd runs on a copy of its directory.
+	// etcdDir is set only if etcd runs on a temporary copy of its data. It is the path of that copy.
 	etcdDir string
 }
 
@@ -39,7 +39,7 @@ func newManifest(now time.Time) Manifest {
 	return Manifest{FormatVersion: formatVersion, PinnaceVersion: version.Get().Pinnace, CreatedAt: now.UTC().Truncate(time.Second)}
 }
 
-// writeArchive writes an archive with every write that etcd acknowledged before the call.
+// writeArchive writes an archive to w. The archive includes all changes that etcd acknowledged before the call.
 func (s Source) writeArchive(ctx context.Context, w io.Writer, manifest Manifest) error {
 	if s.RequireCA && !datadir.HasCA(s.DataDir) {
 		return fmt.Errorf("the CA is missing from %s", filepath.Join(s.DataDir, datadir.PKIDir))
@@ -85,7 +85,6 @@ func (s *snapshotWriter) BeginSnapshot(size int64) (err error) {
 	return s.archive.begin(snapshotName, size)
 }
 
-// addPKI adds the files below dir, which is relative to the data directory.
 func (s Source) addPKI(ctx context.Context, archive *archiveWriter, dir string) error {
 	files, subdirs, err := readPKIDir(ctx, filepath.Join(s.DataDir, dir))
 	if err != nil {
@@ -109,8 +108,8 @@ type pkiFile struct {
 	content []byte
 }
 
-// readPKIDir reads one directory under the lock that pkg/pki holds during a renewal, so that each certificate matches
-// its key. It follows symlinks, because a link alone would restore nothing.
+// readPKIDir reads the files in one directory. It takes the lock that pkg/pki holds during a renewal, so that each certificate
+// matches its key. It follows symlinks, because a backup of the link alone would be useless.
 func readPKIDir(ctx context.Context, dir string) (files []pkiFile, subdirs []string, err error) {
 	lock, err := os.Open(filepath.Join(dir, datadir.LockName))
 	if err == nil {

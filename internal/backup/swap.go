@@ -19,8 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// A restore replaces two directories, which one rename cannot do. It records its progress by renaming the directory
-// that holds the new data, so that after a crash the server sees either all of the old data or all of the new.
+// A restore replaces two directories, so it cannot be a single rename. Instead, the directory with the new data is renamed at
+// each stage to record the progress. After a crash, the server therefore sees either all of the old data or all of the new data.
 const (
 	// stagingDir holds incomplete data, which is discarded after a crash.
 	stagingDir = "restore.tmp"
@@ -28,15 +28,14 @@ const (
 	pendingDir = "restore.pending"
 	// swappingDir holds data that is partly moved into place. The next process that locks the data directory finishes the swap.
 	swappingDir = "restore.swapping"
-	// replacedPrefix, followed by a timestamp, names the directory that holds the old data.
+	// replacedPrefix starts the name of the directory that holds the old data. A timestamp follows the prefix.
 	replacedPrefix = "replaced-"
 )
 
-// dataDirs lists the subdirectories that a restore replaces.
 func dataDirs() []string { return []string{datadir.EtcdDir, datadir.PKIDir} }
 
-// ApplyPending completes a restore that was staged for the next startup or interrupted. The caller has locked dataDir
-// and not yet opened its contents.
+// ApplyPending completes a restore that was interrupted, or that was staged for the next startup. Call it after locking dataDir
+// and before opening any file in it.
 func ApplyPending(ctx context.Context, dataDir string) (err error) {
 	if staging := filepath.Join(dataDir, stagingDir); datadir.Exists(staging) {
 		// If another process holds the lock, a restore is still writing to the staging directory.
@@ -119,8 +118,8 @@ func checkSwappable(dataDir string, contents Contents) error {
 		if !replaced[name] {
 			continue
 		}
-		// Device numbers do not reveal a bind mount, so rename a nonexistent file: Linux returns EXDEV before it looks for
-		// the file.
+		// Detect bind mounts, which device numbers do not reveal, by renaming a nonexistent file. Across mounts, Linux returns
+		// EXDEV before it looks for the file.
 		dir, absent := filepath.Join(dataDir, name), ".mount-probe"
 		err := os.Rename(filepath.Join(dir, absent), filepath.Join(dataDir, absent))
 		if errors.Is(err, syscall.EXDEV) || datadir.Exists(dir) && !sameDevice(dir, dataDir) {
@@ -130,8 +129,8 @@ func checkSwappable(dataDir string, contents Contents) error {
 	return nil
 }
 
-// commit moves the restored data in the named subdirectory into place. It copies the revocations only at this point,
-// because the server could keep creating revocations until it stopped.
+// commit moves the restored data from the named subdirectory of dataDir into place. Revocations are copied from the old data only
+// at this late stage, because the server can create new ones until it stops.
 func commit(ctx context.Context, dataDir, name string) (kept Kept, replaced string, err error) {
 	restored := filepath.Join(dataDir, name)
 	if kept, err = keepTrust(ctx, dataDir, restored); err != nil {
@@ -147,7 +146,7 @@ func commit(ctx context.Context, dataDir, name string) (kept Kept, replaced stri
 	return kept, replaced, err
 }
 
-// finishSwap finishes a swap, if one has begun. It returns the directory with the old data, or "" if there was none.
+// finishSwap completes any swap of old and restored data that has begun. It returns the old data's directory, or "" if none.
 func finishSwap(dataDir string) (replaced string, err error) {
 	base := filepath.Join(dataDir, replacedPrefix+time.Now().UTC().Format(timeLayout))
 	replaced = base
@@ -188,7 +187,6 @@ func swapStep(dataDir, replaced string) error {
 	return os.Remove(swapping)
 }
 
-// rename renames a path and syncs both parent directories.
 func rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err

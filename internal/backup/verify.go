@@ -31,12 +31,11 @@ func Verify(ctx context.Context, r io.Reader, progress Progress) (Contents, erro
 	})
 }
 
-// entryFunc consumes one file of an archive. name is a clean relative path.
 type entryFunc func(name string, size int64, content io.Reader) error
 
-// readArchive passes the snapshot and the PKI files to consume. Their checksums are verified last, so the content must not
-// be trusted unless readArchive succeeds.
-func readArchive(ctx context.Context, r io.Reader, progress Progress, consume entryFunc) (Contents, error) {
+// readArchive calls handleEntry for the snapshot and for each PKI file. Checksums are verified only at the end, so the content
+// must not be trusted unless readArchive succeeds.
+func readArchive(ctx context.Context, r io.Reader, progress Progress, handleEntry entryFunc) (Contents, error) {
 	a, err := openArchive(r)
 	if err != nil {
 		return Contents{}, err
@@ -46,12 +45,12 @@ func readArchive(ctx context.Context, r io.Reader, progress Progress, consume en
 	for {
 		header, err := a.tar.Next()
 		if err != nil {
-			return Contents{}, damaged(err)
+			return Contents{}, damagedArchiveError(err)
 		}
 		name := header.Name
 		switch {
 		case header.Typeflag != tar.TypeReg, seen[name], path.Clean(name) != name:
-			return Contents{}, damaged(fmt.Errorf("unexpected entry %q", name))
+			return Contents{}, damagedArchiveError(fmt.Errorf("unexpected entry %q", name))
 		case name == checksumsName:
 			return contents, a.verifyEnd()
 		case name == snapshotName && header.Size > 0:
@@ -62,18 +61,17 @@ func readArchive(ctx context.Context, r io.Reader, progress Progress, consume en
 				contents.Authorities = append(contents.Authorities, path.Base(path.Dir(name)))
 			}
 		default:
-			return Contents{}, damaged(fmt.Errorf("unexpected entry %q", name))
+			return Contents{}, damagedArchiveError(fmt.Errorf("unexpected entry %q", name))
 		}
 		seen[name] = true
 		content := io.TeeReader(a, a.sums.add(name))
-		if err := consume(name, header.Size, progress.reader(ctx, content, header.Size)); err != nil {
+		if err := handleEntry(name, header.Size, progress.reader(ctx, content, header.Size)); err != nil {
 			return Contents{}, err
 		}
 	}
 }
 
 type archiveReader struct {
-	// plain is the decompressed archive.
 	plain    io.Reader
 	tar      *tar.Reader
 	sums     checksums
@@ -87,7 +85,7 @@ func isTar(head []byte) bool {
 	return len(head) == tarHeadBytes && bytes.HasSuffix(head, []byte("ustar"))
 }
 
-// openArchive reads an archive, compressed or not, up to the end of its manifest.
+// openArchive opens an archive, which may be compressed, and reads its manifest.
 func openArchive(r io.Reader) (*archiveReader, error) {
 	buffered := bufio.NewReaderSize(r, bufferBytes)
 	var plain io.Reader = buffered
@@ -101,12 +99,12 @@ func openArchive(r io.Reader) (*archiveReader, error) {
 	case errors.Is(err, gzip.ErrHeader):
 		return nil, errNotAnArchive
 	case err != nil:
-		return nil, damaged(err)
+		return nil, damagedArchiveError(err)
 	}
 	a := &archiveReader{plain: plain, tar: tar.NewReader(plain)}
 	header, err := a.tar.Next()
 	if err != nil {
-		return nil, damaged(err)
+		return nil, damagedArchiveError(err)
 	}
 	if header.Name != manifestName || header.Size > maxFileBytes {
 		return nil, errNotAnArchive
@@ -116,7 +114,7 @@ func openArchive(r io.Reader) (*archiveReader, error) {
 		return nil, err
 	}
 	if err := json.Unmarshal(text, &a.manifest); err != nil {
-		return nil, damaged(err)
+		return nil, damagedArchiveError(err)
 	}
 	if m := a.manifest; m.FormatVersion != formatVersion {
 		return nil, fmt.Errorf("the archive has the unsupported format %d: restore it with the version of Pinnace that wrote it, %q", m.FormatVersion, m.PinnaceVersion)
@@ -128,38 +126,38 @@ func openArchive(r io.Reader) (*archiveReader, error) {
 func (a *archiveReader) Read(p []byte) (int, error) {
 	n, err := a.tar.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = damaged(err)
+		err = damagedArchiveError(err)
 	}
 	return n, err
 }
 
-// verifyEnd checks that the current entry has the checksums of all earlier ones, and that nothing follows it.
+// verifyEnd compares the checksums in the current entry with those of all earlier entries. It also checks that no data follows.
 func (a *archiveReader) verifyEnd() error {
 	recorded, err := io.ReadAll(io.LimitReader(a, maxFileBytes))
 	if err != nil {
 		return err
 	}
 	if !bytes.Equal(recorded, a.sums.text()) {
-		return damaged(errors.New("its files do not match " + checksumsName))
+		return damagedArchiveError(errors.New("its files do not match " + checksumsName))
 	}
 	if _, err := a.tar.Next(); err == nil {
-		return damaged(errors.New("an entry follows " + checksumsName))
+		return damagedArchiveError(errors.New("an entry follows " + checksumsName))
 	} else if !errors.Is(err, io.EOF) {
-		return damaged(err)
+		return damagedArchiveError(err)
 	}
-	// Reaching the end verifies gzip's own checksum. A second archive appended with >> must not be ignored.
+	// Read to the end, so that gzip verifies its own checksum. This also detects a second archive that was appended to the file.
 	rest, err := io.ReadAll(io.LimitReader(a.plain, maxFileBytes))
 	if err != nil {
-		return damaged(err)
+		return damagedArchiveError(err)
 	}
 	if len(bytes.Trim(rest, "\x00")) > 0 {
-		return damaged(errors.New("more data follows its end"))
+		return damagedArchiveError(errors.New("more data follows its end"))
 	}
 	return nil
 }
 
-// damaged wraps err to say that the archive is damaged, unless err is an I/O error.
-func damaged(err error) error {
+// damagedArchiveError wraps err to say that the archive is damaged. An I/O error is returned unchanged.
+func damagedArchiveError(err error) error {
 	switch {
 	case errors.As(err, new(*fs.PathError)):
 		return err

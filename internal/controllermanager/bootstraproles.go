@@ -35,14 +35,15 @@ type BootstrapRoles struct {
 	Client rbacclient.RbacV1Interface
 	// Informers must be the informers that the RBAC authorizer uses.
 	Informers rbacinformers.Interface
-	// WaitForAggregation makes Ensure wait until admin, edit and view are aggregated. Set it if the aggregation controller runs.
+	// WaitForAggregation makes Ensure wait until the ClusterRoles "admin", "edit" and "view" have their aggregated rules. Set it
+	// if the aggregation controller runs.
 	WaitForAggregation bool
 }
 
 // Ensure reconciles the policy and waits until the authorizer has observed the result, or ctx is done.
 //
-// kube-apiserver exits if reconciling fails for 30 seconds. Ensure keeps retrying, because the process may be a test
-// binary, and because a full etcd can only be cleaned up through a running server.
+// Unlike kube-apiserver, which exits after 30 seconds of failures, Ensure keeps retrying. The process may be a test binary that
+// must not exit. Also, if etcd is full, an administrator needs a running server to free space.
 func (b BootstrapRoles) Ensure(ctx context.Context) {
 	b.Policy.Reconcile(ctx, b.Client)
 	if !cache.WaitFor(ctx, "", b.Informers.ClusterRoles().Informer().HasSyncedChecker(), b.Informers.ClusterRoleBindings().Informer().HasSyncedChecker()) {
@@ -50,7 +51,7 @@ func (b BootstrapRoles) Ensure(ctx context.Context) {
 	}
 	logger, start := klog.FromContext(ctx), time.Now()
 	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 1.5, Steps: math.MaxInt, Cap: time.Second}
-	// Until fails only when ctx is done.
+	// The error can be ignored, because it only means that ctx is done.
 	_ = backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
 		roles, err := b.observedRoles(ctx)
 		if err != nil {
@@ -92,17 +93,17 @@ func (b BootstrapRoles) observedRoles(ctx context.Context) ([]rbacv1.ClusterRole
 	return roles.Items, nil
 }
 
-// isObserved reports whether the cached copy of an object is at least as new as stored.
-func isObserved[T metav1.Object](stored T, getCached func(name string) (T, error)) bool {
-	cached, err := getCached(stored.GetName())
+// isObserved reports whether the informer cache has caught up with storedObject.
+func isObserved[T metav1.Object](storedObject T, getCached func(name string) (T, error)) bool {
+	cached, err := getCached(storedObject.GetName())
 	if err != nil {
 		return false
 	}
-	order, err := resourceversion.CompareResourceVersion(cached.GetResourceVersion(), stored.GetResourceVersion())
+	order, err := resourceversion.CompareResourceVersion(cached.GetResourceVersion(), storedObject.GetResourceVersion())
 	return err == nil && order >= 0
 }
 
-// isAggregated reports whether each aggregated role already contains the rules of all given roles that it selects.
+// isAggregated reports whether every aggregated ClusterRole in the list has the rules of the listed roles that it selects.
 func isAggregated(roles []rbacv1.ClusterRole) bool {
 	for _, role := range roles {
 		if role.AggregationRule == nil {

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// Failover after a crash takes at most 13 s: candidates poll every one to two retry periods and wait for
+	// With these values, failover after a crash takes at most 13 s. Candidates poll every 1 to 2 retry periods and wait for
 	// leaseDuration. A leader that cannot renew the Lease stops 6 s after its last renewal.
 	leaseDuration = 8 * time.Second
 	renewDeadline = 5 * time.Second
@@ -43,27 +43,26 @@ type LeaderElectionConfig struct {
 	ClientConfig *rest.Config
 	// Namespace and Name identify the Lease.
 	Namespace, Name string
-	// CAFingerprint, if set, is compared with the leader's fingerprint to detect misconfigured replicas. It must be a
-	// valid label value.
+	// CAFingerprint, if set, must be a valid label value. It is used to detect that the leader has a different CA.
 	CAFingerprint string
-	// StorageChecks make the leader step down while any of them fails. They are needed for failures that would not also
-	// prevent renewing the Lease, such as an etcd outage when the Lease is in the host cluster.
+	// StorageChecks are health checks. The leader steps down while any of them fails. They cover failures that do not prevent
+	// renewing the Lease, such as an etcd outage when the Lease is in the host cluster.
 	StorageChecks []healthz.HealthChecker
 }
 
-// candidate takes part in a leader election, so that its lead function runs on only one replica at a time.
+// candidate takes part in a leader election, so that runAsLeader runs on only one replica at a time.
 type candidate struct {
 	leases    coordinationclient.LeasesGetter
 	namespace string
 	name      string
-	// caFingerprint, if set, should be equal on all replicas.
+	// caFingerprint identifies this replica's CA. If it is set, it should be the same on all replicas.
 	caFingerprint string
 	storageChecks []healthz.HealthChecker
-	// lead runs while this replica is the leader. It must return when its context is done.
-	lead func(context.Context)
+	// runAsLeader runs while this replica is the leader. It must return when its context is done.
+	runAsLeader func(context.Context)
 }
 
-func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidate, error) {
+func newCandidate(c LeaderElectionConfig, runAsLeader func(context.Context)) (*candidate, error) {
 	config := clientConfigFor(c.ClientConfig, "leader-election")
 	config.Timeout = renewDeadline
 	leases, err := coordinationclient.NewForConfig(config)
@@ -71,7 +70,7 @@ func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidat
 		return nil, err
 	}
 	return &candidate{
-		leases: leases, namespace: c.Namespace, name: c.Name, caFingerprint: c.CAFingerprint, storageChecks: c.StorageChecks, lead: lead,
+		leases: leases, namespace: c.Namespace, name: c.Name, caFingerprint: c.CAFingerprint, storageChecks: c.StorageChecks, runAsLeader: runAsLeader,
 	}, nil
 }
 
@@ -90,9 +89,8 @@ func (c *candidate) Run(ctx context.Context) {
 	}
 }
 
-// runTerm acquires the Lease and leads until the Lease is lost or ctx is done.
 func (c *candidate) runTerm(ctx context.Context, identity string) error {
-	// Keep renewing the Lease until lead has returned, even after ctx is done.
+	// Keep renewing the Lease until runAsLeader has returned, even after ctx is done.
 	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
 	defer resign()
 	elected := make(chan context.Context, 1)
@@ -105,8 +103,8 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	}
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Name: c.name, Lock: lock,
-		// ReleaseOnCancel is not set: it would release the Lease, or block on an unresponsive server, before lead has
-		// stopped.
+		// Do not set ReleaseOnCancel. It would release the Lease before runAsLeader has stopped, and could block on an
+		// unresponsive server.
 		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: retryPeriod,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(leading context.Context) { elected <- leading },
@@ -150,7 +148,7 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	return nil
 }
 
-// checkLeaderCA logs an error if the leader has a different CA. The only other symptom is intermittent 401s.
+// checkLeaderCA logs an error if the leader has a different CA. Otherwise the only symptom would be occasional 401 errors.
 func (c *candidate) checkLeaderCA(ctx context.Context) {
 	lease, err := c.leases.Leases(c.namespace).Get(ctx, c.name, metav1.GetOptions{})
 	if err != nil {
@@ -167,7 +165,7 @@ func (c *candidate) checkLeaderCA(ctx context.Context) {
 func release(ctx context.Context, lock resourcelock.Interface) error {
 	ctx, cancel := context.WithTimeout(ctx, renewDeadline)
 	defer cancel()
-	// A canceled renewal may still commit and cause a conflict.
+	// Retry on conflict, because the server may still commit a canceled Lease renewal.
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		record, _, err := lock.Get(ctx)
 		if err != nil || record.HolderIdentity != lock.Identity() {

@@ -24,17 +24,16 @@ import (
 
 const leaseName = "pinnace-certificates"
 
-// flakyLeases is a Lease client whose requests can be made to hang.
 type flakyLeases struct {
 	coordinationclient.LeaseInterface
 	hanging *atomic.Bool
 }
 
-func (s flakyLeases) Leases(string) coordinationclient.LeaseInterface { return s }
+func (l flakyLeases) Leases(string) coordinationclient.LeaseInterface { return l }
 
-// await simulates a client timeout while hanging is set.
-func (s flakyLeases) await(ctx context.Context) error {
-	if !s.hanging.Load() {
+// await blocks until ctx is done if the client is set to hang. This simulates a request timeout.
+func (l flakyLeases) await(ctx context.Context) error {
+	if !l.hanging.Load() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, renewDeadline)
@@ -43,22 +42,22 @@ func (s flakyLeases) await(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (s flakyLeases) Get(ctx context.Context, name string, options metav1.GetOptions) (*coordinationv1.Lease, error) {
-	if err := s.await(ctx); err != nil {
+func (l flakyLeases) Get(ctx context.Context, name string, options metav1.GetOptions) (*coordinationv1.Lease, error) {
+	if err := l.await(ctx); err != nil {
 		return nil, err
 	}
-	return s.LeaseInterface.Get(ctx, name, options)
+	return l.LeaseInterface.Get(ctx, name, options)
 }
 
-func (s flakyLeases) Update(ctx context.Context, lease *coordinationv1.Lease, options metav1.UpdateOptions) (*coordinationv1.Lease, error) {
-	if err := s.await(ctx); err != nil {
+func (l flakyLeases) Update(ctx context.Context, lease *coordinationv1.Lease, options metav1.UpdateOptions) (*coordinationv1.Lease, error) {
+	if err := l.await(ctx); err != nil {
 		return nil, err
 	}
-	return s.LeaseInterface.Update(ctx, lease, options)
+	return l.LeaseInterface.Update(ctx, lease, options)
 }
 
-// A leader that cannot renew stops before its Lease expires, and leads again later. On shutdown it releases the Lease
-// only after lead has returned.
+// A leader that cannot renew its Lease stops before the Lease expires, and leads again later. On shutdown, it releases the Lease
+// only after runAsLeader has returned.
 func TestLeaderElection(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
@@ -71,12 +70,12 @@ func TestLeaderElection(t *testing.T) {
 			return found.Spec
 		}
 		var started, ended []time.Time
-		leader := &candidate{leases: leases, namespace: metav1.NamespaceSystem, name: leaseName, lead: func(ctx context.Context) {
+		leader := &candidate{leases: leases, namespace: metav1.NamespaceSystem, name: leaseName, runAsLeader: func(ctx context.Context) {
 			started = append(started, time.Now())
 			<-ctx.Done()
 			time.Sleep(time.Second) // finish in-flight work
 			if holder := lease().HolderIdentity; holder == nil || *holder == "" {
-				t.Error("the Lease was released before lead returned")
+				t.Error("the Lease was released before runAsLeader returned")
 			}
 			ended = append(ended, time.Now())
 		}}
@@ -107,7 +106,7 @@ func TestLeaderElection(t *testing.T) {
 		stop()
 		<-stopped
 		if holder := lease().HolderIdentity; len(ended) != 2 || holder != nil && *holder != "" {
-			t.Errorf("after shutdown the Lease is held by %v", holder)
+			t.Errorf("after shutdown the Lease is held by %v, want no holder", holder)
 		}
 	})
 }
@@ -127,7 +126,7 @@ func TestCAMismatchIsLogged(t *testing.T) {
 			var running sync.WaitGroup
 			for _, server := range []string{"a", caFingerprint} {
 				running.Go(func() {
-					(&candidate{leases: leases, namespace: metav1.NamespaceSystem, name: leaseName, caFingerprint: server, lead: func(ctx context.Context) { <-ctx.Done() }}).Run(ctx)
+					(&candidate{leases: leases, namespace: metav1.NamespaceSystem, name: leaseName, caFingerprint: server, runAsLeader: func(ctx context.Context) { <-ctx.Done() }}).Run(ctx)
 				})
 			}
 			time.Sleep(10 * leaseDuration)

@@ -27,12 +27,12 @@ import (
 type Config struct {
 	// ClientConfig connects to the API server.
 	ClientConfig *rest.Config
-	// Informers watch the same server. The caller starts them after New.
+	// Informers must watch the same server as ClientConfig. The caller starts them after calling New.
 	Informers informers.SharedInformerFactory
 	// Enabled reports whether the named controller should run.
 	Enabled func(name string) bool
 
-	// CSR, if set, is the set of certificate controllers.
+	// CSR holds the certificate controllers. It may be nil.
 	CSR *pkicontrollers.Controllers
 	// LeaderElection, if set, runs the CSR controllers on one replica at a time. Other controllers run on every replica.
 	LeaderElection *LeaderElectionConfig
@@ -45,15 +45,15 @@ type runFunc func(context.Context)
 // Manager runs the enabled controllers.
 type Manager struct {
 	controllers []runFunc
-	// started is closed when the API server accepts requests.
-	started chan struct{}
+	// serverStarted is closed when the API server starts to accept requests.
+	serverStarted chan struct{}
 	// leaseReleased is closed when this replica has left the leader election. It is nil if there is no election.
 	leaseReleased chan struct{}
 }
 
 // New creates the enabled controllers and registers their informers.
 func New(c Config) (*Manager, error) {
-	m := &Manager{started: make(chan struct{})}
+	m := &Manager{serverStarted: make(chan struct{})}
 	for _, controller := range []struct {
 		name  string
 		build func(kubernetes.Interface, metadata.Interface) runFunc
@@ -84,7 +84,7 @@ func New(c Config) (*Manager, error) {
 
 // NewForCSRs returns a Manager that runs only the certificate controllers.
 func NewForCSRs(election *LeaderElectionConfig, csr *pkicontrollers.Controllers) (*Manager, error) {
-	m := &Manager{started: make(chan struct{})}
+	m := &Manager{serverStarted: make(chan struct{})}
 	return m, m.addCSR(election, csr)
 }
 
@@ -94,22 +94,22 @@ func (m *Manager) addCSR(election *LeaderElectionConfig, csr *pkicontrollers.Con
 	return err
 }
 
-// NewLeaderElected returns a Manager that calls run once per leadership term, or just once if election is nil.
-// run must return when its context is done.
-func NewLeaderElected(election *LeaderElectionConfig, run func(context.Context)) (*Manager, error) {
-	m := &Manager{started: make(chan struct{})}
-	elect, err := m.leaderElected(election, run)
+// NewLeaderElected returns a Manager that calls fn each time this replica becomes the leader. If election is nil, fn is called
+// once. fn must return when its context is done.
+func NewLeaderElected(election *LeaderElectionConfig, fn func(context.Context)) (*Manager, error) {
+	m := &Manager{serverStarted: make(chan struct{})}
+	elect, err := m.leaderElected(election, fn)
 	m.controllers = []runFunc{elect}
 	return m, err
 }
 
-// leaderElected wraps run in the Manager's only leader election. It returns run itself if election is nil.
-func (m *Manager) leaderElected(election *LeaderElectionConfig, run runFunc) (runFunc, error) {
+// leaderElected wraps fn so that it runs only on the leader, unless election is nil. Call it at most once per Manager.
+func (m *Manager) leaderElected(election *LeaderElectionConfig, fn runFunc) (runFunc, error) {
 	if election == nil {
-		return run, nil
+		return fn, nil
 	}
 	candidate, err := newCandidate(*election, func(ctx context.Context) {
-		run(ctx)
+		fn(ctx)
 		<-ctx.Done() // an early return would end the term and start the next one at once
 	})
 	if err != nil {
@@ -152,7 +152,7 @@ func (m *Manager) Empty() bool { return len(m.controllers) == 0 }
 // Run waits for PostStartHook and then runs the controllers until ctx is done. It returns when all have stopped.
 func (m *Manager) Run(ctx context.Context) {
 	select {
-	case <-m.started:
+	case <-m.serverStarted:
 	case <-ctx.Done():
 		if m.leaseReleased != nil {
 			close(m.leaseReleased) // never acquired
@@ -166,9 +166,9 @@ func (m *Manager) Run(ctx context.Context) {
 	wg.Wait()
 }
 
-// PostStartHook lets Run start the controllers.
+// PostStartHook signals that the API server has started, so that Run can start the controllers.
 func (m *Manager) PostStartHook(genericapiserver.PostStartHookContext) error {
-	close(m.started)
+	close(m.serverStarted)
 	return nil
 }
 

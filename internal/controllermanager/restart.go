@@ -14,8 +14,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// RunWithRestarts runs the named controllers until ctx is done and all have returned. One that fails is restarted with
-// backoff, so that it takes down neither the API nor the other controllers.
+// RunWithRestarts runs the named controllers until ctx is done and all have returned. A controller that fails is restarted with
+// backoff, so its failure does not stop the API server or the other controllers.
 func RunWithRestarts(ctx context.Context, controllers map[string]func(context.Context) error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -24,7 +24,7 @@ func RunWithRestarts(ctx context.Context, controllers map[string]func(context.Co
 			logger := klog.FromContext(ctx).WithValues("controller", name)
 			backoff := wait.Backoff{Duration: time.Second, Factor: 2, Cap: time.Minute, Steps: math.MaxInt32}
 			delay := backoff.DelayWithReset(clock.RealClock{}, 10*time.Minute)
-			// Until fails only when ctx is done.
+			// The error can be ignored, because it only means that ctx is done.
 			_ = delay.Until(klog.NewContext(ctx, logger), true, true, func(ctx context.Context) (bool, error) {
 				err := run(ctx)
 				if err != nil && ctx.Err() == nil {

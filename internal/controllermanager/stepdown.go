@@ -14,12 +14,12 @@ import (
 const (
 	// storageGrace is how long a leader's storage checks may fail before it steps down.
 	storageGrace = 5 * time.Second
-	// stepDownPause is how long a leader waits after stepping down. It exceeds the other candidates' polling interval.
-	// If no other candidate takes over, this replica leads again, because it can sign pod certificates without etcd.
+	// stepDownPause is how long a former leader waits before it rejoins the election. It exceeds the candidates' polling
+	// interval. If no other replica takes over, this one leads again, because it can still sign pod certificates without etcd.
 	stepDownPause = 3 * retryPeriod
 )
 
-// leadWhileHealthy runs lead and cancels it if the storage checks keep failing. It reports whether that happened.
+// leadWhileHealthy calls runAsLeader, and cancels it if the storage checks keep failing. It returns true in that case.
 func (c *candidate) leadWhileHealthy(ctx context.Context) (steppedDown bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	outage := make(chan bool)
@@ -28,7 +28,7 @@ func (c *candidate) leadWhileHealthy(ctx context.Context) (steppedDown bool) {
 		cancel()
 		outage <- found
 	}()
-	c.lead(ctx)
+	c.runAsLeader(ctx)
 	cancel()
 	return <-outage
 }

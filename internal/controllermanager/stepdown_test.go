@@ -32,7 +32,7 @@ func TestLeaderWithoutStorageStepsDown(t *testing.T) {
 				return nil
 			})
 			replica := &candidate{leases: leases, namespace: "system", name: leaseName, storageChecks: []healthz.HealthChecker{check}}
-			replica.lead = func(ctx context.Context) {
+			replica.runAsLeader = func(ctx context.Context) {
 				terms[i].Add(1)
 				<-ctx.Done()
 			}

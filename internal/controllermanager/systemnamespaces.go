@@ -22,7 +22,7 @@ func SystemNamespacesHook(client kubernetes.Interface, factory informers.SharedI
 			return nil // shutting down
 		}
 		if err := systemnamespaces.Run(ctx, client.CoreV1().Namespaces(), namespaces.Lister()); err != nil && ctx.Err() == nil {
-			// An error from a hook would terminate the process.
+			// Only log the error, because returning it from a post-start hook would terminate the process.
 			klog.FromContext(ctx).Error(err, "Failed to create system namespaces; will retry")
 		}
 		return nil

@@ -54,14 +54,14 @@ func (t gracefulTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 // WrappedRoundTripper implements utilnet.RoundTripperWrapper, so that idle connections can be closed.
 func (t gracefulTransport) WrappedRoundTripper() http.RoundTripper { return t.RoundTripper }
 
-// cancelingBody releases the request's context when it is closed.
+// cancelingBody is a response body that cancels the request's context when the body is closed.
 type cancelingBody struct {
 	io.ReadCloser
 	done func()
 }
 
 // Close implements io.Closer.
-func (r cancelingBody) Close() error {
-	defer r.done()
-	return r.ReadCloser.Close()
+func (b cancelingBody) Close() error {
+	defer b.done()
+	return b.ReadCloser.Close()
 }

@@ -25,24 +25,23 @@ func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f
 func TestRequestsOutliveCancellation(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		method, url string
-		// canceledEarly cancels the context before the request is sent.
-		canceledEarly bool
-		// takes is the delay between the cancellation and the response.
-		takes time.Duration
-		want  bool
+		method, url      string
+		cancelBeforeSend bool
+		// responseDelay is the time between the cancellation and the response.
+		responseDelay time.Duration
+		want          bool
 	}{
-		"a write":                               {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", takes: requestGrace / 2, want: true},
-		"a read":                                {method: http.MethodGet, url: "/apis/apps/v1/daemonsets?limit=500", takes: requestGrace / 2, want: true},
-		"a write that exceeds the grace period": {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", takes: 2 * requestGrace},
-		"a write canceled before it is sent":    {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", canceledEarly: true, takes: requestGrace / 2},
+		"a write":                               {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", responseDelay: requestGrace / 2, want: true},
+		"a read":                                {method: http.MethodGet, url: "/apis/apps/v1/daemonsets?limit=500", responseDelay: requestGrace / 2, want: true},
+		"a write that exceeds the grace period": {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", responseDelay: 2 * requestGrace},
+		"a write canceled before it is sent":    {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", cancelBeforeSend: true, responseDelay: requestGrace / 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				client, cancel := context.WithCancel(t.Context())
 				defer cancel()
-				if test.canceledEarly {
+				if test.cancelBeforeSend {
 					cancel()
 				}
 				request, err := http.NewRequestWithContext(client, test.method, test.url, http.NoBody)
@@ -54,7 +53,7 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 					select {
 					case <-ctx.Done():
 						return nil, ctx.Err()
-					case <-time.After(test.takes):
+					case <-time.After(test.responseDelay):
 						return &http.Response{Body: http.NoBody}, nil
 					}
 				})).RoundTrip(request)
@@ -90,7 +89,7 @@ func TestWatchCanceledBeforeStart(t *testing.T) {
 	events, err := client.CoreV1().Namespaces().Watch(ctx, metav1.ListOptions{})
 	require.NoError(t, err)
 	if event, ok := <-events.ResultChan(); ok {
-		t.Errorf("got %v", event)
+		t.Errorf("got event %v, want an empty watch", event)
 	}
 }
 

@@ -36,8 +36,7 @@ func restart(r *run, signal syscall.Signal) {
 	server.Start()
 }
 
-// pause freezes each server in turn. With two replicas, one of them is the signing leader, and it resumes only after the
-// other has taken over.
+// pause suspends each server process in turn. With two replicas, the leader is resumed only after the other has taken over.
 func pause(r *run) {
 	for i, server := range r.Servers {
 		server.Signal(syscall.SIGSTOP)

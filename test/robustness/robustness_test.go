@@ -72,7 +72,7 @@ func testFaults(t *testing.T, start topology, faults faults) {
 	r.check(r.traffic.Err())
 }
 
-// TestDetectsDataLoss tests the suite from end to end: it rolls back a server's data and expects violations.
+// TestDetectsDataLoss checks the robustness suite itself. It rolls back a server's data and expects violations to be reported.
 func TestDetectsDataLoss(t *testing.T) {
 	r := startRun(t, cluster.Standalone)
 	server, outdated := r.Servers[0], r.NewDataDir()
@@ -96,7 +96,6 @@ func TestDetectsDataLoss(t *testing.T) {
 
 type topology func(*testing.T, cluster.Config) *cluster.Cluster
 
-// clusterConfig checks the flags and empties the test's log directory.
 func clusterConfig(t *testing.T) cluster.Config {
 	if *rounds == 0 {
 		t.Fatal("-rounds must be at least 1")
@@ -112,7 +111,7 @@ func clusterConfig(t *testing.T) cluster.Config {
 	return cluster.Config{Binary: *binary, LogDir: dir}
 }
 
-// run is a cluster under load.
+// run holds the state of one test run: a cluster and the clients that send requests to it.
 type run struct {
 	*cluster.Cluster
 	t       *testing.T

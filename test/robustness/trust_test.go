@@ -24,7 +24,7 @@ var (
 
 func TestTrustStandalone(t *testing.T) { testTrust(t, cluster.Standalone, 0, 1) }
 
-// TestTrustReplicated divides the steps between two clusters, because many of them wait for a lease or a deadline.
+// TestTrustReplicated runs on two clusters in parallel to save time, because many of its steps wait for a Lease or a deadline.
 func TestTrustReplicated(t *testing.T) {
 	t.Parallel()
 	const shards = 2

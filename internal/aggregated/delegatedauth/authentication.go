@@ -28,7 +28,6 @@ const (
 	lookupTimeout = 30 * time.Second
 )
 
-// applyAuthentication trusts the cluster's client CA and front proxy, and verifies tokens with TokenReviews.
 func (c Config) applyAuthentication(ctx context.Context, config *genericapiserver.Config) error {
 	client, err := kubernetes.NewForConfig(c.ClientConfig)
 	if err != nil {
@@ -66,8 +65,8 @@ func (c Config) applyAuthentication(ctx context.Context, config *genericapiserve
 	return nil
 }
 
-// readConfigMap returns the data of authenticationConfigMap and logs missing CAs. k8s.io/apiserver silently tolerates
-// a missing ConfigMap and then rejects every request.
+// readConfigMap returns the data of authenticationConfigMap and logs any missing CAs. It fails if the ConfigMap is missing,
+// because k8s.io/apiserver would start without an error and then reject every request.
 func (c Config) readConfigMap(ctx context.Context, client kubernetes.Interface) (map[string]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
@@ -87,7 +86,7 @@ func (c Config) readConfigMap(ctx context.Context, client kubernetes.Interface) 
 	return found.Data, nil
 }
 
-// caLoadedCheck fails until every published CA is loaded. Until then, valid clients would be rejected.
+// caLoadedCheck fails until every CA in the ConfigMap is loaded. Until then, valid clients would be rejected.
 func caLoadedCheck(published map[string]string, providers map[string]dynamiccertificates.CAContentProvider) healthz.HealthChecker {
 	return healthz.NamedCheck("cluster-trust", func(*http.Request) error {
 		for key, provider := range providers {

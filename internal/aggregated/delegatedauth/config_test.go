@@ -40,7 +40,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// fakeCluster starts a kube-apiserver stub that serves data as the authentication ConfigMap, or fails with code.
+// fakeCluster starts a kube-apiserver stub. It responds with the given status code and authentication ConfigMap data.
 func fakeCluster(t *testing.T, code int, data map[string]string, args ...func(*Config)) (*Config, *httptest.Server) {
 	t.Helper()
 	host := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -96,10 +96,9 @@ func TestApplyTo(t *testing.T) {
 	tolerant := func(c *Config) { c.Authentication.TolerateInClusterLookupFailure = true }
 	anyProxy := func(c *Config) { c.AllowAnyProxyName = true }
 	for name, test := range map[string]struct {
-		code   int
-		data   map[string]string
-		change func(*Config)
-		// wantErr and wantLog are substrings.
+		code             int
+		data             map[string]string
+		change           func(*Config)
 		wantErr, wantLog string
 	}{
 		"complete ConfigMap":                       {code: http.StatusOK, data: all(nil)},
@@ -176,7 +175,7 @@ func TestAuthorizer(t *testing.T) {
 	check(authorizer.DecisionAllow, authorizer.AttributesRecord{User: &user.DefaultInfo{Name: "root", Groups: []string{user.SystemPrivilegedGroup}}})
 	check(authorizer.DecisionAllow, authorizer.AttributesRecord{User: &user.DefaultInfo{Name: "probe"}, Path: "/readyz"})
 	if n := seen.Load(); n != 0 {
-		t.Errorf("%d unnecessary reviews", n)
+		t.Errorf("got %d SubjectAccessReviews, want none", n)
 	}
 	check(authorizer.DecisionNoOpinion, authorizer.AttributesRecord{User: &user.DefaultInfo{Name: "bob"}, ResourceRequest: true})
 
@@ -194,7 +193,7 @@ func TestAuthorizer(t *testing.T) {
 	}
 	done.Wait()
 	if took := time.Since(begin); took >= throttled {
-		t.Errorf("%d reviews took %s", workers*each, took)
+		t.Errorf("%d reviews took %s, want them not to be rate limited", workers*each, took)
 	}
 }
 
@@ -234,7 +233,7 @@ func TestFrontProxyGuard(t *testing.T) {
 		names []string
 		tls   *tls.ConnectionState
 		user  string
-		// delegateErr is the error that the wrapped authenticator returns. want is the user header that it should receive.
+		// delegateErr is returned by the wrapped authenticator. The want field is the user header that it should receive.
 		delegateErr, wantErr error
 		want                 string
 	}{

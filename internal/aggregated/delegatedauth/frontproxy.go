@@ -21,8 +21,8 @@ type frontProxyGuard struct {
 	names, usernameHeaders headerrequest.StringSliceProvider
 }
 
-func (p frontProxyGuard) check() error {
-	if len(p.names.Value()) > 0 {
+func (g frontProxyGuard) check() error {
+	if len(g.names.Value()) > 0 {
 		return nil
 	}
 	return errors.New("requestheader-allowed-names is empty in ConfigMap kube-system/extension-apiserver-authentication, " +
@@ -31,26 +31,25 @@ func (p frontProxyGuard) check() error {
 }
 
 // AuthenticateRequest implements authenticator.Request.
-func (p frontProxyGuard) AuthenticateRequest(r *http.Request) (*authenticator.Response, bool, error) {
-	if !p.isProxied(r) {
-		return p.Request.AuthenticateRequest(r)
+func (g frontProxyGuard) AuthenticateRequest(r *http.Request) (*authenticator.Response, bool, error) {
+	if !g.isProxied(r) {
+		return g.Request.AuthenticateRequest(r)
 	}
-	if err := p.check(); err != nil {
+	if err := g.check(); err != nil {
 		klog.FromContext(r.Context()).Error(err, "Ignoring front proxy identity headers")
-		for _, header := range p.usernameHeaders.Value() {
+		for _, header := range g.usernameHeaders.Value() {
 			r.Header.Del(header)
 		}
 	}
-	response, ok, err := p.Request.AuthenticateRequest(r)
+	response, ok, err := g.Request.AuthenticateRequest(r)
 	if err != nil {
 		// The upstream error does not list the allowed names.
-		err = fmt.Errorf("%w; the allowed front proxy names are %q", err, p.names.Value())
+		err = fmt.Errorf("%w; the allowed front proxy names are %q", err, g.names.Value())
 	}
 	return response, ok, err
 }
 
-// isProxied reports whether the request has both a client certificate and an identity header.
-func (p frontProxyGuard) isProxied(r *http.Request) bool {
+func (g frontProxyGuard) isProxied(r *http.Request) bool {
 	return r.TLS != nil && len(r.TLS.PeerCertificates) > 0 &&
-		slices.ContainsFunc(p.usernameHeaders.Value(), func(header string) bool { return r.Header.Get(header) != "" })
+		slices.ContainsFunc(g.usernameHeaders.Value(), func(header string) bool { return r.Header.Get(header) != "" })
 }

@@ -13,9 +13,9 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-// TrustedCAs returns a function that lists the CAs that the cluster uses to authenticate clients and front proxies. current is
-// the server's client CA provider. It loads asynchronously, so the list always includes the CAs read at startup.
-func (c Config) TrustedCAs(ctx context.Context, current dynamiccertificates.CAContentProvider) (func() []*x509.Certificate, error) {
+// TrustedCAs returns a function that lists the CAs with which the cluster authenticates clients and front proxies. The list
+// always includes the CAs read at startup, because clientCAProvider loads its CAs asynchronously.
+func (c Config) TrustedCAs(ctx context.Context, clientCAProvider dynamiccertificates.CAContentProvider) (func() []*x509.Certificate, error) {
 	client, err := kubernetes.NewForConfig(c.ClientConfig)
 	if err != nil {
 		return nil, fmt.Errorf("--kubeconfig: %w", err)
@@ -36,7 +36,7 @@ func (c Config) TrustedCAs(ctx context.Context, current dynamiccertificates.CACo
 		initial = append(initial, cas...)
 	}
 	return func() []*x509.Certificate {
-		cas, _ := cert.ParseCertsPEM(current.CurrentCABundleContent()) // validated by the provider, or still empty
+		cas, _ := cert.ParseCertsPEM(clientCAProvider.CurrentCABundleContent()) // validated by the provider, or still empty
 		return append(cas, initial...)
 	}, nil
 }

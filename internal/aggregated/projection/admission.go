@@ -17,7 +17,7 @@ import (
 )
 
 // permissionCheck admits a write to a source DaemonSet only if the user may make the same write to its native copy. It runs as
-// validating admission, so it sees the object after all mutation, and each object of a deletecollection request.
+// validating admission, so it sees each object after mutation. For deletecollection, it is called once per object.
 type permissionCheck struct {
 	*Projector
 	authorizer authorizer.UnconditionalAuthorizer
@@ -25,7 +25,7 @@ type permissionCheck struct {
 
 var _ admission.ValidationInterface = permissionCheck{}
 
-// permission is a verb on native DaemonSets. name is empty for the collection.
+// permission is the right to use a verb on a native DaemonSet. An empty name means all DaemonSets in the namespace.
 type permission struct{ verb, name string }
 
 // Handles implements admission.Interface.
@@ -95,7 +95,7 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 }
 
 // requestsAdoption reports whether this write adds the adopt annotation. An annotation that is already stored is ignored: it was
-// never authorized, and must not take effect with the next writer's permissions. old is nil on creation.
+// never authorized, and must not take effect with the next writer's permissions. The old argument is nil on creation.
 func requestsAdoption(source, old *appsv1.DaemonSet) bool {
 	return hasAdoptAnnotation(source) && (old == nil || !hasAdoptAnnotation(old))
 }

@@ -20,14 +20,15 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// controller holds the state of one leadership term.
+// controller holds the state that this replica keeps while it is the leader.
 type controller struct {
 	*Projector
 	queue  *queue
 	events eventrecord.EventRecorder
-	// confirmed maps each source DaemonSet to the UID of the native copy that this leader has seen it own. Only these copies are
-	// recreated. Any other copy may have been deleted along with its source, before the source was restored from a backup.
-	confirmed sync.Map
+	// confirmedCopies maps each source DaemonSet to the UID of its native copy, once this leader has verified the ownership. Only
+	// these copies are recreated if they disappear. Any other missing copy may have been deleted on purpose, together with a
+	// source that was later restored from a backup.
+	confirmedCopies sync.Map
 }
 
 // Run projects DaemonSets until ctx is done. It should run on one replica at a time, and may be called again.
@@ -52,14 +53,14 @@ func (p *Projector) Run(ctx context.Context) {
 func (c *controller) enqueue(object metav1.Object) {
 	name := cache.MetaObjectToName(object)
 	if c.queue.NumRequeues(name) > 0 {
-		// Delay the sync. Reporting a failure updates the source DaemonSet, so a changing error message would cause a busy loop.
+		// Delay the sync to avoid a busy loop: each new error message updates the source and triggers another sync.
 		c.queue.AddAfter(name, time.Second)
 	} else {
 		c.queue.Add(name)
 	}
 }
 
-// warn emits a warning Event for ds. gv says whether ds is a source or a native DaemonSet, because both have the same Go type.
+// warn emits a warning Event for ds. Source and native DaemonSets have the same Go type, so the caller must pass the API version.
 func (c *controller) warn(gv schema.GroupVersion, ds *appsv1.DaemonSet, reason, message string) {
 	reference := &corev1.ObjectReference{APIVersion: gv.String(), Kind: "DaemonSet", Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
 	c.events.Event(reference, corev1.EventTypeWarning, reason, message)

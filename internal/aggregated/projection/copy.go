@@ -17,8 +17,8 @@ import (
 // changeCauseAnnotation is the only annotation that is copied. "kubectl rollout history" shows it.
 const changeCauseAnnotation = "kubernetes.io/change-cause"
 
-// desiredCopy returns the native DaemonSet to write for source. native is the existing copy, or nil. Its UID and resourceVersion
-// are kept as preconditions for the update.
+// desiredCopy returns the native DaemonSet to write for a source DaemonSet. The native argument is the existing copy, or nil. The
+// result keeps that copy's UID and resourceVersion as preconditions for the update.
 func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) *appsv1.DaemonSet {
 	desired := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: source.Name}, Spec: source.Spec}
 	if native != nil {
@@ -37,27 +37,26 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 	return desired
 }
 
-// keepHostChanges copies the spec or pod template from native to desired if nobody has changed it, on the source or the copy,
-// since the last sync. Overwriting it would undo the host cluster's mutations on creation, which would restart the pods.
+// keepHostChanges preserves the host cluster's mutations of the native copy, because undoing them would restart the pods. It
+// keeps the copy's spec or pod template if nobody has edited that part of either DaemonSet since the last sync.
 func keepHostChanges(desired, source, native *appsv1.DaemonSet, r record, template string) {
 	// A new copy's UID is saved in the source's record only after the copy is created, and that second write can fail.
 	unrecorded := r.CopyUID == "" && native.Generation == 1 &&
 		native.Annotations[sourceGenerationAnnotation] == desired.Annotations[sourceGenerationAnnotation]
 	switch {
-	case unrecorded, r.describes(native) && r.SourceGeneration == source.Generation:
+	case unrecorded, r.matchesCopy(native) && r.SourceGeneration == source.Generation:
 		desired.Spec = native.Spec
-	case r.describes(native) && r.Template == template:
+	case r.matchesCopy(native) && r.Template == template:
 		desired.Spec.Template = native.Spec.Template
 	}
 }
 
-// detach removes the projection label and annotations, which turns a native copy into an ordinary DaemonSet.
 func detach(native *appsv1.DaemonSet) {
 	delete(native.Labels, sourceUIDLabel)
 	maps.DeleteFunc(native.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
 }
 
-// projectedLabels returns the labels that the copy inherits, so that the host's policies can select it.
+// projectedLabels returns the labels that the native copy inherits, so that host cluster policies can select the copy.
 func projectedLabels(source *appsv1.DaemonSet) map[string]string {
 	labels := make(map[string]string, len(source.Labels)+1)
 	for key, value := range source.Labels {
@@ -68,7 +67,7 @@ func projectedLabels(source *appsv1.DaemonSet) map[string]string {
 	return labels
 }
 
-// isTrackingKey reports whether a deployment tool uses the label or annotation to find objects to prune.
+// isTrackingKey reports whether deployment tools use this label or annotation key to find the objects that they should prune.
 func isTrackingKey(key string) bool {
 	switch key {
 	case "app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "kubernetes.io/cluster-service", corev1.LastAppliedConfigAnnotation:
@@ -90,11 +89,11 @@ func preventsPruning(key string) bool {
 	}, key)
 }
 
-// copyAnnotation sets or removes an annotation of to, so that it equals that of from.
-func copyAnnotation(to, from *appsv1.DaemonSet, key string) {
-	if value, found := from.Annotations[key]; found {
-		metav1.SetMetaDataAnnotation(&to.ObjectMeta, key, value)
+// copyAnnotation copies one annotation from src to dst. If src does not have the annotation, it is removed from dst.
+func copyAnnotation(dst, src *appsv1.DaemonSet, key string) {
+	if value, found := src.Annotations[key]; found {
+		metav1.SetMetaDataAnnotation(&dst.ObjectMeta, key, value)
 	} else {
-		delete(to.Annotations, key)
+		delete(dst.Annotations, key)
 	}
 }

@@ -20,8 +20,9 @@ import (
 // projection enabled act first, and limits how often the two replicas overwrite each other's Projected condition.
 const cleanupDelay = 5 * time.Second
 
-// NewCleanup returns the controller for a server with projection disabled. It removes the finalizer from formerly projected
-// DaemonSets on deletion, so they cannot block namespace deletion. It changes nothing else and needs no host permissions.
+// NewCleanup returns the controller that runs when projection is disabled. When a formerly projected DaemonSet is deleted, the
+// controller removes its finalizer, which would otherwise block namespace deletion. The controller changes nothing else and needs
+// no permissions in the host cluster.
 func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
 	sources, err := newSourceClient(loopback, gv)
 	if err != nil {
@@ -49,7 +50,7 @@ func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context
 	}, nil
 }
 
-// syncDisabled handles a source DaemonSet outside the enabled namespaces. Its native copy, if any, keeps running.
+// syncDisabled syncs a source DaemonSet in a namespace where projection is disabled. Its native copy, if any, keeps running.
 func syncDisabled(ctx context.Context, sources *sourceClient, source *appsv1.DaemonSet) error {
 	if source.DeletionTimestamp != nil {
 		return sources.release(ctx, source)

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// finalize propagates the deletion of source to its native copy, and then removes the finalizer from source.
+// finalize propagates the deletion of a source DaemonSet to its native copy, and then removes the source's finalizer.
 func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) error {
 	if !slices.Contains(source.Finalizers, finalizer) {
 		return nil
@@ -30,8 +30,8 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 	return nil
 }
 
-// deleteCopy deletes or orphans the native copy, but only if the deletion was authorized and source owns the copy. done is true
-// once there is no copy left to wait for.
+// deleteCopy deletes or orphans the native copy, but only if the deletion was authorized and the source DaemonSet owns the copy.
+// It returns true once there is no copy left to wait for.
 func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
 	r, valid := c.key.verify(source)
 	if !valid || r.Applied == "" && r.Pending == "" {
@@ -50,7 +50,7 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 	case native.DeletionTimestamp != nil:
 		return false, nil
 	case r.Deletion == metav1.DeletePropagationBackground && slices.ContainsFunc(source.Finalizers, func(f string) bool { return f != finalizer }):
-		// As with a native DaemonSet, the pods run until the other finalizers are done.
+		// Keep the pods running until the source's other finalizers are removed. A native DaemonSet behaves the same way.
 		return false, nil
 	}
 	err = c.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
@@ -63,7 +63,6 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 	return false, err
 }
 
-// isTerminating reports whether a namespace is known to be terminating or gone.
 func (c *controller) isTerminating(ctx context.Context, name string) bool {
 	namespace, err := c.host.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
 	return apierrors.IsNotFound(err) || err == nil && namespace.DeletionTimestamp != nil

@@ -25,14 +25,14 @@ const (
 // signingKey is the HMAC key that all replicas share. It is stored in the host cluster, independent of Pinnace's etcd.
 type signingKey []byte
 
-// loadKey reads the key from its Secret, which it creates if necessary.
 func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace string) (signingKey, error) {
 	secrets := client.Secrets(namespace)
 	secret, err := secrets.Get(ctx, Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		key := make([]byte, keySize)
 		_, _ = rand.Read(key) // never fails
-		// Use apply, because RBAC can restrict it to one name, unlike create. The Secret is immutable, so the first replica wins.
+		// Use server-side apply, because RBAC cannot restrict the create verb to one object name. The Secret is immutable, so the
+		// key of the first replica wins.
 		desired := applycorev1.Secret(Name, namespace).WithImmutable(true).WithData(map[string][]byte{keyField: key})
 		secret, err = secrets.Apply(ctx, desired, metav1.ApplyOptions{FieldManager: Name})
 		if apierrors.IsInvalid(err) || apierrors.IsConflict(err) {
@@ -48,7 +48,6 @@ func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace s
 	return secret.Data[keyField], nil
 }
 
-// mac returns the HMAC of a sequence of strings.
 func (k signingKey) mac(parts ...string) string {
 	hash := hmac.New(sha256.New, k)
 	for _, part := range parts {

@@ -25,7 +25,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Name is the name of the signing key's Secret, the field manager and the Event source.
+// Name is used as the name of the Secret with the signing key, as the field manager, and as the source of Events.
 const Name = "pinnace-projection"
 
 const (
@@ -44,7 +44,7 @@ const (
 
 	daemonSets = "daemonsets"
 
-	// syncTimeout is the time limit that prevents an unresponsive API server from blocking a worker or startup.
+	// syncTimeout limits each sync and the loading of the signing key, so that an unresponsive API server cannot block them.
 	syncTimeout = time.Minute
 	hostQPS     = 50
 	hostBurst   = 100
@@ -52,17 +52,17 @@ const (
 
 // Config configures a Projector.
 type Config struct {
-	// GroupVersion is the renamed apps/v1.
+	// GroupVersion is the group and version under which this server serves apps/v1.
 	GroupVersion schema.GroupVersion
-	// Namespaces are those in which DaemonSets are projected.
+	// Namespaces lists the namespaces in which DaemonSets are projected.
 	Namespaces []string
-	// Loopback connects to this server, and Host to the cluster's kube-apiserver.
+	// Loopback is the client config for this server. Host is the client config for the host cluster's kube-apiserver.
 	Loopback, Host *rest.Config
-	// KeyNamespace holds the Secret with the signing key.
+	// KeyNamespace is the namespace of the Secret that holds the signing key.
 	KeyNamespace string
 }
 
-// Projector implements projection. Every replica calls Install, and the leader calls Run.
+// Projector maintains a native copy of each source DaemonSet. Every replica calls Install, but only the leader calls Run.
 type Projector struct {
 	namespaces   sets.Set[string]
 	key          signingKey
@@ -94,8 +94,8 @@ func New(ctx context.Context, c Config) (_ *Projector, err error) {
 	return p, nil
 }
 
-// Install adds the permission check and the signing of records to a server whose admission and storage are
-// configured. The check is not a named admission plugin, so no flag can leave signing on without it.
+// Install adds permission checks and record signing to a server. Call it after admission and storage are configured. The
+// permission check is deliberately not a named admission plugin, so that no flag can disable it while signing stays enabled.
 func (p *Projector) Install(config *genericapiserver.Config) {
 	check := permissionCheck{Projector: p, authorizer: config.Authorization.Authorizer}
 	config.AdmissionControl = admission.NewChainHandler(check, config.AdmissionControl)

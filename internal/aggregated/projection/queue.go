@@ -33,22 +33,21 @@ type queue struct {
 	informers []cache.SharedIndexInformer
 }
 
-// newQueue returns a queue. It exports the workqueue metrics unless name is empty.
 func newQueue(name string) *queue {
 	return &queue{TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(
 		workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetryDelay, maxRetryDelay),
 		workqueue.TypedRateLimitingQueueConfig[cache.ObjectName]{Name: name})}
 }
 
-// watch adds an informer that calls changed for each added, updated or deleted object.
-func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionResource, namespace string, changed func(metav1.Object)) {
+// watch adds an informer that calls onChange for each added, updated or deleted object.
+func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionResource, namespace string, onChange func(metav1.Object)) {
 	informer := metadatainformer.NewFilteredMetadataInformer(client, resource, namespace, resyncPeriod, nil, nil).Informer()
 	handle := func(obj any) {
 		if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
 			obj = tombstone.Obj
 		}
 		if object, ok := obj.(metav1.Object); ok {
-			changed(object)
+			onChange(object)
 		}
 	}
 	// These two calls fail only on an informer that has been started.
@@ -107,5 +106,5 @@ func (q *queue) processNext(ctx context.Context, syncOne func(context.Context, c
 	return true
 }
 
-// isRace reports whether another client wrote first, which a retry resolves.
+// isRace reports whether err means that another client wrote the object first. A retry resolves such an error.
 func isRace(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }

@@ -23,8 +23,9 @@ const templateIDLength = 22
 // record is the projection state of a source DaemonSet. It is stored in an annotation, and signed together with every source
 // field that affects the native copy. A valid signature proves that all writes to those fields were authorized.
 type record struct {
-	// Applied is the revision last seen on the native copy. Pending is the next revision, saved before the copy is written. A copy
-	// with any other revision does not belong to this version of the source, for example after a restore from a backup.
+	// These fields are revisions (content hashes) of the source. Applied is the revision last seen on the native copy. Pending is
+	// the revision about to be written. A copy with any other revision does not belong to this version of the source, which can
+	// happen after a restore from a backup.
 	Applied string `json:"applied,omitempty"`
 	Pending string `json:"pending,omitempty"`
 
@@ -35,27 +36,25 @@ type record struct {
 	// SourceGeneration and Template are the source's generation and pod template hash at the controller's last write.
 	SourceGeneration int64  `json:"sourceGeneration,omitempty"`
 	Template         string `json:"template,omitempty"`
-	// Adopting is true if a user has asked to adopt an existing native DaemonSet. CopyUID and CopyGeneration then identify that
-	// DaemonSet.
+	// Adopting is true if a user has asked to adopt the existing native DaemonSet with CopyUID and CopyGeneration.
 	Adopting bool `json:"adopting,omitempty"`
 
-	// Deletion is the propagation policy that the source was deleted with. It is recorded here because the garbage
-	// collector removes the corresponding finalizer immediately: the source has no dependents.
+	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy's finalizer cannot be used for
+	// this: the source has no dependents, so the garbage collector removes that finalizer immediately.
 	Deletion metav1.DeletionPropagation `json:"deletion,omitempty"`
 }
 
-// owns reports whether the native DaemonSet was last written from source. r must be the record of source.
+// owns reports whether the native DaemonSet was last written as a copy of the source DaemonSet. r must be the source's record.
 func (r record) owns(source, native *appsv1.DaemonSet) bool {
 	revision := native.Annotations[revisionAnnotation]
 	return native.Labels[sourceUIDLabel] == string(source.UID) && revision != "" && (revision == r.Applied || revision == r.Pending)
 }
 
-// describes reports whether native has the recorded UID and generation.
-func (r record) describes(native *appsv1.DaemonSet) bool {
+// matchesCopy reports whether the native DaemonSet still has the recorded UID and generation.
+func (r record) matchesCopy(native *appsv1.DaemonSet) bool {
 	return native.UID == r.CopyUID && native.Generation == r.CopyGeneration
 }
 
-// templateID returns a keyed hash of the pod template of a stored source DaemonSet.
 func (k signingKey) templateID(source *appsv1.DaemonSet) (string, error) {
 	encoded, err := json.Marshal(source.Spec.Template)
 	return k.mac("template", string(encoded))[:templateIDLength], err
@@ -73,7 +72,8 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 		Labels      map[string]string    `json:"labels,omitempty"`
 		ChangeCause string               `json:"changeCause"`
 		Spec        appsv1.DaemonSetSpec `json:"spec"`
-		// Owners are hashed but not copied, because restoring a source with a deleted owner triggers garbage collection.
+		// Owners are not copied to the native DaemonSet, but they are part of the hash. A source restored from a backup may refer
+		// to a deleted owner and be garbage collected. Its different revision then protects the native copy from deletion.
 		Owners []metav1.OwnerReference `json:"owners,omitempty"`
 	}{Labels: source.Labels, Owners: source.OwnerReferences, ChangeCause: source.Annotations[changeCauseAnnotation]}
 	if err := content.Spec.Unmarshal(stored); err != nil {
@@ -86,7 +86,7 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 	return k.mac("revision", source.Namespace, source.Name, string(source.UID), strconv.FormatInt(source.Generation, 10), string(encoded)), nil
 }
 
-// digest returns a keyed hash of the revision and of the fields that decide when and how the native copy is deleted.
+// digest returns a keyed hash that covers the source's revision and the fields that control the deletion of the native copy.
 func (k signingKey) digest(source *appsv1.DaemonSet) (string, error) {
 	revision, err := k.revision(source)
 	if err != nil {
@@ -102,7 +102,7 @@ func (k signingKey) digest(source *appsv1.DaemonSet) (string, error) {
 	return k.mac("digest", revision, string(lifecycle)), nil
 }
 
-// sign stores r and its signature in the record annotation of source, as "<signature> <JSON>".
+// sign stores r and its signature in the source DaemonSet's record annotation, as "<signature> <JSON>".
 func (k signingKey) sign(source *appsv1.DaemonSet, r record) error {
 	digest, err := k.digest(source)
 	if err != nil {
@@ -116,7 +116,7 @@ func (k signingKey) sign(source *appsv1.DaemonSet, r record) error {
 	return nil
 }
 
-// verify returns the record of source, if it has a valid one.
+// verify returns the record of a source DaemonSet, and whether the record has a valid signature.
 func (k signingKey) verify(source *appsv1.DaemonSet) (r record, valid bool) {
 	signature, payload, found := strings.Cut(source.Annotations[recordAnnotation], " ")
 	if !found {

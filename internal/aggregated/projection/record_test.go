@@ -19,7 +19,6 @@ import (
 
 var testKey = signingKey(strings.Repeat("k", keySize))
 
-// signedSource returns a defaulted source with the record r.
 func signedSource(t *testing.T, r record) *appsv1.DaemonSet {
 	t.Helper()
 	source := &appsv1.DaemonSet{}

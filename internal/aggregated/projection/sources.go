@@ -19,7 +19,6 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// sourceClient reads and writes the DaemonSets of the renamed group.
 type sourceClient struct {
 	resource schema.GroupVersionResource
 	client   rest.Interface
@@ -44,12 +43,11 @@ func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClie
 	return &sourceClient{resource: gv.WithResource(daemonSets), client: client, metadata: metadataClient}, nil
 }
 
-// qualifiedName returns the kubectl name of a source DaemonSet, in the form daemonsets.<group>/<name>.
 func (c *sourceClient) qualifiedName(name string) string {
 	return c.resource.GroupResource().String() + "/" + name
 }
 
-// get returns a source, or nil if it does not exist.
+// get returns a source DaemonSet, or nil if it does not exist.
 func (c *sourceClient) get(ctx context.Context, name cache.ObjectName) (*appsv1.DaemonSet, error) {
 	source := &appsv1.DaemonSet{}
 	err := c.client.Get().Namespace(name.Namespace).Resource(daemonSets).Name(name.Name).Do(ctx).Into(source)
@@ -59,8 +57,8 @@ func (c *sourceClient) get(ctx context.Context, name cache.ObjectName) (*appsv1.
 	return source, err
 }
 
-// update stores desired if it differs from source, and replaces source with the result. It writes to /status, which
-// accepts metadata but never changes the spec.
+// update writes the desired object if it differs from *source, and stores the response in *source. It uses the /status
+// subresource, which accepts metadata changes but never changes the spec.
 func (c *sourceClient) update(ctx context.Context, source, desired *appsv1.DaemonSet) error {
 	if apiequality.Semantic.DeepEqual(source, desired) {
 		return nil
@@ -74,7 +72,7 @@ func (c *sourceClient) update(ctx context.Context, source, desired *appsv1.Daemo
 	return err
 }
 
-// release removes the finalizer and the record annotation, so that the deletion of source can complete.
+// release removes the finalizer and the record annotation from a source DaemonSet, so that its deletion can complete.
 func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) error {
 	desired := source.DeepCopy()
 	removeFinalizer(desired)

@@ -14,7 +14,7 @@ import (
 
 const conditionProjected appsv1.DaemonSetConditionType = "Projected"
 
-// Reasons of the Projected condition, and of Events on the source.
+// These reasons are used in the Projected condition and in Events on the source DaemonSet.
 const (
 	reasonSynced              = "Synced"
 	reasonNamespaceNotEnabled = "NamespaceNotEnabled"
@@ -25,20 +25,19 @@ const (
 	reasonCopyFailed          = "CopyFailed"
 )
 
-// Reasons of Events on the copy.
+// These reasons are used in Events on the native copy.
 const (
 	reasonReverted      = "Reverted"
 	reasonSourceMissing = "SourceMissing"
 )
 
-// outcome is the content of the Projected condition.
 type outcome struct{ reason, message string }
 
 func copyFailed(err error) outcome {
 	return outcome{reasonCopyFailed, fmt.Sprintf("%.1024s", err.Error())}
 }
 
-// needsAdoption returns a condition whose message is explanation followed by the kubectl command that requests adoption.
+// needsAdoption returns a condition whose message ends with the kubectl command that requests adoption.
 func (p *Projector) needsAdoption(source *appsv1.DaemonSet, reason, explanation string) outcome {
 	return outcome{reason, fmt.Sprintf("%s: kubectl annotate -n %s %s %s=true",
 		explanation, source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)}
@@ -49,7 +48,6 @@ func (p *Projector) notAuthorized(source *appsv1.DaemonSet) outcome {
 		"This DaemonSet was written while projection was off, so its author's permissions were not checked. Review it, then run")
 }
 
-// setCondition sets the Projected condition, keeps all others, and reports whether it changed.
 func setCondition(status *appsv1.DaemonSetStatus, o outcome) bool {
 	condition := appsv1.DaemonSetCondition{
 		Type: conditionProjected, Status: corev1.ConditionFalse, Reason: o.reason, Message: o.message, LastTransitionTime: metav1.Now(),
@@ -70,7 +68,8 @@ func setCondition(status *appsv1.DaemonSetStatus, o outcome) bool {
 	return old != condition
 }
 
-// mirrorStatus copies the pod counts in the status of native to source. upToDate is true if native has the spec of source.
+// mirrorStatus copies the pod counts from the native DaemonSet's status to the source DaemonSet's status. upToDate is true if the
+// native DaemonSet already has the source's current spec.
 func mirrorStatus(source, native *appsv1.DaemonSet, upToDate bool) {
 	status := native.Status
 	// Keep the source's collisionCount. It must never decrease, but it restarts from zero when the copy is recreated.

@@ -24,7 +24,7 @@ import (
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 )
 
-// signingOptionsGetter wraps the storage of the sources in a signingStorage.
+// signingOptionsGetter wraps the storage for source DaemonSets in a signingStorage.
 type signingOptionsGetter struct {
 	generic.RESTOptionsGetter
 	projector *Projector
@@ -82,7 +82,6 @@ func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 	return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, updateAndSign, cached)
 }
 
-// isController reports whether the request is a status write by the loopback client.
 func isController(ctx context.Context) bool {
 	u, hasUser := request.UserFrom(ctx)
 	info, hasInfo := request.RequestInfoFrom(ctx)
@@ -90,8 +89,8 @@ func isController(ctx context.Context) bool {
 		u.GetName() == user.APIServerUser && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup)
 }
 
-// controllerWrite copies only the fields that the controller manages from source to old, so that mutating admission cannot change
-// other fields with the controller's permissions. The controller has already signed the record.
+// controllerWrite updates the stored object with only the fields that the projection controller manages. This stops mutating
+// admission from changing other fields with the controller's permissions. The controller has already signed the record.
 func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	old.Status, old.ManagedFields = source.Status, source.ManagedFields
 	copyAnnotation(old, source, recordAnnotation)
@@ -101,7 +100,7 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return old
 }
 
-// prepareUserWrite signs the source DaemonSet after permissionCheck has admitted a user's write. old is empty on creation.
+// prepareUserWrite signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty.
 func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old) && !deleting
@@ -121,7 +120,7 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 		}
 		return nil
 	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):
-		// A second DELETE may change the propagation policy, but the garbage collector removing its finalizer must not.
+		// A second DELETE may change the propagation policy, but an update by the garbage collector must not.
 		r.Deletion = propagationPolicy(source)
 	}
 	if !deleting && !slices.Contains(source.Finalizers, finalizer) {
@@ -133,8 +132,9 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 	return s.key.sign(source, r)
 }
 
-// adoptionRecord returns a record that permits overwriting the native DaemonSet only at its current UID and generation, so that
-// the record is harmless if it is later restored from a backup. previous is the source's current record, or empty.
+// adoptionRecord returns a record that allows the existing native DaemonSet to be overwritten. The record applies only to that
+// DaemonSet's current UID and generation, so it is harmless if it is later restored from a backup. The previous argument is the
+// source's current record, which may be empty.
 func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.DaemonSet, previous record) (record, error) {
 	native, err := s.getNative(ctx, source.Namespace, source.Name)
 	if err != nil {

@@ -14,25 +14,24 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// sync reconciles the source DaemonSet and the native DaemonSet with the given name.
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	source, err := c.sources.get(ctx, name)
 	switch {
 	case err != nil:
 		return err
 	case source == nil:
-		c.confirmed.Delete(name)
+		c.confirmedCopies.Delete(name)
 		return c.reportMissingSource(ctx, name)
 	case !c.namespaces.Has(name.Namespace):
 		return syncDisabled(ctx, c.sources, source)
 	case source.DeletionTimestamp != nil:
-		c.confirmed.Delete(name)
+		c.confirmedCopies.Delete(name)
 		return c.finalize(ctx, source)
 	}
 
 	r, valid := c.key.verify(source)
 	if !valid {
-		c.confirmed.Delete(name)
+		c.confirmedCopies.Delete(name)
 		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
 	}
 	native, err := c.getNative(ctx, name.Namespace, name.Name)
@@ -40,11 +39,11 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		return c.reportFailure(ctx, source, source.DeepCopy(), err)
 	}
 	if o, blocked := c.checkOwnership(source, native, r); blocked {
-		c.confirmed.Delete(name)
+		c.confirmedCopies.Delete(name)
 		return c.report(ctx, source, source.DeepCopy(), o)
 	}
 	if native != nil && r.owns(source, native) {
-		c.confirmed.Store(name, r.CopyUID)
+		c.confirmedCopies.Store(name, r.CopyUID)
 	}
 	if native != nil && native.DeletionTimestamp != nil {
 		return c.report(ctx, source, source.DeepCopy(), outcome{reasonCopyFailed, "The native DaemonSet is being deleted."})
@@ -52,16 +51,16 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	return c.project(ctx, source, native, r)
 }
 
-// checkOwnership decides whether source may overwrite native, or create it if it is nil.
+// checkOwnership decides whether the controller may write the native copy. The native argument is nil if no copy exists.
 func (c *controller) checkOwnership(source, native *appsv1.DaemonSet, r record) (o outcome, blocked bool) {
 	switch {
 	case native == nil:
-		if uid, _ := c.confirmed.Load(cache.MetaObjectToName(source)); r.CopyUID == "" || uid == r.CopyUID {
+		if uid, _ := c.confirmedCopies.Load(cache.MetaObjectToName(source)); r.CopyUID == "" || uid == r.CopyUID {
 			return outcome{}, false
 		}
 		return c.needsAdoption(source, reasonCopyMissing,
 			"The native DaemonSet was deleted while Pinnace was not managing it, or this DaemonSet was restored from a backup. To recreate it, run"), true
-	case r.owns(source, native), r.Adopting && r.describes(native):
+	case r.owns(source, native), r.Adopting && r.matchesCopy(native):
 		return outcome{}, false
 	case native.Labels[sourceUIDLabel] == string(source.UID) && native.Annotations[revisionAnnotation] != "":
 		return c.needsAdoption(source, reasonSourceOutdated,
@@ -72,7 +71,7 @@ func (c *controller) checkOwnership(source, native *appsv1.DaemonSet, r record) 
 	}
 }
 
-// project brings the copy up to date and mirrors its status. native is nil if there is no copy.
+// project updates or creates the native copy, and mirrors its status to the source. The native argument is nil if no copy exists.
 func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonSet, r record) error {
 	revision, err := c.key.revision(source)
 	if err != nil {
@@ -85,8 +84,8 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	owned := native != nil && r.owns(source, native)
 	applied := r.Applied == revision && r.Pending == ""
 	// Do not compare the specs, because the host cluster's defaults and webhooks can make them differ permanently.
-	if !owned || !applied || !r.describes(native) || len(native.OwnerReferences) > 0 {
-		// Save a new revision as pending before writing the copy. Reverting a direct change reuses the recorded revision.
+	if !owned || !applied || !r.matchesCopy(native) || len(native.OwnerReferences) > 0 {
+		// Record a new revision as pending before writing the native copy. This is not needed when only reverting a manual edit.
 		if !applied {
 			if owned {
 				r.Applied = native.Annotations[revisionAnnotation]
@@ -124,7 +123,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	if err := c.report(ctx, source, desired, outcome{reasonSynced, "The native DaemonSet of the same name is up to date."}); err != nil {
 		return err
 	}
-	c.confirmed.Store(cache.MetaObjectToName(source), native.UID)
+	c.confirmedCopies.Store(cache.MetaObjectToName(source), native.UID)
 	return nil
 }
 
@@ -136,7 +135,6 @@ func (c *controller) storeRecord(ctx context.Context, source *appsv1.DaemonSet, 
 	return c.sources.update(ctx, source, desired)
 }
 
-// getNative returns a native DaemonSet, or nil if it does not exist.
 func (p *Projector) getNative(ctx context.Context, namespace, name string) (*appsv1.DaemonSet, error) {
 	native, err := p.host.AppsV1().DaemonSets(namespace).Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
@@ -145,7 +143,7 @@ func (p *Projector) getNative(ctx context.Context, namespace, name string) (*app
 	return native, err
 }
 
-// writeNative creates or updates a native DaemonSet. An older host rejects fields that it does not know.
+// writeNative creates or updates a native DaemonSet. It uses strict validation, so an older host cluster rejects unknown fields.
 func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	client := p.host.AppsV1().DaemonSets(native.Namespace)
 	if native.UID == "" {
@@ -154,7 +152,7 @@ func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet) (
 	return client.Update(ctx, native, metav1.UpdateOptions{FieldManager: Name, FieldValidation: metav1.FieldValidationStrict})
 }
 
-// report stores desired with o as its condition, and emits an Event for a new problem.
+// report sets the Projected condition to o and writes the desired object. It emits an Event if the condition shows a new problem.
 func (c *controller) report(ctx context.Context, source, desired *appsv1.DaemonSet, o outcome) error {
 	changed := setCondition(&desired.Status, o)
 	if err := c.sources.update(ctx, source, desired); err != nil {

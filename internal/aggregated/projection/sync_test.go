@@ -46,7 +46,7 @@ func TestOwnershipAfterInterruptedSync(t *testing.T) {
 func TestDeletionWithOtherFinalizer(t *testing.T) {
 	const hold = "example.com/hold"
 	for name, test := range map[string]struct {
-		// writes lists the finalizers other than Pinnace's: first after the DELETE, then after each later update.
+		// writes holds the finalizers after each write, excluding Pinnace's own. The first write is the DELETE.
 		writes   [][]string
 		wantCopy bool
 	}{

@@ -33,14 +33,15 @@ func CheckSnapshot(path string) error {
 	if err != nil {
 		return err
 	}
-	if db.applied == 0 {
+	if db.appliedIndex == 0 {
 		return errors.New("it contains no etcd data")
 	}
 	return checkPages(bolt)
 }
 
-// checkPages visits every page that is in use, to find damage before etcd opens the database. bbolt's own scan and Tx.Check run
-// in a goroutine whose panic cannot be recovered. Data pages have no checksums, so damage inside an object goes unnoticed.
+// checkPages visits every page that is in use, to find damage before etcd opens the database. It avoids bbolt's own checks, such
+// as Tx.Check, because they panic in a goroutine where the panic cannot be recovered. Data pages have no checksums, so damage
+// inside an object goes unnoticed.
 func checkPages(bolt *bbolt.DB) (err error) {
 	if err := readAhead(bolt.Path()); err != nil {
 		return datadir.StripPath(err)

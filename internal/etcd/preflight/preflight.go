@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package preflight checks an etcd data directory before etcd opens it. On a damaged directory etcd exits, hangs, or
-// starts without some of the data; these checks return an error that names the file and the remedy instead.
+// Package preflight checks an etcd data directory before etcd opens it. If the directory is damaged, etcd exits, hangs, or starts
+// without some of the data. These checks instead return an error that names the damaged file and says how to recover.
 //
 // The package depends on etcd's write-ahead log (WAL) format and on the keys of its meta bucket.
 package preflight
@@ -34,7 +34,6 @@ const (
 	// MinFreeBytes is the free space required for a restart: etcd exits at the first failed write.
 	MinFreeBytes = 16 << 20
 
-	// boltInitialPages is the number of pages in a new bbolt database.
 	boltInitialPages = 4
 )
 
@@ -48,18 +47,17 @@ type Checker struct {
 	FreeBytes func(dir string) (uint64, error)
 }
 
-// database is the metadata of member/snap/db.
 type database struct {
 	// initialized is false if the file is missing or its creation was interrupted.
 	initialized bool
-	// applied is the index of the last WAL entry applied to the database.
-	applied uint64
+	// appliedIndex is the index of the last WAL entry applied to the database.
+	appliedIndex uint64
 	// version is the storage version, or nil before etcd 3.6.
 	version *semver.Version
 }
 
-// Run returns nil if etcd can start in the directory. It removes the remains of a first startup that was interrupted
-// before any write was acknowledged: etcd would wait forever for quorum there (etcd issue 16596).
+// Run returns nil if etcd can start in the directory. If etcd's first startup was interrupted before it acknowledged any write,
+// Run removes the leftover files. With those files, etcd would wait forever for quorum (etcd issue 16596).
 func (c *Checker) Run() error {
 	if err := datadir.RecoverMember(c.Dir); err != nil {
 		return fmt.Errorf("data directory %s: recovering from an interrupted bump-revision: %w", c.Dir, err)
@@ -76,8 +74,8 @@ func (c *Checker) Run() error {
 		return err
 	}
 	if len(names) == 0 {
-		if db.applied > 0 {
-			return damagedWAL(c.Dir, "its write-ahead log %s is missing, so the most recent writes are lost", etcddatadir.ToWALDir(c.Dir))
+		if db.appliedIndex > 0 {
+			return damagedWALError(c.Dir, "its write-ahead log %s is missing, so the most recent writes are lost", etcddatadir.ToWALDir(c.Dir))
 		}
 		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
 	}
@@ -95,17 +93,17 @@ func (c *Checker) Run() error {
 		}
 	}
 	switch {
-	case log.unfinished() && db.applied == 0:
+	case log.firstStartInterrupted() && db.appliedIndex == 0:
 		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
 	case log.emptySegment != "":
-		return damagedWAL(c.Dir, "write-ahead log %s is empty", log.emptySegment)
-	case db.applied > log.last:
-		// etcd would skip each new entry up to db.applied as already applied.
-		return damagedWAL(c.Dir, "the database %s (entry %d) is newer than its write-ahead log (entry %d), as happens if the directory was "+
-			"copied while the server was running", etcddatadir.ToBackendFileName(c.Dir), db.applied, log.last)
-	case log.snapshot > db.applied:
-		return damaged(c.Dir, "the database %s is missing or older than its log (it ends at entry %d, the log begins after %d)",
-			etcddatadir.ToBackendFileName(c.Dir), db.applied, log.snapshot)
+		return damagedWALError(c.Dir, "write-ahead log %s is empty", log.emptySegment)
+	case db.appliedIndex > log.lastIndex:
+		// etcd would treat new WAL entries up to db.appliedIndex as already applied, and skip them.
+		return damagedWALError(c.Dir, "the database %s (entry %d) is newer than its write-ahead log (entry %d), as happens if the directory was "+
+			"copied while the server was running", etcddatadir.ToBackendFileName(c.Dir), db.appliedIndex, log.lastIndex)
+	case log.snapshot > db.appliedIndex:
+		return damagedDirError(c.Dir, "the database %s is missing or older than its log (it ends at entry %d, the log begins after %d)",
+			etcddatadir.ToBackendFileName(c.Dir), db.appliedIndex, log.snapshot)
 	case !db.initialized:
 		if err := os.Remove(etcddatadir.ToBackendFileName(c.Dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("data directory %s is damaged: %s is truncated: remove it so that it is rebuilt from the write-ahead log: %w", c.Dir, etcddatadir.ToBackendFileName(c.Dir), datadir.StripPath(err))
@@ -115,15 +113,15 @@ func (c *Checker) Run() error {
 	return c.checkFreeSpace(MinFreeBytes)
 }
 
-// damaged returns the error for damage that only a backup repairs.
-func damaged(dir, format string, args ...any) error {
+// damagedDirError returns the error for damage that can be repaired only by restoring a backup.
+func damagedDirError(dir, format string, args ...any) error {
 	return fmt.Errorf(`data directory %s is damaged: %w: restore the directory from a snapshot or backup with "pinnace restore"`, dir, fmt.Errorf(format, args...))
 }
 
-// damagedWAL returns the error for damage that leaves the database file usable.
-func damagedWAL(dir, format string, args ...any) error {
+// damagedWALError returns the error for a damaged WAL when the database file is still usable.
+func damagedWALError(dir, format string, args ...any) error {
 	return fmt.Errorf("%w, or recover from the database file, which can lack the last writes: pinnace restore --from-db --overwrite --data-dir=%q %q",
-		damaged(dir, format, args...), filepath.Dir(dir), etcddatadir.ToBackendFileName(dir))
+		damagedDirError(dir, format, args...), filepath.Dir(dir), etcddatadir.ToBackendFileName(dir))
 }
 
 func (c *Checker) checkFreeSpace(need uint64) error {
@@ -137,7 +135,6 @@ func (c *Checker) checkFreeSpace(need uint64) error {
 	return nil
 }
 
-// discardUnfinished removes the member directory of an etcd that never acknowledged a write.
 func (c *Checker) discardUnfinished() error {
 	if _, err := os.Stat(etcddatadir.ToMemberDir(c.Dir)); errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -149,7 +146,6 @@ func (c *Checker) discardUnfinished() error {
 	return nil
 }
 
-// readDatabase reads the database's metadata and detects whether another process has it open.
 func (c *Checker) readDatabase() (database, error) {
 	path := etcddatadir.ToBackendFileName(c.Dir)
 	info, err := os.Stat(path)
@@ -170,12 +166,12 @@ func (c *Checker) readDatabase() (database, error) {
 	case errors.As(err, new(*fs.PathError)):
 		return database{}, fmt.Errorf("data directory %s cannot be read: %s: %w", c.Dir, path, datadir.StripPath(err))
 	case err != nil:
-		return database{}, damaged(c.Dir, "%s: %w", path, datadir.StripPath(err))
+		return database{}, damagedDirError(c.Dir, "%s: %w", path, datadir.StripPath(err))
 	}
 	defer func() { _ = bolt.Close() }() // read-only
 	db, err := readMeta(bolt, info.Size())
 	if err != nil {
-		return database{}, damaged(c.Dir, "%s: %w", path, err)
+		return database{}, damagedDirError(c.Dir, "%s: %w", path, err)
 	}
 	current := semver.New(version.Version)
 	if v := db.version; v != nil && (v.Major > current.Major || v.Major == current.Major && v.Minor > current.Minor) {
@@ -183,7 +179,7 @@ func (c *Checker) readDatabase() (database, error) {
 			c.Dir, v.Major, v.Minor, version.Version)
 	}
 	if err := checkPages(bolt); err != nil {
-		return database{}, damaged(c.Dir, "%s: %w", path, err)
+		return database{}, damagedDirError(c.Dir, "%s: %w", path, err)
 	}
 	return db, nil
 }
@@ -206,7 +202,7 @@ func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
 			return nil
 		}
 		if index := meta.Get(schema.MetaConsistentIndexKeyName); len(index) == 8 {
-			db.applied = binary.BigEndian.Uint64(index)
+			db.appliedIndex = binary.BigEndian.Uint64(index)
 		}
 		if written := meta.Get(schema.MetaStorageVersionName); len(written) > 0 {
 			db.version, err = semver.NewVersion(string(written))
@@ -216,16 +212,16 @@ func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
 	return db, err
 }
 
-// checkWALDamage accepts only a torn final write, which was never acknowledged and which etcd truncates. If later
-// entries were committed, the damage happened afterwards and truncation would lose them.
+// checkWALDamage returns an error unless the damage is a torn (partly written) final record. Such a write was never acknowledged,
+// so etcd can safely truncate it. If later entries were committed, truncation would lose them.
 func (c *Checker) checkWALDamage(log *walState, db database) error {
 	damage := log.damage
 	if !damage.torn {
-		return damagedWAL(c.Dir, "write-ahead log %s, record at offset %d: %w", damage.file, damage.offset, damage.err)
+		return damagedWALError(c.Dir, "write-ahead log %s, record at offset %d: %w", damage.file, damage.offset, damage.err)
 	}
-	if committed := max(db.applied, damage.committed); committed > log.last {
-		return damagedWAL(c.Dir, "write-ahead log %s ends at offset %d with entry %d, but entries up to %d were acknowledged: %w",
-			damage.file, damage.offset, log.last, committed, checksumError(damage.err))
+	if commitIndex := max(db.appliedIndex, damage.commitIndex); commitIndex > log.lastIndex {
+		return damagedWALError(c.Dir, "write-ahead log %s ends at offset %d with entry %d, but entries up to %d were acknowledged: %w",
+			damage.file, damage.offset, log.lastIndex, commitIndex, checksumError(damage.err))
 	}
 	backup := damage.file + brokenSuffix
 	if err := copyFile(backup, damage.file); err != nil {
@@ -233,7 +229,7 @@ func (c *Checker) checkWALDamage(log *walState, db database) error {
 			c.Dir, damage.file, datadir.StripPath(err))
 	}
 	c.Logger.Error(damage.err, "The write-ahead log ends in a torn record, typically after a power loss; truncating it. "+
-		"No acknowledged write is known to be lost", "log", damage.file, "offset", damage.offset, "lastEntry", log.last, "copy", backup)
+		"No acknowledged write is known to be lost", "log", damage.file, "offset", damage.offset, "lastEntry", log.lastIndex, "copy", backup)
 	return nil
 }
 

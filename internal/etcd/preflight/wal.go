@@ -25,33 +25,30 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// walState summarizes the records of a WAL.
 type walState struct {
-	// last is the index of the last entry, 0 when there is none.
-	last uint64
-	// committed is the highest index known to be committed, hence the highest that may have been acknowledged.
-	committed uint64
-	// snapshot is the index of the last snapshot that etcd would start from: entries up to it are in the database.
+	// lastIndex is the index of the last entry, or 0 if the WAL has no entries.
+	lastIndex uint64
+	// commitIndex is the highest index known to be committed. No later entry can have been acknowledged to a client.
+	commitIndex uint64
+	// snapshot is the index of the snapshot from which etcd would start. The database has all entries up to that index.
 	snapshot  uint64
 	snapshots []uint64
-	// legacyEntry is the index of the last entry that this etcd cannot decode. It is set only with detectLegacy,
+	// legacyEntry is the index of the last entry that this etcd version cannot decode. It is set only if detectLegacy is true,
 	// because decoding every entry is slow.
 	legacyEntry  uint64
 	detectLegacy bool
-	// visit, if set, receives each entry.
-	visit func(*raftpb.Entry)
+	visit        func(*raftpb.Entry)
 
-	// emptySegment names a segment without records. A crash cannot cause this: etcd syncs the header before it names the file.
+	// emptySegment is the name of a segment file without records, if any. A crash cannot cause such a file, because etcd syncs
+	// the header before it gives the file its final name.
 	emptySegment string
-	// damage is nil if the WAL is intact.
-	damage *walDamage
+	damage       *walDamage
 }
 
-// unfinished reports whether the first startup was interrupted before its first commit. That commit makes the member a
-// voter and precedes every acknowledged write.
-func (s *walState) unfinished() bool { return s.committed == 0 && s.snapshot == 0 }
+// firstStartInterrupted reports whether etcd's first startup ended before its first commit. That commit makes the member a voter,
+// so no write can have been acknowledged without it.
+func (s *walState) firstStartInterrupted() bool { return s.commitIndex == 0 && s.snapshot == 0 }
 
-// walDamage describes the first unreadable record.
 type walDamage struct {
 	file   string
 	offset int64
@@ -60,39 +57,39 @@ type walDamage struct {
 	// torn is true if an interrupted write could explain the damage: the record is in the last segment, and either
 	// lacks a whole sector or extends past the end of the file.
 	torn bool
-	// committed is the highest commit index recorded after the damage, or 0.
-	committed uint64
+	// commitIndex is the highest commit index recorded after the damaged record, or 0.
+	commitIndex uint64
 }
 
 // errTorn marks damage that an interrupted write could have caused.
 var errTorn = errors.New("torn record")
 
-// readWAL scans all segments. It returns an error for I/O failures and reports corruption in the result. Set
-// detectLegacy if etcd before 3.6 may have written the WAL: it logged a v2 request at each startup.
+// readWAL scans all WAL segments. It returns an error for I/O failures, and reports corruption in the result. Set detectLegacy if
+// an etcd version before 3.6 may have written the WAL. Those versions logged a v2 request at each startup.
 //
-// wal.Verify is not enough: it silently treats a torn record as the end of the log.
+// wal.Verify cannot be used instead, because it silently treats a torn record as the end of the log.
 func readWAL(dir string, names []string, detectLegacy bool) (*walState, error) {
 	return (&walState{detectLegacy: detectLegacy}).read(dir, names)
 }
 
-// ReadLog calls visit for each request in the WAL after index applied. It returns an error if requests may be missing.
-func ReadLog(dir string, applied uint64, visit func(*etcdserverpb.InternalRaftRequest)) error {
+// ReadLog calls fn for each request in the WAL whose index is above appliedIndex. It returns an error if requests may be missing.
+func ReadLog(dir string, appliedIndex uint64, fn func(*etcdserverpb.InternalRaftRequest)) error {
 	names, err := walNames(dir)
 	if err != nil {
 		return err
 	}
 	log, err := (&walState{visit: func(entry *raftpb.Entry) {
 		request := &etcdserverpb.InternalRaftRequest{}
-		if entry.GetIndex() > applied && entry.GetType() == raftpb.EntryNormal && proto.Unmarshal(entry.GetData(), request) == nil {
-			visit(request)
+		if entry.GetIndex() > appliedIndex && entry.GetType() == raftpb.EntryNormal && proto.Unmarshal(entry.GetData(), request) == nil {
+			fn(request)
 		}
 	}}).read(dir, names)
 	switch {
 	case err != nil:
 		return err
-	case log.damage != nil && (!log.damage.torn || log.damage.committed > log.last):
+	case log.damage != nil && (!log.damage.torn || log.damage.commitIndex > log.lastIndex):
 		return fmt.Errorf("write-ahead log %s is damaged at offset %d", log.damage.file, log.damage.offset)
-	case log.emptySegment != "" || applied > log.last || log.snapshot > applied:
+	case log.emptySegment != "" || appliedIndex > log.lastIndex || log.snapshot > appliedIndex:
 		return fmt.Errorf("write-ahead log %s is missing or does not match the database", etcddatadir.ToWALDir(dir))
 	}
 	return nil
@@ -112,7 +109,7 @@ func (s *walState) read(dir string, names []string) (*walState, error) {
 	}
 	// Like wal.ValidSnapshotEntries, ignore snapshot records beyond the commit index.
 	for _, index := range s.snapshots {
-		if index <= s.committed {
+		if index <= s.commitIndex {
 			s.snapshot = index
 		}
 	}
@@ -163,7 +160,7 @@ func checksumError(err error) error {
 func (s *walState) applyRecord(decoder wal.Decoder, record *walpb.Record) error {
 	switch record.GetType() {
 	case wal.CrcType:
-		// The first record of a segment repeats the checksum so far.
+		// The first record of a segment holds the cumulative checksum of the earlier segments.
 		if crc := decoder.LastCRC(); crc != 0 {
 			if err := record.Validate(crc); err != nil {
 				return err
@@ -175,7 +172,7 @@ func (s *walState) applyRecord(decoder wal.Decoder, record *walpb.Record) error 
 		if err := proto.Unmarshal(record.Data, entry); err != nil {
 			return err
 		}
-		s.last = entry.GetIndex()
+		s.lastIndex = entry.GetIndex()
 		if s.visit != nil {
 			s.visit(entry)
 		}
@@ -187,14 +184,14 @@ func (s *walState) applyRecord(decoder wal.Decoder, record *walpb.Record) error 
 		if err := proto.Unmarshal(record.Data, hard); err != nil {
 			return err
 		}
-		s.committed = max(s.committed, hard.GetCommit())
+		s.commitIndex = max(s.commitIndex, hard.GetCommit())
 	case wal.SnapshotType:
 		snapshot := &walpb.Snapshot{}
 		if err := proto.Unmarshal(record.Data, snapshot); err != nil {
 			return err
 		}
 		s.snapshots = append(s.snapshots, snapshot.GetIndex())
-		s.last = max(s.last, snapshot.GetIndex())
+		s.lastIndex = max(s.lastIndex, snapshot.GetIndex())
 	}
 	return nil
 }
@@ -217,7 +214,7 @@ func (s *walState) checkEnd(file *os.File, offset int64, last bool) error {
 func (s *walState) setDamage(file *os.File, offset int64, err error) error {
 	damage := &walDamage{file: file.Name(), offset: offset, err: err, torn: true}
 	var readErr error
-	damage.committed, readErr = committedBeyond(file, offset)
+	damage.commitIndex, readErr = committedBeyond(file, offset)
 	s.damage = damage
 	return readErr
 }
@@ -225,7 +222,6 @@ func (s *walState) setDamage(file *os.File, offset int64, err error) error {
 // seekData is Linux's SEEK_DATA from lseek(2). It skips preallocated space that was never written.
 const seekData = 3
 
-// nonZeroFrom returns the offset of the first nonzero byte at or after offset, or -1 if there is none.
 func nonZeroFrom(file *os.File, offset int64) (int64, error) {
 	buffer := make([]byte, 64<<10)
 	for {
@@ -252,8 +248,8 @@ func nonZeroFrom(file *os.File, offset int64) (int64, error) {
 	}
 }
 
-// committedBeyond returns the highest commit index recorded after offset. Frames are 8-byte aligned and start with
-// their length (wal.encoder), so it tries to decode a HardState at every aligned position.
+// committedBeyond returns the highest commit index that is recorded after offset. It tries to decode a HardState record at every
+// multiple of 8 bytes, because WAL frames are 8-byte aligned and start with their length (see wal.encoder).
 func committedBeyond(file *os.File, offset int64) (uint64, error) {
 	start, err := nonZeroFrom(file, offset)
 	if err != nil || start < 0 {
@@ -267,11 +263,11 @@ func committedBeyond(file *os.File, offset int64) (uint64, error) {
 	if _, err := file.ReadAt(rest, offset); err != nil && !errors.Is(err, io.EOF) {
 		return 0, err
 	}
-	var committed uint64
+	var commitIndex uint64
 	for at := 0; at+8 < len(rest); at += 8 {
-		committed = max(committed, commitOfFrame(rest[at:]))
+		commitIndex = max(commitIndex, commitOfFrame(rest[at:]))
 	}
-	return committed, nil
+	return commitIndex, nil
 }
 
 // maxStateFrame is an upper bound on the length of a HardState record.
@@ -295,14 +291,14 @@ func commitOfFrame(data []byte) uint64 {
 	return hard.GetCommit()
 }
 
-// copyFile copies a file, private to its owner, and syncs the copy.
-func copyFile(to, from string) (err error) {
-	source, err := os.Open(from)
+// copyFile copies a file and syncs the copy to disk. Only the owner can access the copy.
+func copyFile(dstPath, srcPath string) (err error) {
+	source, err := os.Open(srcPath)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = source.Close() }() // read-only
-	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, datadir.FileMode)
+	target, err := os.OpenFile(dstPath, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, datadir.FileMode)
 	if err != nil {
 		return err
 	}
@@ -313,7 +309,6 @@ func copyFile(to, from string) (err error) {
 	return target.Sync()
 }
 
-// walNames returns the names of the log's segments in order, as etcd would read them.
 func walNames(dir string) ([]string, error) {
 	entries, err := os.ReadDir(etcddatadir.ToWALDir(dir))
 	if errors.Is(err, os.ErrNotExist) {
@@ -335,14 +330,13 @@ func walNames(dir string) ([]string, error) {
 		}
 		if n > 0 {
 			if before, _ := walSequence(names[n-1]); sequence != before+1 {
-				return nil, damagedWAL(dir, "write-ahead log %s: segment %d is missing", etcddatadir.ToWALDir(dir), before+1)
+				return nil, damagedWALError(dir, "write-ahead log %s: segment %d is missing", etcddatadir.ToWALDir(dir), before+1)
 			}
 		}
 	}
 	return names, nil
 }
 
-// walSequence reads the sequence number out of a segment's name, "<sequence>-<first index>.wal".
 func walSequence(name string) (uint64, error) {
 	var sequence, index uint64
 	if _, err := fmt.Sscanf(name, "%016x-%016x.wal", &sequence, &index); err != nil {

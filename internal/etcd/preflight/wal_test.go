@@ -29,7 +29,6 @@ const (
 	walEntries   = 20
 )
 
-// writeWAL returns a data directory whose WAL holds walEntries committed entries.
 func writeWAL(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -48,7 +47,7 @@ func TestReadWAL(t *testing.T) {
 	dir := writeWAL(t)
 	state, err := readWAL(dir, []string{firstSegment}, false)
 	require.NoError(t, err)
-	want := &walState{last: walEntries, committed: walEntries, snapshots: []uint64{0}}
+	want := &walState{lastIndex: walEntries, commitIndex: walEntries, snapshots: []uint64{0}}
 	if diff := cmp.Diff(want, state, cmp.AllowUnexported(walState{}, walDamage{})); diff != "" {
 		t.Error(diff)
 	}
@@ -73,7 +72,7 @@ func TestWALTruncatedInLengthField(t *testing.T) {
 	state, err := readWAL(dir, []string{filepath.Base(segment)}, false)
 	require.NoError(t, err)
 	if state.damage == nil || !state.damage.torn || !errors.Is(state.damage.err, io.ErrUnexpectedEOF) {
-		t.Errorf("damage: %+v", state.damage)
+		t.Errorf("got damage %+v, want a torn record with io.ErrUnexpectedEOF", state.damage)
 	}
 }
 

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package client connects the generated client for pki.pinnace.dev to a server that may have renamed the group.
+// Package client creates clients for the pki.pinnace.dev API group, which a server may serve under a different name.
 package client
 
 import (

@@ -25,10 +25,11 @@ const (
 	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
 	// firstCleanupDelay is the delay before the first cleanup. It is short, so that cleanups run even if the server restarts often.
 	firstCleanupDelay = time.Minute
-	// delayPerRecord is the minimum pause between cleanups for each scanned record. It limits cleanups to about 1% of a CPU.
+	// delayPerRecord is multiplied by the number of scanned records to get the minimum pause between cleanups. This limits
+	// cleanups to about 1% of a CPU.
 	delayPerRecord = 5 * time.Millisecond
-	// maxRevocationDelay is the upper limit on how long the server must have been running before it deletes revocations. The delay
-	// allows a system clock that is wrong at startup to be corrected first.
+	// After startup, the cleaner waits for at most maxRevocationDelay before it deletes any revocations. The wait gives a wrong
+	// system clock time to be corrected.
 	maxRevocationDelay = 24 * time.Hour
 )
 
@@ -40,8 +41,8 @@ type Revocations interface {
 	All() []*pkiv1alpha1.CertificateRevocation
 }
 
-// Cleaner deletes the records and revocations of expired certificates, and updates records that do not show their
-// revocation yet. It is idempotent, so every replica runs it without a Lease. All fields are required.
+// Cleaner deletes the IssuedCertificate records and revocations of expired certificates, and marks the records of revoked
+// certificates. It is idempotent, so every replica runs it without leader election. All fields are required.
 type Cleaner struct {
 	Records        Client
 	Revocations    Revocations

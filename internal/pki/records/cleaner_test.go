@@ -25,7 +25,6 @@ type revocationList []*pkiv1alpha1.CertificateRevocation
 func (l revocationList) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevocation { return l[0] }
 func (l revocationList) All() []*pkiv1alpha1.CertificateRevocation                   { return l }
 
-// wallClock is ahead of the real time by an offset.
 type wallClock struct{ offset atomic.Int64 }
 
 func (c *wallClock) Now() time.Time                  { return time.Now().Add(time.Duration(c.offset.Load())) }

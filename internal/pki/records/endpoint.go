@@ -23,10 +23,10 @@ import (
 )
 
 // WithRecording wraps the CSR /status endpoint so that it creates an IssuedCertificate record before it stores a certificate from
-// any signer. If the record cannot be written, the update fails. If the update fails later, the record remains.
+// any signer. If the record cannot be written, the CSR update fails. If the CSR update fails afterwards, the record remains.
 //
-// checkKey can reject a certificate from one of the server's own signers. It runs after the record is written, so that a
-// concurrent revocation of the key either finds the record or is seen by checkKey.
+// checkKey is called for certificates from the server's own signers, and can reject them. It runs after the record is written. If
+// the key is revoked concurrently, then either the revocation finds the record, or checkKey sees the revocation.
 func WithRecording(
 	status certificatesigningrequest.StatusEndpoint, records Client, checkKey func(context.Context, *x509.Certificate) error,
 ) certificatesigningrequest.StatusEndpoint {
@@ -72,7 +72,7 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 		issuedBy = signer.GetName()
 	}
 	if err := e.records.create(ctx, certificates[0], csr, issuedBy); err != nil {
-		// Always return 503, so that the client does not mistake an error such as NotFound for one about the CSR.
+		// Always return 503. If an error such as NotFound were passed on, the client would assume that it refers to the CSR.
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored because it could not be recorded: %v", err))
 	}
 	if issuedBy == user.APIServerUser {

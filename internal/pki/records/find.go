@@ -42,8 +42,8 @@ func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1
 	return nil, nil
 }
 
-// FindSerial returns the records that have the given serial number. A long serial number is presumed to be unique, so it is
-// looked up by name without a scan, which returns only the first record that was created for it.
+// FindSerial returns the records that have the given serial number. A long serial number is assumed to be unique, and is looked
+// up as an object name to avoid a scan. In that case, only the first record created for the serial number is returned.
 func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.IssuedCertificate, error) {
 	if certid.IsRecordName(serial) {
 		record, err := c.API.Get(ctx, serial, metav1.GetOptions{})
@@ -57,8 +57,8 @@ func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.Is
 	return c.search(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial), 0, func(*pkiv1alpha1.IssuedCertificate) bool { return true })
 }
 
-// FindFingerprint returns the record of the certificate with the given SHA-1 or SHA-256 fingerprint, or nil. The
-// fingerprint must be formatted like a serial number.
+// FindFingerprint returns the record of the certificate with the given SHA-1 or SHA-256 fingerprint, or nil. The fingerprint must
+// be in the format that certid.Serial returns.
 func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1alpha1.IssuedCertificate, error) {
 	matches := func(sum []byte) bool { return certid.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
 	found, err := c.search(ctx, fields.Everything(), 1, func(record *pkiv1alpha1.IssuedCertificate) bool {
@@ -71,7 +71,7 @@ func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1
 	return &found[0], nil
 }
 
-// FindSameKey returns the other recorded certificates that have the same public key as certificate and are unexpired at now.
+// FindSameKey returns the other recorded certificates that have the given certificate's public key and have not expired.
 func (c Client) FindSameKey(ctx context.Context, certificate *x509.Certificate, now time.Time) (others []*x509.Certificate, _ error) {
 	key := certificate.RawSubjectPublicKeyInfo
 	// Search the raw DER for the key first, to avoid parsing every certificate.
@@ -87,15 +87,15 @@ func (c Client) FindSameKey(ctx context.Context, certificate *x509.Certificate, 
 	return others, err
 }
 
-// search scans for records that satisfy selector and match. It stops after limit results, unless limit is 0.
+// search returns the records that match both the field selector and matchFn. A limit of 0 returns all of them.
 func (c Client) search(
-	ctx context.Context, selector fields.Selector, limit int, match func(*pkiv1alpha1.IssuedCertificate) bool,
+	ctx context.Context, selector fields.Selector, limit int, matchFn func(*pkiv1alpha1.IssuedCertificate) bool,
 ) (found []pkiv1alpha1.IssuedCertificate, _ error) {
 	for record, err := range c.Scan(ctx, selector) {
 		if err != nil {
 			return nil, err
 		}
-		if match(record) {
+		if matchFn(record) {
 			if found = append(found, *record); len(found) == limit {
 				break
 			}
@@ -104,7 +104,7 @@ func (c Client) search(
 	return found, nil
 }
 
-// LastExpiry returns when the last unrevoked certificate of a CA key expires, or the zero time if there is none.
+// LastExpiry returns the latest expiry among the unrevoked certificates that the CA signed, or the zero time if there are none.
 func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time.Time, _ error) {
 	issuer := Name(ca.RawSubject)
 	for record, err := range c.Scan(ctx, fields.Everything()) {

@@ -22,7 +22,7 @@ import (
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
 
-// These limits keep a record within etcd's size limit, whatever an external signer stores in a CSR.
+// These limits keep a record within etcd's size limit, even if an external signer stores a huge certificate in a CSR.
 const (
 	maxTextBytes        = 1024
 	maxSANs             = 100

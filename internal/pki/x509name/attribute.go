@@ -53,7 +53,7 @@ var attributeTypes = []attributeType{
 	{"organizationIdentifier", "2.5.4.97", 0, 0},
 }
 
-// AttributeNames returns the attribute types that have a name. The names are OpenSSL's.
+// AttributeNames returns the names of the known attribute types, as OpenSSL spells them.
 func AttributeNames() []string {
 	var names []string
 	for _, known := range attributeTypes {
@@ -86,7 +86,7 @@ func isOID(text string) bool {
 type Attribute struct {
 	// Type is one of AttributeNames, or else an OID.
 	Type string
-	// Value is the text, or "#" and the DER in hex if the value is not a string.
+	// Value is the attribute's text. If the value is not a string, it is "#" followed by the hex-encoded DER.
 	Value string
 
 	isText bool
@@ -123,7 +123,7 @@ func (a Attribute) encode() rawAttribute {
 	case tag == asn1.TagIA5String && syntax.name != syntax.oid: // a DirectoryString cannot be an IA5String
 		tag = asn1.TagUTF8String
 	}
-	if !fits(a.Value, tag) {
+	if !fitsStringType(a.Value, tag) {
 		tag = asn1.TagUTF8String
 	}
 	return rawAttribute{a.raw.Type, asn1.RawValue{Tag: tag, Bytes: []byte(a.Value)}}
@@ -137,9 +137,9 @@ func (a Attribute) validate() error {
 		return errors.New("must be a two-letter country code")
 	case syntax.maxLength > 0 && utf8.RuneCountInString(a.Value) > syntax.maxLength:
 		return fmt.Errorf("must be at most %d characters", syntax.maxLength)
-	case syntax.tag == asn1.TagPrintableString && !fits(a.Value, syntax.tag):
+	case syntax.tag == asn1.TagPrintableString && !fitsStringType(a.Value, syntax.tag):
 		return errors.New("must contain only ASCII letters, digits, spaces and '()+,-./:=?")
-	case syntax.tag == asn1.TagIA5String && !fits(a.Value, syntax.tag):
+	case syntax.tag == asn1.TagIA5String && !fitsStringType(a.Value, syntax.tag):
 		return errors.New("must contain only ASCII characters")
 	case a.Type == EmailAddress:
 		return validateEmail(a.Value)

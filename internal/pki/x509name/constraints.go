@@ -15,8 +15,8 @@ import (
 
 // Constraints are the name constraints of a CA certificate (RFC 5280, 4.2.1.10).
 //
-// They complement x509.Certificate.Verify, which accepts more than OpenSSL does: it ignores the subject and the SAN types that it does not
-// know, and lets an email or URI constraint match subdomains. IP ranges are left to Verify.
+// Check them in addition to calling x509.Certificate.Verify, which accepts more than OpenSSL does. Verify ignores the subject and
+// unknown SAN types, and lets an email or URI constraint match subdomains. IP ranges are checked only by Verify.
 type Constraints struct {
 	permitted, excluded []SAN
 }
@@ -46,7 +46,7 @@ func ParseConstraints(der []byte) (*Constraints, error) {
 	return &Constraints{permitted: bases[:len(raw.Permitted)], excluded: bases[len(raw.Permitted):]}, nil
 }
 
-// Check returns an error if a certificate below the CA has a name that the constraints do not allow.
+// Check returns an error if the certificate has a name that the CA's constraints do not allow.
 func (c *Constraints) Check(certificate *x509.Certificate, isLeaf bool) error {
 	subject, err := ParseDN(certificate.RawSubject)
 	if err != nil {
@@ -103,8 +103,8 @@ func (c *Constraints) check(name SAN) error {
 	return nil
 }
 
-// matcher returns a function that reports whether name is within a constraint of its type. It returns nil if TLS
-// clients differ in how they match the name.
+// matcher returns a function that reports whether the SAN matches a given constraint of the same type. It returns nil if TLS
+// clients disagree on how to match this SAN.
 func matcher(name SAN) func(base SAN) bool {
 	switch name.Type {
 	case DirectoryName:
@@ -132,7 +132,7 @@ func matcher(name SAN) func(base SAN) bool {
 	return nil
 }
 
-// matchHost matches one host, or all subdomains if the constraint starts with a dot.
+// matchHost reports whether the host equals the constraint. A constraint that starts with a dot matches all subdomains.
 func matchHost(host, constraint string) bool {
 	host, constraint = strings.ToLower(host), strings.ToLower(constraint)
 	return host == constraint || strings.HasPrefix(constraint, ".") && strings.HasSuffix(host, constraint)

@@ -80,13 +80,12 @@ func (dn DN) Values() map[string][]string {
 	return values
 }
 
-// Filter calls keep for each attribute in order. It returns the name with only the accepted attributes, and the
-// rejected attributes.
-func (dn DN) Filter(keep func(Attribute) bool) (kept DN, dropped []Attribute) {
+// Filter calls keepFn for each attribute in order. It returns a DN of the accepted attributes and a list of the rejected ones.
+func (dn DN) Filter(keepFn func(Attribute) bool) (kept DN, dropped []Attribute) {
 	for _, rdn := range dn {
 		var remaining RDN
 		for _, attribute := range rdn {
-			if keep(attribute) {
+			if keepFn(attribute) {
 				remaining = append(remaining, attribute)
 			} else {
 				dropped = append(dropped, attribute)

@@ -43,9 +43,10 @@ func oidSubjectAltName() asn1.ObjectIdentifier { return asn1.ObjectIdentifier{2,
 
 // SAN is a parsed subject alternative name.
 type SAN struct {
-	// Type is one of the constants, the OID of an otherName, or "GeneralName[<tag>]" for an unsupported or malformed name.
+	// Type is a constant such as DNS or IP, or the OID of an otherName. For an unsupported or malformed name, it is
+	// "GeneralName[<tag>]".
 	Type string
-	// Value is the text, or "#" and the DER in hex if the name has no text form.
+	// Value is the name as text. If the name has no text form, it is "#" followed by the hex-encoded DER.
 	Value string
 
 	raw        asn1.RawValue
@@ -53,8 +54,8 @@ type SAN struct {
 	otherValue asn1.RawValue // set only for an otherName
 }
 
-// ExtraSANType returns the SAN.Type for the case-insensitive name UPN, DirectoryName or RegisteredID, or for the OID of an
-// otherName. It returns false for any other input.
+// ExtraSANType converts a type name or OID to a SAN.Type. It accepts "UPN", "DirectoryName" and "RegisteredID" in any letter
+// case, and the OID of an otherName. It returns false for any other input.
 func ExtraSANType(nameOrOID string) (string, bool) {
 	if nameOrOID == oidUPN {
 		return UPN, true

@@ -22,7 +22,6 @@ const (
 	maxLocalPart = 64
 )
 
-// validateDNSName accepts a host name whose first label may be a wildcard (RFC 6125, 6.4.3).
 func validateDNSName(name string) error {
 	if domain, isWildcard := strings.CutPrefix(name, "*."); isWildcard {
 		name = "x." + domain
@@ -47,7 +46,7 @@ func validateHost(host string) error {
 			}
 		}
 	}
-	// Underscores are common in service and host labels, but no domain can be registered with one.
+	// Allow underscores in subdomains, where they are common, but not in the registered domain, which can never contain one.
 	if domain, err := publicsuffix.EffectiveTLDPlusOne(host); err == nil && strings.Contains(domain, "_") {
 		return fmt.Errorf("the domain %q must not contain '_'", domain)
 	}
@@ -66,7 +65,6 @@ func validateEmail(address string) error {
 	return validateHost(domain)
 }
 
-// validateURI applies RFC 5280, 4.2.1.6.
 func validateURI(text string) error {
 	uri, err := url.Parse(text)
 	if err == nil {

@@ -19,7 +19,8 @@ const (
 	alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 )
 
-// decodeText returns the content of an ASN.1 string. For any other value it returns "#" and the DER in hex (RFC 4514, 2.4), and false.
+// decodeText returns the content of an ASN.1 string, and true. For any other ASN.1 value, it returns "#" followed by the
+// hex-encoded DER (RFC 4514, 2.4), and false.
 func decodeText(value asn1.RawValue) (string, bool) {
 	if value.Class == asn1.ClassUniversal && !value.IsCompound {
 		switch value.Tag {
@@ -48,8 +49,8 @@ func decodeUTF32(content []byte) (string, bool) {
 	return text.String(), true
 }
 
-// fits reports whether an ASN.1 string type can hold text. It is false for the types that RFC 5280 deprecates.
-func fits(text string, tag int) bool {
+// fitsStringType reports whether the given ASN.1 string type can hold the text. It is false for types that RFC 5280 deprecates.
+func fitsStringType(text string, tag int) bool {
 	switch tag {
 	case asn1.TagPrintableString:
 		return consistsOf(text, alphanumeric+" '()+,-./:=?")
@@ -61,8 +62,8 @@ func fits(text string, tag int) bool {
 
 func consistsOf(text, characters string) bool { return strings.Trim(text, characters) == "" }
 
-// escape applies the escaping of RFC 4514, 2.4, with the given special characters. It also escapes unprintable characters, so that a name
-// cannot control a terminal.
+// escape escapes the given special characters as in RFC 4514, 2.4. It also escapes unprintable characters, so that a certificate
+// cannot send control sequences to a terminal.
 func escape(text, special string) string {
 	var out strings.Builder
 	for i, r := range text {

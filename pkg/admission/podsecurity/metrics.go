@@ -23,8 +23,8 @@ var globalMetrics = sync.OnceValue(func() metrics.Recorder {
 	return recorder
 })
 
-// kubernetesVersion returns the newest Pod Security policy version that this build knows. The metrics label newer versions as
-// "future". api.GetAPIVersion is only a fallback, because its result depends on linker flags.
+// kubernetesVersion returns the newest Pod Security policy version that this build knows. Newer versions are reported as "future"
+// in metrics. api.GetAPIVersion is only a fallback, because its result depends on linker flags.
 func kubernetesVersion() api.Version {
 	parsed, err := utilversion.ParseSemantic(version.Get().Kubernetes)
 	if err != nil {

@@ -72,8 +72,7 @@ func newPlugin(config io.Reader, recorder metrics.Recorder) (*Plugin, error) {
 	}, nil
 }
 
-// noPods is a PodLister that always returns an empty list. Upstream checks existing Pods when a namespace's policy changes, but
-// Pinnace does not serve Pods.
+// noPods is a PodLister that always returns an empty list, because Pinnace does not serve Pods.
 type noPods struct{}
 
 // ListPods implements psa.PodLister.
@@ -123,8 +122,7 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	return &apierrors.StatusError{ErrStatus: *response.Result}
 }
 
-// attributes adapts admission.Attributes for k8s.io/pod-security-admission. Pinnace passes v1 objects to admission plugins, so
-// the objects need no conversion.
+// attributes adapts admission.Attributes for k8s.io/pod-security-admission. The objects are already v1 and need no conversion.
 type attributes struct{ admission.Attributes }
 
 var _ api.Attributes = attributes{}

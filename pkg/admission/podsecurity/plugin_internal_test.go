@@ -44,8 +44,7 @@ const exemptions = `{"apiVersion":"pod-security.admission.config.k8s.io/v1","kin
 "defaults":{"enforce":"baseline","warn":"restricted","warn-version":"v1.30","audit":"baseline"},
 "exemptions":{"namespaces":["exempt"],"usernames":["eve"],"runtimeClasses":["vm"]}}`
 
-// labels returns the labels of the test namespaces, by name.
-func labels() map[string]map[string]string {
+func labelsByNamespace() map[string]map[string]string {
 	const prefix = "pod-security.kubernetes.io/"
 	return map[string]map[string]string{
 		"plain":   nil,
@@ -84,13 +83,13 @@ func daemonSets() map[string]*appsv1.DaemonSet {
 	return out
 }
 
-// initialized initializes a plugin with an informer that contains the test namespaces. The namespace "young" is missing from the
+// initializePlugin gives the plugin an informer that contains the test namespaces. The namespace "young" is missing from the
 // informer and can be read only through the client.
-func initialized(t *testing.T, plugin admission.Interface) admission.ValidationInterface {
+func initializePlugin(t *testing.T, plugin admission.Interface) admission.ValidationInterface {
 	t.Helper()
-	client := fake.NewClientset(namespace("young", labels()["warn"]))
+	client := fake.NewClientset(namespace("young", labelsByNamespace()["warn"]))
 	factory := informers.NewSharedInformerFactory(client, 0)
-	for name, set := range labels() {
+	for name, set := range labelsByNamespace() {
 		require.NoError(t, factory.Core().V1().Namespaces().Informer().GetIndexer().Add(namespace(name, set)))
 	}
 	version := compatibility.NewEffectiveVersionFromString("1.37", "", "")
@@ -99,21 +98,19 @@ func initialized(t *testing.T, plugin admission.Interface) admission.ValidationI
 	return plugin.(admission.ValidationInterface)
 }
 
-// request is the input of one admission call.
 type request struct {
 	resource, subresource, namespace, user string
 	operation                              admission.Operation
 	object, old                            runtime.Object
 }
 
-// requests returns admission requests that change the labels of each test namespace to those of every other, and requests that
-// write each test DaemonSet in each namespace.
+// requests returns a request for every change between two sets of namespace labels, and for every DaemonSet in every namespace.
 func requests() map[string]request {
 	out := map[string]request{}
 	for _, subresource := range []string{"", "status"} {
 		for _, operation := range []admission.Operation{admission.Create, admission.Update} {
-			for after, labelsAfter := range labels() {
-				for before, labelsBefore := range labels() {
+			for after, labelsAfter := range labelsByNamespace() {
+				for before, labelsBefore := range labelsByNamespace() {
 					out[fmt.Sprint(operation, " namespace/", subresource, " ", before, " to ", after)] = request{
 						resource: "namespaces", subresource: subresource, namespace: before, user: "ada", operation: operation,
 						object: namespace(before, labelsAfter), old: namespace(before, labelsBefore),
@@ -140,7 +137,6 @@ type warnings struct{ texts []string }
 
 func (w *warnings) AddWarning(_, text string) { w.texts = append(w.texts, text) }
 
-// admit returns the plugin's error, warnings and audit annotations as JSON.
 func (r request) admit(t *testing.T, plugin admission.ValidationInterface, convert func(runtime.Object) runtime.Object) string {
 	t.Helper()
 	recorded := &warnings{}
@@ -160,8 +156,7 @@ func (r request) admit(t *testing.T, plugin admission.ValidationInterface, conve
 	return string(response)
 }
 
-// internal returns a function that converts objects to the internal types that kube-apiserver passes to its plugins.
-func internal(t *testing.T) func(runtime.Object) runtime.Object {
+func toInternalConverter(t *testing.T) func(runtime.Object) runtime.Object {
 	return func(obj runtime.Object) runtime.Object {
 		var out runtime.Object
 		switch obj.(type) {
@@ -179,8 +174,7 @@ func internal(t *testing.T) func(runtime.Object) runtime.Object {
 	}
 }
 
-// counted returns the samples of all pod_security_* metrics in a registry.
-func counted(t *testing.T, registry metrics.Gatherer) []string {
+func podSecurityMetrics(t *testing.T, registry metrics.Gatherer) []string {
 	t.Helper()
 	families, err := registry.Gather()
 	require.NoError(t, err)
@@ -211,11 +205,11 @@ func TestMatchesUpstream(t *testing.T) {
 		}
 		plugin, err := newPlugin(reader(), recorder)
 		require.NoError(t, err)
-		ours := initialized(t, plugin)
-		theirs, err := registered.InitPlugin(PluginName, reader(), admission.PluginInitializers{initializerFunc(func(p admission.Interface) { initialized(t, p) })})
+		ours := initializePlugin(t, plugin)
+		theirs, err := registered.InitPlugin(PluginName, reader(), admission.PluginInitializers{initializerFunc(func(p admission.Interface) { initializePlugin(t, p) })})
 		require.NoError(t, err)
 		for name, request := range requests() {
-			want := request.admit(t, theirs.(admission.ValidationInterface), internal(t))
+			want := request.admit(t, theirs.(admission.ValidationInterface), toInternalConverter(t))
 			if diff := cmp.Diff(want, request.admit(t, ours, func(obj runtime.Object) runtime.Object { return obj })); diff != "" {
 				t.Errorf("%s (-kube-apiserver +pinnace):\n%s", name, diff)
 			}
@@ -227,7 +221,7 @@ func TestMatchesUpstream(t *testing.T) {
 	if nonEmpty == 0 {
 		t.Error("no test case produced an error, a warning or an audit annotation")
 	}
-	if diff := cmp.Diff(counted(t, legacyregistry.DefaultGatherer), counted(t, registry)); diff != "" {
+	if diff := cmp.Diff(podSecurityMetrics(t, legacyregistry.DefaultGatherer), podSecurityMetrics(t, registry)); diff != "" {
 		t.Errorf("metrics (-kube-apiserver +pinnace):\n%s", diff)
 	}
 }
@@ -244,7 +238,7 @@ func TestRenamedGroup(t *testing.T) {
 	gv := schema.GroupVersion{Group: "apps.pinnace.dev", Version: "v1"}
 	attributes := admission.NewAttributesRecord(daemonSets()["plain"], nil, gv.WithKind("DaemonSet"), "warn", "x", gv.WithResource("daemonsets"), "",
 		admission.Create, nil, false, &user.DefaultInfo{Name: "ada"})
-	require.NoError(t, initialized(t, plugin).Validate(warning.WithWarningRecorder(t.Context(), recorded), attributes, nil))
+	require.NoError(t, initializePlugin(t, plugin).Validate(warning.WithWarningRecorder(t.Context(), recorded), attributes, nil))
 	if len(recorded.texts) != 1 || !strings.HasPrefix(recorded.texts[0], `would violate PodSecurity "restricted:latest": `) {
 		t.Errorf("warnings are %q", recorded.texts)
 	}

@@ -12,14 +12,15 @@ import (
 
 // Group is an API group.
 type Group struct {
-	// Name is the group's native name, or "" for the core group. A server can rename the group, so code that needs the
-	// served name must use the GroupVersion passed to it.
+	// Name is the group's original name, or "" for the core group. A server can serve the group under another name. Code that
+	// needs the served name must use the GroupVersion that it receives as an argument.
 	Name string
 	// Version is the hub version, which contains every kind. Strategies, admission plugins and caches use only its Go types.
 	Version string
 	// Versions are all versions, including the hub, with the preferred one first. Nil means only the hub.
 	Versions []Version
-	// StorageVersion is the version written to etcd. If it is empty or does not contain a kind, the hub version is used.
+	// StorageVersion is the version written to etcd. The hub version is used if this field is empty, and for kinds that do not
+	// exist in the storage version.
 	StorageVersion string
 	// Install registers the group's types, defaults, validations and field labels under gv and under the group's internal version.
 	// It also registers the other Versions, and their conversions to and from the hub version.
@@ -55,12 +56,12 @@ type Resource struct {
 	Subresources []Subresource
 	// StoredAs overrides the group's StorageVersion for this resource. Install registers the hub's Go type under this version.
 	StoredAs string
-	// Transient objects expire some time after their last change, and are read from etcd without a watch cache.
+	// Transient is true if objects expire some time after their last change. They are read from etcd without a watch cache.
 	Transient bool
 	// New and NewList return empty objects of the hub version. NewList is nil if the resource is not stored.
 	New, NewList func() runtime.Object
-	// Normalize puts a decoded or patched object in canonical form, and may be nil. It can replace the object's maps,
-	// slices and pointers, but must not modify what they refer to, which may be shared.
+	// Normalize, if set, converts a decoded or patched object to its canonical form. It may assign new maps, slices and pointers
+	// to the object's fields. It must not modify the existing ones in place, because they may be shared.
 	Normalize func(obj runtime.Object) error
 }
 

@@ -3,11 +3,11 @@
 
 package resource
 
-// Version is a version of an API group. It has the kinds that Group.Install registers for it.
+// Version is a version of an API group. Group.Install determines which kinds the version contains.
 type Version struct {
 	// Name is the version in URLs and in apiVersion, such as v1alpha1.
 	Name string
-	// Unserved removes the version's endpoints. Stored objects and managedFields entries in the version remain readable.
+	// Unserved is true if the version has no endpoints. Stored objects and managedFields entries in the version remain readable.
 	Unserved bool
 	// Deprecated adds a warning to every response, and the k8s.io/deprecated annotation to its audit event.
 	Deprecated bool

@@ -29,26 +29,26 @@ type Columns[T runtime.Object] interface {
 	Cells(obj T) []any
 }
 
-// MetadataView is an optional interface for Columns that changes the metadata included in each row.
+// MetadataView is an optional interface that a Columns implementation can provide to change the metadata in each row.
 //
-// Unless a client sets includeObject=Object, a row carries only metadata, which kube-apiserver takes from its internal
-// type. That can differ from the served version. For example, a DaemonSet's template generation is an annotation in v1
-// but a spec field in the internal type, so rows omit the annotation.
+// Unless a client sets includeObject=Object, a row carries only the object's metadata. kube-apiserver takes that metadata from
+// its internal type, where it can differ from the served version. For example, a DaemonSet's template generation is an annotation
+// in v1 but a spec field in the internal type, so rows omit the annotation.
 type MetadataView[T runtime.Object] interface {
 	// Metadata returns the object whose metadata to show. It must not modify obj, which may be shared.
 	Metadata(obj T) T
 }
 
-// NewConvertor returns a table convertor that accepts a T or a list of T. For any other type, or if columns is nil,
-// the convertor returns kube-apiserver's error for a type without a printer.
+// NewConvertor returns a table convertor that accepts a T or a list of T. For any other type, or if columns is nil, the convertor
+// returns the same error as kube-apiserver does for a type without a printer.
 //
-// Table options must be nil or *metav1.TableOptions. NoHeaders omits the column definitions. IncludeObject only
-// selects between the object and its MetadataView; the request handler removes the rest.
+// Table options must be nil or *metav1.TableOptions. NoHeaders omits the column definitions. IncludeObject only decides whether a
+// row holds the object or its MetadataView. The request handler later removes the parts that the client did not ask for.
 func NewConvertor[T runtime.Object](columns Columns[T]) rest.TableConvertor {
 	return convertor[T]{columns: columns}
 }
 
-// Age formats the time since moment as kubectl does, such as "5m12s" or "3d". The zero time is "<unknown>".
+// Age formats the time elapsed since a timestamp as kubectl does, such as "5m12s" or "3d". The zero time is shown as "<unknown>".
 func Age(now clock.PassiveClock, moment metav1.Time) string {
 	if moment.IsZero() {
 		return "<unknown>"
@@ -109,16 +109,15 @@ func (c convertor[T]) rows(obj runtime.Object, include metav1.IncludeObjectPolic
 
 func (c convertor[T]) row(obj T, include metav1.IncludeObjectPolicy) metav1.TableRow {
 	shown := obj
-	// Apply the MetadataView even with includeObject=None, because that option still sends the metadata of the bookmark that ends a
-	// watch's initial events.
+	// Apply the MetadataView even with includeObject=None. With that option, a watch still sends metadata in the bookmark event
+	// that follows the initial events.
 	if view, ok := c.columns.(MetadataView[T]); ok && include != metav1.IncludeObject {
 		shown = view.Metadata(obj)
 	}
 	return metav1.TableRow{Cells: c.columns.Cells(obj), Object: runtime.RawExtension{Object: shown}}
 }
 
-// isListOf reports whether obj is a list of T. It checks the item type, so it also rejects an empty list of another
-// kind.
+// isListOf reports whether obj is a list whose item type is T. This works even if the list is empty.
 func isListOf[T runtime.Object](obj runtime.Object) bool {
 	items, err := meta.GetItemsPtr(obj)
 	if err != nil {
@@ -128,7 +127,6 @@ func isListOf[T runtime.Object](obj runtime.Object) bool {
 	return item == want || reflect.PointerTo(item) == want
 }
 
-// listMeta returns the metadata that a table copies from its list or object. It omits selfLink.
 func listMeta(obj runtime.Object) metav1.ListMeta {
 	if list, err := meta.ListAccessor(obj); err == nil {
 		return metav1.ListMeta{

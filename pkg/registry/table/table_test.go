@@ -24,7 +24,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// namespaceColumns shows namespaces as kube-apiserver does.
 type namespaceColumns struct{}
 
 func (namespaceColumns) Definitions() []metav1.TableColumnDefinition {
@@ -40,7 +39,6 @@ func (namespaceColumns) Cells(ns *corev1.Namespace) []any {
 	return []any{ns.Name, string(ns.Status.Phase), "<unknown>"}
 }
 
-// redactingColumns has a MetadataView that hides annotations.
 type redactingColumns struct{ namespaceColumns }
 
 func (redactingColumns) Metadata(ns *corev1.Namespace) *corev1.Namespace {
@@ -60,8 +58,7 @@ func upstream() rest.TableConvertor {
 	return printerstorage.TableConvertor{TableGenerator: printers.NewTableGenerator().With(printersinternal.AddHandlers)}
 }
 
-// internal converts obj to kube-apiserver's internal type.
-func internal(t *testing.T, obj runtime.Object) runtime.Object {
+func toInternal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	var out runtime.Object
 	var err error
@@ -102,7 +99,7 @@ func TestConvertorMatchesUpstream(t *testing.T) {
 			t.Parallel()
 			got, err := table.NewConvertor(namespaceColumns{}).ConvertToTable(t.Context(), tc.obj, tc.options)
 			require.NoError(t, err)
-			want, err := upstream().ConvertToTable(t.Context(), internal(t, tc.obj), tc.options)
+			want, err := upstream().ConvertToTable(t.Context(), toInternal(t, tc.obj), tc.options)
 			require.NoError(t, err)
 			for i := range got.Rows {
 				if _, ok := got.Rows[i].Object.Object.(*corev1.Namespace); !ok {

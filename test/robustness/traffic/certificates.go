@@ -22,8 +22,8 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// certificateRequester creates CSRs. It denies some, and approves the others and waits for their certificates. For some
-// it acts as a second signer that races with Pinnace's.
+// certificateRequester returns a step that creates a CSR and either denies it, or approves it and waits for the certificate. For
+// some CSRs, the step also acts as a second signer that races with Pinnace's signer.
 func (c *client) certificateRequester() step {
 	request, rivalCertificate, err := newRequestAndCertificate()
 	c.must(err)

@@ -29,7 +29,6 @@ import (
 // requestTimeout limits how long a client waits for a response. A timeout is an unknown outcome, not a violation.
 const requestTimeout = 30 * time.Second
 
-// client sends one request at a time to one endpoint.
 type client struct {
 	*Traffic
 	id, endpoint int
@@ -44,13 +43,11 @@ func newRESTClient(config *rest.Config) (rest.Interface, error) {
 	return rest.UnversionedRESTClientFor(config)
 }
 
-// uniqueName returns a name that no client has used.
 func (c *client) uniqueName() string {
 	c.names++
 	return fmt.Sprintf("c%d-%d", c.id, c.names)
 }
 
-// path returns the URL path of the collection that holds the clients' objects of a resource.
 func (c *client) path(resource history.Resource) string {
 	suffix := strings.TrimSuffix("."+c.config.GroupSuffix, ".")
 	switch resource {
@@ -75,14 +72,13 @@ func send(ctx context.Context, request *rest.Request) ([]byte, error) {
 	if err := result.Error(); err != nil {
 		return nil, err
 	}
-	// The aggregator can end a response cleanly although the server died while sending it.
+	// If Pinnace dies while sending a response, the aggregation proxy can pass on the truncated body without an error.
 	if !json.Valid(body) {
 		return nil, fmt.Errorf("truncated response: %.100q", body)
 	}
 	return body, nil
 }
 
-// do sends a request that returns an object, and records that object.
 func (c *client) do(ctx context.Context, resource history.Resource, request *rest.Request) (history.Object, error) {
 	body, err := send(ctx, request)
 	if err != nil {
@@ -114,7 +110,7 @@ func outcomeOf(name string, err error) history.Outcome {
 	}
 }
 
-// decode summarizes an object. The digest omits the kind, which list items lack.
+// decode parses an API object into a history.Object. Its digest omits the kind, because items in a list have no kind.
 func (c *client) decode(resource history.Resource, data []byte) history.Object {
 	var raw struct{ Metadata, Spec, Status, Data json.RawMessage }
 	var metadata metav1.ObjectMeta

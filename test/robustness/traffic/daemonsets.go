@@ -15,7 +15,6 @@ import (
 // daemonSetNames is the number of DaemonSet names that all clients share. It is small so that their writes conflict.
 const daemonSetNames = 4
 
-// daemonSetWriter reads a random DaemonSet, and then creates, updates, patches or deletes it.
 func (c *client) daemonSetWriter() step {
 	succeeded := map[history.Verb]func(){}
 	for verb, goal := range map[history.Verb]int{history.Create: 1, history.Update: 5, history.Append: 5, history.Delete: 1} {
@@ -43,7 +42,6 @@ func (c *client) daemonSetWriter() step {
 	}
 }
 
-// operate sends and records an operation.
 func (c *client) operate(ctx context.Context, op history.Operation) (object history.Object, err error) {
 	const resource = history.DaemonSets
 	path, version := c.path(resource), fmt.Sprint(op.Precondition.Revision)

@@ -39,8 +39,8 @@ func (c *client) ownerDeleter() step {
 	return func(ctx context.Context) error { return next()(ctx) }
 }
 
-// deleteOwner deletes the owner of two dependents, just after one of them got a second owner. A garbage collector that trusts its
-// cache would delete both.
+// deleteOwner creates an owner with two dependents, gives one dependent a second owner, and immediately deletes the first owner.
+// A garbage collector that relies on a stale cache would wrongly delete both dependents.
 func (c *client) deleteOwner(ctx context.Context, policy metav1.DeletionPropagation) error {
 	const path = namespacesPath + "/default/configmaps"
 	var err error
@@ -66,7 +66,7 @@ func (c *client) deleteOwner(ctx context.Context, policy metav1.DeletionPropagat
 	return c.delete(ctx, request, owner, dependent)
 }
 
-// deleteNamespace deletes a namespace whose name is a prefix of another's. Both have a ConfigMap.
+// deleteNamespace creates two namespaces with a ConfigMap each, and deletes the one whose name is a prefix of the other's name.
 func (c *client) deleteNamespace(ctx context.Context) (err error) {
 	name := c.uniqueName()
 	contents := map[string]history.Object{}
@@ -82,7 +82,6 @@ func (c *client) deleteNamespace(ctx context.Context) (err error) {
 	return c.delete(ctx, c.rest.Delete().AbsPath(namespacesPath, name), contents[name])
 }
 
-// delete sends a delete request and records which objects it should remove.
 func (c *client) delete(ctx context.Context, request *rest.Request, affected ...history.Object) error {
 	_, err := send(ctx, request)
 	c.record(func(h *history.History) {
@@ -93,7 +92,7 @@ func (c *client) delete(ctx context.Context, request *rest.Request, affected ...
 	return err
 }
 
-// metadata returns an object that has only a name and references to ConfigMaps that own it.
+// metadata returns the JSON of an object that has only a name and owner references. The owners must be ConfigMaps.
 func metadata(name string, owners ...history.Object) []byte {
 	var references []string
 	for _, owner := range owners {

@@ -13,7 +13,6 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// lister returns a step that sends list requests with each resourceVersionMatch mode, with and without pagination.
 func (c *client) lister() step {
 	listed := map[metav1.ResourceVersionMatch]func(){
 		"":                                      c.require("consistent lists", 2),
@@ -43,7 +42,7 @@ func (c *client) lister() step {
 	}
 }
 
-// list sends the request that the list argument describes, and returns it with the results. A limit of 0 disables pagination.
+// list sends the list request that the history.List describes, and fills in the results. A limit of 0 disables pagination.
 func (c *client) list(ctx context.Context, list history.List, limit int) (history.List, error) {
 	list.Client, list.Call = c.id, c.now()
 	for token := ""; ; {

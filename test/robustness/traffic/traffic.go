@@ -27,7 +27,7 @@ type Config struct {
 	Endpoints []*rest.Config
 	// GroupSuffix is set in aggregated mode, where Pinnace has no ConfigMaps and no garbage collector.
 	GroupSuffix string
-	// SignerName is a signer of client certificates that the servers run.
+	// SignerName names a signer that is enabled on the servers and issues client certificates.
 	SignerName string
 }
 
@@ -45,22 +45,20 @@ type Traffic struct {
 	mu       sync.Mutex
 	history  history.History
 	revision int64 // the highest revision seen in any response
-	// counts is how often each activity has succeeded, and goals how often it must do so to show progress.
+	// The counts map holds how often each activity has succeeded. The goals map holds how many successes Progress requires.
 	counts, goals map[activity]int
 	lastErrors    map[int]error // by endpoint
 	err           error
 }
 
-// activity is something that clients do repeatedly on an endpoint.
 type activity struct {
 	endpoint int
 	name     string
 }
 
-// anyEndpoint marks clients that switch between endpoints. They must make progress only when all endpoints are up.
+// anyEndpoint is the endpoint index of clients that switch endpoints. They must make progress only when all endpoints are up.
 const anyEndpoint = -1
 
-// step is one iteration of a client.
 type step func(context.Context) error
 
 // Start starts the clients. They run until Stop.
@@ -130,14 +128,14 @@ func (t *Traffic) Burst(duration time.Duration) {
 	time.AfterFunc(duration, func() { t.bursts.Add(-1) })
 }
 
-// Stop stops the clients and returns the history, without its final state. It can be called repeatedly.
+// Stop stops the clients and returns the history. The caller must add the servers' final state. Stop can be called repeatedly.
 func (t *Traffic) Stop() *history.History {
 	t.cancel()
 	t.running.Wait()
 	return &t.history
 }
 
-// Err returns the first error that no fault explains, such as a malformed object.
+// Err returns the first error that an injected fault cannot have caused, such as a malformed object.
 func (t *Traffic) Err() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -167,7 +165,7 @@ func (t *Traffic) Revision() int64 {
 	return t.revision
 }
 
-// require makes Progress wait for an activity to succeed goal times. It returns the function that counts a success.
+// require registers an activity and the number of successes that Progress waits for. The returned function counts a success.
 func (c *client) require(name string, goal int) func() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -180,8 +178,8 @@ func (c *client) require(name string, goal int) func() {
 	}
 }
 
-// Progress returns a check that passes once every activity on the endpoints has reached its goal, counting from now.
-// No endpoints means all.
+// Progress returns a check that passes once every activity on the given endpoints has reached its goal. Only successes after this
+// call count. Without arguments, Progress checks all endpoints.
 func (t *Traffic) Progress(endpoints ...int) func() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -203,7 +201,7 @@ func (t *Traffic) Progress(endpoints ...int) func() error {
 	}
 }
 
-// ListAll returns a consistent list of each resource on a server. It does not record them.
+// ListAll returns a consistent list of each resource on a server. The lists are not added to the history.
 func (t *Traffic) ListAll(ctx context.Context, server *rest.Config) ([]history.List, error) {
 	restClient, err := newRESTClient(server)
 	if err != nil {

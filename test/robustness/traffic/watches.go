@@ -48,8 +48,7 @@ func (c *client) watcher(resource history.Resource, roaming bool) step {
 	}
 }
 
-// watch records one stream and returns the revision that it reached. If w.From is 0, it asks for initial events and
-// records them as a list.
+// watch records a watch stream and returns its last revision. If w.From is 0, it also records the initial events as a list.
 func (c *client) watch(ctx context.Context, request *rest.Request, w history.Watch, received func()) (int64, error) {
 	if w.From == 0 {
 		request.Param("sendInitialEvents", "true").Param("resourceVersionMatch", "NotOlderThan")

@@ -34,14 +34,14 @@ type PrintColumn struct {
 	Name string
 	// Path is the field's JSON path, relative to the object, or to the selected item if List is set.
 	Path []string
-	// List is the JSON path of a list. The column uses the first item whose field Key equals Value.
+	// List, if set, is the JSON path of a list. The column shows the first item whose field named Key equals Value.
 	List       []string
 	Key, Value string
 	Priority   int32
 	Marker     marker.Marker
 }
 
-// behaviorGrammar defines the markers that replace hand-written strategies and columns.
+// behaviorGrammar defines the markers that let a resource omit a hand-written strategy or hand-written table columns.
 func behaviorGrammar() []Definition {
 	return []Definition{
 		{
@@ -64,7 +64,7 @@ func behaviorGrammar() []Definition {
 }
 
 func (r *resourceReader) status(m marker.Marker) {
-	if r.once(m, r.subresourceNames(), "status") {
+	if r.checkUnique(m, r.subresourceNames(), "status") {
 		r.resource.Status = true
 		r.resource.Subresources = append(r.resource.Subresources, Subresource{Name: "status", Get: true, Table: true, OnlyStatus: true, Marker: m})
 	}
@@ -105,7 +105,6 @@ func (r *resourceReader) scale(m marker.Marker) {
 	}
 }
 
-// listItemPath matches LIST[KEY=VALUE].PATH.
 var listItemPath = regexp.MustCompile(`^([^\[]+)\[(\w+)=([^\]=]+)\]\.(.+)$`)
 
 func (r *resourceReader) printColumn(m marker.Marker) {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package declaration parses the markers on a declarations package and its type aliases. It defines the marker grammar
-// and performs the validation that needs no other package.
+// Package declaration parses the +pinnace markers that declare an API group and its resources. It defines the marker grammar. It
+// also validates the markers, as far as that is possible without loading other packages.
 package declaration
 
 import (
@@ -12,36 +12,35 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// OneHub is the hint added to errors about a second hub version or a second declarations package.
+// OneHub is a hint that is added to the error when a group declares two hub versions, or is declared in two packages.
 const OneHub = "a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion"
 
 // Group is an API group, parsed from its declarations package.
 type Group struct {
-	// Dir is the directory of the package, relative to the module's root; Path and Package are its import path and name.
+	// Dir is the package's directory, relative to the module root. Path is its import path, and Package is its name.
 	Dir, Path, Package string
-	// Name is the native name of the API group, "" for the core group; Version is the hub version.
+	// Name is the name of the API group before any renaming, or "" for the core group. Version is the hub version.
 	Name, Version string
 	// Versions are the hub and the spokes, highest priority first.
 	Versions []Version
 	// StorageVersion is empty if it is not declared.
 	StorageVersion string
-	// Conversions, Defaults and Validations make Install call RegisterConversions, RegisterDefaults and RegisterValidations.
+	// These flags make the generated Install function call RegisterConversions, RegisterDefaults and RegisterValidations.
 	Conversions, Defaults, Validations bool
 	// StandaloneOnly is set if the group is not served in aggregated mode.
 	StandaloneOnly bool
 	// Resources are in source order.
 	Resources []Resource
 
-	// GroupMarker is the +pinnace:group marker. Each other marker is set only if its boolean field, such as Defaults, is true.
+	// GroupMarker is always set. Each of the other markers is set only if the matching flag, such as Defaults, is true.
 	GroupMarker, ConversionsMarker, DefaultsMarker, ValidationsMarker marker.Marker
 }
 
 // Resource is one declared resource.
 type Resource struct {
-	// Kind is the name of the Go type, which is the API kind. TypePackage is the import path of the
-	// package that has the type.
+	// Kind is the API kind, which is also the name of the Go type. TypePackage is the import path of that type's package.
 	Kind, TypePackage string
-	// ClientPackage is the import path of the client-facing type's package. It is empty if clients use the type in TypePackage.
+	// ClientPackage is the import path of the package with the Go type that clients use. It is empty if that is TypePackage.
 	ClientPackage string
 	// Plural and Singular are the lower-case names in URLs and in discovery.
 	Plural, Singular string
@@ -59,29 +58,29 @@ type Resource struct {
 	SelectableFields []SelectableField
 	// GarbageCollection is the name of a rest.GarbageCollectionPolicy, "" if none is declared.
 	GarbageCollection string
-	// Normalize, New, MetadataView and FieldLabel name optional functions in the declarations package.
+	// Each of these fields holds the name of a function in the package that declares the resource, or is empty.
 	Normalize, New, MetadataView, FieldLabel string
 	// Transient is set if objects expire after a TTL.
 	Transient bool
-	// DecodedVersions are accepted in request bodies, but have no endpoints.
+	// DecodedVersions lists API versions that are accepted in request bodies but have no endpoints.
 	DecodedVersions []string
 	// StoredAs is the entry of DecodedVersions that is written to etcd. If it is empty, the group's storage version is used.
 	StoredAs string
 	// Columns is set if the resource has hand-written table columns.
 	Columns bool
-	// PrintColumns are in the order of their markers.
+	// PrintColumns are the table columns declared with markers, in source order.
 	PrintColumns []PrintColumn
 	// Generation and Status are set by +pinnace:generation and +pinnace:status.
 	Generation, Status bool
 	// Scale is nil without a scale subresource.
 	Scale *Scale
-	// Hooks are the declared hooks by name.
+	// Hooks maps the name of each declared hook to its marker.
 	Hooks map[string]marker.Marker
 	// Subresources are in the order of their markers.
 	Subresources []Subresource
 
-	// ResourceMarker is the +pinnace:resource marker or, if that is missing, the type's first marker. The other markers are zero if
-	// the declaration omits them. ShortNameMarkers has one entry for each entry of ShortNames.
+	// These are the parsed markers of the type. A marker that the declaration omits has the zero value, except for
+	// ResourceMarker, which falls back to the type's first marker. ShortNameMarkers has one entry per short name.
 	ResourceMarker, NormalizeMarker, NewMarker, MetadataViewMarker, FieldLabelMarker, ClientTypeMarker, ColumnsMarker marker.Marker
 	ShortNameMarkers, DecodedVersionMarkers                                                                           []marker.Marker
 	StoredAsMarker                                                                                                    marker.Marker
@@ -109,7 +108,7 @@ type Subresource struct {
 	Name string
 	// ResetFields are the fields that clients cannot change through this subresource.
 	ResetFields []FieldPath
-	// Get enables GET and PATCH. Table enables table output.
+	// If Get is true, the subresource supports GET and PATCH. If Table is true, it supports table output.
 	Get, Table bool
 	// OnlyStatus is true for the subresource that +pinnace:status declares. Generated code resets all fields except status.
 	OnlyStatus bool
@@ -153,8 +152,8 @@ type SelectableField struct {
 	Function string
 }
 
-// Indexed reports whether the watch cache indexes the field. An index pays off for fields that clients set and rarely change.
-// Status changes too often, and metadata fields have their own lookups.
+// Indexed reports whether the watch cache indexes the field. Status fields are not indexed, because they change too often.
+// Metadata fields are not indexed, because they have their own lookups.
 func (f SelectableField) Indexed() bool {
 	return !f.Alias && f.Function == "" && f.Path.Elements[0] != "metadata" && f.Path.Elements[0] != "status"
 }

@@ -166,7 +166,6 @@ func typeGrammar() []Definition {
 	}
 }
 
-// lookup returns the definition of the marker key, if it is allowed at place.
 func lookup(key string, place Place) (Definition, bool) {
 	for _, d := range Grammar() {
 		if d.Key == key && d.Place == place {
@@ -176,8 +175,8 @@ func lookup(key string, place Place) (Definition, bool) {
 	return Definition{}, false
 }
 
-// unknown returns the error text for a marker that is not allowed at place, with a suggested fix.
-func unknown(m marker.Marker, place Place) string {
+// unknownMarkerMessage returns the error text, with a suggested fix, for a marker that is not allowed in the given place.
+func unknownMarkerMessage(m marker.Marker, place Place) string {
 	other := OnType
 	if place == OnType {
 		other = OnPackage

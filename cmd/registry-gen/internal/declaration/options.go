@@ -12,7 +12,6 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 )
 
-// valueChecker parses marker values and reports invalid ones.
 type valueChecker struct{ problems *problem.List }
 
 // options parses a value of the form FIRST,KEY=VALUE,KEY=VALUE.
@@ -21,14 +20,14 @@ func (r valueChecker) options(m marker.Marker, allowed ...string) (first string,
 	options = map[string]string{}
 	for _, option := range parts[1:] {
 		key, value, _ := strings.Cut(strings.TrimSpace(option), "=")
-		if r.oneOf(m, key, "option", allowed) && r.once(m, slices.Collect(maps.Keys(options)), key) {
+		if r.oneOf(m, key, "option", allowed) && r.checkUnique(m, slices.Collect(maps.Keys(options)), key) {
 			options[key] = unquote(value)
 		}
 	}
 	return unquote(parts[0]), options
 }
 
-// unquote removes the quotes that other generators' markers need.
+// unquote removes any quotes around a marker value. Users may add them because other generators require them.
 func unquote(value string) string {
 	value = strings.TrimSpace(value)
 	for _, quote := range []string{`"`, "'", "`"} {

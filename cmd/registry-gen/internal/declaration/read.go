@@ -14,16 +14,16 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// Read returns the group that a package declares, or nil. If it adds validation errors to problems, the group can be used for
-// further checks, but not to generate code.
+// Read returns the API group that a package declares, or nil. It adds validation errors to the problems list. A group with errors
+// can be used for further checks, but not to generate code.
 func Read(pkg *source.Package, problems *problem.List) *Group {
-	r := reader{pkg: pkg, problems: problems, read: map[*ast.CommentGroup]bool{}}
+	r := reader{pkg: pkg, problems: problems, scannedComments: map[*ast.CommentGroup]bool{}}
 	group := r.group()
 	for _, file := range pkg.Files {
-		r.declarations(file, group)
+		r.addResources(file, group)
 	}
 	for _, file := range pkg.Files {
-		r.unattached(file)
+		r.reportUnattached(file)
 	}
 	if group != nil {
 		checkNames(group, problems)
@@ -34,16 +34,16 @@ func Read(pkg *source.Package, problems *problem.List) *Group {
 type reader struct {
 	pkg      *source.Package
 	problems *problem.List
-	// read is the set of comments already scanned for markers. A marker in any other comment is not attached to a declaration.
-	read map[*ast.CommentGroup]bool
+	// scannedComments is the set of comments already scanned for markers. A marker elsewhere is not attached to a declaration.
+	scannedComments map[*ast.CommentGroup]bool
 }
 
 func (r *reader) scan(comment *ast.CommentGroup) []marker.Marker {
-	r.read[comment] = true
+	r.scannedComments[comment] = true
 	return marker.Scan(r.pkg.Fset(), comment)
 }
 
-// group reads the markers of the package. It returns nil if there are none.
+// group parses the package-level markers into a Group. It returns nil if the package has no such markers.
 func (r *reader) group() *Group {
 	var markers []marker.Marker
 	for _, file := range r.pkg.Files {
@@ -87,8 +87,8 @@ func (r *reader) group() *Group {
 	return group
 }
 
-// declarations adds a file's marked type aliases to group. group is nil if the package has no group markers.
-func (r *reader) declarations(file *ast.File, group *Group) {
+// addResources adds a resource for each type alias that has markers. The group is nil if the package has no group markers.
+func (r *reader) addResources(file *ast.File, group *Group) {
 	for _, decl := range file.Decls {
 		general, ok := decl.(*ast.GenDecl)
 		if !ok || general.Tok != token.TYPE {
@@ -118,7 +118,7 @@ func (r *reader) declarations(file *ast.File, group *Group) {
 // resource parses the markers of one type. It returns false if the type is not an alias of another package's type.
 func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, markers []marker.Marker) (Resource, bool) {
 	pos := r.pkg.Position(spec.Name.Pos())
-	typePackage, name := r.aliased(file, spec)
+	typePackage, name := r.aliasTarget(file, spec)
 	if name == "" {
 		r.problems.Add(pos, markers[0].String(), "%s is not an alias of a type from another package; expected \"type Kind = package.Kind\"", spec.Name.Name)
 		return Resource{}, false
@@ -158,8 +158,8 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	return resource, true
 }
 
-// aliased returns the package and name of the type that spec aliases. They are empty unless it aliases an imported type.
-func (r *reader) aliased(file *ast.File, spec *ast.TypeSpec) (pkg, name string) {
+// aliasTarget returns the package and name of the imported type that an alias refers to. For other declarations, both are empty.
+func (r *reader) aliasTarget(file *ast.File, spec *ast.TypeSpec) (pkg, name string) {
 	selector, ok := spec.Type.(*ast.SelectorExpr)
 	if !ok || !spec.Assign.IsValid() {
 		return "", ""
@@ -168,10 +168,10 @@ func (r *reader) aliased(file *ast.File, spec *ast.TypeSpec) (pkg, name string) 
 	return strings.TrimSuffix(qualified, "."+selector.Sel.Name), qualified[strings.LastIndex(qualified, ".")+1:]
 }
 
-// unattached reports markers that are not attached to a declaration and would be silently ignored.
-func (r *reader) unattached(file *ast.File) {
+// reportUnattached reports markers that are not attached to a declaration, because they would be silently ignored.
+func (r *reader) reportUnattached(file *ast.File) {
 	for _, comment := range file.Comments {
-		if r.read[comment] {
+		if r.scannedComments[comment] {
 			continue
 		}
 		for _, m := range r.scan(comment) {
@@ -180,19 +180,18 @@ func (r *reader) unattached(file *ast.File) {
 	}
 }
 
-// checkMarker applies the checks that are common to all markers, and records the marker in given. It returns false if the marker
-// is invalid.
-func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, problems *problem.List) (Definition, bool) {
+// checkMarker applies the checks that are common to all markers, and adds m to seenMarkers. It returns false if m is invalid.
+func checkMarker(m marker.Marker, place Place, seenMarkers map[string]marker.Marker, problems *problem.List) (Definition, bool) {
 	if m.Misspelled != "" {
 		problems.Add(m.Pos, m.String(), "is not a valid marker; markers start with %s", marker.Prefix)
 		return Definition{}, false
 	}
 	definition, ok := lookup(m.Key, place)
 	if !ok {
-		problems.Add(m.Pos, m.String(), "%s", unknown(m, place))
+		problems.Add(m.Pos, m.String(), "%s", unknownMarkerMessage(m, place))
 		return definition, false
 	}
-	if first, ok := given[m.Key]; ok && !definition.repeatable {
+	if first, ok := seenMarkers[m.Key]; ok && !definition.repeatable {
 		text := "is duplicated; first specified on line %d"
 		if m.Key == "version" {
 			text += "; " + OneHub
@@ -200,7 +199,7 @@ func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, p
 		problems.Add(m.Pos, m.String(), text, first.Pos.Line)
 		return definition, false
 	}
-	given[m.Key] = m
+	seenMarkers[m.Key] = m
 	switch {
 	case !definition.takesValue && m.HasValue:
 		problems.Add(m.Pos, m.String(), "does not take a value; usage: %s", definition.Form)
@@ -212,7 +211,7 @@ func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, p
 	return definition, false
 }
 
-// checkNames reports names that two resources of the group would share.
+// checkNames reports an error if two resources of the group use the same name.
 func checkNames(group *Group, problems *problem.List) {
 	taken := map[string]Resource{}
 	check := func(r Resource, m marker.Marker, name string) {

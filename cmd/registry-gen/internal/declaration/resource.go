@@ -24,7 +24,6 @@ func AllVerbs() []string {
 	return []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"}
 }
 
-// resourceReader reads the values of the markers of one declaration.
 type resourceReader struct {
 	valueChecker
 	group    *Group
@@ -52,7 +51,7 @@ func (r *resourceReader) shortName(m marker.Marker) {
 }
 
 func (r *resourceReader) category(m marker.Marker) {
-	if r.checkName(m, m.Value) && r.once(m, r.resource.Categories, m.Value) {
+	if r.checkName(m, m.Value) && r.checkUnique(m, r.resource.Categories, m.Value) {
 		r.resource.Categories = append(r.resource.Categories, m.Value)
 	}
 }
@@ -60,7 +59,7 @@ func (r *resourceReader) category(m marker.Marker) {
 func (r *resourceReader) verbs(m marker.Marker) {
 	var verbs []string
 	for verb := range strings.SplitSeq(m.Value, ",") {
-		if r.oneOf(m, verb, "verb", AllVerbs()) && r.once(m, verbs, verb) {
+		if r.oneOf(m, verb, "verb", AllVerbs()) && r.checkUnique(m, verbs, verb) {
 			verbs = append(verbs, verb)
 		}
 	}
@@ -121,7 +120,7 @@ func (r *resourceReader) selectableField(m marker.Marker) {
 	}
 	if label == "" {
 		r.problems.Add(m.Pos, m.String(), "the label before = is empty")
-	} else if r.once(m, labels, label) {
+	} else if r.checkUnique(m, labels, label) {
 		r.resource.SelectableFields = append(r.resource.SelectableFields, selectable)
 	}
 }
@@ -155,7 +154,7 @@ func (r *resourceReader) clientType(m marker.Marker) {
 func (r *resourceReader) transient(marker.Marker) { r.resource.Transient = true }
 
 func (r *resourceReader) decodedVersion(m marker.Marker) {
-	if r.checkName(m, m.Value) && r.once(m, r.resource.DecodedVersions, m.Value) {
+	if r.checkName(m, m.Value) && r.checkUnique(m, r.resource.DecodedVersions, m.Value) {
 		r.resource.DecodedVersions = append(r.resource.DecodedVersions, m.Value)
 		r.resource.DecodedVersionMarkers = append(r.resource.DecodedVersionMarkers, m)
 	}
@@ -207,7 +206,7 @@ func (r *resourceReader) subresource(m marker.Marker) {
 	var given []string
 	for option := range strings.SplitSeq(options, ",") {
 		key, value, _ := strings.Cut(option, "=")
-		if options == "" || !r.oneOf(m, key, "option", []string{"resetFields", "get", "table"}) || !r.once(m, given, key) {
+		if options == "" || !r.oneOf(m, key, "option", []string{"resetFields", "get", "table"}) || !r.checkUnique(m, given, key) {
 			continue
 		}
 		given = append(given, key)
@@ -215,9 +214,9 @@ func (r *resourceReader) subresource(m marker.Marker) {
 		case "resetFields":
 			sub.ResetFields = r.paths(m, value, ";")
 		case "get":
-			sub.Get = r.boolean(m, key, value)
+			sub.Get = r.parseBool(m, key, value)
 		case "table":
-			sub.Table = r.boolean(m, key, value)
+			sub.Table = r.parseBool(m, key, value)
 		}
 	}
 	if name == "scale" {
@@ -226,13 +225,13 @@ func (r *resourceReader) subresource(m marker.Marker) {
 	switch {
 	case strings.EqualFold(name, r.resource.Kind), slices.Contains([]string{"scheme", "strategy", "columns", "clock"}, name):
 		r.problems.Add(m.Pos, m.String(), "generated code reserves the name %q; rename the subresource", name)
-	case r.once(m, r.subresourceNames(), name):
+	case r.checkUnique(m, r.subresourceNames(), name):
 		r.resource.Subresources = append(r.resource.Subresources, sub)
 	}
 }
 
-// boolean reads an option whose default is true.
-func (r valueChecker) boolean(m marker.Marker, key, value string) bool {
+// parseBool parses a boolean option, which defaults to true.
+func (r valueChecker) parseBool(m marker.Marker, key, value string) bool {
 	r.oneOf(m, value, "value of "+key, []string{"true", "false"})
 	return value != "false"
 }
@@ -241,7 +240,7 @@ func (r *resourceReader) paths(m marker.Marker, value, separator string) []Field
 	var paths []FieldPath
 	var given []string
 	for path := range strings.SplitSeq(value, separator) {
-		if elements, ok := r.path(m, path); ok && r.once(m, given, path) {
+		if elements, ok := r.path(m, path); ok && r.checkUnique(m, given, path) {
 			paths = append(paths, FieldPath{Elements: elements, Marker: m})
 			given = append(given, path)
 		}
@@ -258,8 +257,8 @@ func (r *resourceReader) path(m marker.Marker, path string) ([]string, bool) {
 	return elements, true
 }
 
-// once reports a duplicate and returns false if values already contains value.
-func (r valueChecker) once(m marker.Marker, values []string, value string) bool {
+// checkUnique reports an error and returns false if the value is already in the list.
+func (r valueChecker) checkUnique(m marker.Marker, values []string, value string) bool {
 	if slices.Contains(values, value) {
 		r.problems.Add(m.Pos, m.String(), "%q is duplicated", value)
 		return false
@@ -267,20 +266,19 @@ func (r valueChecker) once(m marker.Marker, values []string, value string) bool 
 	return true
 }
 
-// oneOf reports an error and returns false if value is not in allowed.
-func (r valueChecker) oneOf(m marker.Marker, value, what string, allowed []string) bool {
-	if slices.Contains(allowed, value) {
+// oneOf reports an error and returns false unless the value is one of allowedValues.
+func (r valueChecker) oneOf(m marker.Marker, value, what string, allowedValues []string) bool {
+	if slices.Contains(allowedValues, value) {
 		return true
 	}
 	text := fmt.Sprintf("unknown %s %q; ", what, value)
-	if nearest := marker.Nearest(value, allowed); nearest != "" {
+	if nearest := marker.Nearest(value, allowedValues); nearest != "" {
 		text += "did you mean " + nearest + "? "
 	}
-	r.problems.Add(m.Pos, m.String(), "%ssupported values: %s", text, strings.Join(allowed, ", "))
+	r.problems.Add(m.Pos, m.String(), "%ssupported values: %s", text, strings.Join(allowedValues, ", "))
 	return false
 }
 
-// checkName reports an error and returns false unless name consists of lowercase letters and digits and starts with a letter.
 func (r *resourceReader) checkName(m marker.Marker, name string) bool {
 	valid := name != "" && name[0] >= 'a' && name[0] <= 'z'
 	for _, c := range name {

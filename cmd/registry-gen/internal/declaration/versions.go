@@ -31,7 +31,7 @@ func (g *Group) Spokes() []Version {
 	return slices.DeleteFunc(slices.Clone(g.Versions), func(v Version) bool { return v.Name == g.Version })
 }
 
-// VersionPackage returns the import path at which --all expects the types of a version.
+// VersionPackage returns the import path at which "registry-gen --all" expects the Go types of the named version.
 func (g *Group) VersionPackage(name string) string { return g.Path + "/" + name }
 
 func versionGrammar() []Definition {
@@ -60,7 +60,7 @@ type versionReader struct {
 	group *Group
 }
 
-// readVersions adds the spoke versions to group. markers holds the package's well-formed markers by key.
+// readVersions adds the spoke versions to the group. The markers argument holds the package's valid markers, by key.
 func readVersions(group *Group, markers map[string][]marker.Marker, problems *problem.List) {
 	r := versionReader{valueChecker{problems}, group}
 	for _, m := range markers["spokeVersion"] {
@@ -96,9 +96,9 @@ func (r versionReader) spoke(m marker.Marker) {
 	name, options := r.options(m, "served")
 	spoke := Version{Name: name, Marker: m}
 	if served, ok := options["served"]; ok {
-		spoke.Unserved = !r.boolean(m, "served", served)
+		spoke.Unserved = !r.parseBool(m, "served", served)
 	}
-	if r.checkVersion(m, name) && r.once(m, r.names(), name) {
+	if r.checkVersion(m, name) && r.checkUnique(m, r.names(), name) {
 		r.group.Versions = append(r.group.Versions, spoke)
 	}
 }
@@ -106,7 +106,7 @@ func (r versionReader) spoke(m marker.Marker) {
 func (r versionReader) priority(m marker.Marker) {
 	var order []string
 	for name := range strings.SplitSeq(m.Value, ",") {
-		if r.oneOf(m, name, "version", r.names()) && r.once(m, order, name) {
+		if r.oneOf(m, name, "version", r.names()) && r.checkUnique(m, order, name) {
 			order = append(order, name)
 		}
 	}

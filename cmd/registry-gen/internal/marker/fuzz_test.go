@@ -13,7 +13,6 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// FuzzScan checks that a marker has the right position, and that it round-trips through String and Scan.
 func FuzzScan(f *testing.F) {
 	for _, line := range []string{"+pinnace:resource=leases", "+pinnace:columns", "+pinnace:x==", "+ pinnace:resource=a", "+pinace:scope=b", "prose", "+k8s:x"} {
 		f.Add(line)

@@ -21,7 +21,7 @@ type Marker struct {
 	Key, Value string
 	// HasValue distinguishes "key=" from "key".
 	HasValue bool
-	// Misspelled is the whole line if its prefix is a likely typo of Prefix. Key is then empty.
+	// Misspelled holds the whole line if the line starts with a likely typo of "+pinnace:". Key is then empty.
 	Misspelled string
 }
 
@@ -51,7 +51,7 @@ func Scan(fset *token.FileSet, group *ast.CommentGroup) []Marker {
 			if text, ok := strings.CutPrefix(line, Prefix); ok {
 				key, value, hasValue := strings.Cut(text, "=")
 				markers = append(markers, Marker{Pos: pos, Key: key, Value: value, HasValue: hasValue})
-			} else if misspelled(line) {
+			} else if hasMisspelledPrefix(line) {
 				markers = append(markers, Marker{Pos: pos, Misspelled: line})
 			}
 		}
@@ -59,8 +59,8 @@ func Scan(fset *token.FileSet, group *ast.CommentGroup) []Marker {
 	return markers
 }
 
-// misspelled reports whether a line starts with a likely typo of Prefix. Prose and other tools' markers differ too much to match.
-func misspelled(line string) bool {
+// hasMisspelledPrefix reports whether a line starts with a likely typo of "+pinnace:".
+func hasMisspelledPrefix(line string) bool {
 	word, plus := strings.CutPrefix(line, "+")
 	word = strings.TrimSpace(word)
 	if end := strings.IndexAny(word, ":.= "); end >= 0 {

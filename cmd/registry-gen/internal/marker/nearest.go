@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// Nearest returns the entry of words that is closest to word, ignoring case, or "" if none is close. Close means at most two
-// edits, or a third of the entry's length if that is more. The first entry wins a tie.
-func Nearest(word string, words []string) string {
+// Nearest returns the candidate that is most similar to word, ignoring case. It returns "" if none is similar enough. The allowed
+// edit distance is 2 or a third of the candidate's length, whichever is greater. The first candidate wins a tie.
+func Nearest(word string, candidates []string) string {
 	nearest, least := "", 0
-	for _, candidate := range words {
-		distance := edits(strings.ToLower(word), strings.ToLower(candidate))
+	for _, candidate := range candidates {
+		distance := editDistance(strings.ToLower(word), strings.ToLower(candidate))
 		if distance > max(2, len(candidate)/3) || distance >= len(candidate) {
 			continue
 		}
@@ -23,8 +23,8 @@ func Nearest(word string, words []string) string {
 	return nearest
 }
 
-// edits is the Levenshtein distance in bytes.
-func edits(a, b string) int {
+// editDistance returns the Levenshtein distance, counted in bytes.
+func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

@@ -12,10 +12,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 )
 
-// runAndWait calls f on the goroutine that start provides, waits for it, and propagates a panic.
-func runAndWait(f func(), start func(task func())) {
+// runAndWait runs f on another goroutine, waits for it, and propagates any panic. startGoroutine provides that goroutine.
+func runAndWait(f func(), startGoroutine func(task func())) {
 	done := make(chan any, 1)
-	start(func() {
+	startGoroutine(func() {
 		defer func() { done <- withStack(recover()) }()
 		f()
 	})
@@ -32,8 +32,7 @@ func withStack(reason any) any {
 	return fmt.Sprintf("%v\n%s", reason, debug.Stack())
 }
 
-// Codecs returns watch codecs that encode on a pool of shared goroutines, so that the stacks of long-lived watch
-// goroutines do not grow.
+// Codecs returns watch codecs that encode on shared goroutines. This keeps the stack of each watch goroutine small.
 func Codecs(codecs listcache.Codecs) listcache.WatchCodecs {
 	pool := make(workerpool.Pool)
 	return codecs.Watches(func(encode func()) { runAndWait(encode, pool.Go) })

@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package watchhandler serves watch requests with smaller goroutine stacks than the routes of k8s.io/apiserver need.
+// Package watchhandler serves watch requests. It uses less goroutine stack per watch than k8s.io/apiserver does.
 //
-// Much of an idle watch's memory is its stack, which routing and setup grow to 32 KiB. This package runs setup and encoding on
-// other goroutines, so 16 KiB is enough. The APIServingWithRoutine feature gate has the same goal, but makes audit and metrics
-// record a watch as complete when it starts.
+// Much of an idle watch's memory is its stack, which grows to 32 KiB during routing and setup. This package runs setup and
+// encoding on other goroutines, so 16 KiB is enough. The APIServingWithRoutine feature gate has the same goal. However, with that
+// gate, audit logs and metrics record a watch as complete when it starts.
 package watchhandler
 
 import (
@@ -38,31 +38,31 @@ type Routes map[schema.GroupVersionResource]route
 // NewRoutes returns an empty route table.
 func NewRoutes() Routes { return Routes{} }
 
-// route holds the watch handlers of a resource.
 type route struct {
-	// root is the path of the group and version.
+	// root is the URL path prefix of the API group version.
 	root string
-	// namespaced is nil for a cluster-scoped resource.
+	// These handlers serve cluster-wide watches and watches in one namespace. The second is nil for a cluster-scoped resource.
 	all, namespaced http.Handler
 }
 
-// WithRoutes serves ordinary watch requests. All others, including any that the upstream router might reject, go to next.
-func WithRoutes(next http.Handler, served Routes) http.Handler {
+// WithRoutes serves ordinary watch requests from the route table. It passes all other requests to nextHandler, including any
+// watch that the upstream router might reject.
+func WithRoutes(nextHandler http.Handler, routes Routes) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if handler := served.find(r); handler != nil {
+		if handler := routes.find(r); handler != nil {
 			handler.ServeHTTP(w, r)
 			return
 		}
-		next.ServeHTTP(w, r)
+		nextHandler.ServeHTTP(w, r)
 	})
 }
 
-func (s Routes) find(r *http.Request) http.Handler {
+func (routes Routes) find(r *http.Request) http.Handler {
 	info, ok := request.RequestInfoFrom(r.Context())
 	if !ok || info.Verb != "watch" || r.Method != http.MethodGet || !acceptsKnownType(r.Header.Get("Accept")) || r.URL.Query().Has(pinnacestorage.ShardSelectorParameter) {
 		return nil
 	}
-	resource, ok := s[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]
+	resource, ok := routes[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]
 	switch {
 	case !ok:
 	case r.URL.Path == path.Join(resource.root, info.Resource):
@@ -84,9 +84,10 @@ func acceptsKnownType(accept string) bool {
 	return accept == ""
 }
 
-// Add registers a resource if it can be watched. Apart from the codecs, the RequestScope must match the one that
-// k8s.io/apiserver/pkg/endpoints/installer.go builds. share lets equivalent requests use one storage watch.
-func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs, share bool) error {
+// Add registers the watch handlers of a resource, if its storage supports watches. If shareWatches is true, equivalent requests
+// use one storage watch. Apart from the codecs, the RequestScope built here must match the one in
+// k8s.io/apiserver/pkg/endpoints/installer.go.
+func (routes Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs, shareWatches bool) error {
 	lister, lists := storage.(rest.Lister)
 	watcher, isWatched := storage.(rest.Watcher)
 	scoper, scoped := storage.(rest.Scoper)
@@ -101,7 +102,7 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 	gvr := group.GroupVersion.WithResource(resource)
 	formats := map[string]*sharedwatch.Format{}
 	for _, info := range codecs.SupportedMediaTypes() {
-		if share && (info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf) {
+		if shareWatches && (info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf) {
 			formats[info.MediaType] = sharedwatch.NewFormat(codecs, info, group.GroupVersion)
 		}
 	}
@@ -142,12 +143,12 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 	if scoper.NamespaceScoped() {
 		served.namespaced = handler("namespace")
 	}
-	s[gvr] = served
+	routes[gvr] = served
 	return nil
 }
 
-// instrument is like metrics.InstrumentHandlerFunc, for a handler that may bypass the counting ResponseWriter. The handler
-// returns the number of bytes that it wrote directly.
+// instrument records request metrics like metrics.InstrumentHandlerFunc. The handler may bypass the ResponseWriter that counts
+// response bytes, so it must return the number of bytes that it wrote that way.
 func instrument(gvr schema.GroupVersionResource, scope string, handler func(http.ResponseWriter, *http.Request) int) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		received, ok := request.ReceivedTimestampFrom(r.Context())
@@ -161,8 +162,8 @@ func instrument(gvr schema.GroupVersionResource, scope string, handler func(http
 	})
 }
 
-// sharedMediaType returns the media type of a watch, or "" if it cannot be shared because it converts objects or uses a
-// WebSocket.
+// sharedMediaType returns the media type of a watch that can be shared between clients. It returns "" for a watch that converts
+// objects or uses a WebSocket, because those cannot be shared.
 func sharedMediaType(r *http.Request, requestScope *handlers.RequestScope) string {
 	requested, _, err := negotiation.NegotiateOutputMediaType(r, requestScope.Serializer, requestScope)
 	if err != nil || requested.Convert != nil || r.Header.Get("Upgrade") != "" {
@@ -175,7 +176,6 @@ func sharedMediaType(r *http.Request, requestScope *handlers.RequestScope) strin
 	return info.MediaType
 }
 
-// sendsInitialEvents reports whether a watch starts with an event for each existing object.
 func sendsInitialEvents(query url.Values) bool {
 	if !query.Has("sendInitialEvents") {
 		version := query.Get("resourceVersion")
@@ -185,8 +185,8 @@ func sendsInitialEvents(query url.Values) bool {
 	return value != "0" && !strings.EqualFold(value, "false")
 }
 
-// withSetupGoroutine runs handler on a temporary goroutine. If handler defers a watch event loop, that loop then runs on the
-// request's goroutine.
+// withSetupGoroutine runs the handler on a temporary goroutine. The handler can hand back a watch event loop as a routine.Task.
+// That loop then runs on the request's own goroutine.
 func withSetupGoroutine(handler http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var deferred routine.Task

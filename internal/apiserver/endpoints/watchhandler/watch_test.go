@@ -108,7 +108,7 @@ func TestSetupGoroutine(t *testing.T) {
 	})
 	t.Run("no task is deferred after an error", func(t *testing.T) {
 		if response, _ := serve(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", http.StatusGone) }); response != "no\n" {
-			t.Errorf("got %q", response)
+			t.Errorf("got response %q, want only the error text", response)
 		}
 	})
 	t.Run("a panic is propagated", func(t *testing.T) {
@@ -120,7 +120,7 @@ func TestSetupGoroutine(t *testing.T) {
 	t.Run("ErrAbortHandler is preserved", func(t *testing.T) {
 		_, panicked := serve(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 		if panicked != http.ErrAbortHandler { //nolint:errorlint // net/http also compares by identity
-			t.Errorf("got %v", panicked)
+			t.Errorf("got panic %v, want http.ErrAbortHandler", panicked)
 		}
 	})
 }

@@ -33,21 +33,21 @@ type Signer struct {
 
 // Catalog is this replica's view of the CAs. It is safe for concurrent use, and its zero value is empty.
 type Catalog struct {
-	// Own returns the key ring of the standalone server's own CA, which exists even without signers. It is nil in
-	// aggregated mode.
+	// Own returns the key ring of the server's own CA. In standalone mode, that CA exists even if no signer uses it. In
+	// aggregated mode, this field is nil.
 	Own func() keyring.Ring
 
-	configured atomic.Pointer[configured]
+	state atomic.Pointer[signerState]
 }
 
-type configured struct {
+type signerState struct {
 	config *signers.Configuration
 	rings  map[string]keyring.Ring
 }
 
 // Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
 func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
-	c.configured.Store(&configured{config: signers.WithDefaults(config), rings: rings})
+	c.state.Store(&signerState{config: signers.WithDefaults(config), rings: rings})
 }
 
 // All returns the CAs, starting with the server's own.
@@ -57,7 +57,7 @@ func (c *Catalog) All() []Authority {
 		ring := c.Own()
 		all = append(all, Authority{Name: signers.OwnAuthority, Ring: ring, Generated: ring.IsGenerated(signers.OwnAuthority)})
 	}
-	current := c.configured.Load()
+	current := c.state.Load()
 	if current == nil {
 		return all
 	}

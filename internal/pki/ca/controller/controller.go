@@ -30,21 +30,20 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// Name identifies the controller in user agents.
+// Name is the controller's name in User-Agent headers.
 const Name = "certificateauthority-controller"
 
 const (
 	// resyncPeriod is the longest time until an edited or deleted ClusterTrustBundle is restored.
-	resyncPeriod = time.Minute
-	firstRetry   = 200 * time.Millisecond
+	resyncPeriod      = time.Minute
+	initialRetryDelay = 200 * time.Millisecond
 )
 
 // Store holds the key rings of the CAs that the server generated.
 type Store interface {
 	// Refresh loads the changes of other replicas into the Catalog.
 	Refresh(ctx context.Context) error
-	// Update stores the next revision of a key ring. It returns once this replica signs with that revision and the
-	// Catalog has it.
+	// Update stores the next revision of a key ring. It blocks until the Catalog and this replica's signers use it.
 	Update(ctx context.Context, authority string, ring keyring.Ring) error
 }
 
@@ -59,27 +58,27 @@ type Controller struct {
 	TrustBundles certificatesclient.ClusterTrustBundleInterface
 	// PublishPodSigners publishes a CA's roots in the host cluster. It is needed only if there are pod signers.
 	PublishPodSigners func(ctx context.Context, authority string) error
-	// AdminExpiry returns when the administrator's certificate expires. It is needed only for the server's own CA.
+	// AdminExpiry returns when the administrator's certificate expires. It is required only if the server has its own CA.
 	AdminExpiry func() time.Time
-	// Stored returns the names of the CAs in the data directory. It is needed only for the server's own CA.
+	// Stored returns the names of the CAs in the data directory. It is required only if the server has its own CA.
 	Stored func() ([]string, error)
-	// Propagation is how long a replica may take to apply a changed key ring. OwnStaleness is how long a replica that
-	// cannot reach etcd keeps authenticating clients with the server's own CA.
+	// Propagation is the maximum time that a replica takes to apply a changed key ring. OwnStaleness is how long a replica keeps
+	// trusting its cached copy of the server's own CA while it cannot reach etcd.
 	Propagation, OwnStaleness time.Duration
 	Clock                     clock.PassiveClock
 }
 
 // Run reconciles all CAs whenever a CA changes or a rotation step is due, until ctx is done.
 func (c Controller) Run(ctx context.Context) {
-	edited := make(chan struct{}, 1)
+	specChanged := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { c.watch(ctx, edited) })
+	wg.Go(func() { c.watch(ctx, specChanged) })
 
-	for retry := firstRetry; ctx.Err() == nil; {
+	for retry := initialRetryDelay; ctx.Err() == nil; {
 		delay, err := c.reconcileAll(ctx)
 		if err == nil {
-			retry = firstRetry
+			retry = initialRetryDelay
 		} else {
 			// Do not log the first failures, which are usually conflicts or come from caches that are still starting.
 			if retry >= time.Second && ctx.Err() == nil {
@@ -90,17 +89,17 @@ func (c Controller) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-c.Changed:
-		case <-edited:
+		case <-specChanged:
 		case <-time.After(delay):
 		}
 	}
 }
 
-// watch sends on the edited channel when the spec of a CertificateAuthority changes.
-func (c Controller) watch(ctx context.Context, edited chan<- struct{}) {
+// watch signals specChanged whenever the spec of a CertificateAuthority changes.
+func (c Controller) watch(ctx context.Context, specChanged chan<- struct{}) {
 	signal := func() {
 		select {
-		case edited <- struct{}{}:
+		case specChanged <- struct{}{}:
 		default:
 		}
 	}
@@ -118,7 +117,6 @@ func (c Controller) watch(ctx context.Context, edited chan<- struct{}) {
 	informer.RunWithContext(ctx)
 }
 
-// reconcileAll reconciles every CA and returns the delay until the next run.
 func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 	// Refresh first, so that a new leader does not publish an outdated key ring.
 	if err := c.Store.Refresh(ctx); err != nil {
@@ -130,17 +128,17 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 	}
 	delay, unused := resyncPeriod, stored.Items
 	var errs []error
-	var leaked []string
+	var leakedKeyIDs []string
 	for _, authority := range c.Catalog.All() {
 		object := &pkiv1alpha1.CertificateAuthority{ObjectMeta: metav1.ObjectMeta{Name: authority.Name}}
 		if i := slices.IndexFunc(unused, func(ca pkiv1alpha1.CertificateAuthority) bool { return ca.Name == authority.Name }); i >= 0 {
 			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
 		}
-		due, err := c.reconcile(ctx, authority, object, slices.Concat(leaked, object.Spec.ReplaceKeyIDs))
-		// Replace the other CAs only after the server's own CA. Until then, a leaked client certificate could get certificates
-		// from their new keys, and a leaked sharing key (keyring.Ring.SharingKey) could decrypt those keys.
+		due, err := c.reconcile(ctx, authority, object, slices.Concat(leakedKeyIDs, object.Spec.ReplaceKeyIDs))
+		// Replace the server's own CA first. Until then, a leaked client certificate could be used to get certificates from the
+		// other CAs' new keys, and a leaked keyring.Ring.SharingKey could decrypt those keys.
 		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
-			leaked = object.Spec.ReplaceKeyIDs
+			leakedKeyIDs = object.Spec.ReplaceKeyIDs
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("CA %q: %w", authority.Name, err))
@@ -157,8 +155,8 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 	return delay, errors.Join(errs...)
 }
 
-// reconcile takes all steps that are due and updates the status. It returns the time of the next step, if one is scheduled.
-func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority, leaked []string) (due time.Time, err error) {
+// reconcile performs the rotation steps that are due and updates the CA's status. It returns the time of the next step, if any.
+func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority, leakedKeyIDs []string) (due time.Time, err error) {
 	if object.UID == "" {
 		if object, err = c.API.CertificateAuthorities().Create(ctx, object, metav1.CreateOptions{}); err != nil {
 			return time.Time{}, err
@@ -166,8 +164,8 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	}
 	records := certrecords.Client{API: c.API.IssuedCertificates()}
 	r := rotation{
-		Authority: authority, object: object, propagation: c.Propagation, revocationDelay: c.Propagation, leaked: leaked,
-		lastRecorded: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
+		Authority: authority, object: object, propagation: c.Propagation, revocationDelay: c.Propagation, leakedKeyIDs: leakedKeyIDs,
+		lastRecordedExpiry: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
 	}
 	var unused []string
 	var unusedErr error
@@ -203,8 +201,8 @@ func (c Controller) unusedAuthorities() ([]string, error) {
 	}), err
 }
 
-// advance takes all rotation steps that are due. It publishes the trust bundles before each step, so that a key never
-// signs until every bundle has its root. Leaked keys are replaced without waiting for the bundles.
+// advance performs the rotation steps that are due. It publishes the trust bundles before each step, so that a key signs only
+// after its root certificate is in every bundle. Leaked keys are replaced without waiting for the bundles.
 func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 	for {
 		if !r.mustReplace() {
@@ -227,8 +225,8 @@ func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 
 func (c Controller) publish(ctx context.Context, authority Authority) error {
 	errs := []error{publishBundles(ctx, c.TrustBundles, authority, c.Catalog.All())}
-	// The pod certificate controller reconciles its own bundles. The rotation waits for them only when a root is added or
-	// removed.
+	// The pod certificate controller keeps the pod signers' trust bundles up to date. Publish them here only when a root is added
+	// or removed, because the rotation must wait for those changes.
 	pending, staged := authority.Ring.Pending()
 	if len(authority.PodSigners) > 0 && (staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0) {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))

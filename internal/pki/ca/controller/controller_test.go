@@ -28,7 +28,6 @@ import (
 	pkifake "github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
 )
 
-// fixture is a Controller with fake clients, the server's own CA and a CA named "web". It also implements Store.
 type fixture struct {
 	Controller
 	host   *fake.Clientset
@@ -47,7 +46,6 @@ func (f *fixture) Update(_ context.Context, authority string, ring keyring.Ring)
 	return nil
 }
 
-// newRing returns a generated root if issuer is nil, and otherwise an intermediate CA.
 func newRing(t *testing.T, name string, issuer *certgen.CA) keyring.Ring {
 	t.Helper()
 	key, err := certgen.GenerateKey()
@@ -90,7 +88,6 @@ func newFixture(t *testing.T) *fixture {
 	return f
 }
 
-// reconcileAt reconciles at begin + elapsed, and returns the delay until the next run.
 func (f *fixture) reconcileAt(t *testing.T, elapsed time.Duration) time.Duration {
 	t.Helper()
 	f.clock.SetTime(begin.Add(elapsed))
@@ -114,7 +111,8 @@ func (f *fixture) setSpec(t *testing.T, name string, spec pkiv1alpha1.Certificat
 	require.NoError(t, err)
 }
 
-// wantPublished checks the key phases in the status of the CA "web", and that its bundle has exactly the roots of its key ring.
+// wantPublished checks that the CA "web" has the given key phases in its status. It also checks that the CA's trust bundle
+// contains exactly the roots of its key ring.
 func (f *fixture) wantPublished(t *testing.T, want ...pkiv1alpha1.KeyPhase) {
 	t.Helper()
 	var phases []pkiv1alpha1.KeyPhase
@@ -175,16 +173,16 @@ func TestUnpublishedKeyDoesNotSign(t *testing.T) {
 
 func TestReplacementCoversAllLeakedCAs(t *testing.T) {
 	f := newFixture(t)
-	leaked := []string{f.rings[signers.OwnAuthority].Active().ID(), f.rings["web"].Active().ID()}
-	f.setSpec(t, signers.OwnAuthority, pkiv1alpha1.CertificateAuthoritySpec{ReplaceKeyIDs: leaked})
+	leakedKeyIDs := []string{f.rings[signers.OwnAuthority].Active().ID(), f.rings["web"].Active().ID()}
+	f.setSpec(t, signers.OwnAuthority, pkiv1alpha1.CertificateAuthoritySpec{ReplaceKeyIDs: leakedKeyIDs})
 	f.reconcileAt(t, 0)
 	f.wantPublished(t, "Active")
 	for name, ring := range f.rings {
-		if ring.Has(leaked...) {
+		if ring.Has(leakedKeyIDs...) {
 			t.Errorf("CA %s still has a leaked key", name)
 		}
 	}
-	// Replicas may trust the old key for OwnStaleness, so the replacement is not complete before then.
+	// Replicas may trust the old key for f.OwnStaleness, so the replacement must stay in progress for that long.
 	for _, elapsed := range []time.Duration{f.OwnStaleness, f.OwnStaleness + time.Second} {
 		f.reconcileAt(t, elapsed)
 		if got, want := f.get(t, signers.OwnAuthority).Status.Progressing, elapsed == f.OwnStaleness; got != want {

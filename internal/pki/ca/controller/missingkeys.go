@@ -18,12 +18,12 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// missingKeys returns the intermediate CA keys that a user has replaced and whose certificates may still be valid.
-// Clients still accept those certificates through the root. all lists every CA, because a key that is now configured
-// under another name can still sign its CRL.
-func (r rotation) missingKeys(ctx context.Context, all []Authority) []pkiv1alpha1.AuthorityKey {
+// missingKeys returns the intermediate CA keys that a user has replaced, but whose certificates may still be valid. Clients still
+// accept those certificates through the root CA. A key that is now configured for another CA in allCAs is not missing, because it
+// can still sign its CRL.
+func (r rotation) missingKeys(ctx context.Context, allCAs []Authority) []pkiv1alpha1.AuthorityKey {
 	resolved := func(key pkiv1alpha1.AuthorityKey) bool {
-		return slices.ContainsFunc(all, func(a Authority) bool { return a.Ring.Has(key.ID) }) || !r.now.Before(key.NotAfter.Time)
+		return slices.ContainsFunc(allCAs, func(a Authority) bool { return a.Ring.Has(key.ID) }) || !r.now.Before(key.NotAfter.Time)
 	}
 	missing := slices.DeleteFunc(slices.Clone(r.object.Status.MissingKeys), func(key pkiv1alpha1.AuthorityKey) bool {
 		return resolved(key) || key.NextPhaseTime == nil || !r.now.Before(key.NextPhaseTime.Time)
@@ -39,8 +39,7 @@ func (r rotation) missingKeys(ctx context.Context, all []Authority) []pkiv1alpha
 	return missing
 }
 
-// isRootKey reports whether key belongs to a self-signed root. Replacing such a key also ends the trust in its
-// certificates.
+// isRootKey reports whether the key belongs to a self-signed root CA. Replacing such a key invalidates its certificates.
 func isRootKey(key pkiv1alpha1.AuthorityKey) bool {
 	roots, _, err := userfile.Certificates([]byte(key.Root))
 	return err == nil && certid.Key(roots[0]) == key.ID && bytes.Equal(roots[0].RawSubject, roots[0].RawIssuer)

@@ -23,7 +23,6 @@ const (
 	defaultMaxDuration = 365 * 24 * time.Hour
 )
 
-// rotation decides the next step for one CA.
 type rotation struct {
 	Authority
 	object *pkiv1alpha1.CertificateAuthority
@@ -32,17 +31,16 @@ type rotation struct {
 	propagation time.Duration
 	// revocationDelay is how long other replicas may keep trusting a removed key.
 	revocationDelay time.Duration
-	// leaked holds the IDs of leaked keys. A CA that contains one of these keys must be replaced.
-	leaked []string
-	// adminExpiry is when the admin certificate expires, if this CA issued it. That certificate has no IssuedCertificate
-	// record.
+	// leakedKeyIDs lists the keys that have leaked. A CA that contains one of these keys must be replaced.
+	leakedKeyIDs []string
+	// adminExpiry is when the admin certificate expires, if this CA issued it. It has no IssuedCertificate record.
 	adminExpiry time.Time
-	// lastRecorded returns the latest expiry among the IssuedCertificates that the given CA certificate signed.
-	lastRecorded func(*x509.Certificate) (time.Time, error)
+	// lastRecordedExpiry returns the latest expiry among the IssuedCertificates that the given CA signed.
+	lastRecordedExpiry func(*x509.Certificate) (time.Time, error)
 }
 
-// step returns the next revision of the ring and describes the change. The description is empty if nothing is due. The
-// caller must have published all the CA's roots first, unless mustReplace is true.
+// step returns the key ring after the next rotation step, and a description of that step. The description is empty if no step is
+// due. The caller must first publish all of the CA's roots, unless mustReplace returns true.
 func (r rotation) step() (next keyring.Ring, change string, err error) {
 	active := r.Ring.Active()
 	pending, staged := r.Ring.Pending()
@@ -61,7 +59,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 		pending.PublishedAt, pending.PublishFor = cmp.Or(pending.PublishedAt, r.now), r.publishFor(pending)
 		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
 	case staged && !r.now.Before(r.switchTime(pending)):
-		last, err := r.lastRecorded(active.Certificate())
+		last, err := r.lastRecordedExpiry(active.Certificate())
 		retireAt := earliest(latest(last, r.latestPossibleExpiry()), active.NotAfter())
 		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
 	}
@@ -86,7 +84,7 @@ func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err
 	}
 	if !key.Forced && r.now.Before(key.NotAfter()) {
 		// Check the records again: the old key may have signed a certificate while the new key was being activated.
-		last, err := r.lastRecorded(key.Certificate())
+		last, err := r.lastRecordedExpiry(key.Certificate())
 		if err != nil || last.After(r.now) {
 			key.RetireAt = earliest(last, key.NotAfter())
 			return r.Ring.With(key), "Postponed retiring a CA key until its last certificate expires", err
@@ -101,11 +99,11 @@ func (r rotation) without(key keyring.Key) keyring.Ring {
 	return next
 }
 
-func (r rotation) mustReplace() bool { return r.Generated && r.Ring.Has(r.leaked...) }
+func (r rotation) mustReplace() bool { return r.Generated && r.Ring.Has(r.leakedKeyIDs...) }
 
 // removalEffectiveAt returns when the last replica stops trusting a removed key, or the zero time if that has passed.
 func (r rotation) removalEffectiveAt() time.Time {
-	// Abs keeps a clock that was set back from extending the wait.
+	// Use the absolute difference, so that setting the clock back does not extend the wait.
 	if r.now.Sub(r.Ring.RemovedAt).Abs() >= r.revocationDelay {
 		return time.Time{}
 	}
@@ -114,12 +112,12 @@ func (r rotation) removalEffectiveAt() time.Time {
 
 func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
 
-// expired reports whether the Active key has expired and nobody has asked to replace it. The cause may be a wrong
-// clock, and a rotation would discard the key within seconds.
+// expired reports whether the Active key has expired and nobody has requested a rotation. Such a CA is not rotated automatically,
+// because the clock may be wrong and a rotation would discard the key within seconds.
 func (r rotation) expired() bool { return !r.requested() && !r.now.Before(r.Ring.Active().NotAfter()) }
 
-// publishFor returns how long the Pending key must be published before it signs. The value is stored with the key, in
-// case the API object is deleted or restored.
+// publishFor returns how long the Pending key must be published before it starts signing. The value is stored with the key, so
+// that it survives if the CertificateAuthority object is deleted or restored.
 func (r rotation) publishFor(pending keyring.Key) *time.Duration {
 	if !r.requested() {
 		return pending.PublishFor
@@ -133,16 +131,16 @@ func automaticStart(key keyring.Key) time.Time {
 	return certificate.NotAfter.Add(-certificate.NotAfter.Sub(certificate.NotBefore) / 5)
 }
 
-// switchTime returns when a published Pending key starts signing. An automatic rotation switches halfway to the Active
-// key's expiry. Clients load the new root in the first half, and the old key's last certificates expire in the second.
+// switchTime returns when a published Pending key starts signing. By default, that is halfway to the Active key's expiry. Clients
+// load the new root before the switch, and the old key's last certificates expire after it.
 func (r rotation) switchTime(pending keyring.Key) time.Time {
 	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
 	wait := ptr.Deref(pending.PublishFor, remaining/2)
 	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
 }
 
-// latestPossibleExpiry returns when all certificates of the Active key will have expired if the key stops signing now. It ignores
-// IssuedCertificate records, which may have been deleted, or lost in a restore that the server cannot detect.
+// latestPossibleExpiry returns the latest time at which a certificate can expire if the Active key signs it now. It does not rely
+// on IssuedCertificate records, because they may have been deleted, or lost in a restore that the server cannot detect.
 func (r rotation) latestPossibleExpiry() time.Time {
 	last, signers := r.adminExpiry, slices.Concat(r.Signers, r.PodSigners)
 	if len(signers) == 0 {
@@ -154,7 +152,6 @@ func (r rotation) latestPossibleExpiry() time.Time {
 	return last
 }
 
-// nextPhaseTime returns when a key leaves its phase, or the zero time if that is not scheduled.
 func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
 	if r.Generated && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() && !r.expired() {
 		return r.switchTime(key)
@@ -162,10 +159,10 @@ func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
 	return key.RetireAt
 }
 
-// problem returns the status message for a spec that has no effect or a CA that has expired, or "".
+// problem returns a status message if the spec cannot be applied or the CA has expired. Otherwise it returns "".
 func (r rotation) problem() string {
 	spec := r.object.Spec
-	if !r.Generated && (r.requested() || r.Ring.Has(r.leaked...)) {
+	if !r.Generated && (r.requested() || r.Ring.Has(r.leakedKeyIDs...)) {
 		return "the server did not generate this CA, so it cannot rotate it; add another authority and move the signers to it"
 	}
 	if r.Generated && r.expired() {

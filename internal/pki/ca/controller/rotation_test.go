@@ -21,7 +21,6 @@ const day = 24 * time.Hour
 
 var begin = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// requestedRotation returns a rotation that was requested at begin, for a CA that expires 1000 days later.
 func requestedRotation(t *testing.T) rotation {
 	t.Helper()
 	ca, err := pki.NewCA(pki.CertificateConfig{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
@@ -37,7 +36,7 @@ func requestedRotation(t *testing.T) rotation {
 		object: &pkiv1alpha1.CertificateAuthority{
 			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(begin)}, Spec: pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: ring.Active().ID()},
 		},
-		now: begin, propagation: time.Minute, lastRecorded: expiringAt(time.Time{}),
+		now: begin, propagation: time.Minute, lastRecordedExpiry: expiringAt(time.Time{}),
 	}
 }
 
@@ -45,7 +44,6 @@ func expiringAt(last time.Time) func(*x509.Certificate) (time.Time, error) {
 	return func(*x509.Certificate) (time.Time, error) { return last, nil }
 }
 
-// advanceTo takes all steps that are due at begin + elapsed.
 func (r *rotation) advanceTo(t *testing.T, elapsed time.Duration) {
 	t.Helper()
 	for r.now = begin.Add(elapsed); ; {
@@ -66,16 +64,16 @@ func TestSchedule(t *testing.T) {
 		stageAt, switchAt, retireAt time.Duration
 	}{
 		"no records":                      {func(*rotation) {}, 0, day, 91*day + time.Minute},
-		"an earlier record":               {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(30 * day)) }, 0, day, 91*day + time.Minute},
-		"a record beyond maxDuration":     {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(300 * day)) }, 0, day, 300 * day},
-		"a record beyond the CA's expiry": {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(2000 * day)) }, 0, day, 1000 * day},
+		"an earlier record":               {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(30 * day)) }, 0, day, 91*day + time.Minute},
+		"a record beyond maxDuration":     {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(300 * day)) }, 0, day, 300 * day},
+		"a record beyond the CA's expiry": {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(2000 * day)) }, 0, day, 1000 * day},
 		"no signers":                      {func(r *rotation) { r.Signers = nil }, 0, day, 366*day + time.Minute},
 		"pod certificates":                {func(r *rotation) { r.Signers, r.PodSigners = nil, []Signer{{"example.com/pods", 2 * day}} }, 0, day, 3*day + time.Minute},
 		"the administrator's certificate": {func(r *rotation) { r.adminExpiry = begin.Add(200 * day) }, 0, day, 200 * day},
 		"no wait":                         {func(r *rotation) { r.object.Spec.PublishFor = &metav1.Duration{} }, 0, time.Minute, 90*day + 2*time.Minute},
 		"automatic":                       {func(r *rotation) { r.object.Spec.RotateKeyID = "" }, 800 * day, 900 * day, 990*day + time.Minute},
 		"early retirement": {func(r *rotation) {
-			r.lastRecorded, r.object.Spec.RetireKeyIDs = expiringAt(begin.Add(30*day)), []string{r.Ring.Active().ID()}
+			r.lastRecordedExpiry, r.object.Spec.RetireKeyIDs = expiringAt(begin.Add(30*day)), []string{r.Ring.Active().ID()}
 		}, 0, day, day + time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -113,11 +111,11 @@ func TestLateCertificatePostponesRetirement(t *testing.T) {
 	r.advanceTo(t, 0)
 	r.wantPhasesAt(t, day, "Retiring Active")
 
-	r.now, r.lastRecorded = begin.Add(92*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
+	r.now, r.lastRecordedExpiry = begin.Add(92*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
 	if _, _, err := r.step(); err == nil {
 		t.Error("the key was retired although the records could not be read")
 	}
-	r.lastRecorded = expiringAt(begin.Add(95 * day))
+	r.lastRecordedExpiry = expiringAt(begin.Add(95 * day))
 	r.wantPhasesAt(t, 92*day, "Retiring Active")
 	r.wantPhasesAt(t, 95*day, "Active")
 }
@@ -148,11 +146,11 @@ func TestReplacementDiscardsEveryKey(t *testing.T) {
 	r.advanceTo(t, day)
 	r.object.Spec.RotateKeyID = r.Ring.Active().ID()
 	r.wantPhasesAt(t, day, "Retiring Active Pending")
-	leaked := r.Ring
+	leakedKeyIDs := r.Ring
 
-	r.leaked, r.revocationDelay = []string{leaked.Keys[0].ID()}, time.Minute
+	r.leakedKeyIDs, r.revocationDelay = []string{leakedKeyIDs.Keys[0].ID()}, time.Minute
 	r.wantPhasesAt(t, day, "Active")
-	for _, key := range leaked.Keys {
+	for _, key := range leakedKeyIDs.Keys {
 		if r.Ring.Has(key.ID()) || !r.Ring.Knows(key.ID()) {
 			t.Errorf("the %s key was not moved to Former", key.Phase)
 		}
@@ -167,13 +165,12 @@ func TestReplacementDiscardsEveryKey(t *testing.T) {
 	}
 }
 
-// Earlier releases wrongly began to rotate a user-provided CA that was named like a generated CA. Its Pending key must
-// be dropped.
+// Earlier releases wrongly rotated a user-provided CA that was named like a generated CA. Its Pending key must be dropped.
 func TestProvidedCALosesItsPendingKey(t *testing.T) {
 	r := requestedRotation(t)
 	provided := r.Ring.Active().ID()
 	r.wantPhasesAt(t, 0, "Active Pending")
-	r.Generated, r.leaked = false, []string{provided}
+	r.Generated, r.leakedKeyIDs = false, []string{provided}
 	r.wantPhasesAt(t, 900*day, "Active")
 	if !r.Ring.Has(provided) {
 		t.Error("the provided key was replaced")

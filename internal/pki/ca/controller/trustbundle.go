@@ -21,8 +21,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// trustBundle returns the ClusterTrustBundle of a signer. Its name includes the authority, so that a signer's previous
-// CA stays trusted until its bundle is deleted.
+// trustBundle returns the ClusterTrustBundle of a signer. The bundle's name includes the CA's name. If the signer moves to
+// another CA, the previous CA therefore stays trusted until its bundle is deleted.
 func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrustBundle {
 	if domain, isWildcard := strings.CutSuffix(signer, "/*"); isWildcard {
 		signer = domain + "/" + pkiv1alpha1.WildcardSignerPath
@@ -36,14 +36,13 @@ func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 	}
 }
 
-// publishBundles writes a ClusterTrustBundle with the CA's roots for each of its signers. all lists every CA, including
-// this one.
-func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, all []Authority) error {
+// publishBundles writes a ClusterTrustBundle with the CA's roots for each of its signers. allCAs must include this CA.
+func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, allCAs []Authority) error {
 	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: pkiv1alpha1.AuthorityLabel})
 	if err != nil {
 		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
 	}
-	wanted := wantedBundles(authority, all, stored.Items)
+	wanted := wantedBundles(authority, allCAs, stored.Items)
 	for _, bundle := range stored.Items {
 		if want := wanted[bundle.Name]; want != nil && want.Spec == bundle.Spec {
 			delete(wanted, bundle.Name)
@@ -58,8 +57,7 @@ func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustB
 	return errors.Join(errs...)
 }
 
-// wantedBundles returns the bundles of a CA by name.
-func wantedBundles(authority Authority, all []Authority, stored []certificatesv1.ClusterTrustBundle) map[string]*certificatesv1.ClusterTrustBundle {
+func wantedBundles(authority Authority, allCAs []Authority, stored []certificatesv1.ClusterTrustBundle) map[string]*certificatesv1.ClusterTrustBundle {
 	wanted := map[string]*certificatesv1.ClusterTrustBundle{}
 	for _, signer := range authority.Signers {
 		bundle := trustBundle(signer.Name, authority)
@@ -69,11 +67,11 @@ func wantedBundles(authority Authority, all []Authority, stored []certificatesv1
 		signer := old.Spec.SignerName
 		domain, _, _ := strings.Cut(signer, "/")
 		bundle := trustBundle(signer, authority)
-		// Keep updating this CA's bundles for signers that have moved to another CA, so that retired keys are removed there too.
+		// If a signer has moved to another CA, keep updating its old bundle, so that retired keys are removed from it.
 		isOwn := bundle.Name == old.Name
-		// Clients ignore a wildcard signer's bundles if the signer has its own bundle. So if a removed signer is now
-		// served by this CA's wildcard, publish this CA's roots under that signer's name too.
-		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(all, func(a Authority) bool { return a.signs(signer) })
+		// A removed signer may now match this CA's wildcard signer. Clients ignore the wildcard's bundles while the removed
+		// signer still has its own bundle, so also publish this CA's roots under that signer's name.
+		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(allCAs, func(a Authority) bool { return a.signs(signer) })
 		if isOwn || fallsToWildcard {
 			wanted[bundle.Name] = bundle
 		}

@@ -22,7 +22,7 @@ func TestWantedBundles(t *testing.T) {
 		return authority
 	}
 	for name, test := range map[string]struct {
-		// before and after are two successive configurations. want lists the bundles of after[0].
+		// The two configurations are published in order. The want field lists the expected bundles of after[0].
 		before, after []Authority
 		want          []string
 	}{

@@ -21,18 +21,18 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// content is the data of a CA Secret: the Active key, and the rest of the key ring in state. state is nil if a user or
-// an earlier release created the Secret.
-type content struct {
+// secretContent is the data of a CA Secret. StoredCA holds the Active key, and the state field holds the rest of the key ring.
+// The state field is nil if a user or an earlier release created the Secret.
+type secretContent struct {
 	signing.StoredCA
 	state []byte
 }
 
-func contentOf(secret *corev1.Secret) content {
-	return content{signing.StoredCA{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, secret.Data[keyring.StateName]}
+func contentOf(secret *corev1.Secret) secretContent {
+	return secretContent{signing.StoredCA{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, secret.Data[keyring.StateName]}
 }
 
-func (c content) data() map[string][]byte {
+func (c secretContent) data() map[string][]byte {
 	data := map[string][]byte{corev1.TLSCertKey: c.Certificate, corev1.TLSPrivateKeyKey: c.Key}
 	if c.state != nil {
 		data[keyring.StateName] = c.state
@@ -40,11 +40,11 @@ func (c content) data() map[string][]byte {
 	return data
 }
 
-func (c content) equal(other content) bool {
+func (c secretContent) equal(other secretContent) bool {
 	return maps.EqualFunc(c.data(), other.data(), bytes.Equal)
 }
 
-func (c content) ring() (keyring.Ring, error) {
+func (c secretContent) ring() (keyring.Ring, error) {
 	certificates, _, err := userfile.Certificates(c.Certificate)
 	if err != nil {
 		return keyring.Ring{}, err
@@ -60,19 +60,18 @@ func (c content) ring() (keyring.Ring, error) {
 	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
 }
 
-// follows reports whether c has the same Active key as previous, or a later key from the same CA's rotation.
-func (c content) follows(previous content) bool {
+// follows reports whether c continues the CA in the previous content: its Active key is unchanged or results from a rotation.
+func (c secretContent) follows(previous secretContent) bool {
 	ring, err := c.ring()
 	old, oldErr := previous.ring()
 	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.Knows(old.Active().ID())
 }
 
-// newContent returns the Secret data for a newly generated CA, including its initial key ring.
-func newContent(ca signing.StoredCA) (content, error) {
-	c := content{StoredCA: ca}
+func newContent(ca signing.StoredCA) (secretContent, error) {
+	c := secretContent{StoredCA: ca}
 	ring, err := c.ring()
 	if err != nil {
-		return content{}, err
+		return secretContent{}, err
 	}
 	c.state, err = ring.MarshalState()
 	return c, err
@@ -81,9 +80,9 @@ func newContent(ca signing.StoredCA) (content, error) {
 // Prepare does nothing: a Secret changes atomically.
 func (*Store) Prepare(context.Context, string) error { return nil }
 
-// Ring returns the ring of the CA that Load last read for an authority.
+// Ring returns the key ring of the named CA, as of the last call to Load.
 func (s *Store) Ring(_ context.Context, authority string) (keyring.Ring, error) {
-	ring, err := s.staged[authority].ring()
+	ring, err := s.stagedCAs[authority].ring()
 	if err != nil {
 		return keyring.Ring{}, fmt.Errorf("cannot use Secret %s/%s: %w; restore it, or remove %s to trust only the key in %s",
 			s.namespace, s.secretName(authority), err, keyring.StateName, corev1.TLSPrivateKeyKey)
@@ -95,7 +94,7 @@ func (s *Store) Ring(_ context.Context, authority string) (keyring.Ring, error) 
 func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	name, loaded := s.secretName(authority), s.loaded[authority]
+	name, loaded := s.secretName(authority), s.activeCAs[authority]
 	secret, err := s.secrets.Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return fmt.Errorf("reading Secret %s/%s: %w", s.namespace, name, err)
@@ -104,7 +103,7 @@ func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring)
 		return keyring.ErrConflict
 	}
 
-	next := content{StoredCA: signing.StoredCA{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}}
+	next := secretContent{StoredCA: signing.StoredCA{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}}
 	if next.Key, err = ring.Active().PrivateKeyPEM(); err != nil {
 		return err
 	}

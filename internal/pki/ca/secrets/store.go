@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package secrets keeps the generated CAs of signers in Secrets of the host cluster, where replicas share them.
-// It changes an existing Secret only for a step of a rotation, or to replace leaked keys.
+// Package secrets stores the signers' generated CAs in Secrets in the host cluster, so that all replicas share them. It changes
+// an existing Secret only to rotate a CA or to replace leaked keys.
 package secrets
 
 import (
@@ -22,34 +22,33 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// timeout bounds reading or creating one Secret.
 const timeout = time.Minute
 
 // Store implements signing.CAStore. It is not safe for concurrent use.
 type Store struct {
 	secrets            corev1client.SecretInterface
 	namespace, service string
-	// loaded holds the CAs in use. staged holds the CAs that Load has read for a configuration that may still be rejected.
-	loaded, staged map[string]content
+	// activeCAs holds the CAs in use. stagedCAs holds the CAs that Load has read for a configuration that may still be rejected.
+	activeCAs, stagedCAs map[string]secretContent
 }
 
 // New returns a Store that keeps each CA in the Secret <namespace>/<service>-ca-<authority>.
 func New(client corev1client.SecretsGetter, namespace, service string) *Store {
-	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, staged: map[string]content{}}
+	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, stagedCAs: map[string]secretContent{}}
 }
 
 func (s *Store) secretName(authority string) string { return s.service + "-ca-" + authority }
 
 // Load implements signing.CAStore.
 func (s *Store) Load(ctx context.Context, authority string, generate func() (signing.StoredCA, error), use func(signing.StoredCA) error) error {
-	create := func() (content, error) {
+	create := func() (secretContent, error) {
 		ca, err := generate()
 		if err != nil {
-			return content{}, err
+			return secretContent{}, err
 		}
 		return newContent(ca)
 	}
-	if _, inUse := s.loaded[authority]; inUse {
+	if _, inUse := s.activeCAs[authority]; inUse {
 		create = s.restore(ctx, authority)
 	}
 	ca, err := s.getOrCreate(ctx, authority, create)
@@ -60,29 +59,29 @@ func (s *Store) Load(ctx context.Context, authority string, generate func() (sig
 		return fmt.Errorf("cannot use Secret %s/%s: %w; restore its %s and %s, or rename the authority to generate a new CA",
 			s.namespace, s.secretName(authority), err, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
 	}
-	s.staged[authority] = ca
+	s.stagedCAs[authority] = ca
 	return nil
 }
 
-// Commit records the named CAs, as last read by Load, as in use. It forgets all other CAs, so that Sync does not
-// recreate their Secrets when they are deleted.
+// Commit marks the named CAs as in use, with the content that Load last read. It forgets all other CAs, so that Sync does not
+// recreate their Secrets if they are deleted.
 func (s *Store) Commit(ctx context.Context, authorities []string) {
-	loaded := map[string]content{}
+	loaded := map[string]secretContent{}
 	for _, authority := range authorities {
-		loaded[authority] = s.staged[authority]
-		if previous, inUse := s.loaded[authority]; inUse && !loaded[authority].follows(previous) {
+		loaded[authority] = s.stagedCAs[authority]
+		if previous, inUse := s.activeCAs[authority]; inUse && !loaded[authority].follows(previous) {
 			klog.FromContext(ctx).Error(nil, "Switching to a different CA key; if this is unexpected, restore the Secret from a backup",
 				"secret", klog.KRef(s.namespace, s.secretName(authority)))
 		}
 	}
-	s.loaded = loaded
-	clear(s.staged)
+	s.activeCAs = loaded
+	clear(s.stagedCAs)
 }
 
 // Sync recreates the deleted Secrets of loaded CAs, and reports whether any Secret differs from what was loaded.
 func (s *Store) Sync(ctx context.Context) (changed bool, _ error) {
 	var errs []error
-	for authority, loaded := range s.loaded {
+	for authority, loaded := range s.activeCAs {
 		ca, err := s.getOrCreate(ctx, authority, s.restore(ctx, authority))
 		if err != nil {
 			errs = append(errs, err)
@@ -93,15 +92,15 @@ func (s *Store) Sync(ctx context.Context) (changed bool, _ error) {
 	return changed, errors.Join(errs...)
 }
 
-func (s *Store) restore(ctx context.Context, authority string) func() (content, error) {
-	return func() (content, error) {
+func (s *Store) restore(ctx context.Context, authority string) func() (secretContent, error) {
+	return func() (secretContent, error) {
 		klog.FromContext(ctx).Error(nil, "Restoring the deleted Secret of a CA in use; to replace the CA, rotate it",
 			"secret", klog.KRef(s.namespace, s.secretName(authority)))
-		return s.loaded[authority], nil
+		return s.activeCAs[authority], nil
 	}
 }
 
-func (s *Store) getOrCreate(ctx context.Context, authority string, initial func() (content, error)) (content, error) {
+func (s *Store) getOrCreate(ctx context.Context, authority string, initial func() (secretContent, error)) (secretContent, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	name := s.secretName(authority)
@@ -116,14 +115,14 @@ func (s *Store) getOrCreate(ctx context.Context, authority string, initial func(
 		err = fmt.Errorf("%w (the service account needs get, create and patch on it)", err)
 	}
 	if err != nil {
-		return content{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
+		return secretContent{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
 	}
 	return contentOf(secret), nil
 }
 
-// create creates the Secret with server-side apply, because RBAC can restrict a PATCH, unlike a POST, to one name. It uses a
-// unique field manager and does not force, so the request conflicts if another writer has stored a CA in the meantime.
-func (s *Store) create(ctx context.Context, name string, initial func() (content, error)) (*corev1.Secret, error) {
+// create creates the Secret with server-side apply, because RBAC cannot restrict the create verb to one object name. The request
+// has a unique field manager and is not forced, so it fails if another writer has stored a CA in the meantime.
+func (s *Store) create(ctx context.Context, name string, initial func() (secretContent, error)) (*corev1.Secret, error) {
 	ca, err := initial()
 	if err != nil {
 		return nil, err

@@ -33,7 +33,6 @@ func accept(signing.StoredCA) error { return nil }
 
 func newStore(client *fake.Clientset) *Store { return New(client.CoreV1(), "system", "pinnace") }
 
-// load calls the Store as a configuration reload would for the CA "web", and returns that CA's key ring.
 func load(t *testing.T, s *Store) keyring.Ring {
 	t.Helper()
 	require.NoError(t, s.Prepare(t.Context(), "web"))
@@ -111,12 +110,12 @@ func TestRotationReachesOtherReplicas(t *testing.T) {
 	switched := staged.Switched(time.Now())
 	for _, next := range []keyring.Ring{staged, switched, switched.Without(first.Active().ID())} {
 		wantSync(t, follower, false)
-		previous := follower.loaded["web"]
+		previous := follower.activeCAs["web"]
 		require.NoError(t, leader.Update(t.Context(), "web", next))
 		wantSync(t, follower, true)
 		wantRing(t, load(t, leader), next)
 		wantRing(t, load(t, follower), next)
-		if !follower.loaded["web"].follows(previous) {
+		if !follower.activeCAs["web"].follows(previous) {
 			t.Errorf("revision %d would be logged as an unexpected change of key", next.Revision)
 		}
 	}

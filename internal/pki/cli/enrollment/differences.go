@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
-// warnAboutNames warns about requested names that TLS clients will reject. It never adds a name, so that the signer's policy and the
-// approver see exactly what the user requested.
+// warnAboutNames warns about requested names that TLS clients will reject. It never corrects the request, so that the signer and
+// the approver see exactly what the user requested.
 func (o Options) warnAboutNames(order order) {
 	request := order.request
 	for _, name := range request.DNSNames {
@@ -82,7 +82,7 @@ func describeUsages(usages []certificatesv1.KeyUsage) (items []string) {
 	return items
 }
 
-// contentsOf describes each name, usage and extension of a request or a certificate. It omits the extensions that a CA always sets.
+// contentsOf describes each name, usage and extension in a request or certificate, except extensions that a CA always sets.
 func contentsOf(rawSubject []byte, extensions []pkix.Extension) (items []string) {
 	subject, _ := x509name.ParseDN(rawSubject) // crypto/x509 has parsed these already
 	sans, _, _ := x509name.ParseSANs(extensions)

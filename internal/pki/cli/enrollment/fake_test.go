@@ -52,10 +52,8 @@ type fakeServer struct {
 	created      int
 	records      []pkiv1alpha1.IssuedCertificate
 	revoked      []string
-	// refusal, if set, is added to each new CSR.
-	refusal *certificatesv1.CertificateSigningRequestCondition
-	// tamper, if set, modifies each certificate before it is signed.
-	tamper func(*x509.Certificate)
+	refusal      *certificatesv1.CertificateSigningRequestCondition
+	tamper       func(*x509.Certificate)
 	// loginAs, if set, overrides the user name in a SelfSubjectReview.
 	loginAs  string
 	messages []string
@@ -70,7 +68,6 @@ func newFakeServer(t *testing.T) *fakeServer {
 	return s
 }
 
-// withServer runs a parallel subtest with a fake server and a fake clock.
 func withServer(t *testing.T, name string, test func(*testing.T, *fakeServer)) {
 	t.Run(name, func(t *testing.T) {
 		t.Parallel()
@@ -130,7 +127,6 @@ func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(object)
 }
 
-// handle returns the response body, or nil for 404.
 func (s *fakeServer) handle(r *http.Request) any {
 	parent, name := path.Base(path.Dir(r.URL.Path)), path.Base(r.URL.Path)
 	switch {
@@ -183,7 +179,6 @@ func (s *fakeServer) check(err error) {
 	}
 }
 
-// sign approves a CSR and issues its certificate, which is valid for 30 hours by default.
 func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	request, err := userfile.CertificateRequest(csr.Spec.Request)
 	s.check(err)
@@ -212,14 +207,12 @@ func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certif
 	return csr
 }
 
-// update runs change under the server's lock, so it is safe to call while a command is running.
 func (s *fakeServer) update(change func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	change()
 }
 
-// publish replaces the trust bundle, and ends the watches on it.
 func (s *fakeServer) publish(roots ...*x509.Certificate) {
 	s.update(func() {
 		close(s.rootsChanged)
@@ -240,7 +233,6 @@ func (s *fakeServer) options() Options {
 	return Options{Approve: true, Program: "pinnace", Report: s.report}
 }
 
-// request returns a self-approved request for web.test.
 func (s *fakeServer) request() Request {
 	template, err := Names{DNS: []string{"web.test"}}.Template()
 	require.NoError(s.t, err)
@@ -249,7 +241,6 @@ func (s *fakeServer) request() Request {
 
 func (s *fakeServer) renewal() *Renewal { return &Renewal{Options: s.options(), Files: s.files} }
 
-// command is a Request or a *Renewal.
 type command interface {
 	Run(context.Context, Connector) (Result, error)
 }
@@ -261,7 +252,7 @@ func (s *fakeServer) succeeds(c command) Result {
 	return result
 }
 
-// fails runs a command with a timeout of one minute, and checks its error.
+// fails runs a command with a timeout of one minute, and checks that it returns the expected error.
 func (s *fakeServer) fails(c command, want string) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
@@ -270,7 +261,7 @@ func (s *fakeServer) fails(c command, want string) {
 	wantError(s.t, err, want)
 }
 
-// installed returns the certificate in the files, and checks that it matches the key.
+// installed reads the certificate file, checks that it matches the key file, and returns the certificate.
 func (s *fakeServer) installed() *x509.Certificate {
 	s.t.Helper()
 	pair, err := userfile.ReadKeyPair(s.files.Certificate(), s.files.Key())

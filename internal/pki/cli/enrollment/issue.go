@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package enrollment gets certificates through CSRs: it requests them, renews them, and builds kubeconfigs with them.
+// Package enrollment requests and renews certificates through CSRs, and builds kubeconfigs from the certificates.
 //
-// A CSR's name derives from its content, so a command that is run again finds the CSR of the interrupted run.
+// The name of a CSR is derived from its content. If a command is interrupted and run again, it therefore finds the same CSR.
 package enrollment
 
 import (
@@ -37,7 +37,7 @@ import (
 // DefaultSigner is the signer for TLS servers in the default configuration.
 const DefaultSigner = "pinnace.dev/serving"
 
-// Options are shared by Request, Renewal and User.
+// Options holds the settings that the Request, Renewal and User types share.
 type Options struct {
 	Signer string
 	// Duration is the requested lifetime. Zero means the signer's default.
@@ -49,19 +49,17 @@ type Options struct {
 	Report  caclient.Reporter
 }
 
-// order describes one CSR to submit.
 type order struct {
 	// name is the file name or user name from which the CSR's name is derived.
 	name    string
 	request *x509.CertificateRequest
 	usages  []certificatesv1.KeyUsage
-	// replaces is the previous certificate, or nil. It is hashed into the CSR name, so that each renewal gets a new CSR.
-	replaces *x509.Certificate
+	// previousCert is the certificate to replace, or nil. It is hashed into the CSR name, so that each renewal gets a new CSR.
+	previousCert *x509.Certificate
 	// roots are the signer's root certificates, if known.
-	roots []*x509.Certificate
-	// intermediates are the previous certificate's intermediate CAs.
+	roots         []*x509.Certificate
 	intermediates []*x509.Certificate
-	// files is where the pending CSR is recorded for a later run. If it is empty, nothing is recorded.
+	// files locates the state file in which the pending CSR is recorded for a later run. If it is empty, nothing is recorded.
 	files certfiles.Set
 }
 
@@ -73,12 +71,11 @@ func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.Ce
 	return x509.ParseCertificateRequest(der)
 }
 
-// issued holds the name of a CSR and the certificate chain that was issued for it.
-type issued struct {
+type issuedCSR struct {
 	csr   string
 	chain []*x509.Certificate
-	// earlier is true if the certificate was issued before this run.
-	earlier bool
+	// fromEarlierRun is true if the certificate was issued before this run of the command.
+	fromEarlierRun bool
 }
 
 // issue submits or resumes a CSR, and returns its name and its certificate chain.
@@ -91,26 +88,27 @@ func (o Options) issue(ctx context.Context, group *caclient.Group, order order) 
 		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, got.csr)
 	}
 	o.warnAboutDifferences(order, got.chain[0])
-	if got.earlier {
+	if got.fromEarlierRun {
 		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, got.chain, order.roots))
 	}
 	return got.csr, got.chain, err
 }
 
-func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issued, error) {
+func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issuedCSR, error) {
 	got, err := o.fromRecord(ctx, group, order)
 	if err != nil || got.chain != nil {
 		return got, err
 	}
-	// Ask the server to keep the CSR longer if a later run could not get the certificate from an IssuedCertificate record.
-	awaited := !o.Approve && (got.earlier || order.replaces == nil || !group.MayListRecords(ctx))
+	// Ask the server to keep the CSR longer, unless a later run can get the certificate from its IssuedCertificate record.
+	awaited := !o.Approve && (got.fromEarlierRun || order.previousCert == nil || !group.MayListRecords(ctx))
 	csr, resumed, err := o.submit(ctx, group, order, awaited)
 	if err != nil {
-		return issued{}, err
+		return issuedCSR{}, err
 	}
 	o.savePending(ctx, order, csr)
 	got, err = o.await(ctx, group, csr)
-	// By default the server deletes a pending CSR after 24 hours, so a daily job may resume a CSR just before its deletion.
+	// The resumed CSR was deleted while this run waited. That is likely for a daily job, because by default the server deletes a
+	// pending CSR after 24 hours.
 	if resumed && errors.Is(err, caclient.ErrDeleted) {
 		o.Report("Submitting a new CSR, because %v", err)
 		return o.obtain(ctx, group, order)
@@ -118,25 +116,24 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	return got, err
 }
 
-// await approves the CSR if Approve is set, and waits for its certificate.
-func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issued, error) {
-	got := issued{csr: csr.Name, earlier: len(csr.Status.Certificate) > 0}
+func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issuedCSR, error) {
+	got := issuedCSR{csr: csr.Name, fromEarlierRun: len(csr.Status.Certificate) > 0}
 	if o.Approve {
 		approved, err := group.Decide(ctx, csr, caclient.Decision{Type: certificatesv1.CertificateApproved, Reason: "ApprovedByRequester"})
 		if apierrors.IsForbidden(err) {
 			err = fmt.Errorf("%w\nan approver can run: %s %s", err, o.Program, group.ApproveArguments(csr.Name))
 		}
 		if err != nil {
-			return issued{}, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
+			return issuedCSR{}, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
 		}
 		csr = approved
 	}
 	content, err := group.Wait(ctx, csr, o.Program)
 	if err != nil {
-		return issued{}, err
+		return issuedCSR{}, err
 	}
 	if got.chain, err = cert.ParseCertsPEM(content); err != nil {
-		return issued{}, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
+		return issuedCSR{}, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
 	}
 	return got, nil
 }
@@ -158,9 +155,9 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order,
 	for attempt := 0; ; {
 		name := o.csrName(order, attempt)
 		csr, err := group.CSRs().Get(ctx, name, metav1.GetOptions{})
-		if apierrors.IsNotFound(err) && attempt == 0 && order.replaces == nil {
-			// Prefer the name without a hash, which is easier to type when approving. Check the hashed name first, because an earlier
-			// run may have used it while the plain name was taken.
+		if apierrors.IsNotFound(err) && attempt == 0 && order.previousCert == nil {
+			// Prefer the plain CSR name, without a hash, because it is easier for the approver to type. The hashed name was
+			// looked up first, because an earlier run may have used it while the plain name was taken.
 			plain, plainErr := group.CSRs().Get(ctx, objectName(order.name), metav1.GetOptions{})
 			if plainErr != nil || sameOrder(plain, want, order.request) {
 				name, csr, err = objectName(order.name), plain, plainErr
@@ -194,8 +191,8 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order,
 
 func (o Options) csrName(order order, attempt int) string {
 	content := fmt.Appendf(nil, "%x %s %q %d %d", order.request.RawTBSCertificateRequest, o.Signer, order.usages, o.Duration, attempt)
-	if order.replaces != nil {
-		content = append(content, order.replaces.Raw...)
+	if order.previousCert != nil {
+		content = append(content, order.previousCert.Raw...)
 	}
 	return objectName(order.name) + "-" + certid.Hash(content)[:8]
 }

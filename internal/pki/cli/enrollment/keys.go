@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
-// KeyType is a key algorithm and size. The zero value means the existing key's type, or else ECDSA P-256. It implements pflag.Value.
+// KeyType is a key algorithm and size. The zero value selects the existing key's type, or ECDSA P-256 if there is no key.
 type KeyType string
 
 // KeyTypes returns the types that a user can choose.

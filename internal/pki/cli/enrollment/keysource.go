@@ -19,15 +19,14 @@ import (
 
 // KeySource selects the key for which a certificate is requested. The default is NAME.key, which is generated if it is missing.
 type KeySource struct {
-	// RequestFile is a PKCS #10 request to submit unchanged. KeyFile is a private key. At most one is set.
+	// RequestFile is the path of a PKCS #10 request to submit as is. KeyFile is the path of a private key. At most one is set.
 	RequestFile, KeyFile string
 	// Type is the type of a generated key.
 	Type KeyType
-	// New generates a new key, which replaces NAME.key once its certificate is issued.
+	// If New is true, a new key is generated. It replaces NAME.key once its certificate is issued.
 	New bool
 }
 
-// loadedKey holds the key for which a certificate is requested, as either a private key or a signed PKCS #10 request.
 type loadedKey struct {
 	path    string
 	private crypto.Signer
@@ -48,7 +47,7 @@ func (k *loadedKey) sign(template *x509.CertificateRequest) (*x509.CertificateRe
 	return signRequest(template, k.private)
 }
 
-// load returns the key to certify, or nil if it has yet to be generated.
+// load returns the key for which the certificate is requested, or nil if the key must be generated.
 func (s KeySource) load(files certfiles.Set) (*loadedKey, error) {
 	key := &loadedKey{path: s.path(files)}
 	var err error
@@ -98,7 +97,6 @@ func (s KeySource) generate(ctx context.Context, files certfiles.Set, keyType Ke
 	return key, files.CreateKey(ctx, key.path, private)
 }
 
-// prepare checks the files before anything is requested.
 func (s KeySource) prepare(ctx context.Context, files certfiles.Set) error {
 	if err := files.Prepare(ctx); err != nil || !s.New {
 		return err
@@ -106,7 +104,7 @@ func (s KeySource) prepare(ctx context.Context, files certfiles.Set) error {
 	return files.CanSwap()
 }
 
-// installedKeyPath returns the path of the private key after the certificate is written, or "" if only a request file was given.
+// installedKeyPath returns the final path of the private key, or "" if the user provided only a request file.
 func (s KeySource) installedKeyPath(files certfiles.Set) string {
 	if s.RequestFile+s.KeyFile != "" {
 		return s.KeyFile
@@ -134,7 +132,7 @@ func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfi
 	return err
 }
 
-// advise appends the user's next step to the error of a failed or interrupted request.
+// advise appends advice on what to do next to the error of a failed or interrupted request.
 func (s KeySource) advise(ctx context.Context, err error, files certfiles.Set) error {
 	switch revoked := needsNewKey(err); {
 	case revoked && s.New:

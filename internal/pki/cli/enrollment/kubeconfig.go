@@ -28,7 +28,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// User gets a client certificate and builds a kubeconfig with it.
+// User is the command that requests a client certificate for a user and builds a kubeconfig with it.
 type User struct {
 	Options
 	Name    string
@@ -36,9 +36,9 @@ type User struct {
 	KeyType KeyType
 }
 
-// Run requests the client certificate, builds the kubeconfig and calls write with both. The private key is kept in the user's
-// cache directory until write succeeds, so that a later run can resume.
-func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clientcmdapi.Config, *x509.Certificate) error) error {
+// Run requests the client certificate, builds the kubeconfig, and passes both to writeKubeconfig. The private key stays in the
+// user's cache directory until that call succeeds, so that a later run can resume.
+func (u User) Run(ctx context.Context, client *caclient.Client, writeKubeconfig func(*clientcmdapi.Config, *x509.Certificate) error) error {
 	cluster, err := u.clusterOf(client.Config)
 	if err != nil {
 		return err
@@ -78,22 +78,23 @@ func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clie
 	case err != nil:
 		u.Report("Warning: could not check that the certificate logs in: %v", err)
 	}
-	if err := write(u.kubeconfig(client.ClusterName, cluster, credentials), chain[0]); err != nil {
+	if err := writeKubeconfig(u.kubeconfig(client.ClusterName, cluster, credentials), chain[0]); err != nil {
 		return err
 	}
 	return os.RemoveAll(keyPath)
 }
 
-// kubeconfig builds the kubeconfig. Entry names identify the server, so that it can be merged with other kubeconfigs. source is the
-// cluster name in the caller's own kubeconfig.
-func (u User) kubeconfig(source string, cluster *clientcmdapi.Cluster, credentials *clientcmdapi.AuthInfo) *clientcmdapi.Config {
-	clusterName, alias := source, cmp.Or(source, u.Program)
-	if userfile.IsGeneratedClusterName(source) {
+// kubeconfig builds the new kubeconfig. The names of its entries identify the server, so it can be merged with other kubeconfigs.
+// sourceCluster is the cluster's name in the caller's own kubeconfig.
+func (u User) kubeconfig(sourceCluster string, cluster *clientcmdapi.Cluster, credentials *clientcmdapi.AuthInfo) *clientcmdapi.Config {
+	clusterName, alias := sourceCluster, cmp.Or(sourceCluster, u.Program)
+	if userfile.IsGeneratedClusterName(sourceCluster) {
 		alias = "pinnace"
 	}
-	// Generic cluster names would collide in a merge, so replace them. An extra context keeps the generic name for scripts.
+	// Replace a generic cluster name, because it would collide when kubeconfigs are merged. The generic name remains available to
+	// scripts as an extra context.
 	if slices.Contains([]string{"pinnace", u.Program, "kubernetes", "default"}, alias) {
-		clusterName = userfile.ClusterName(cluster.Server, cluster.CertificateAuthorityData, source)
+		clusterName = userfile.ClusterName(cluster.Server, cluster.CertificateAuthorityData, sourceCluster)
 	}
 	name := u.Name + "@" + clusterName
 	context := &clientcmdapi.Context{Cluster: clusterName, AuthInfo: name}
@@ -105,7 +106,7 @@ func (u User) kubeconfig(source string, cluster *clientcmdapi.Cluster, credentia
 	}
 }
 
-// explainRejection adds advice to a failed login check. The key is kept, because the server may trust the CA later.
+// explainRejection adds advice to the error of a failed test login. The key is kept, because the server may trust the CA later.
 func (u User) explainRejection(err error, certificate *x509.Certificate, keyPath string) error {
 	err = fmt.Errorf("certificate %s from signer %s cannot log in: %w\nuse --signer=%s, or put the CA %q in the server's --client-ca-file if all its client certificates should log in",
 		certid.Serial(certificate.SerialNumber), u.Signer, err, certificatesv1.KubeAPIServerClientSignerName, certificate.Issuer)
@@ -151,8 +152,8 @@ func (u User) clusterOf(config *rest.Config) (*clientcmdapi.Cluster, error) {
 	return cluster, nil
 }
 
-// pendingKey returns the key of an interrupted run with the same arguments, or a new one. The path is "" if the key
-// cannot be saved, as in a read-only container.
+// pendingKey returns a private key and its path. It reuses the key of an interrupted run with the same arguments, or generates a
+// new key. The path is "" if the key cannot be saved, for example in a read-only container.
 func (u User) pendingKey(server string) (crypto.Signer, string, error) {
 	cache, saveErr := os.UserCacheDir()
 	id := certid.Hash(fmt.Appendf(nil, "%q %q %q %q %q", server, u.Name, u.Groups, u.Signer, u.KeyType))

@@ -21,7 +21,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
-// maxCommonName is the maximum length of a common name in RFC 5280.
 const maxCommonName = 64
 
 // The OIDs of the certificate extensions in RFC 5280, section 4.2.
@@ -47,7 +46,7 @@ func (n Names) IsEmpty() bool {
 	return len(n.Subject.ToRDNSequence())+len(n.DNS)+len(n.IPs)+len(n.URIs)+len(n.Emails) == 0
 }
 
-// Template validates the names and returns a request for them. The common name defaults to the first DNS name.
+// Template validates the names and returns a certificate request for them. The common name defaults to the first DNS name.
 func (n Names) Template() (*x509.CertificateRequest, error) {
 	template := &x509.CertificateRequest{Subject: n.Subject}
 	var errs []error
@@ -112,8 +111,8 @@ func validateSubject(subject pkix.Name) error {
 	return name.Validate()
 }
 
-// hasSameNames reports whether a request and a certificate have the same CN, organizations and SANs. It ignores names that a signer
-// may drop, or copy from the subject.
+// hasSameNames reports whether a request and a certificate have the same CN, organizations and SANs. It ignores names that a
+// signer may remove, and SANs that a signer may copy from the subject.
 func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificate) bool {
 	names := func(subject pkix.Name, extensions []pkix.Extension) sets.Set[string] {
 		all := sets.New("CN=" + subject.CommonName)

@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// Kubernetes signers set NotBefore earlier by backdate. For lifetimes below shortLifetime, this extends the total validity.
+	// Kubernetes signers set NotBefore to 5 minutes in the past. If the requested lifetime is below shortLifetime, these 5
+	// minutes are added to the certificate's validity period.
 	backdate      = 5 * time.Minute
 	shortLifetime = 8 * time.Hour
 	// MinDuration is the shortest lifetime that a CSR can ask for.
@@ -28,11 +29,11 @@ const (
 	MaxDuration = math.MaxInt32 * time.Second
 )
 
-// Renewal replaces a certificate with one for the same names, usages and lifetime. An empty Signer means the signer
-// that issued it.
+// Renewal replaces a certificate with a new one that has the same names, usages and lifetime. If Signer is empty, it uses the
+// signer of the current certificate.
 //
-// It does not use client-go's certificate.Manager, which always replaces the key, stores it in one file with the
-// certificate, and can neither run once nor approve its CSR.
+// client-go's certificate.Manager is not suitable here. It always replaces the key, and stores the key and certificate in one
+// file. It also cannot approve its own CSR, or renew just once and exit.
 type Renewal struct {
 	Options
 	Files certfiles.Set
@@ -50,7 +51,6 @@ type Renewal struct {
 	warned []string
 }
 
-// renewalState holds the data that one renewal attempt has read from the files and the server.
 type renewalState struct {
 	chain   []*x509.Certificate
 	key     *loadedKey
@@ -61,7 +61,8 @@ type renewalState struct {
 	sameSigner bool
 }
 
-// Run refreshes the roots, and renews the certificate if it is due. The result is valid even if only the reload failed.
+// Run refreshes the root certificates, and renews the certificate if it is due. If only the Reload callback fails, Run returns a
+// valid Result along with the error.
 func (r *Renewal) Run(ctx context.Context, connect Connector) (Result, error) {
 	state, err := r.readFiles(ctx)
 	if err != nil {
@@ -119,8 +120,8 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	return nil
 }
 
-// update refreshes the roots and renews the certificate if it is due. Canceling the waiting context stops only the renewal.
-func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (result Result, err error) {
+// update refreshes the root certificates, and renews the certificate if it is due. Canceling renewalCtx stops only the renewal.
+func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (result Result, err error) {
 	defer func() { r.warnAboutLogin(state, result) }()
 	result.SignerName = r.Signer
 	roots := state.bundles.Roots(r.Signer)
@@ -159,7 +160,7 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (resu
 		// Approval can take days, so run the reload command for any new roots before requesting the certificate.
 		reloadErr = r.reload()
 	}
-	if err := r.renew(waiting, state, &result); err != nil {
+	if err := r.renew(renewalCtx, state, &result); err != nil {
 		if r.Approve && ctx.Err() == nil {
 			reloadErr = r.reload()
 		}
@@ -169,8 +170,8 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (resu
 	return result, r.reload()
 }
 
-// revokedAdvice explains how to replace a revoked certificate. That requires both --force and --new-key, so that a routine renewal
-// with --new-key does not undo a revocation.
+// revokedAdvice adds advice to err on how to replace a revoked certificate. The user must pass both --force and --new-key, so
+// that a routine renewal with --new-key does not undo a revocation.
 func (r *Renewal) revokedAdvice(err error) error {
 	if r.Key.RequestFile+r.Key.KeyFile != "" {
 		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, r.Files.Certificate())
@@ -198,7 +199,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	options.Duration = cmp.Or(r.Duration, requestedLifetime(state.chain, roots))
 	name, chain, err := options.issue(ctx, state.group, order{
 		name: filepath.Base(string(r.Files)), files: r.Files, request: request, usages: usagesOf(old),
-		replaces: old, intermediates: state.chain[1:], roots: roots,
+		previousCert: old, intermediates: state.chain[1:], roots: roots,
 	})
 	if err != nil {
 		return r.Key.advise(ctx, r.Key.abandonIfRevoked(ctx, err, r.Files), r.Files)
@@ -230,8 +231,8 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	return nil
 }
 
-// requestedLifetime returns the duration to request to get the same lifetime again, so that it does not drift over many renewals. It
-// returns zero if the lifetime was cut short by a CA's expiry.
+// requestedLifetime returns the duration that a CSR must request for the new certificate to have the same lifetime as the old
+// one. This keeps the lifetime from drifting over many renewals. It returns zero if a CA's expiry shortened the old lifetime.
 func requestedLifetime(chain, roots []*x509.Certificate) time.Duration {
 	leaf := chain[0]
 	if slices.ContainsFunc(slices.Concat(chain[1:], roots), func(ca *x509.Certificate) bool { return ca.NotAfter.Equal(leaf.NotAfter) }) {

@@ -20,15 +20,16 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// Request gets a certificate and writes its files. An empty Signer means the existing certificate's signer, or else DefaultSigner.
+// Request is the command that requests a certificate and writes its files. If Signer is empty, it uses the signer of the existing
+// certificate, or DefaultSigner if there is none.
 type Request struct {
 	Options
 	Files certfiles.Set
 	Key   KeySource
 	// Template holds the names to request. It is ignored if Key has a RequestFile.
 	Template *x509.CertificateRequest
-	// Usages are the key usages to request. They default to those in the request file, then those of the existing certificate, and
-	// then those of a TLS server or client.
+	// Usages are the key usages to request. If empty, they are taken from the request file or, failing that, the existing
+	// certificate. The final default is the usages of a TLS server or client.
 	Usages []certificatesv1.KeyUsage
 
 	// issuer is the signer of the existing certificate, if that is known.
@@ -63,7 +64,7 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 			return Result{}, fmt.Errorf("%w\nchoose a signer of %s with --signer, or another server with --kubeconfig",
 				bundles.Missing(r.Signer), client.Config.Host)
 		}
-		// An external signer need not publish its roots.
+		// Only warn, because an external signer is not required to publish its root certificates.
 		r.Report("Warning: not writing %s, because %v", r.Files.Roots(), bundles.Missing(r.Signer))
 	}
 	if r.issuer == "" && caclient.RootOf(previous, roots) != nil {
@@ -113,8 +114,8 @@ func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, pre
 	return nil
 }
 
-// chooseUsages returns the key usages to request. It tells the user if they were copied from the previous certificate or differ
-// from its usages. previous may be nil.
+// chooseUsages returns the key usages to request. It tells the user if it reuses or changes the usages of the previous
+// certificate. The previous argument may be nil.
 func (r Request) chooseUsages(request *x509.CertificateRequest, previous *x509.Certificate) []certificatesv1.KeyUsage {
 	if len(r.Usages) > 0 {
 		return r.Usages
@@ -137,7 +138,6 @@ func (r Request) chooseUsages(request *x509.CertificateRequest, previous *x509.C
 	return usages
 }
 
-// readFiles returns the existing key and certificate, each of which may be nil.
 func (r Request) readFiles(ctx context.Context) (*loadedKey, []*x509.Certificate, error) {
 	if err := r.Key.prepare(ctx, r.Files); err != nil {
 		return nil, nil, err
@@ -181,9 +181,9 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	}
 	order := order{name: filepath.Base(string(r.Files)), files: r.Files, request: request, roots: roots}
 	if previous != nil {
-		order.replaces, order.intermediates = previous[0], previous[1:]
+		order.previousCert, order.intermediates = previous[0], previous[1:]
 	}
-	order.usages = r.chooseUsages(request, order.replaces)
+	order.usages = r.chooseUsages(request, order.previousCert)
 	r.warnAboutNames(order)
 	result := Result{Issued: true, SignerName: r.Signer}
 	var chain []*x509.Certificate

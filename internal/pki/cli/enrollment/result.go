@@ -29,7 +29,7 @@ type Result struct {
 	CertificateFile string `json:"certificateFile"`
 	CAFile          string `json:"caFile,omitempty"`
 
-	// distrusted is set if a renewed certificate does not chain to its signer's roots.
+	// distrusted is set if a renewed certificate cannot be verified with its signer's root certificates.
 	distrusted bool
 }
 
@@ -41,7 +41,7 @@ func (r *Result) describe(files certfiles.Set, key KeySource, certificate *x509.
 	}
 }
 
-// dueAt returns when to renew a certificate: by default when a third of its lifetime remains.
+// dueAt returns when a certificate should be renewed. By default, that is when a third of its lifetime remains.
 func dueAt(certificate *x509.Certificate, renewBefore time.Duration) time.Time {
 	if renewBefore == 0 {
 		renewBefore = certificate.NotAfter.Sub(certificate.NotBefore) / 3

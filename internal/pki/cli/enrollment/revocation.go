@@ -14,8 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// checkInstalled returns a *caclient.RevokedError if the installed certificate is revoked. It saves a revocation in the state file,
-// because the CRL is no longer served once the root is retired.
+// checkInstalled returns a *caclient.RevokedError if the installed certificate is revoked. It remembers the revocation in the
+// state file, because the server stops serving the CRL once the root CA is retired.
 func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, files certfiles.Set, chain, roots []*x509.Certificate) error {
 	if saved := files.State(chain[0]).RevocationTime; !saved.IsZero() {
 		return &caclient.RevokedError{Serial: certid.Serial(chain[0].SerialNumber), Time: saved}
@@ -38,8 +38,8 @@ func (o Options) refuseRevokedMeanwhile(ctx context.Context, group *caclient.Gro
 	return nil
 }
 
-// keyAfterRevocation returns the key for replacing a revoked certificate, or nil if one must be generated. It removes a NAME.key.new
-// from before the revocation, which may have leaked together with NAME.key.
+// keyAfterRevocation returns the key to use when replacing a revoked certificate, or nil if a key must be generated. If
+// NAME.key.new was created before the revocation, it is removed, because it may have leaked together with NAME.key.
 func (o Options) keyAfterRevocation(ctx context.Context, files certfiles.Set, revoked *x509.Certificate, next *loadedKey) (*loadedKey, error) {
 	if files.State(revoked).NextKeyIsFresh {
 		return next, nil
@@ -65,7 +65,7 @@ func needsNewKey(err error) bool {
 	return isRevoked(err) || refused && refusal.KeyCompromised
 }
 
-// allowUnknownRevocation reports ErrRevocationUnknown to the user instead of failing.
+// allowUnknownRevocation prints a message and returns nil if err is ErrRevocationUnknown. It returns other errors unchanged.
 func (o Options) allowUnknownRevocation(err error) error {
 	if errors.Is(err, caclient.ErrRevocationUnknown) {
 		o.Report("Not checking whether the certificate is revoked: %v", err)

@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// refuseForeignRoots fails if NAME-ca.crt exists and holds anything but the signer's roots. It keeps a first request from overwriting
-// an unrelated file, such as a shared bundle.
+// refuseForeignRoots fails if NAME-ca.crt contains anything other than the signer's root certificates. This stops the first
+// request from overwriting an unrelated file, such as a shared CA bundle.
 func refuseForeignRoots(files certfiles.Set, roots []*x509.Certificate) error {
 	if info, err := os.Stat(files.Roots()); err != nil || info.Size() == 0 || len(roots) == 0 {
 		return nil
@@ -35,13 +35,13 @@ func refuseForeignRoots(files certfiles.Set, roots []*x509.Certificate) error {
 	return nil
 }
 
-// isForeign reports whether a stored root appears to have been added by the user rather than from the signer's trust bundle.
+// isForeign reports whether a root certificate in NAME-ca.crt was probably added by the user, not copied from the trust bundle.
 func isForeign(files certfiles.Set, root *x509.Certificate, bundle []*x509.Certificate) bool {
 	return !slices.ContainsFunc(bundle, root.Equal) && !files.IsManaged(root) && !isOtherGeneration(root, bundle)
 }
 
-// isOtherGeneration reports whether root appears, by its name, to be an earlier or later root of a generated CA in bundle. For
-// example, CN=web-ca is an earlier root of the same CA as CN=web-ca-2.
+// isOtherGeneration reports whether a root certificate is probably an older or newer root of a server-generated CA in the bundle.
+// It compares only names. For example, CN=web-ca is an older root of the same CA as CN=web-ca-2.
 func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool {
 	authority := strings.TrimSuffix(strings.TrimRight(root.Subject.CommonName, "-0123456789"), "-ca")
 	isGenerated := func(c *x509.Certificate) bool { return keyring.IsGeneratedName(c.Subject, authority) }
@@ -49,8 +49,8 @@ func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool 
 		!slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return c.Subject.String() == root.Subject.String() })
 }
 
-// writeRoots updates the signer's roots in NAME-ca.crt, and keeps roots that the user added. The root of chain, the installed
-// certificate, is never treated as user-added. chain and beforeChange may be nil.
+// writeRoots updates the signer's root certificates in NAME-ca.crt, and keeps any that the user added. The chain argument is the
+// installed certificate chain. Its root is never treated as added by the user. Both chain and beforeChange may be nil.
 func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roots []*x509.Certificate, beforeChange func() error) (bool, error) {
 	if len(roots) == 0 {
 		return false, nil

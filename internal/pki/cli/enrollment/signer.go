@@ -16,13 +16,12 @@ import (
 
 var errUnknownSigner = errors.New("set --signer")
 
-// findSigner returns the signer that issued the installed certificate. It tries the state file, the IssuedCertificate record, and then
-// the trust bundles.
+// findSigner looks up the installed certificate's signer in the state file, the IssuedCertificate, and then the trust bundles.
 func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Set, chain []*x509.Certificate) (string, error) {
 	if saved := files.State(chain[0]).SignerName; saved != "" {
 		return saved, nil
 	}
-	// If the certificate's root was retired, NAME-ca.crt may hold both the old root and the new one, which identifies the signer.
+	// The certificate's root may have been retired. NAME-ca.crt may then also hold the new root, which can identify the signer.
 	stored, _ := certfiles.ReadCertificates(files.Roots())
 	former := caclient.RootOf(chain, stored)
 	var signers []string

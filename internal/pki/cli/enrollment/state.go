@@ -11,7 +11,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// writeCertificate writes a certificate chain to NAME.crt. It warns if the file's format cannot hold intermediate CAs.
 func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chain []*x509.Certificate) error {
 	if len(chain) > 1 && !files.HoldsChain() {
 		o.Report("Warning: %s is in DER form, which cannot hold the intermediate CA %s", files.Certificate(), chain[1].Subject)
@@ -19,7 +18,6 @@ func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chai
 	return files.WriteCertificate(ctx, chain)
 }
 
-// saveIssued records the signer and request of a newly written certificate, and clears the pending CSR.
 func (o Options) saveIssued(ctx context.Context, files certfiles.Set, certificate *x509.Certificate, request *x509.CertificateRequest) {
 	o.warnIfUnsaved(files.UpdateState(ctx, certificate, func(state *certfiles.State) {
 		state.SignerName, state.Request = o.Signer, requestHash(request)

@@ -15,7 +15,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 )
 
-// keyUsages returns the names of the bits of x509.KeyUsage, lowest first.
+// keyUsages returns the usage name for each bit of x509.KeyUsage, starting with the lowest bit.
 func keyUsages() []certificatesv1.KeyUsage {
 	return []certificatesv1.KeyUsage{
 		certificatesv1.UsageDigitalSignature, certificatesv1.UsageContentCommitment, certificatesv1.UsageKeyEncipherment,
@@ -24,7 +24,7 @@ func keyUsages() []certificatesv1.KeyUsage {
 	}
 }
 
-// extendedUsages returns the names of the values of x509.ExtKeyUsage, from 0.
+// extendedUsages returns the usage names, indexed by x509.ExtKeyUsage value.
 func extendedUsages() []certificatesv1.KeyUsage {
 	return []certificatesv1.KeyUsage{
 		certificatesv1.UsageAny, certificatesv1.UsageServerAuth, certificatesv1.UsageClientAuth, certificatesv1.UsageCodeSigning,
@@ -71,7 +71,7 @@ func defaultUsages(signer string, request *x509.CertificateRequest) []certificat
 	return tlsUsages(request, cmp.Or(purpose, certificatesv1.UsageClientAuth))
 }
 
-// purposeOf returns the only extended key usage that a well-known signer allows, or "".
+// purposeOf returns the single extended key usage that a well-known signer allows. It returns "" for other signers.
 func purposeOf(signer string) certificatesv1.KeyUsage {
 	switch signer {
 	case certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName:
@@ -91,7 +91,7 @@ func tlsUsages(request *x509.CertificateRequest, purposes ...certificatesv1.KeyU
 	return append(usages, purposes...)
 }
 
-// purposesIn returns the extended key usages in usages. onlyTLS is true if they are only server auth or client auth.
+// purposesIn returns the extended key usages in the list. onlyTLS is true if there are none besides server auth and client auth.
 func purposesIn(usages []certificatesv1.KeyUsage) (purposes []certificatesv1.KeyUsage, onlyTLS bool) {
 	purposes = slices.DeleteFunc(slices.Clone(usages), isKeyUsage)
 	isOther := func(usage certificatesv1.KeyUsage) bool {
@@ -126,8 +126,8 @@ func keptUsages(previous *x509.Certificate, request *x509.CertificateRequest) []
 	return usages
 }
 
-// usagesIn parses the key usage extensions, which crypto/x509 ignores in a request. unknown lists the OIDs of usages that a CSR's
-// spec.usages cannot express.
+// usagesIn parses the key usage extensions, because crypto/x509 does not parse them in a certificate request. The second result
+// lists the OIDs of usages that a CSR's spec.usages cannot express.
 func usagesIn(extensions []pkix.Extension) (known, unknown []certificatesv1.KeyUsage) {
 	for _, extension := range extensions {
 		switch extension.Id.String() {

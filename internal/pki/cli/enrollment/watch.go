@@ -21,27 +21,27 @@ const (
 	recheckPeriod = 5 * time.Minute
 	// minPause prevents a busy loop if the trust bundle watch closes immediately.
 	minPause = 200 * time.Millisecond
-	// maxRetry is the longest backoff after an error. It is short, because trust bundle changes go unnoticed during the backoff.
-	maxRetry = 30 * time.Second
+	// maxRetryDelay is the longest backoff after an error. It is short, because trust bundles are not watched during a backoff.
+	maxRetryDelay = 30 * time.Second
 	// maxRejections is the number of consecutive 401 responses after which Watch fails. These attempts take 15 seconds in total,
 	// which leaves time for a token to be rotated.
 	maxRejections = 5
 )
 
-// Watch renews the certificate whenever it is due, and refreshes the roots whenever the trust bundle changes, until ctx is done. It
-// retries most errors. It returns an error for invalid local files at startup, an unknown signer, a revoked certificate or key, and
-// credentials that are rejected repeatedly.
+// Watch runs until ctx is done. It renews the certificate whenever it is due, and refreshes the root certificates whenever the
+// trust bundle changes. It calls onChange with the first result, and with each later result that changed a file.
 //
-// changed is called with the first result, and with each one that changed a file.
-func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Result)) error {
+// Watch retries most errors. It fails on invalid local files at startup, an unknown signer, a revoked certificate or key, or
+// credentials that are rejected repeatedly.
+func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Result)) error {
 	if _, err := r.readFiles(ctx); err != nil {
 		return err
 	}
 	first, retry, rejections := true, time.Second, 0
 	for ctx.Err() == nil {
-		err := r.pass(ctx, connect, func(result Result) {
+		err := r.runIteration(ctx, connect, func(result Result) {
 			if first || result.Issued || result.CAUpdated {
-				changed(result)
+				onChange(result)
 			}
 			first = false
 		})
@@ -59,7 +59,7 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Res
 				r.Report("%s", line)
 			}
 			sleep(ctx, wait.Jitter(retry, 0.1))
-			retry = min(2*retry, maxRetry)
+			retry = min(2*retry, maxRetryDelay)
 		default:
 			retry = time.Second
 			sleep(ctx, minPause)
@@ -68,9 +68,9 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Res
 	return nil
 }
 
-// pass runs one iteration of Watch: it updates the files and then sleeps until the next check. Each call reconnects to the
-// server, so that changes to the kubeconfig take effect.
-func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)) error {
+// runIteration runs one iteration of Watch: it updates the files and then sleeps until the next check. Each call reconnects to
+// the server, so that changes to the kubeconfig take effect.
+func (r *Renewal) runIteration(ctx context.Context, connect Connector, done func(Result)) error {
 	state, err := r.readFiles(ctx)
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)
 	if err := r.readServer(ctx, connect, &state); err != nil {
 		return err
 	}
-	// A trust bundle change or the periodic recheck also interrupts the wait for approval. The next pass resumes the CSR.
+	// A trust bundle change or the periodic recheck interrupts any wait for approval. The next iteration resumes the CSR.
 	unchanged, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer time.AfterFunc(recheckPeriod, cancel).Stop()

@@ -14,7 +14,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// noController is shown for a revision without a controller owner.
 const noController = "<none>"
 
 // Columns prints ControllerRevisions with kube-apiserver's columns.
@@ -27,7 +26,7 @@ var _ table.Columns[*appsv1.ControllerRevision] = Columns{}
 // NewColumns returns columns that compute ages from the given clock.
 func NewColumns(now clock.PassiveClock) Columns { return Columns{clock: now} }
 
-// Definitions implements table.Columns. As upstream, Revision is declared as a string although its cells are numbers.
+// Definitions implements table.Columns. To match upstream, the Revision column has the type "string" although it holds numbers.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	return []metav1.TableColumnDefinition{
@@ -40,12 +39,12 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 
 // Cells implements table.Columns.
 func (c Columns) Cells(revision *appsv1.ControllerRevision) []any {
-	return []any{revision.Name, controller(revision), revision.Revision, table.Age(c.clock, revision.CreationTimestamp)}
+	return []any{revision.Name, formatController(revision), revision.Revision, table.Age(c.clock, revision.CreationTimestamp)}
 }
 
-// controller formats the controller owner, such as "daemonset.apps/name". An unparsable apiVersion is shown as no
-// controller. Upstream returns an error instead, but validation rejects such owners anyway.
-func controller(revision *appsv1.ControllerRevision) string {
+// formatController formats the revision's controlling owner, such as "daemonset.apps/name". If the owner's apiVersion is invalid,
+// it returns "<none>". Upstream returns an error instead, but validation rejects such owners anyway.
+func formatController(revision *appsv1.ControllerRevision) string {
 	owner := metav1.GetControllerOfNoCopy(revision)
 	if owner == nil {
 		return noController

@@ -39,7 +39,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/controllerrevision"
 )
 
-// server runs the steps between a request body and storage, with either Pinnace's code or upstream's.
+// server decodes and validates a request body as the API server does. It uses either Pinnace's code or upstream's.
 type server struct {
 	decoder  runtime.Decoder
 	strategy strategytest.Strategy
@@ -88,7 +88,6 @@ func oracle() server {
 	}
 }
 
-// response holds everything that a request returns to the client or writes to storage.
 type response struct {
 	DecodeError string
 	Errors      []string
@@ -97,7 +96,6 @@ type response struct {
 	Cells       []any
 }
 
-// handle runs a create request with body or, if old is not nil, an update from old to body.
 func (s server) handle(t *testing.T, body, old []byte) response {
 	t.Helper()
 	ctx := klog.NewContext(t.Context(), klog.Logger{}) // discard logs about mismatches between declarative and hand-written validation
@@ -151,7 +149,7 @@ func (s server) toResponse(t *testing.T, obj runtime.Object, failure error) resp
 	return got
 }
 
-// bodyWith returns a request body with rest appended after the metadata.
+// bodyWith returns a request body with the given JSON fields after the metadata.
 func bodyWith(rest string) []byte {
 	return []byte(`{"apiVersion":"apps/v1","kind":"ControllerRevision","metadata":{"name":"r","namespace":"t","resourceVersion":"1"}` + rest + `}`)
 }

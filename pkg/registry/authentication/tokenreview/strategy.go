@@ -25,7 +25,7 @@ type Strategy struct {
 	audiences     authenticator.Audiences
 }
 
-// NewStrategy returns the strategy. audiences is the default for reviews that do not set spec.audiences.
+// NewStrategy returns the TokenReview strategy. The given audiences are used for reviews that do not set spec.audiences.
 func NewStrategy(a authenticator.Request, audiences authenticator.Audiences) Strategy {
 	return Strategy{authenticator: a, audiences: audiences}
 }

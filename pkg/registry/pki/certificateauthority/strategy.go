@@ -16,8 +16,8 @@ import (
 
 var keyIDPattern = regexp.MustCompile(`^[0-9a-f]{16}$`)
 
-// Strategy validates only the format of key rotation requests. Only the CA controller knows which keys exist, so that controller
-// reports the requests that cannot be carried out.
+// Strategy validates CertificateAuthorities. It checks only the format of a key rotation request, because it does not know which
+// keys exist. The CA controller reports requests that cannot be carried out.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.CertificateAuthority]
 }

@@ -42,13 +42,12 @@ import (
 	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )
 
-// store is a registry store without a storage backend, and the scheme of its objects.
+// store pairs a registry store that has no storage backend with the scheme of its objects.
 type store struct {
 	*genericregistry.Store
 	scheme *runtime.Scheme
 }
 
-// options returns RESTOptions without a storage backend.
 func options(codec runtime.Codec) generic.RESTOptions {
 	config := storagebackend.NewDefaultConfig("/registry", codec)
 	config.EncodeVersioner = rbacv1.SchemeGroupVersion
@@ -61,8 +60,7 @@ func options(codec runtime.Codec) generic.RESTOptions {
 	}
 }
 
-// ours returns Pinnace's RBAC stores by kind.
-func ours(t *testing.T) map[string]store {
+func pinnaceStores(t *testing.T) map[string]store {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	require.NoError(t, rbac.Install(scheme, rbacv1.SchemeGroupVersion))
@@ -92,7 +90,6 @@ func upstream(t *testing.T) map[string]store {
 	}
 }
 
-// outcome holds everything that a request returns to the client or writes to storage.
 type outcome struct {
 	Object   runtime.Object
 	Status   *metav1.Status
@@ -102,12 +99,12 @@ type outcome struct {
 	Log []string
 }
 
-// handle runs the strategy for an update from old to obj, or for a create if old is nil.
+// handle runs the store's strategy for an update of obj. If the old argument is nil, it runs the strategy for a create.
 func (s store) handle(t *testing.T, ctx context.Context, obj, old runtime.Object) outcome {
 	t.Helper()
 	sink := &messages{}
 	ctx = klog.NewContext(ctx, klog.New(sink))
-	obj, old = s.internal(t, obj), s.internal(t, old)
+	obj, old = s.toInternal(t, obj), s.toInternal(t, old)
 	var result outcome
 	var err error
 	if old == nil {
@@ -135,8 +132,7 @@ func (s store) handle(t *testing.T, ctx context.Context, obj, old runtime.Object
 	return result
 }
 
-// internal returns a copy of obj in the store's internal version.
-func (s store) internal(t *testing.T, obj runtime.Object) runtime.Object {
+func (s store) toInternal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	if obj == nil {
 		return nil
@@ -153,7 +149,7 @@ func TestStoresMatchUpstream(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				ours, theirs := ours(t)[kind], upstream(t)[kind]
+				ours, theirs := pinnaceStores(t)[kind], upstream(t)[kind]
 				ctx := request.WithRequestInfo(t.Context(), &request.RequestInfo{
 					APIGroup: rbacv1.GroupName, APIVersion: "v1", Resource: strings.ToLower(kind) + "s",
 				})
@@ -186,7 +182,7 @@ func TestStoresMatchUpstream(t *testing.T) {
 
 func TestPoliciesMatchUpstream(t *testing.T) {
 	t.Parallel()
-	ours := ours(t)
+	ours := pinnaceStores(t)
 	for kind, theirs := range upstream(t) {
 		got, want := ours[kind].UpdateStrategy, theirs.UpdateStrategy
 		if gotValue, wantValue := got.AllowCreateOnUpdate(t.Context()), want.AllowCreateOnUpdate(t.Context()); gotValue != wantValue {
@@ -198,7 +194,6 @@ func TestPoliciesMatchUpstream(t *testing.T) {
 	}
 }
 
-// messages is a logr.LogSink that records messages.
 type messages struct{ texts []string }
 
 func (m *messages) Init(logr.RuntimeInfo)                {}
