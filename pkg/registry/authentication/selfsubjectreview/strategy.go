@@ -18,8 +18,8 @@ import (
 
 // Strategy implements SelfSubjectReview.
 type Strategy struct {
-	strategy.ReviewBase[*authenticationv1.SelfSubjectReview]
-	clock clock.PassiveClock
+	strategy.Question[*authenticationv1.SelfSubjectReview] //nolint:staticcheck // the field name is released; new code embeds ReviewBase
+	clock                                                  clock.PassiveClock
 }
 
 // NewStrategy returns a strategy that takes the response's creationTimestamp from c.

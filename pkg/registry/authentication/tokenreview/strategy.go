@@ -20,9 +20,9 @@ import (
 
 // Strategy implements TokenReview with the server's authenticator.
 type Strategy struct {
-	strategy.ReviewBase[*authenticationv1.TokenReview]
-	authenticator authenticator.Request
-	audiences     authenticator.Audiences
+	strategy.Question[*authenticationv1.TokenReview] //nolint:staticcheck // the field name is released; new code embeds ReviewBase
+	authenticator                                    authenticator.Request
+	audiences                                        authenticator.Audiences
 }
 
 // NewStrategy returns the TokenReview strategy. The given audiences are used for reviews that do not set spec.audiences.

@@ -22,8 +22,8 @@ import (
 
 // Strategy implements LocalSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.ReviewBase[*authorizationv1.LocalSubjectAccessReview]
-	authorizer authorizer.Authorizer
+	strategy.Question[*authorizationv1.LocalSubjectAccessReview] //nolint:staticcheck // the field name is released; new code embeds ReviewBase
+	authorizer                                                   authorizer.Authorizer
 }
 
 // NewStrategy returns a strategy that uses the given authorizer.

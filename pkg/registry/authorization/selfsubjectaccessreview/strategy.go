@@ -21,8 +21,8 @@ import (
 
 // Strategy implements SelfSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.ReviewBase[*authorizationv1.SelfSubjectAccessReview]
-	authorizer authorizer.Authorizer
+	strategy.Question[*authorizationv1.SelfSubjectAccessReview] //nolint:staticcheck // the field name is released; new code embeds ReviewBase
+	authorizer                                                  authorizer.Authorizer
 }
 
 // NewStrategy returns a strategy that checks access with the given authorizer.

@@ -18,8 +18,8 @@ import (
 
 // Strategy implements SelfSubjectRulesReview with the server's rule resolver.
 type Strategy struct {
-	strategy.ReviewBase[*authorizationv1.SelfSubjectRulesReview]
-	rules authorizer.RuleResolver
+	strategy.Question[*authorizationv1.SelfSubjectRulesReview] //nolint:staticcheck // the field name is released; new code embeds ReviewBase
+	rules                                                      authorizer.RuleResolver
 }
 
 // NewStrategy returns a strategy that looks up permissions with the given rule resolver.

@@ -18,8 +18,8 @@ import (
 
 // Strategy implements SubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.ReviewBase[*authorizationv1.SubjectAccessReview]
-	authorizer authorizer.Authorizer
+	strategy.Question[*authorizationv1.SubjectAccessReview] //nolint:staticcheck // the field name is released; new code embeds ReviewBase
+	authorizer                                              authorizer.Authorizer
 }
 
 // NewStrategy returns a strategy that uses the given authorizer to check access.
