@@ -28,7 +28,7 @@ type listFlags struct {
 	filter     caclient.Filter
 	state      string
 	notRenewed bool
-	// renewals is set only if a flag needs renewal information. Computing it requires a second list of all IssuedCertificates.
+	// renewals is set only if a flag needs it, because computing it requires listing all IssuedCertificates a second time.
 	renewals map[string]caclient.Renewal
 }
 

@@ -55,7 +55,7 @@ func parseFlags(sets cliflag.NamedFlagSets, args []string) (help bool, err error
 			errs = append(errs, fmt.Errorf("unknown flag --%s%s", name, suggestFlag(flags, name)))
 			unknown[name] = true
 			flags.Bool(name, false, "")
-			flags.Lookup(name).Hidden = true // hidden flags are never suggested
+			flags.Lookup(name).Hidden = true // hide it, so that suggestFlag does not suggest this unknown flag
 			continue
 		}
 		// The only remaining case is a final flag without a value.

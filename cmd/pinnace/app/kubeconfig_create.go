@@ -76,7 +76,8 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 	return command
 }
 
-// restrictOutput makes out unreadable to other users if it is a file. A file created by shell redirection has the default umask.
+// restrictOutput sets the mode of the output to 0600 if it is a regular file that other users can access. The kubeconfig contains
+// a private key, and shell redirection usually creates a world-readable file.
 func restrictOutput(out io.Writer) error {
 	file, ok := out.(*os.File)
 	if !ok {

@@ -43,7 +43,8 @@ func TestOnlyCancellationByShutdownIsNotLogged(t *testing.T) {
 	}
 }
 
-// failWatch runs a reflector whose first watch fails after the reflector has last checked its context.
+// failWatch runs a reflector whose first watch fails. The failure argument selects the error, and whether the context is canceled
+// just before the watch returns it.
 func failWatch(ctx context.Context, failure string) error {
 	o, err := options.NewStandalone()
 	if err != nil {

@@ -106,7 +106,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 }
 
 func flagError(cmd *cobra.Command, err error) error {
-	// If the command is misspelled, report that instead of its flags.
+	// If the subcommand is misspelled, report that error instead of the flag error.
 	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && cmd.HasSubCommands() {
 		return argsErr
 	}

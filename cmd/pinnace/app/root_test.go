@@ -64,7 +64,7 @@ func TestExecute(t *testing.T) {
 		code int
 		// stdout and stderr are regular expressions. An empty one means no output.
 		stdout, stderr string
-		// process is true if the command configures logging and must therefore run in a child process.
+		// process is true if the command must run in a child process, because it configures process-wide logging.
 		process bool
 	}{
 		"no command: help": {stdout: `(?s)^Pinnace serves .*\n\nUsage:\n  pinnace.*\n  standalone +Run a standalone.*\n  version +Print the versions`},

@@ -13,7 +13,7 @@ import (
 func addStandardCommands(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
-	// Register --help early, or cobra treats the next argument as its value.
+	// Register --help before cobra looks up the subcommand. Otherwise cobra treats the next argument as the value of --help.
 	visitCommands(root, func(cmd *cobra.Command) {
 		if cmd.HasSubCommands() {
 			cmd.InitDefaultHelpFlag()

@@ -18,7 +18,7 @@ const (
 	modelPackageTag = "k8s:openapi-model-package"
 )
 
-// addTags adds the generator tags that follow from the declarations. A tag in the source takes precedence.
+// addTags adds the generator tags that the +pinnace markers imply. It does not override a tag that is set in the source code.
 func (g *Generator) addTags() {
 	for _, v := range g.versions {
 		pkg := g.context.Universe.Package(v.path)

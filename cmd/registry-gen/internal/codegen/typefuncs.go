@@ -43,7 +43,7 @@ func (g *Generator) register() error {
 func (g *Generator) defaults() error {
 	args := defaulterargs.New()
 	args.OutputFile = DefaultsFile
-	// Packages of shared types can have SetDefaults functions too.
+	// Also look for SetDefaults functions in the other packages of this module whose types the API versions use.
 	args.ExtraPeerDirs = slices.DeleteFunc(g.localPackages(), func(pkg string) bool { return slices.Contains(packagesOf(g.versions), pkg) })
 	return g.execute(tool{"defaulter-gen", defaulter.NameSystems(), defaulter.DefaultNameSystem(), withArgs(defaulter.GetTargets, args)}, packagesOf(g.versions))
 }

@@ -62,7 +62,7 @@ func (g *Generator) checkValidationTags() error {
 }
 
 func (g *Generator) checkValidationTag(pos token.Position, line string, known []string, problems *problem.List) {
-	// This is only a warning, because the same types may also be used to generate a CustomResourceDefinition.
+	// Only warn about +kubebuilder markers, because the same types may also be used to generate a CustomResourceDefinition.
 	if strings.HasPrefix(line, "+kubebuilder:validation:") || strings.HasPrefix(line, "+kubebuilder:default") {
 		g.report("warning: %s:%d: +kubebuilder markers have no effect; use +k8s: validation tags and +default", pos.Filename, pos.Line)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// The tutorial's test in test/integration/docs covers a successful run.
+// This test covers only failures of the init command. The tutorial test in test/integration/docs covers a successful run.
 func TestInitWritesNothingOnError(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("main.go", nil, 0o600))

@@ -21,7 +21,8 @@ import (
 func (g *generator) checkWithoutAll() {
 	const text = "requires registry-gen --all"
 	for _, group := range g.groups {
-		// Regenerating without --all would silently drop the generated defaults and validations.
+		// Fail if the existing code was generated with --all. This run would silently drop the generated defaults and
+		// validations.
 		if m := group.GroupMarker; codegen.IsOutput(g.Tree, path.Join(base(group.Dir), codegen.OpenAPIFile)) {
 			g.problems.Add(m.Pos, m.String(), "%s, which generated the existing code", text)
 			continue

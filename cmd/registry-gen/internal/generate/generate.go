@@ -102,7 +102,7 @@ func (g *generator) read() error {
 		if other, ok := names[group.Name]; ok && m.Key == "group" {
 			g.problems.Add(m.Pos, m.String(), "the group is already declared in %s; %s", other.Dir, declaration.OneHub)
 		}
-		if m.Key == "group" { // an empty name means the core group only if the group marker is present
+		if m.Key == "group" { // skip a package without +pinnace:group, whose empty name would look like the core group
 			names[group.Name] = group
 		}
 		if path.Base(path.Dir(dir)) != "apis" {

@@ -219,7 +219,7 @@ func (c checker) checkRegistration(m marker.Marker, group *declaration.Group, r 
 		return
 	}
 	if c.pkg.HasFunc(source.GeneratedPrefix+"*.go", r.function) && r.key == "validations" {
-		return // written by validation-gen
+		return // validation-gen generated the function, so it needs no check
 	}
 	f, ok := c.checkFunction(m, signature{r.function, len(r.params), 1, r.form})
 	if !ok {

@@ -48,7 +48,7 @@ const (
 )
 
 // storeOf returns an endpoint's store. It finds the store by following embedded Store fields and fields named "store", so it also
-// works for endpoints that are wrapped in a metadata view.
+// works for endpoints that are wrapped in a metadataview.Store.
 func storeOf(t *testing.T, endpoint rest.Storage) *genericregistry.Store {
 	t.Helper()
 	v := reflect.ValueOf(endpoint)

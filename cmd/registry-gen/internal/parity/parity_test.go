@@ -367,7 +367,8 @@ func TestResetFieldsMatchUpstream(t *testing.T) {
 				for name, endpoint := range group.endpoints {
 					var want map[fieldpath.APIVersion]*fieldpath.Set
 					if strategy, ok := theirs[name]; ok {
-						// Upstream also has entries for versions that Pinnace does not serve.
+						// Compare only the served version. Upstream also lists reset fields for versions that Pinnace does not
+						// serve.
 						set := strategy.GetResetFields()[fieldpath.APIVersion(group.GroupVersion().String())]
 						want = map[fieldpath.APIVersion]*fieldpath.Set{fieldpath.APIVersion(group.as.String()): set}
 					}

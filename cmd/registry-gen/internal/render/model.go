@@ -120,8 +120,8 @@ func (r Resource) StoreType() string {
 	return "*metadataview.Store[" + r.Type() + ", *" + r.Type() + "]"
 }
 
-// Viewed takes a Go expression for a store. If the resource has a metadata view, Viewed wraps the expression in that view. The
-// resulting expression has the type StoreType.
+// Viewed takes a Go expression for a store, and returns an expression of type StoreType. If the resource has the
+// +pinnace:metadataView marker, the result wraps the store in a call to metadataview.New.
 func (r Resource) Viewed(store string) string {
 	if r.MetadataView == "" {
 		return store
@@ -144,7 +144,7 @@ func (r Resource) Labels() []string {
 func (r Resource) Indexed() []Field {
 	var indexed []Field
 	if r.Transient {
-		return nil // there is no watch cache
+		return nil // transient resources have no watch cache
 	}
 	for _, f := range r.Fields {
 		if f.Indexed() {
