@@ -106,7 +106,7 @@ func explainSyntax(err error, lines []string) error {
 		from, _ = strconv.Atoi(match[1])
 	}
 	problem := yamlErrorLine.ReplaceAllString(err.Error(), "")
-	attempts := 20 // limited, because each attempt parses the file again
+	attempts := 20 // check at most 20 candidate lines, because each check parses the file again
 	for i := max(from-3, 0); i < len(lines) && attempts > 0; i++ {
 		var advice string
 		switch line := lines[i]; {

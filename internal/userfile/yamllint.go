@@ -68,7 +68,8 @@ func (l *yamlLinter) source(line, column int) string {
 
 func (l *yamlLinter) check(node *yaml.Node) {
 	tagged := node.Style&yaml.TaggedStyle != 0
-	// A block mapping has the position of its first key.
+	// Do not search the source text of a block mapping for a tag. The mapping has the same position as its first key, so any tag
+	// found there belongs to that key.
 	blockMapping := node.Kind == yaml.MappingNode && node.Style&yaml.FlowStyle == 0
 	switch {
 	case tagged && !standardTag.MatchString(node.Tag), !tagged && !blockMapping && anyTag.MatchString(l.source(node.Line, node.Column)):

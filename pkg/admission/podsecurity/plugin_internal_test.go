@@ -38,7 +38,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// These tests must not call New, because upstream's plugin registers the same global metrics.
+// These tests call newPlugin instead of New. New registers global metrics, which would conflict with the identical metrics that
+// upstream's plugin registers in this test binary.
 
 const exemptions = `{"apiVersion":"pod-security.admission.config.k8s.io/v1","kind":"PodSecurityConfiguration",
 "defaults":{"enforce":"baseline","warn":"restricted","warn-version":"v1.30","audit":"baseline"},

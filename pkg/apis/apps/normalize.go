@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// NewDaemonSet returns an empty, normalized DaemonSet. Watch bookmarks use it.
+// NewDaemonSet returns an empty, normalized DaemonSet. The server uses it to create the object in a watch bookmark event.
 func NewDaemonSet() *appsv1.DaemonSet {
 	ds := &appsv1.DaemonSet{}
 	SetTemplateGeneration(ds, 0)
@@ -45,7 +45,8 @@ func NormalizeDaemonSet(ds *appsv1.DaemonSet) error {
 	return nil
 }
 
-// normalizeRollingUpdate sets unset values to 0, because they are not pointers in upstream's internal type.
+// normalizeRollingUpdate sets a nil maxUnavailable or maxSurge to 0. kube-apiserver does the same, because its internal type does
+// not use pointers for these fields.
 func normalizeRollingUpdate(strategy *appsv1.DaemonSetUpdateStrategy) {
 	rolling := strategy.RollingUpdate
 	if rolling == nil || (rolling.MaxUnavailable != nil && rolling.MaxSurge != nil) {

@@ -227,7 +227,8 @@ func validateDaemonSetStatus(status *appsv1.DaemonSetStatus, path *field.Path) f
 	return errs
 }
 
-// validateCollisionCount forbids a decrease, because ControllerRevision names are derived from the count.
+// validateCollisionCount forbids decreasing status.collisionCount. ControllerRevision names are derived from the count, so a
+// lower count could produce a name that has already collided.
 func validateCollisionCount(count, old *int32, path *field.Path) field.ErrorList {
 	if old == nil {
 		return nil

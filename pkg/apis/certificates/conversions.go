@@ -87,7 +87,8 @@ func guessedSigner(spec *certificatesv1.CertificateSigningRequestSpec) string {
 		len(request.EmailAddresses)+len(request.URIs) > 0 {
 		return certificatesv1beta1.LegacyUnknownSignerName
 	}
-	usages := sets.New(spec.Usages...).Delete(certificatesv1.UsageKeyEncipherment) // optional, for RSA keys
+	// Ignore the key encipherment usage. It is optional, because kubelets request it only for RSA keys.
+	usages := sets.New(spec.Usages...).Delete(certificatesv1.UsageKeyEncipherment)
 	named := len(request.DNSNames)+len(request.IPAddresses) > 0
 	switch {
 	case !named && usages.Equal(sets.New(certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth)):

@@ -11,7 +11,7 @@ import (
 // in the requestor from the authenticated user. Two subresources write the status, so that they can be authorized
 // separately: approvers set conditions through /approval, and signers set the certificate through /status.
 //
-// As upstream, /approval does not serve tables and returns the object instead.
+// As in kube-apiserver, /approval returns the object even if the client requests table output.
 //
 // +pinnace:resource=certificatesigningrequests
 // +pinnace:scope=Cluster

@@ -56,8 +56,8 @@ func validateSignerDomain(domain string, path *field.Path) field.ErrorList {
 	return errs
 }
 
-// firstBadLabel validates each dot-separated label in segment, and returns the errors for the first invalid label. Errors for
-// later labels would have the same field and value.
+// firstBadLabel returns the errors for the first invalid dot-separated label in segment. It skips later labels, because their
+// errors would repeat the same field path and value.
 func firstBadLabel(segment string, check func(string) []string, path *field.Path) field.ErrorList {
 	for label := range strings.SplitSeq(segment, ".") {
 		problems := check(label)

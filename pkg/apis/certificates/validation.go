@@ -56,7 +56,7 @@ func (v Validation) ApprovalUpdate(newCSR, oldCSR *certificatesv1.CertificateSig
 type permissions struct {
 	// setApprovals allows adding and changing the Approved and Denied conditions.
 	setApprovals bool
-	// setCertificate allows setting an empty status.certificate.
+	// setCertificate allows setting status.certificate if it is currently empty.
 	setCertificate bool
 }
 

@@ -9,10 +9,10 @@ import (
 
 // Namespace is a scope for object names. Deletion has two phases. A delete request marks the namespace as terminating.
 // The namespace controller then empties it and removes the last spec finalizer through /finalize, which deletes it.
-// That is why it has delete hooks and no deletecollection verb.
+// The delete hooks implement these phases. The deletecollection verb is not served, because it would bypass the hooks.
 //
-// As upstream, stored namespaces also match the field "name", although clients can select only by metadata.name, and
-// /finalize serves neither GET nor tables.
+// As in kube-apiserver, the storage layer also has the selectable field "name", but clients must use metadata.name instead. Also
+// as in kube-apiserver, /finalize supports neither GET nor table output.
 //
 // +pinnace:resource=namespaces
 // +pinnace:scope=Cluster

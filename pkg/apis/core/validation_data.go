@@ -111,7 +111,7 @@ func requireJSONObject(secret *corev1.Secret, key string) field.ErrorList {
 	if missing := requireKeys(secret, key); len(missing) > 0 {
 		return missing
 	}
-	var object map[string]any // this Go type appears in decoding errors
+	var object map[string]any // keep this type, because clients see its name in the error message
 	if err := json.Unmarshal(secret.Data[key], &object); err != nil {
 		return field.ErrorList{field.Invalid(field.NewPath("data").Key(key), "<secret contents redacted>", err.Error())}
 	}

@@ -54,8 +54,8 @@ func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList 
 	return append(errs, limit("message", event.Message, maxEventMessage)...)
 }
 
-// IsSet reports whether the client sent a timestamp. Unlike !IsZero(), it is also true for an explicit 0001-01-01T00:00:00Z,
-// because decoding sets the time's location.
+// IsSet reports whether the client sent a timestamp. Unlike !IsZero(), it is also true for an explicit 0001-01-01T00:00:00Z.
+// Decoding sets the location of that time, so it differs from time.Time{}.
 func IsSet(moment time.Time) bool { return moment != time.Time{} }
 
 func mismatch(involved string, matches bool) field.ErrorList {

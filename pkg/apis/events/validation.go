@@ -84,7 +84,7 @@ func ValidateEventUpdate(event, old *corev1.Event) field.ErrorList {
 	immutable("firstTimestamp", event.FirstTimestamp, old.FirstTimestamp)
 	immutable("lastTimestamp", event.LastTimestamp, old.LastTimestamp)
 	immutable("count", event.Count, old.Count)
-	immutable("reason", event.Reason, old.Reason) // upstream also reports this error twice
+	immutable("reason", event.Reason, old.Reason) // checked a second time on purpose, because upstream reports this error twice
 	immutable("type", event.Type, old.Type)
 	// Compare microseconds, because protobuf clients can send nanoseconds that are not preserved
 	// (kubernetes/kubernetes#111928).

@@ -19,7 +19,7 @@ type object[T any] interface {
 }
 
 // Register adds the type Old to the scheme in version gv, so that it can be decoded. The convert function fills an empty Hub
-// object from an Old object. It must also apply the old version's defaults, because conversion happens first.
+// object from an Old object. It must also apply the old version's defaults, because defaulting runs only after conversion to Hub.
 //
 // Converting from Hub to Old fails with a "not registered" error. Only the field manager attempts that conversion, for
 // managedFields entries in the old version, and it then drops those entries. kube-apiserver drops them too, because it has no

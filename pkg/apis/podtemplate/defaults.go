@@ -22,8 +22,9 @@ func SetDefaults(t *corev1.PodTemplateSpec) {
 // Normalize converts t to kube-apiserver's internal type and back. Afterwards, further conversions succeed and change nothing.
 // Normalize overwrites *t, but does not modify the maps, slices and pointers inside it, which may be shared.
 //
-// In Kubernetes v1.37 the round trip changes nothing. Defaulting now handles the serviceAccount alias, and DropDisabledFields
-// handles the init container annotations. Normalize converts anyway, because that costs only two struct copies.
+// In Kubernetes v1.37 the round trip changes nothing. Conversion used to handle the deprecated serviceAccount field and the init
+// container annotations, but defaulting and DropDisabledFields now do that. Normalize still converts, in case a later release
+// differs, because the cost is only two struct copies.
 func Normalize(t *corev1.PodTemplateSpec) error {
 	var internal core.PodTemplateSpec
 	if err := upstream.Convert_v1_PodTemplateSpec_To_core_PodTemplateSpec(t, &internal, nil); err != nil {

@@ -30,8 +30,8 @@ import (
 	upstreamrbac "k8s.io/kubernetes/pkg/apis/rbac/v1"
 )
 
-// NewInternal returns an empty object of kube-apiserver's internal type for hub's kind, or nil for an unknown kind.
-// Its JSON form differs from v1, because most of its fields have no JSON tags.
+// NewInternal takes a v1 object and returns an empty object of kube-apiserver's internal type for the same kind, or nil for an
+// unknown kind. The internal type's JSON form differs from v1, because most of its fields have no JSON tags.
 func NewInternal(hub runtime.Object) runtime.Object {
 	switch hub.(type) {
 	case *appsv1.DaemonSet:

@@ -175,7 +175,7 @@ func validateSubjects(subjects []rbacv1.Subject, namespaced bool) field.ErrorLis
 		if subject.APIGroup != group {
 			errs = append(errs, field.NotSupported(path.Child("apiGroup"), subject.APIGroup, []string{group}))
 		}
-		// In a RoleBinding, a service account's namespace defaults to that of the binding.
+		// Only a ClusterRoleBinding must name a service account's namespace. A RoleBinding uses its own namespace by default.
 		if subject.Kind == rbacv1.ServiceAccountKind && !namespaced && subject.Namespace == "" {
 			errs = append(errs, field.Required(path.Child("namespace"), ""))
 		}

@@ -62,7 +62,7 @@ func (d normalizingDecoder) Decode(data []byte, defaults *schema.GroupVersionKin
 	if normalizeErr := d.codecs.normalizers.normalize(obj); normalizeErr != nil {
 		return nil, gvk, normalizeErr
 	}
-	// Clear apiVersion and kind, because an update compares this object with a stored one, which has neither.
+	// Clear apiVersion and kind. An update compares this object with the stored object, in which both fields are empty.
 	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	return obj, gvk, err
 }
@@ -86,8 +86,8 @@ func (c convertor) ConvertToVersion(in runtime.Object, gv runtime.GroupVersioner
 	return out, nil
 }
 
-// shallowCopy protects the caller's object from unsafe conversion. All versions share one Go type, so the conversion would set
-// apiVersion and kind on the original object. A no-op update would then look like a change.
+// shallowCopy returns a shallow copy of obj to pass to a conversion. All versions share one Go type, so an unsafe conversion
+// would set apiVersion and kind on the original object. A no-op update would then look like a change.
 func shallowCopy(obj runtime.Object) runtime.Object {
 	from := reflect.ValueOf(obj)
 	if from.Kind() != reflect.Pointer || from.IsNil() {

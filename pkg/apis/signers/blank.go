@@ -26,9 +26,9 @@ func (f rawFields) list(name string) []rawFields {
 	return items
 }
 
-// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. In a kubelet approval
-// rule, a blank expression or subresource is an error instead. Such a rule would approve a node's CSR after only one of its two
-// checks.
+// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. In an approval rule
+// for kubelet CSRs, a blank expression or subresource is an error instead. The blank field's check would be skipped, so the rule
+// would approve any CSR that passes the other check.
 func checkBlankFields(document []byte) (warnings []string, err error) {
 	var root rawFields
 	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types
