@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// LockName is the name of the lock file in a data directory. The file is never removed, because two processes could
-// then lock different files of the same name.
+// LockName is the name of the lock file in a data directory. The file is never removed, because after a removal, two processes
+// could each lock a different file with this name.
 const LockName = "LOCK"
 
 // Lock is this process's lock on a data directory.

@@ -58,7 +58,7 @@ func TestWarnIfDiskTooSmall(t *testing.T) {
 	for free, want := range map[uint64]string{
 		256 << 20:               "availableMiB=256 neededMiB=8375",
 		quota + WALBytes - 1001: "--etcd-quota-bytes",
-		quota + WALBytes - 1000: "", // the database already occupies the rest
+		quota + WALBytes - 1000: "", // no warning, because the existing 1000-byte database counts toward the quota
 	} {
 		var log strings.Builder
 		WarnIfDiskTooSmall(textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))), dir, quota, func(string) (uint64, error) { return free, nil })

@@ -25,8 +25,8 @@ const (
 	cgroupPeriod = 30 * time.Second
 )
 
-// FollowCgroup keeps the Go memory limit in line with the cgroup memory limit until ctx is done, unless GOMEMLIMIT is
-// set. It also marks the process as a dedicated server; see EnforcesLimit.
+// FollowCgroup keeps the Go memory limit in line with the cgroup memory limit until ctx is done, unless GOMEMLIMIT is set. It
+// also records that the server is not embedded in another program; see EnforcesLimit.
 func FollowCgroup(ctx context.Context) {
 	isServer.Store(true)
 	follow(ctx, memlimit.FromCgroup)

@@ -53,11 +53,11 @@ func tuneAfterGC(last gcState) {
 }
 
 // gcPercent returns the GOGC value for the given sizes of the live heap and the GC roots (stacks and globals). The runtime
-// applies GOGC to their sum, but only the heap should count: thousands of idle watches hold more memory in stacks than in the
-// heap.
+// applies GOGC to their sum, but gcPercent bases the allowed growth on the heap alone. Otherwise the large stacks of thousands of
+// idle watches would let the heap grow too far.
 //
 // During a connection burst, the value is lower so that collections are more frequent. Each new watch leaves three times as much
-// garbage as it retains, and fragmented memory cannot be returned to the operating system.
+// garbage as it retains, which fragments the heap, and fragmented memory cannot be returned to the operating system.
 func gcPercent(heap, roots uint64, connectionBurst bool) int {
 	inUse := max(heap+roots, 1<<20)
 	if connectionBurst {
@@ -66,8 +66,8 @@ func gcPercent(heap, roots uint64, connectionBurst bool) int {
 	return int((heap + headroom) * 100 / inUse)
 }
 
-// ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. The runtime
-// would retain memory up to the heap goal.
+// ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. Without this, the Go
+// runtime would keep free memory up to its target heap size.
 func ReleaseWhenIdle(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		<-ctx.Done()
@@ -113,7 +113,8 @@ const (
 	idleAllocation = 8 << 20
 	// releaseAllocation is how many bytes must be allocated since the last release to justify a forced collection.
 	releaseAllocation = 64 << 20
-	// releaseGoroutines is how many goroutines must exit to justify a forced collection. Closing idle watches allocates little.
+	// releaseGoroutines is how many goroutines must exit to justify a forced collection. This threshold is needed because closing
+	// idle watches frees memory but allocates too little to reach releaseAllocation.
 	releaseGoroutines = 1000
 )
 

@@ -68,7 +68,7 @@ func TestScrubberKeepsOnlyCurrentValues(t *testing.T) {
 		snapshot.Write(make([]byte, sha256.Size))
 		scrubber, err := NewScrubber(&scrubbed, dir, int64(snapshot.Len()))
 		require.NoError(t, err)
-		_, err = io.CopyBuffer(scrubber, struct{ io.Reader }{&snapshot}, make([]byte, 1001)) // splits pages and values
+		_, err = io.CopyBuffer(scrubber, struct{ io.Reader }{&snapshot}, make([]byte, 1001)) // writes end in mid-page
 		require.NoError(t, err)
 		require.NoError(t, scrubber.Close())
 

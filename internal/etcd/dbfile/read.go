@@ -72,8 +72,8 @@ func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue))
 }
 
 // loggedWrite is an API server transaction from the write-ahead log. It writes one key if that key has the expected revision.
-// An update can always be replayed, because the API server retries updates that conflict. A create is not retried, so it is
-// replayed only if the key does not exist.
+// Read replays every update without checking the revision, because the API server retries an update that conflicts. The API
+// server does not retry a create, so Read replays a create only if the key does not exist.
 type loggedWrite struct {
 	create bool
 	// result is nil for a deletion.

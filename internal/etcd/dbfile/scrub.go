@@ -30,7 +30,8 @@ const (
 // Scrubber copies a snapshot of a running etcd. It zeroes free pages and the values of superseded revisions, because
 // both can hold deleted objects, and the plaintext of objects that have since been encrypted.
 //
-// It needs no disk space: it inspects the live database file, where the snapshot's transaction keeps the pages unchanged.
+// Scrubber needs no temporary file, because it finds the bytes to zero by reading the live database file. The snapshot's open
+// transaction prevents etcd from changing the pages that Scrubber reads.
 type Scrubber struct {
 	w    io.Writer
 	file *os.File

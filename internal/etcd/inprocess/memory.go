@@ -13,7 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// rangeStep is how many values boundedRange reads at a time. It is small because their sizes are not known beforehand.
+// rangeStep is how many values boundedRange reads at a time. It is small because any value may be large, and reading many at once
+// could far exceed Gate.BufferBytes.
 const rangeStep = 8
 
 // paddingKey is the key that paddedTxn deletes to create no-op Raft entries. It is never stored.
@@ -65,9 +66,10 @@ func isPlainList(r *pb.RangeRequest) bool {
 	return len(r.RangeEnd) > 1 && (r.Limit == 0 || r.Limit > rangeStep) && proto.Equal(r, plain)
 }
 
-// paddedTxn runs a transaction. After a large write, it adds one no-op Raft entry per Gate.EntryBytes written. This bounds memory
-// use, because etcd limits only the number of entries that it keeps in memory and loads at startup, not their size.
-// EtcdServer.ForceSnapshot is not an alternative, because only etcd's apply goroutine may call it.
+// paddedTxn runs a transaction. After a large write, it adds one no-op Raft entry per Gate.EntryBytes written. etcd limits the
+// number of entries that it keeps in memory and loads at startup, but not their size. The no-op entries make etcd take a snapshot
+// and discard large entries sooner, which bounds memory use. EtcdServer.ForceSnapshot is not an alternative, because only etcd's
+// apply goroutine may call it.
 func (s *gatedKV) paddedTxn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error) {
 	response, err := s.server.Txn(ctx, r)
 	// A rejected write adds no Raft entry and needs no padding. A canceled write may have added an entry.

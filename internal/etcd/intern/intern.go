@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package intern reduces the memory usage of watch caches by making decoded objects share equal strings, string slices, maps and
-// managedFields. Most objects of a resource have the same labels, requester and field sets as other objects.
+// managedFields. Objects of one resource often have equal values, such as labels or the username in a CSR.
 //
 // Sharing is safe for two reasons. First, k8s.io/apiserver deep-copies objects from lists and watches before it modifies their
 // maps or slices. Second, the etcd3 store decodes single-object reads with Decoder.Decode, and this package does not intern those

@@ -63,7 +63,7 @@ func (h *FatalHook) OnWrite(entry *zapcore.CheckedEntry, fields []zapcore.Field)
 	err := fatalError(entry.Message, fields)
 	h.mu.Lock()
 	started := h.started
-	if !started && h.err == nil { // later entries are consequences of the first
+	if !started && h.err == nil { // keep only the first fatal error, which causes the later ones
 		h.err = err
 		close(h.failed)
 	}

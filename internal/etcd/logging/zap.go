@@ -88,17 +88,17 @@ func verbosity(level zapcore.Level) int {
 func isExpectedWarning(message string, err error) bool {
 	switch {
 	case errors.Is(err, context.Canceled), errors.Is(err, etcderrors.ErrCanceled):
-		return true // shutdown
+		return true // requests are canceled during shutdown
 	case errors.Is(err, etcderrors.ErrTooManyRequests):
 		return true // etcd retries publishing its member attributes while it replays the WAL
 	case strings.HasSuffix(message, "since there are still pending configuration changes to apply"):
 		return true // logged by Raft, also during WAL replay
 	}
 	switch message {
-	case "Running http and grpc server on single port. This is not recommended for production.", // there is no port
+	case "Running http and grpc server on single port. This is not recommended for production.", // etcd opens no TCP port
 		"simple token is not cryptographically signed", // authentication is off
 		"quota exceeds the maximum value",              // the default quota plus its reserved space slightly exceeds the recommended 8 GiB
-		// See isFirstStartError.
+		// Logged at the first startup, before etcd has stored its schema version. See isFirstStartError.
 		"Failed to detect schema version",
 		"Failed to detect storage schema version. Please wait till wal snapshot before upgrading cluster.",
 		"ignored file in WAL directory", // the file is a backup of a partially written WAL segment

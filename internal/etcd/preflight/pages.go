@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// CheckSnapshot returns an error if path is not a structurally sound etcd database. No process may have it open.
+// CheckSnapshot returns an error if path is not a structurally sound etcd database. The file must not be open in any process.
 func CheckSnapshot(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {

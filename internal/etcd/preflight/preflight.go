@@ -98,7 +98,7 @@ func (c *Checker) Run() error {
 	case log.emptySegment != "":
 		return damagedWALError(c.Dir, "write-ahead log %s is empty", log.emptySegment)
 	case db.appliedIndex > log.lastIndex:
-		// etcd would treat new WAL entries up to db.appliedIndex as already applied, and skip them.
+		// Refuse to start, because etcd would treat new WAL entries up to db.appliedIndex as already applied, and skip them.
 		return damagedWALError(c.Dir, "the database %s (entry %d) is newer than its write-ahead log (entry %d), as happens if the directory was "+
 			"copied while the server was running", etcddatadir.ToBackendFileName(c.Dir), db.appliedIndex, log.lastIndex)
 	case log.snapshot > db.appliedIndex:
@@ -213,7 +213,8 @@ func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
 }
 
 // checkWALDamage returns an error unless the damage is a torn (partly written) final record. Such a write was never acknowledged,
-// so etcd can safely truncate it. If later entries were committed, truncation would lose them.
+// so etcd can safely truncate it. A torn record is still an error if later entries were committed, because truncation would lose
+// those entries.
 func (c *Checker) checkWALDamage(log *walState, db database) error {
 	damage := log.damage
 	if !damage.torn {

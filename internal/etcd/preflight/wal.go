@@ -52,7 +52,7 @@ func (s *walState) firstStartInterrupted() bool { return s.commitIndex == 0 && s
 type walDamage struct {
 	file   string
 	offset int64
-	// err is walpb.ErrCRCMismatch unless the record is torn.
+	// err is walpb.ErrCRCMismatch unless the record is torn (partly written).
 	err error
 	// torn is true if an interrupted write could explain the damage: the record is in the last segment, and either
 	// lacks a whole sector or extends past the end of the file.
@@ -210,7 +210,7 @@ func (s *walState) checkEnd(file *os.File, offset int64, last bool) error {
 	return s.setDamage(file, offset, fmt.Errorf("%w: %d zero bytes are followed by more data", errTorn, rest-offset))
 }
 
-// setDamage records damage that may be a torn write.
+// setDamage records WAL damage that an interrupted write may have caused.
 func (s *walState) setDamage(file *os.File, offset int64, err error) error {
 	damage := &walDamage{file: file.Name(), offset: offset, err: err, torn: true}
 	var readErr error

@@ -31,7 +31,7 @@ func withStream(ctx context.Context, watch int64) context.Context {
 }
 
 func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
-	if !opts.ProgressNotify { // not the cache's watch
+	if !opts.ProgressNotify { // only the watch cache sets ProgressNotify, and other watches can share a stream
 		return s.Interface.Watch(ctx, key, opts)
 	}
 	id := s.lastID.Add(1)
@@ -44,7 +44,7 @@ func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.Lis
 }
 
 // RequestWatchProgress does nothing if no watch is open. The request would otherwise open a gRPC stream that leaks until the etcd
-// client is closed. That can still happen if the watch fails during this call.
+// client is closed. A stream can still leak if the watch fails during this call.
 func (s *streamPerWatch) RequestWatchProgress(ctx context.Context) error {
 	id := s.current.Load()
 	if id == 0 {

@@ -47,7 +47,7 @@ type Store interface {
 	Update(ctx context.Context, authority string, ring keyring.Ring) error
 }
 
-// Controller publishes and rotates CAs. It must run on the replica that signs.
+// Controller publishes and rotates CAs. It must run on the replica that signs certificates.
 type Controller struct {
 	Catalog *Catalog
 	Store   Store

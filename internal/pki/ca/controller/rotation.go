@@ -33,7 +33,8 @@ type rotation struct {
 	revocationDelay time.Duration
 	// leakedKeyIDs lists the keys that have leaked. A CA that contains one of these keys must be replaced.
 	leakedKeyIDs []string
-	// adminExpiry is when the admin certificate expires, if this CA issued it. It has no IssuedCertificate record.
+	// adminExpiry is when the admin certificate expires, if this CA issued it. This field is needed because the admin certificate
+	// has no IssuedCertificate.
 	adminExpiry time.Time
 	// lastRecordedExpiry returns the latest expiry among the IssuedCertificates that the given CA signed.
 	lastRecordedExpiry func(*x509.Certificate) (time.Time, error)
@@ -83,7 +84,7 @@ func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err
 		return r.Ring, "", nil
 	}
 	if !key.Forced && r.now.Before(key.NotAfter()) {
-		// Check the records again: the old key may have signed a certificate while the new key was being activated.
+		// Check the IssuedCertificates again: the old key may have signed a certificate while the new key was being activated.
 		last, err := r.lastRecordedExpiry(key.Certificate())
 		if err != nil || last.After(r.now) {
 			key.RetireAt = earliest(last, key.NotAfter())
@@ -131,8 +132,8 @@ func automaticStart(key keyring.Key) time.Time {
 	return certificate.NotAfter.Add(-certificate.NotAfter.Sub(certificate.NotBefore) / 5)
 }
 
-// switchTime returns when a published Pending key starts signing. By default, that is halfway to the Active key's expiry. Clients
-// load the new root before the switch, and the old key's last certificates expire after it.
+// switchTime returns when a published Pending key starts signing. By default, that is halfway to the Active key's expiry. The
+// first half gives clients time to load the new root. The second half gives the old key's certificates time to expire.
 func (r rotation) switchTime(pending keyring.Key) time.Time {
 	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
 	wait := ptr.Deref(pending.PublishFor, remaining/2)

@@ -102,7 +102,7 @@ func (d Dir) recover() error {
 		_, _, err = userfile.OrderChain(ring.Active().Chain, signer)
 	}
 	if err != nil {
-		return nil // the user is replacing the CA
+		return nil // ca.key is unusable or has changed, so assume that the user is replacing the CA
 	}
 	return d.writeCertificates(ring)
 }
@@ -156,7 +156,7 @@ func (d Dir) install(ring Ring) error {
 	return d.SaveState(ring)
 }
 
-// writeCertificates puts the Active certificate first, for programs that read only one.
+// writeCertificates puts the Active certificate first in ca.crt, because some programs read only the first certificate.
 func (d Dir) writeCertificates(ring Ring) error {
 	certificates := slices.Clone(ring.Active().Chain)
 	for _, key := range ring.Keys {

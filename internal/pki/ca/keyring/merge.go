@@ -10,7 +10,8 @@ import (
 	"slices"
 )
 
-// Salvage is like Load, but tolerates a damaged directory. If the Active private key is lost, it is taken from the spare ring.
+// Salvage is like Load, but tolerates a damaged directory. If the Active private key is lost, it is taken from the spare
+// argument, which is another copy of the CA's ring.
 func (d Dir) Salvage(ctx context.Context, spare Ring) (Ring, error) {
 	ring, found, err := d.Load(ctx)
 	if found || err != nil {

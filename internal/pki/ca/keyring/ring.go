@@ -84,7 +84,7 @@ func New(chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
 	}, err
 }
 
-// Active returns the key that signs.
+// Active returns the key that currently signs certificates.
 func (r Ring) Active() Key {
 	key, _ := r.find(Active)
 	return key

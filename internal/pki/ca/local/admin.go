@@ -39,7 +39,7 @@ func (m *Manager) ReplaceRevokedAdmin(ctx context.Context, revocations Revocatio
 		var retry <-chan time.Time
 		if err := m.replaceRevoked(ctx, revocations); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to replace a revoked admin or serving certificate; will retry")
-			m.Enqueue() // retry the kubeconfig now, in case only that write failed
+			m.Enqueue() // make Run rewrite the kubeconfig now, in case only the kubeconfig write failed
 			retry = time.After(renewRetry)
 		}
 		select {

@@ -24,7 +24,7 @@ type Authorities struct {
 	loaded, staged map[string]keyring.Ring
 }
 
-// Authorities returns a new Authorities. Each caller needs its own.
+// Authorities returns a new Authorities. Callers must not share the result, because it is not safe for concurrent use.
 func (m *Manager) Authorities() *Authorities {
 	return &Authorities{manager: m, staged: map[string]keyring.Ring{}}
 }

@@ -23,7 +23,7 @@ import (
 
 const (
 	syncPeriod = time.Second
-	// syncTimeout limits one etcd read. It leaves time to retry within keyring.MaxStaleness if a member stops responding.
+	// syncTimeout limits one etcd read. It leaves time to retry within keyring.MaxStaleness if an etcd member stops responding.
 	syncTimeout = 2 * time.Second
 )
 
@@ -141,7 +141,7 @@ func (m *Manager) syncWithReplicas(ctx context.Context) {
 		case err == nil:
 			ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 			defer cancel()
-			_ = m.rings.shared.register(ctx) // the next round tries again
+			_ = m.rings.shared.register(ctx) // the next poll retries a failed registration
 		}
 	}, syncPeriod)
 }

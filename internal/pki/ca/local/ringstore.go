@@ -92,8 +92,8 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 			return keyring.Ring{}, err
 		}
 		if ring.PreviousSharingKey != nil {
-			// The new sharing key is now in etcd and must not be sent again. Reset RemovedAt, because the other
-			// replicas could not load this key ring until now.
+			// The new sharing key is now in etcd and must not be sent again. Set RemovedAt to the current time, because the other
+			// replicas could not learn of the removed keys until now.
 			ring.PreviousSharingKey, ring.RemovedAt = nil, time.Now()
 			if err := dir.Save(ctx, ring); err != nil {
 				return keyring.Ring{}, err
@@ -123,7 +123,7 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 		case remote.Supersedes(local):
 			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
 		case remote.Active().ID() == local.Active().ID():
-		case s.generating[authority]: // a key that was just generated has signed nothing
+		case s.generating[authority]: // the new local key has signed nothing, so use the key from etcd instead
 			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
 		case !s.unrelated[authority]:
 			s.unrelated[authority] = true

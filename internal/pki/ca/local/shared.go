@@ -30,12 +30,12 @@ type sharedRings struct {
 	privateKey hpke.PrivateKey
 }
 
-// envelope is the format of a key ring in etcd. In epoch 0 (see keyring.Ring.SharingEpoch), the encrypted Ring is
-// stored without the envelope, so that earlier releases can read it.
+// envelope is the format of a key ring in etcd. Until the sharing key is first replaced (while keyring.Ring.SharingEpoch is 0),
+// the encrypted Ring is stored without the envelope, so that earlier releases can read it.
 type envelope struct {
 	Epoch int    `json:"epoch"`
 	Ring  []byte `json:"ring"`
-	// Handover holds this epoch's sharing key, encrypted once for each replica that was running when the epoch began.
+	// Handover holds the current sharing key, encrypted once for each replica that was running when that key was created.
 	Handover [][]byte `json:"handover,omitempty"`
 }
 

@@ -99,7 +99,7 @@ func (s *sharedRings) handOver(ctx context.Context, ownRing keyring.Ring) (hando
 	for _, key := range keys {
 		public, err := handoverKEM().NewPublicKey(key)
 		if err != nil {
-			continue // not a valid public key, so not a replica's entry
+			continue // skip an invalid public key, which no replica can have registered
 		}
 		sealed, err := hpke.Seal(public, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, ownRing.SharingKey)
 		if err == nil {
