@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package registry lists the served API groups and their storage constructors. registry-gen generates the list,
-// pkg/registry/<group>/rest and each resource's storage package. The strategies in pkg/registry/<group>/<resource> are
+// Package registry lists the served API groups and their storage constructors. registry-gen generates that list. It also
+// generates pkg/registry/<group>/rest and each resource's storage package. The strategies in pkg/registry/<group>/<resource> are
 // hand-written.
 package registry
 
@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Group is a served API group: its declaration and its storage constructor.
+// Group holds the declaration and the storage constructor of a served API group.
 type Group struct {
 	resource.Group
 	// Storage builds the group's endpoints, keyed by "plural" and "plural/subresource". The caller must call Destroy

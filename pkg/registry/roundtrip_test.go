@@ -221,7 +221,7 @@ func storageCodec(t *testing.T, r servedResource, codecs serializer.CodecFactory
 	return codec
 }
 
-// replaceNilValues makes nil map values empty, as protobuf decoding does in both servers.
+// replaceNilValues makes nil map values empty, as protobuf decoding does in both Pinnace and kube-apiserver.
 func replaceNilValues(obj runtime.Object) {
 	var data map[string][]byte
 	switch obj := obj.(type) {

@@ -139,7 +139,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	name := service + "." + namespace
 	var apiServices, optional []string
 	for _, group := range m.Served {
-		// The PKI APIService is optional, because the manifests of earlier releases do not grant access to it.
+		// The PKI APIService is optional, because the RBAC manifests of earlier releases do not let this server access it.
 		if group.Name == pkiv1alpha1.GroupName {
 			optional = append(optional, apiServiceName(group.As))
 		}
@@ -183,7 +183,8 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	}
 
 	m.proxied = true
-	// A hanging request would stall the cluster's controllers that list every resource, such as the namespace controller.
+	// Return 503 while etcd is unreachable. A hanging request would stall the cluster's controllers that list every resource,
+	// such as the namespace controller.
 	m.failFast = true
 
 	if !o.SecureServing.DisableHTTP2Serving {
@@ -193,8 +194,9 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 			m.serving.GoAway.FrontProxyCA = frontProxy.CAContentProvider
 		}
 	}
-	// Export the expiry metric for a user-provided certificate; a generated certificate already has one. Expiry does not affect
-	// readiness in this mode, because the APIService may skip TLS verification.
+	// Export the expiry metric for a user-provided certificate. The metric is already exported for a generated certificate.
+	// Expiry does not affect readiness in this mode, because an APIService that skips TLS verification still works with an
+	// expired certificate.
 	if o.SecureServing.ServerCert.CertKey.CertFile != "" {
 		localca.ExportServingExpiry(config.SecureServing.Cert)
 	}
@@ -301,7 +303,7 @@ func checkCRDConflict(ctx context.Context, client dynamic.Interface, group regis
 	}
 	for _, version := range group.ServedVersions() {
 		gv := schema.GroupVersion{Group: group.Name, Version: version.Name}
-		// A failed lookup is not fatal here: a server with its own certificate may have no access to APIServices.
+		// Ignore a failed lookup, because a server that uses --tls-cert-file may lack permission to read APIServices.
 		if local, err := servedByCluster(ctx, client, gv); err == nil && local {
 			return fmt.Errorf("the cluster serves %s from CustomResourceDefinitions (APIService %s has no Service): "+
 				"use another group or version, or back up the custom resources and delete their definitions", gv, apiServiceName(gv))

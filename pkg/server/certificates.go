@@ -38,7 +38,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		Group:        served.Group,
 		CSRGroup:     csrs.Group,
 		ClientConfig: c.controllerClientConfig,
-		Etcd:         c.backend.(revocation.Etcd), // both backends implement it
+		Etcd:         c.backend.(revocation.Etcd), // the embedded and external etcd backends both implement this interface
 		EmbeddedEtcd: c.options.Embedded(),
 		Retention:    o.RecordRetention,
 		Clock:        configClock{c},

@@ -83,8 +83,8 @@ type Config struct {
 	resources
 }
 
-// mode is the part of NewConfig that differs between standalone and aggregated mode. Methods are listed in the order of their
-// calls.
+// mode implements the steps of NewConfig that differ between standalone and aggregated mode. The methods are listed in the order
+// in which they are called.
 type mode interface {
 	// selectGroups sets Config.Groups and Config.Served.
 	selectGroups(ctx context.Context, available []registry.Group) error
@@ -110,7 +110,7 @@ type components struct {
 	// pki issues the admin kubeconfig.
 	pki *localca.Manager
 
-	// postStartHooks is a slice, unlike its upstream counterpart, so that /readyz lists the hooks in a stable order.
+	// postStartHooks is a slice, and not a map as in k8s.io/apiserver, so that /readyz lists the hooks in a stable order.
 	postStartHooks   []postStartHook
 	preShutdownHooks []preShutdownHook
 	// tasks are functions that run in the background while the server runs. They must return when their context is done.
@@ -242,7 +242,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return fmt.Errorf("configuring admission: %w", err)
 	}
 	featureOptions := *o.Features
-	if config.FlowControl != nil { // the mode has set up flow control, which ApplyTo would replace
+	if config.FlowControl != nil { // keep ApplyTo from replacing the flow control that mode.configure set up
 		featureOptions.EnablePriorityAndFairness = false
 	}
 	if err := featureOptions.ApplyTo(config, client, c.Informers); err != nil {

@@ -99,8 +99,8 @@ func (s *Store[T, P]) Watch(ctx context.Context, options *metainternalversion.Li
 	}
 	return newWatch(ctx, out, func(event watch.Event) watch.Event {
 		if shared, ok := event.Object.(runtime.CacheableObject); ok {
-			// The watch cache shares one encoding of the object among all watchers. Unwrap the object, because this watcher must encode a
-			// modified copy.
+			// The watch cache wraps the object so that all watchers share one encoding. Unwrap it, because this watcher must
+			// encode a modified copy.
 			event.Object = shared.GetObject()
 		}
 		event.Object = s.object(ctx, event.Object)

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// viewedWatch applies a view to each event. watch.Filter is unsuitable, because its goroutine leaks if the reader
-// stops while an event is in flight.
+// viewedWatch applies a view function (see New) to each event. watch.Filter is unsuitable, because its goroutine leaks if the
+// reader stops while an event is in flight.
 type viewedWatch struct {
 	incoming watch.Interface
 	view     func(watch.Event) watch.Event

@@ -28,8 +28,8 @@ type Config[T strategy.Object] struct {
 	Parent rest.Patcher
 	// Resource is the parent resource, in its hub version.
 	Resource schema.GroupVersionResource
-	// ReplicasPaths gives the path of the desired replica count in each API version. If a version is not listed, an update through
-	// the scale subresource drops its managedFields entries.
+	// ReplicasPaths gives the path of the desired replica count in each API version. An update through the scale subresource
+	// drops the managedFields entries of any API version that is not listed.
 	ReplicasPaths managedfields.ResourcePathMappings
 	// Replicas returns the desired and the observed replica count.
 	Replicas func(obj T) (desired, observed int32)

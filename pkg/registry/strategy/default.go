@@ -38,8 +38,8 @@ type Default[T Object] struct{ Base[T] }
 
 // Validate validates the metadata. The name must be a DNS subdomain.
 func (Default[T]) Validate(_ context.Context, obj T) field.ErrorList {
-	// Infer the scope from the object. This is safe because the store already checks the namespace against the resource's scope.
-	// ValidateUpdate needs no such check, because the store validates metadata on update.
+	// Treat the resource as namespaced if the object has a namespace. This is safe because the store already checks the namespace
+	// against the resource's scope. Default does not override ValidateUpdate, because the store validates metadata on update.
 	namespaced := obj.GetNamespace() != ""
 	return validation.ValidateObjectMetaAccessor(obj, namespaced, validation.NameIsDNSSubdomain, field.NewPath("metadata"))
 }

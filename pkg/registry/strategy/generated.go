@@ -32,7 +32,8 @@ func NewGeneratedValidation(scheme *runtime.Scheme, hubVersion string) Generated
 func (v GeneratedValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {
-	// The generated rules skip metadata and other imported types, so they must not replace any hand-written error.
+	// k8s.io/apiserver can drop errors that are marked CoveredByDeclarative. Clear the mark, because the generated rules skip
+	// metadata and other imported types, and would not report those errors again.
 	for _, err := range errs {
 		err.CoveredByDeclarative = false
 	}
@@ -46,8 +47,8 @@ func (v GeneratedValidation) ValidateDeclaratively(
 	return v.validateVersion(request.WithRequestInfo(ctx, &hubInfo), object, old, nil, kind, config)
 }
 
-// validateVersion applies the validation rules of the API version in ctx. Clients cannot set the status on create, so a new
-// object's empty status is treated as absent. Custom resources behave the same way.
+// validateVersion applies the validation rules of the API version in ctx. Clients cannot set the status on create, so declarative
+// validation errors in a new object's empty status are ignored. Custom resources behave the same way.
 func (v GeneratedValidation) validateVersion(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {

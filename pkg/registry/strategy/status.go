@@ -64,7 +64,8 @@ func (s withConditions[T]) ValidateUpdate(ctx context.Context, obj, old T) field
 		return errs
 	}
 	for _, err := range metavalidation.ValidateConditions(s.conditions(obj), field.NewPath("status", "conditions")) {
-		// Declarative validation does not check the fields of a Condition, so it cannot replace this error.
+		// Declarative validation does not check the fields of a Condition, so keep k8s.io/apiserver from dropping this error as a
+		// duplicate.
 		err.CoveredByDeclarative = false
 		errs = append(errs, err)
 	}

@@ -156,7 +156,7 @@ func TestConvertorErrorsMatchUpstream(t *testing.T) {
 			want: "no table handler registered for this type *v1.List",
 		},
 		"no columns": {
-			obj: &one, internal: &one, // upstream's printers know internal types only
+			obj: &one, internal: &one, // upstream has no printer for a v1 object, only for internal types
 			want: "no table handler registered for this type *v1.Namespace",
 		},
 	}

@@ -170,7 +170,7 @@ func TestUpdateLeavesOldObjectAlone(t *testing.T) {
 		before := old.DeepCopyObject()
 		for _, subresource := range []string{"", "status"} {
 			ctx := requestContext(t.Context(), &warnings{}, subresource)
-			_ = us.update(ctx, subresource, ds.DeepCopyObject(), old) // only side effects matter here
+			_ = us.update(ctx, subresource, ds.DeepCopyObject(), old) // the test checks only whether the old object changes
 			if !reflect.DeepEqual(before, old) {
 				t.Errorf("update %d of %q changed the old object:\n%s", i, subresource, cmp.Diff(before, old))
 			}

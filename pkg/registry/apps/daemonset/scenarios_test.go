@@ -16,9 +16,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// The scenarios in this file come from reported Kubernetes API server issues. Each runs against Pinnace's strategies
-// and upstream's. Handler behavior, such as preconditions and the status code for an undecodable body, is tested over
-// HTTP.
+// The scenarios in this file come from reported Kubernetes API server issues. Each runs against Pinnace's strategies and
+// upstream's. Handler behavior, such as preconditions and the status code for an undecodable body, is covered by other tests that
+// send HTTP requests.
 
 // step is one request of a scenario. Exactly one of the first four fields is set.
 type step struct {

@@ -17,8 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy implements create and update for DaemonSets. Clients can set the template generation only on create;
-// apps.TemplateGeneration describes how it is stored. It matches pkg/registry/apps/daemonset in k8s.io/kubernetes.
+// Strategy implements create and update for DaemonSets. It matches pkg/registry/apps/daemonset in k8s.io/kubernetes. The template
+// generation counts changes to the pod template (see apps.TemplateGeneration). Clients can set it only on create.
 type Strategy struct {
 	strategy.Base[*appsv1.DaemonSet]
 }
@@ -46,7 +46,7 @@ func (Strategy) WarningsOnCreate(ctx context.Context, ds *appsv1.DaemonSet) []st
 	return podtemplate.Of(&ds.Spec.Template).Warnings(ctx, field.NewPath("spec", "template"), nil)
 }
 
-// Canonicalize restores the template generation annotation, which may have been hidden during validation.
+// Canonicalize restores the template generation annotation, in case apps.HideTemplateGeneration removed it before validation.
 func (Strategy) Canonicalize(ds *appsv1.DaemonSet) {
 	apps.RevealTemplateGeneration(ds)
 }
@@ -69,8 +69,8 @@ func (Strategy) PrepareForUpdate(_ context.Context, ds, old *appsv1.DaemonSet) {
 	apps.HideTemplateGeneration(ds)
 }
 
-// specChangedBesidesTemplate compares two specs except for their pod templates. The caller has already compared those,
-// which is the most expensive part of an update.
+// specChangedBesidesTemplate compares two specs except for their pod templates. The caller has already compared the templates,
+// and repeating that comparison would be expensive.
 func specChangedBesidesTemplate(spec, old *appsv1.DaemonSetSpec) bool {
 	return spec.MinReadySeconds != old.MinReadySeconds ||
 		spec.UpdateStrategy.Type != old.UpdateStrategy.Type ||

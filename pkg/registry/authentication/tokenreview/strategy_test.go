@@ -14,8 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/authentication/tokenreview"
 )
 
-// k8s.io/apiserver treats a blank token as absent and tries anonymous authentication. That must fail, because the
-// synthetic request has no path that allows anonymous access.
+// k8s.io/apiserver treats a blank token as absent and tries anonymous authentication. Anonymous authentication must fail here,
+// because it is allowed only for /livez, and the HTTP request that Review builds has an empty path.
 func TestBlankTokenIsNotAuthenticatedAsAnonymous(t *testing.T) {
 	t.Parallel()
 	open := anonymous.NewAuthenticator([]apiserver.AnonymousAuthCondition{{Path: "/livez"}})

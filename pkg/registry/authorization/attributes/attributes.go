@@ -67,8 +67,8 @@ func setResourceAttributes(record *authorizer.AttributesRecord, resource *author
 	}
 }
 
-// labelRequirements returns the valid requirements, and an error for the invalid ones. Dropping a requirement is safe,
-// because it makes the authorizer check broader access.
+// labelRequirements returns the valid requirements, and an error for the invalid ones. Dropping an invalid requirement is safe:
+// the selector then matches more objects, so the user needs at least the same permissions.
 func labelRequirements(selector *authorizationv1.LabelSelectorAttributes) (labels.Requirements, error) {
 	if len(selector.Requirements) == 0 {
 		if err := labelselector.Check(selector.RawSelector); err != nil {

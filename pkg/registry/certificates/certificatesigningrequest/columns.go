@@ -37,8 +37,8 @@ func NewColumns(clk clock.PassiveClock) Columns {
 	return Columns{clock: clk}
 }
 
-// Definitions implements table.Columns. The column descriptions match kube-apiserver's. As in kube-apiserver, they come from
-// v1beta1, and the Requestor column has the description of spec.request.
+// Definitions implements table.Columns. The column descriptions match kube-apiserver's. kube-apiserver takes them from the
+// v1beta1 API, and uses the description of spec.request for the Requestor column.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	spec := certificatesv1beta1.CertificateSigningRequestSpec{}.SwaggerDoc()

@@ -40,8 +40,8 @@ type issuedCounter struct {
 	issued issuedMetrics
 }
 
-// Update implements rest.Updater. It counts only the attempt that was committed, because the store may retry after
-// starting from a stale object.
+// Update implements rest.Updater. The store retries an update that started from a stale object, so Update records metrics only
+// for the attempt that was committed.
 func (c issuedCounter) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc, forceAllowCreate bool, options *metav1.UpdateOptions) (runtime.Object, bool, error) {
 	var newest, before runtime.Object
 	counting := func(ctx context.Context, obj, old runtime.Object) error {
@@ -118,7 +118,8 @@ func (i issuedMetrics) count(ctx context.Context, obj, old runtime.Object) {
 	}
 }
 
-// signerLabel returns the metric label for a signer name. It limits cardinality, because clients can choose any signer name.
+// signerLabel returns the metric label for a signer name. Clients can choose any signer name, so names outside kubernetes.io/
+// share the label "other" to limit cardinality.
 func signerLabel(name string) string {
 	if strings.HasPrefix(name, "kubernetes.io/") {
 		return name

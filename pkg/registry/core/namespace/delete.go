@@ -21,9 +21,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Delete implements two-phase deletion. The first request sets deletionTimestamp, the Terminating phase, and the
-// garbage collection finalizers that the options call for. Later requests change nothing until spec.finalizers is
-// empty, and then delete the namespace like any other object.
+// Delete implements two-phase deletion. The first request sets deletionTimestamp, the Terminating phase, and the garbage
+// collection finalizers that the delete options require. Later requests change nothing until spec.finalizers is empty, and then
+// delete the namespace like any other object.
 //
 // store must hold Namespaces. The bool result reports whether the namespace was removed. Errors are API status errors.
 func Delete(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, bool, error) {
@@ -32,7 +32,7 @@ func Delete(ctx context.Context, store *genericregistry.Store, request strategy.
 		return nil, false, err
 	}
 	ns := obj.(*corev1.Namespace)
-	// Pin the UID, so that the steps below cannot affect a new namespace with the same name.
+	// Add a UID precondition, so that the steps below cannot affect a new namespace with the same name.
 	request.Options = withUID(request.Options, ns.UID)
 	if err := checkPreconditions(store, ns, request.Options.Preconditions); err != nil {
 		return nil, false, err

@@ -318,7 +318,7 @@ func comparable(ns *corev1.Namespace) *corev1.Namespace {
 	}
 	out := ns.DeepCopy()
 	out.ResourceVersion = ""
-	out.TypeMeta = metav1.TypeMeta{} // the two codecs set it differently
+	out.TypeMeta = metav1.TypeMeta{} // Pinnace's codec and upstream's codec set TypeMeta differently
 	slices.Sort(out.Finalizers)
 	return out
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// Columns prints Secrets with kube-apiserver's columns. Data is the number of keys.
+// Columns prints Secrets with kube-apiserver's columns. The Data column shows the number of keys.
 type Columns struct {
 	clock clock.PassiveClock
 }

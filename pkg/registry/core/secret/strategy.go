@@ -56,6 +56,7 @@ func (s Strategy) WarningsOnUpdate(ctx context.Context, secret, _ *corev1.Secret
 	return s.WarningsOnCreate(ctx, secret)
 }
 
-// Type returns the value of the "type" field selector. It is a function so that registry-gen does not index the field. The watch
-// cache gives small buffers to watches on an indexed field, and those are too small when most Secrets share a few types.
+// Type returns the value of the "type" field selector. Using a function for the selector keeps registry-gen from indexing the
+// field. The watch cache gives a small buffer to a watch on an indexed field. That buffer could overflow, because one type can
+// match most Secrets.
 func Type(secret *corev1.Secret) string { return string(secret.Type) }

@@ -21,7 +21,7 @@ const maxShownSANs = 3
 // Columns defines the table columns of IssuedCertificates.
 type Columns struct{ clock clock.PassiveClock }
 
-// NewColumns returns the columns. The clock decides whether a certificate has expired.
+// NewColumns returns the columns. The clock is used to check whether a certificate has expired.
 func NewColumns(clock clock.PassiveClock) Columns { return Columns{clock} }
 
 // Definitions implements table.Columns.

@@ -36,9 +36,9 @@ func (Strategy) ValidateUpdate(_ context.Context, binding, old *rbacv1.ClusterRo
 	return rbac.ValidateClusterRoleBindingUpdate(binding, old)
 }
 
-// DeclarativeValidationConfig permits one difference between the two kinds of validation. Declarative validation stops at
-// "roleRef is immutable", but hand-written validation also reports errors inside roleRef. Without this setting, k8s.io/apiserver
-// would log a mismatch.
+// DeclarativeValidationConfig permits one difference between declarative and hand-written validation. Declarative validation
+// stops at the error "roleRef is immutable", but hand-written validation also reports errors inside roleRef. Without this
+// setting, k8s.io/apiserver would log a mismatch.
 func (Strategy) DeclarativeValidationConfig() rest.DeclarativeValidationConfig {
 	return rest.DeclarativeValidationConfig{ShortCircuitMismatch: true}
 }
