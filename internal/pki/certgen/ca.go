@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certgen generates private keys and root certificates, encodes private keys, and defines the type that holds
-// a CA. No other product code does these things; a test enforces that.
+// Package certgen generates private keys and root certificates, encodes private keys, and defines the type that holds a CA. A
+// test ensures that no other non-test package duplicates this functionality.
 package certgen
 
 import (

@@ -85,7 +85,7 @@ func TestIssue(t *testing.T) {
 func TestKeyTypesAndFormats(t *testing.T) {
 	for keyType, prefixes := range map[KeyType][]string{
 		{x509.ECDSA, 384}:   {PKCS8: "", SEC1: "EC ", Traditional: "EC "},
-		{x509.RSA, 1024}:    {PKCS8: "", SEC1: "", Traditional: "RSA "}, // short, because it is generated quickly
+		{x509.RSA, 1024}:    {PKCS8: "", SEC1: "", Traditional: "RSA "}, // a short RSA key is faster to generate
 		{x509.Ed25519, 256}: {PKCS8: "", SEC1: "", Traditional: ""},
 	} {
 		key, err := keyType.Generate()

@@ -44,7 +44,7 @@ type AggregatedConfig struct {
 // It creates the Secrets of generated CAs that do not exist yet.
 func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error) {
 	host := rest.CopyConfig(c.Host)
-	host.QPS = -1 // the number of workers and the Event limits bound the load
+	host.QPS = -1 // disable client-side throttling; the worker count and the Event rate limits already bound the load
 	secretsClient, err := corev1client.NewForConfig(host)
 	if err != nil {
 		return nil, err

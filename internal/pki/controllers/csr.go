@@ -67,7 +67,7 @@ func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccess
 		return localReviews{c.authorizer}, nil
 	}
 	core := clientConfigFor(c.core, controller)
-	core.QPS = -1 // the controllers have their own rate limits
+	core.QPS = -1 // disable client-side throttling, because the controllers have their own rate limits
 	client, err := authorizationclient.NewForConfig(core)
 	if err != nil {
 		return nil, err

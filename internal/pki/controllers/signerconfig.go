@@ -81,7 +81,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 	// Read the CA files before signing.New does, so that a change in between triggers a reload.
 	for _, authority := range config.Authorities {
 		for _, path := range []string{authority.CertificateFile, authority.KeyFile} {
-			// signing.New reports unreadable files, with the field path.
+			// Ignore read errors here, because signing.New reports them with the field path.
 			if content, err := userfile.Read(path); err == nil {
 				files[path] = content
 			}
@@ -101,7 +101,8 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 		return err
 	}
 	s.store.Commit(ctx, generatedAuthorities(config))
-	// Update the catalog before the signers, so that every certificate can be revoked as soon as it is issued.
+	// Update the catalog before the signers. Revocation uses the catalog, so it must list a CA before that CA issues
+	// certificates.
 	s.catalog.Set(config, rings)
 	s.current.Store(signers)
 	certificaterequests.GlobalMetrics().InitSigners(signers)
@@ -152,7 +153,7 @@ func (s *signerLoader) watchFiles(ctx context.Context) {
 				return err
 			}
 			if err != nil {
-				// A related file, such as the key for a new certificate, may not have been written yet.
+				// Retry later, because a related file, such as the key for a new certificate, may not have been written yet.
 				return fmt.Errorf("%w: %w", follow.ErrLater, err)
 			}
 			if !maps.EqualFunc(watched, s.loaded(), func(_, _ []byte) bool { return true }) {

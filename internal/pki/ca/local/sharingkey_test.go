@@ -74,7 +74,8 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 			}
 		}
 
-		// After etcd is restored, a server can start from the leaked directory, but does not receive the new keys.
+		// Restore etcd to its state before the key replacement. A server can then start from the leaked copy of the data
+		// directory, but it must not receive the new keys.
 		kv.values = snapshot
 		stale, err := start(leakedDir)
 		require.NoError(t, err)

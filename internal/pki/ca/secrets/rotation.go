@@ -60,7 +60,7 @@ func (c secretContent) ring() (keyring.Ring, error) {
 	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
 }
 
-// follows reports whether c continues the CA in the previous content: its Active key is unchanged or results from a rotation.
+// follows reports whether c holds the same CA as previous, either with the same Active key or after a key rotation.
 func (c secretContent) follows(previous secretContent) bool {
 	ring, err := c.ring()
 	old, oldErr := previous.ring()

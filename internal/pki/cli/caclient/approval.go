@@ -22,8 +22,8 @@ type Decision struct {
 	Reason, Message string
 }
 
-// FindCSR looks up a CSR by name in all API groups. It fails if several groups have a CSR with that name, because
-// anyone who may create a CSR can choose its name.
+// FindCSR looks up a CSR by name in all API groups. It fails if several groups have a CSR with that name. Requesters choose CSR
+// names, so picking one of the matches could select another user's CSR.
 func (c *Client) FindCSR(ctx context.Context, name string) (*Group, *certificatesv1.CertificateSigningRequest, error) {
 	var found *certificatesv1.CertificateSigningRequest
 	var groups []*Group

@@ -26,8 +26,9 @@ const (
 	noKeyID = "0000000000000000"
 )
 
-// Refresh forces the server to reconcile a CA, and returns the new status. The stored status can be outdated, for example after an
-// etcd restore. A rotation request that names outdated keys would wrongly appear to be complete.
+// Refresh forces the server to reconcile a CA, and returns the new status. Call it before changing the CA's keys, because the
+// stored status can list outdated keys, for example after an etcd restore. A request to rotate those keys would wrongly appear to
+// be complete.
 func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
 	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
 		// Add or remove the dummy ID noKeyID. This change increments metadata.generation and has no other effect.

@@ -22,7 +22,7 @@ import (
 
 const publishingDelay = 2 * time.Second
 
-// Bundles are the published roots of a group's signers.
+// Bundles holds the root certificates that the signers of an API group publish in ClusterTrustBundles.
 type Bundles struct {
 	// roots maps a signer name, or a domain wildcard such as "example.com/*", to its roots.
 	roots           map[string][]*x509.Certificate

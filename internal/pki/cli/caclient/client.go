@@ -106,8 +106,8 @@ func pkiGroupOf(csrGroup string, served []string) string {
 	name := pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
 	if csrGroup == certificatesv1.GroupName {
 		name = pkiv1alpha1.GroupName
-		// If the groups were renamed with the suffix pinnace.dev, the PKI group's name is unchanged. That PKI group then belongs to
-		// the renamed CSR group, not to certificates.k8s.io.
+		// With the group suffix pinnace.dev, pki.pinnace.dev keeps its name. So if certificates.pinnace.dev is served,
+		// pki.pinnace.dev belongs to that CSR group, not to certificates.k8s.io.
 		if slices.Contains(served, csrPrefix+strings.TrimPrefix(name, pkiPrefix)) {
 			return ""
 		}
@@ -160,7 +160,7 @@ func (c *Client) Restrict(name string) error {
 // Groups returns the groups that serve CSRs.
 func (c *Client) Groups() []*Group { return slices.Clone(c.groups) }
 
-// ErrAmbiguous means that the user has to choose a group.
+// ErrAmbiguous means that several API groups match, so the user must choose one.
 var ErrAmbiguous = errors.New("choose a group with --api-group")
 
 func onlyGroup(groups []*Group, problem string) (*Group, error) {

@@ -56,7 +56,7 @@ func (a Authorities) PublishedBundles(ctx context.Context) (bundles []PublishedB
 		for _, item := range list.Items {
 			bundle := PublishedBundle{Ref: "clustertrustbundles." + group.Name + "/" + item.Name, Signer: item.Spec.SignerName}
 			bundle.roots, _ = cert.ParseCertsPEM([]byte(item.Spec.TrustBundle)) // the server has validated it
-			// Earlier releases did not put AuthorityLabel on the bundles of pod signers.
+			// Take the CA's name from the bundle's name, because earlier releases did not set AuthorityLabel for pod signers.
 			if item.Labels["app.kubernetes.io/managed-by"] == "pinnace" {
 				bundle.Authority = item.Name[strings.LastIndex(item.Name, ":")+1:]
 			}

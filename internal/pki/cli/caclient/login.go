@@ -29,8 +29,8 @@ func (c *Client) ServerRoots(ctx context.Context) ([]*x509.Certificate, error) {
 	}
 	roots, err := c.Roots(ctx, signers.OwnAuthority)
 	if err != nil {
-		// Fall back to the client signer's trust bundle, which every user can read. Other signers' bundles are not safe to use,
-		// because less trusted users may be able to write them.
+		// Fall back to the trust bundle of the kube-apiserver-client signer, which every user can read. Other signers' bundles
+		// are not safe to use, because less trusted users may be able to write them.
 		bundles, err := c.groups[0].Bundles(ctx)
 		if err != nil {
 			return nil, err

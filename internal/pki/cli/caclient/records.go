@@ -60,7 +60,7 @@ func Issuers(ctx context.Context, pki pkiclient.Interface) (subjects []string, _
 	return subjects, nil
 }
 
-// StateOf returns the state of a record.
+// StateOf returns the state of an IssuedCertificate at the given time. The result can be StateRetired.
 func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
 	state := record.State(now)
 	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(f.Issuers) > 0 && !slices.Contains(f.Issuers, record.Spec.Issuer) {

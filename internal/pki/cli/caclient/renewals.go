@@ -22,8 +22,8 @@ import (
 // Renewal identifies a valid certificate that has replaced an older certificate.
 type Renewal struct {
 	SerialNumber string `json:"serialNumber"`
-	// NewKey is true if the new certificate has a different key. In that case it is only a likely renewal, because it could belong
-	// to another host.
+	// NewKey is true if the new certificate has a different key. In that case the renewal is uncertain, because the new
+	// certificate could belong to another host.
 	NewKey bool `json:"newKey,omitempty"`
 }
 
@@ -46,7 +46,7 @@ func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now t
 type issuance struct {
 	name, serial, key, requester, request string
 	issued, notAfter                      time.Time
-	// revision orders records that were created in the same second.
+	// revision is the resourceVersion. It orders IssuedCertificates that were created in the same second.
 	revision uint64
 	valid    bool
 }
@@ -103,14 +103,14 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	}
 }
 
-// maxHolders limits the search for the predecessor of a certificate that has a new key. It is a number of earlier certificates.
+// maxHolders is the maximum number of earlier certificates to search for the predecessor of a certificate that has a new key.
 const maxHolders = 1000
 
 // renewalSuffix matches the suffix that "certificate renew" appends to its NAME argument to form the CSR name.
 var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
 
-// mayReplace reports whether i looks like a renewal of the previous certificate with a new key. Otherwise i probably belongs to
-// another host.
+// mayReplace reports whether certificate i, which has a new key, is likely to be a renewal of previous. If it is not, the two
+// certificates probably belong to different hosts.
 func (i issuance) mayReplace(previous issuance) bool {
 	if i.requester != previous.requester {
 		return false

@@ -84,7 +84,7 @@ func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 	}
 	var failure error
 	unknown := ErrRevocationUnknown
-	// Several CAs can share a root. Only the CRL of the certificate's issuer is needed.
+	// Several CAs can share a root, so try each matching CA until one returns the CRL of the certificate's issuer.
 	for _, authority := range list.Items {
 		if roots, _ := rootsOf(&authority); RootOf(chain, roots) == nil {
 			continue
@@ -97,7 +97,7 @@ func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 		switch {
 		case crl != nil:
 			return findInCRL(crl, chain[0])
-		case apierrors.IsBadRequest(err): // the CA is not allowed to sign CRLs, which must not block renewal
+		case apierrors.IsBadRequest(err): // the CA is not allowed to sign CRLs; renewal must still proceed
 			unknown = fmt.Errorf("%w: %w", ErrRevocationUnknown, err)
 		case err != nil:
 			failure = checkFailed(fmt.Errorf("reading the CRL of CA %s: %w", authority.Name, err))

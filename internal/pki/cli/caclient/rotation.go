@@ -96,7 +96,9 @@ func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.Ce
 	for _, authority := range authorities {
 		removal, target := Removal{authority, authority.Status.Keys}, authority.Name
 		if withOwn {
-			target = signers.OwnAuthority // use one request, because replacing the server's own CA invalidates the user's credentials
+			// Send all key IDs in one request. Replacing the server's own CA invalidates the user's credentials, so a later
+			// request would fail.
+			target = signers.OwnAuthority
 		}
 		removals, requests[target] = append(removals, removal), append(requests[target], removal.RemovedIDs()...)
 	}

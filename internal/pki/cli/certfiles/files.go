@@ -156,7 +156,8 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 // WriteRoots writes the root certificates and reports whether they changed. If beforeChange is not nil, it is called before the
 // file is modified.
 func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
-	// Ignore the order of the roots. Otherwise renewals that share this file would keep triggering each other's reload commands.
+	// Ignore the order of the roots. Otherwise two renewal processes that share this file would keep rewriting it in different
+	// orders, and each rewrite would trigger a reload command.
 	stored, _ := ReadCertificates(s.Roots())
 	if len(roots) == len(stored) && !hasNew(roots, stored) {
 		return false, nil

@@ -10,8 +10,8 @@ import (
 )
 
 // Docker and similar tools can bind-mount a single file, as in "docker run -v web.crt:/tls/web.crt". Such a mount refers to the
-// file's inode, so the file cannot be replaced with a rename. If the source is replaced, the mount keeps the old content.
-// Replacing the mount point fails.
+// file's inode, so the file cannot be replaced with a rename. After a rename over the source file, the mount still shows the old
+// content. A rename over the mount point fails.
 
 // The fields of a line in /proc/PID/mountinfo.
 const (

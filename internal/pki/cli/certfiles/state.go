@@ -21,8 +21,8 @@ type State struct {
 	// Request is a hash of the request that the certificate was issued for.
 	Request        string    `json:"request,omitempty"`
 	RevocationTime time.Time `json:"revocationTime,omitzero"`
-	// NextKeyIsFresh is true if NAME.key.new cannot be older than the certificate's revocation, because any older file was
-	// removed.
+	// NextKeyIsFresh is true once any NAME.key.new from before the certificate's revocation has been removed. If that file exists
+	// now, it was created after the revocation.
 	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
 }
 

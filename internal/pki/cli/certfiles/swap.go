@@ -15,15 +15,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// No system call replaces two files atomically. During a swap, both names therefore become symbolic links that point through a third
-// link, and one rename of that link switches both:
+// No system call replaces two files atomically. While the key and the certificate are swapped, both paths therefore become
+// symbolic links that point through a third link. Replacing that link with one rename switches both files:
 //
 //	NAME.key -> .NAME.swap/current/NAME.key
 //	NAME.crt -> .NAME.swap/current/NAME.crt
 //	.NAME.swap/current -> old, and then new
 //
-// Afterwards they become regular files again. A name that was a symbolic link or a bind-mounted file is saved in .NAME.swap/keep.
-// After the switch, its target gets the new content and the name is restored.
+// Afterwards both paths become regular files again. If a path was originally a symbolic link or a bind-mounted file, the original
+// is saved in .NAME.swap/keep. After the switch, the new content is written to the original, which is then moved back.
 
 func (s Set) swapDir() string { return s.hidden(".swap") }
 

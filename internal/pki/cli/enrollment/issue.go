@@ -107,8 +107,8 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	}
 	o.savePending(ctx, order, csr)
 	got, err = o.await(ctx, group, csr)
-	// The resumed CSR was deleted while this run waited. That is likely for a daily job, because by default the server deletes a
-	// pending CSR after 24 hours.
+	// Submit a new CSR if the resumed one was deleted while this run waited. That is likely if the command runs once a day,
+	// because by default the server deletes a pending CSR after 24 hours.
 	if resumed && errors.Is(err, caclient.ErrDeleted) {
 		o.Report("Submitting a new CSR, because %v", err)
 		return o.obtain(ctx, group, order)

@@ -91,8 +91,8 @@ func (u User) kubeconfig(sourceCluster string, cluster *clientcmdapi.Cluster, cr
 	if userfile.IsGeneratedClusterName(sourceCluster) {
 		alias = "pinnace"
 	}
-	// Replace a generic cluster name, because it would collide when kubeconfigs are merged. The generic name remains available to
-	// scripts as an extra context.
+	// Replace a generic cluster name such as "kubernetes", because it would collide when kubeconfigs are merged. An extra
+	// context, USER@GENERIC-NAME, is added for scripts that use the generic name.
 	if slices.Contains([]string{"pinnace", u.Program, "kubernetes", "default"}, alias) {
 		clusterName = userfile.ClusterName(cluster.Server, cluster.CertificateAuthorityData, sourceCluster)
 	}

@@ -137,7 +137,7 @@ func templateOf(certificate *x509.Certificate) *x509.CertificateRequest {
 	for _, extension := range certificate.Extensions {
 		switch extension.Id.String() {
 		case oidSubjectKeyID, oidAuthorityKeyID, oidCRLDistribution, oidAuthorityInfoAccess:
-		case oidKeyUsage, oidExtendedKeyUsage: // these are in the CSR's spec
+		case oidKeyUsage, oidExtendedKeyUsage: // usages are requested in the CSR's spec.usages instead
 		case oidBasicConstraints:
 			if certificate.IsCA {
 				template.ExtraExtensions = append(template.ExtraExtensions, extension)

@@ -47,7 +47,8 @@ func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order or
 		return issuedCSR{}, err
 	}
 	got := issuedCSR{csr: pending.Name, chain: []*x509.Certificate{leaf}, fromEarlierRun: true}
-	// An IssuedCertificate does not include intermediate CAs, so reuse those of the previous certificate if they match.
+	// An IssuedCertificate does not include intermediate CAs. Reuse the previous certificate's intermediate CAs if one of them
+	// signed the new certificate.
 	if caclient.RootOf(got.chain, order.intermediates) != nil {
 		got.chain = append(got.chain, order.intermediates...)
 	}

@@ -98,7 +98,7 @@ func TestRenewal(t *testing.T) {
 		for _, renewal.Force = range []bool{true, false} {
 			renewal.Key.New = !renewal.Force
 			s.fails(renewal, "renew once with --force --new-key")
-			s.revoked = nil // the state file must remember the revocation
+			s.revoked = nil // the second attempt must find the revocation in the state file
 		}
 		renewal.Force = true
 		wantEqual(t, "issued", s.succeeds(renewal).Issued, true)

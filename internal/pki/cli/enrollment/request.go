@@ -28,8 +28,8 @@ type Request struct {
 	Key   KeySource
 	// Template holds the names to request. It is ignored if Key has a RequestFile.
 	Template *x509.CertificateRequest
-	// Usages are the key usages to request. If empty, they are taken from the request file or, failing that, the existing
-	// certificate. The final default is the usages of a TLS server or client.
+	// Usages are the key usages to request. If empty, they are taken from the request file, or else from the existing
+	// certificate. If neither provides them, the usages of a TLS server or client are requested.
 	Usages []certificatesv1.KeyUsage
 
 	// issuer is the signer of the existing certificate, if that is known.

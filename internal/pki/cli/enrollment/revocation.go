@@ -59,7 +59,7 @@ func isRevoked(err error) bool {
 	return revoked
 }
 
-// needsNewKey reports whether an error would recur with the same key.
+// needsNewKey reports whether err means that the certificate is revoked or the key is compromised, so a retry needs a new key.
 func needsNewKey(err error) bool {
 	refusal, refused := errors.AsType[*caclient.RefusedError](err)
 	return isRevoked(err) || refused && refusal.KeyCompromised

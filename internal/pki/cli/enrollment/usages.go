@@ -133,7 +133,7 @@ func usagesIn(extensions []pkix.Extension) (known, unknown []certificatesv1.KeyU
 		switch extension.Id.String() {
 		case oidKeyUsage:
 			var bits asn1.BitString
-			_, _ = asn1.Unmarshal(extension.Value, &bits) // a malformed extension asks for nothing
+			_, _ = asn1.Unmarshal(extension.Value, &bits) // a malformed extension yields no usages
 			for bit, usage := range keyUsages() {
 				if bits.At(bit) == 1 {
 					known = append(known, usage)
