@@ -102,7 +102,7 @@ func TestNewConfigWithDamagedCertificates(t *testing.T) {
 	checkReleased(t, dir, freePort(t))
 }
 
-// A canceled startup still releases etcd.
+// NewConfig releases the data directory and the port even if its context is canceled.
 func TestNewConfigCanceled(t *testing.T) {
 	checkLeaks(t)
 	dir, port := t.TempDir(), freePort(t)

@@ -19,7 +19,8 @@ import (
 // addLeaderElected registers a controller that runs on one replica at a time, once the server accepts requests. runController is
 // called for each leadership term and must return when its context is done.
 //
-// Each controller name has its own Lease. Otherwise, during a rollout, a replica that lacks the controller could hold the Lease.
+// Each controller name has its own Lease. With a shared Lease, a replica that lacks the controller could become the leader during
+// a rollout, and the controller would not run anywhere.
 func (c *Config) addLeaderElected(name string, runController func(context.Context)) error {
 	manager, err := controllermanager.NewLeaderElected(c.mode.leaderElection(name), runController)
 	if err != nil {
@@ -37,7 +38,7 @@ func (c *Config) addManager(name string, manager *controllermanager.Manager) err
 	c.preShutdownHooks = append(c.preShutdownHooks, preShutdownHook{"release-" + name + "-leader-lease", manager.PreShutdownHook})
 	c.serving.PreShutdownTimeout += controllermanager.LeaseReleaseTimeout
 	c.tasks = append(c.tasks, func(ctx context.Context) {
-		defer utilnet.CloseIdleConnectionsFor(transport) // unused connections delay shutdown
+		defer utilnet.CloseIdleConnectionsFor(transport) // close idle connections, which would delay shutdown
 		manager.Run(ctx)
 	})
 	return nil

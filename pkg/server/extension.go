@@ -23,7 +23,7 @@ func (c *Config) applyExtension() error {
 	}
 	controllers := map[string]func(context.Context) error{}
 	for _, controller := range extension.Controllers {
-		// Aggregated mode has no --controllers flag.
+		// Aggregated mode has no --controllers flag, so all of the extension's controllers run in that mode.
 		if c.options.Cluster != nil || c.options.RunsController(controller.Name) {
 			controllers[controller.Name] = func(ctx context.Context) error {
 				return controller.Run(ctx, rest.AddUserAgent(c.extensionClientConfig(), controller.Name))

@@ -23,7 +23,7 @@ import (
 func (s *Server) WaitReady(ctx context.Context) error {
 	loopback := rest.CopyConfig(s.loopback)
 	loopback.WrapTransport = nil // do not trace the polling
-	// A leftover connection delays shutdown by a second, or by a minute if its last request was canceled.
+	// Close all connections on return. An open one delays shutdown by a second, or by a minute if its last request was canceled.
 	dialer := connrotation.NewDialer((&net.Dialer{}).DialContext)
 	defer dialer.CloseAll()
 	loopback.Dial = dialer.DialContext
@@ -35,7 +35,7 @@ func (s *Server) WaitReady(ctx context.Context) error {
 	err = wait.PollUntilContextCancel(ctx, 10*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 		result := readyz(ctx, client, s.loopback.Host)
 		if result == nil || ctx.Err() == nil {
-			// Keep the previous result if ctx interrupted this request.
+			// Record the result unless ctx interrupted this request. In that case, the previous result is more informative.
 			last = result
 		}
 		return result == nil, nil

@@ -383,7 +383,7 @@ func TestStopIsQuick(t *testing.T) {
 	}
 }
 
-// A leftover connection would delay shutdown by the HTTP/2 GOAWAY timeout.
+// WaitReady must close its connections, because an open one would delay shutdown by the HTTP/2 GOAWAY timeout.
 func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
@@ -435,7 +435,7 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	if err := s.WaitReady(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("got the error %v while a check hangs", err)
 	}
-	// The deadline is shorter than the request timeout, which would also close the connection.
+	// Wait for less than the request timeout. That timeout also closes the connection, which would hide a leak.
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
 		if _, open := listener.remoteAddrs.Load(client); !open {
 			break

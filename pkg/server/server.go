@@ -71,7 +71,7 @@ func (s *Server) URL() string {
 		return "https://" + address
 	}
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-		// An IPv6 wildcard socket also accepts IPv4, and published container ports use IPv4.
+		// Use the IPv4 loopback address even for "::". Such a socket also accepts IPv4, and published container ports use IPv4.
 		host = "127.0.0.1"
 	}
 	return "https://" + net.JoinHostPort(host, port)

@@ -250,7 +250,7 @@ func TestMaxInFlight(t *testing.T) {
 	armed.Store(true)
 	var requests sync.WaitGroup
 	requests.Go(func() {
-		for armed.Load() { // a loopback client may briefly hold the only slot
+		for armed.Load() { // retry, because a loopback client may briefly use the only in-flight request slot
 			get(t, anonymous, "/readyz")
 		}
 	})

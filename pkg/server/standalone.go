@@ -117,7 +117,8 @@ func (m standaloneMode) applyFlowControl() {
 		config.MemoryUsage = gctuner.MemoryUsage
 	}
 	hook := config.ApplyTo(m.Generic)
-	// Probes may refer to this health check, so keep it. k8s.io/apiserver registers it only if API Priority and Fairness is off.
+	// Name the hook max-in-flight-filter, because probes may refer to the health check of that name. k8s.io/apiserver registers
+	// that check only if API Priority and Fairness is off.
 	m.postStartHooks = append(m.postStartHooks, postStartHook{"max-in-flight-filter", hook})
 }
 
@@ -276,7 +277,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 
 // trustedCAs returns the CAs that currently authenticate clients and front proxies.
 func (m standaloneMode) trustedCAs() []*x509.Certificate {
-	// The providers have already validated their bundles.
+	// Ignore the error, because the client CA providers have already validated their bundles.
 	cas, _ := cert.ParseCertsPEM(m.Generic.SecureServing.ClientCA.CurrentCABundleContent())
 	return cas
 }

@@ -35,7 +35,8 @@ func (c Codecs) Watches(runEncoding func(func())) WatchCodecs {
 	return WatchCodecs{Codecs: c, runEncoding: runEncoding, versioned: &sync.Map{}}
 }
 
-// Begin activates the cache for the given object's type. Call it for a watch that sends initial events, as these resemble a list.
+// Begin activates the cache for the given object's type. Call it for a watch that sends initial events, because such a watch
+// encodes all objects, as a list does.
 func (c WatchCodecs) Begin(object runtime.Object) {
 	for _, cache := range c.caches {
 		if !cache.kinds[reflect.TypeOf(object)] {

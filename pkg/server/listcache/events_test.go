@@ -84,7 +84,7 @@ func TestEventsAndListsShareCache(t *testing.T) {
 	}
 }
 
-// Informers get their initial list from a watch, and request it again after a restart.
+// The initial events of a watch must be cached, because informers get their initial list that way and repeat it after a restart.
 func TestInitialEventsFillCache(t *testing.T) {
 	object := &sets("a").Items[0]
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {

@@ -200,7 +200,7 @@ func (c *cache) freeSpace() int {
 	return c.limit - c.size
 }
 
-// put adds an entry if it fits. Duplicates count once: several watches may encode an event concurrently.
+// put adds an entry if it fits. It ignores a duplicate entry, which occurs when several watches encode an event concurrently.
 func (c *cache) put(newEntry entry) {
 	before, replaces := c.young[newEntry.key.identity]
 	if replaces {

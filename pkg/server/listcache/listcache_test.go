@@ -334,7 +334,8 @@ func (w *blockingWriter) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// The audit log encodes a copy that may lack managedFields, before the response is written.
+// Before the response is written, the audit log encodes a copy of the object that may lack managedFields. The copy and the
+// original must have separate cache entries.
 func TestRedactedCopies(t *testing.T) {
 	ours, list := newCodecs(t, DefaultSize), sets("a", "b")
 	for i := range list.Items {

@@ -69,7 +69,8 @@ func NewAggregated() (*Options, error) {
 	o.Authentication = nil
 	o.Controllers = nil // the host cluster runs these controllers
 	o.SecureServing.BindAddress = net.IPv4zero
-	// kube-aggregator sends all requests over one HTTP/2 connection. An occasional GOAWAY spreads them across replicas.
+	// kube-aggregator sends all requests over one HTTP/2 connection. An occasional GOAWAY makes it reconnect, which spreads the
+	// requests across replicas.
 	o.ServerRun.GoawayChance = 0.001
 	o.Admission.Plugins = admission.ClusterPlugins()
 	o.Admission.RecommendedPluginOrder = admission.ClusterOrder()

@@ -145,7 +145,7 @@ func prepareGates() error {
 	if setGates() == nil {
 		return nil
 	}
-	// The first attempt fails if another server in this process registers the gates at the same time.
+	// Retry once, because the first attempt fails if another server in this process registers the gates at the same time.
 	return setGates()
 }
 

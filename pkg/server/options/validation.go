@@ -149,7 +149,7 @@ func validateEtcd(o *Options) []error {
 	transport := o.Etcd.StorageConfig.Transport
 	upstream := *o.Etcd
 	if o.Embedded() {
-		// k8s.io/apiserver requires at least one etcd server.
+		// Set a placeholder, because the validation in k8s.io/apiserver requires at least one etcd server.
 		upstream.StorageConfig.Transport.ServerList = []string{"embedded"}
 		errs = append(errs, validateEmbedded(o)...)
 	}

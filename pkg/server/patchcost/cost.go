@@ -27,13 +27,13 @@ const (
 	maxReorderFactor = 20
 	// shiftCost is the cost of shifting one list item for an insertion or a removal.
 	shiftCost = 15
-	// decodeCost is the cost of decoding one byte. A byte is decoded once for each list or map that encloses it, and each time
+	// decodeCost is the cost of decoding one byte. A byte is decoded once for each list or map that encloses it. Each decoding
 	// allocates 3 bytes of memory.
 	decodeCost = 25
 	// encodeCost is the cost of encoding one byte, paid once for each list or map that encloses it.
 	encodeCost = 10
 
-	// uncheckedSize is a size in bytes. If the patch and the object together are no larger, the patch is cheap and needs no
+	// uncheckedSize is the combined size of a patch and its object, in bytes, up to which the patch is cheap and needs no
 	// estimate.
 	uncheckedSize = 12 << 10
 )
@@ -116,6 +116,6 @@ func mergePatchCost(patch []byte, object runtime.Object) (int64, error) {
 		return 0, err
 	}
 	changes := measure(patch, maxDepth)
-	// The object is decoded only as deep as the patch reaches.
+	// A merge patch decodes the stored object only down to the nesting depth of the patch.
 	return decodeCost * (changes.scannedBytes + measure(stored, changes.depth).scannedBytes), nil
 }

@@ -36,7 +36,8 @@ func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error)
 		return 0, err
 	}
 	cost := comparisonCost * countComparisons(stored, []map[string]any{changes}, schema, false)
-	// Estimating the sort is itself expensive, so do it only when it can change the outcome.
+	// Estimating the cost of reordering lists is itself expensive, so do it only if that cost could make the total exceed
+	// maxSteps.
 	if cost > maxSteps/maxReorderFactor && cost <= maxSteps {
 		cost = comparisonCost * countComparisons(stored, []map[string]any{changes}, schema, true)
 	}
@@ -53,7 +54,8 @@ type change struct {
 	written, deleted, ordered int
 	// orders holds the lists that determine the order of the merged items.
 	orders [][]any
-	// hasDirectivePrefix is true for $setElementOrder and $deleteFromPrimitiveList. Both compare items whatever the patch strategy.
+	// hasDirectivePrefix is true if the field has a $setElementOrder or $deleteFromPrimitiveList directive. These directives
+	// compare list items regardless of the patch strategy.
 	hasDirectivePrefix bool
 	// replaced is true if the list contains "$patch: replace".
 	replaced bool
@@ -71,7 +73,7 @@ func countComparisons(object map[string]any, patches []map[string]any, schema st
 		if len(c.maps) > 0 {
 			inner, meta, err := schema.LookupPatchMetadataForStruct(field)
 			if err != nil {
-				continue // the patch handler fails in the same way
+				continue // the patch handler rejects the patch with the same lookup error
 			}
 			known, _ := old.(map[string]any)
 			if !slices.Contains(meta.GetPatchStrategies(), "replace") {
@@ -144,8 +146,8 @@ func (c *change) sortComparisons(items []any, key string) int64 {
 			if found[i] >= found[j] {
 				return false
 			}
-			// In the real sort, each comparison scans the order list to find both items. Double the count, because only about half of
-			// the comparisons reach this line.
+			// In package strategicpatch, each comparison scans the order list to find both items. Double the count, because only
+			// about half of the comparisons reach this line.
 			sum += 2 * int64(found[i]+found[j])
 			return true
 		})

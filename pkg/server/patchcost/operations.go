@@ -65,7 +65,7 @@ func (o *operations) add(operation jsonpatch.Operation) {
 		written := measure(*value, maxDepth)
 		o.longestList = max(o.longestList, written.longestList)
 		o.depth = max(o.depth, place+written.depth)
-		// A "test" operation decodes the object as deep as its value.
+		// A "test" operation decodes the object down to the depth of its path plus the depth of its value.
 		o.accessDepth = max(o.accessDepth, place+written.depth)
 		o.scannedBytes += written.scannedBytes + int64(len(*value)*place)
 	}

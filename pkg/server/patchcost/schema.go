@@ -113,7 +113,7 @@ func (e *Estimator) listSquares(t fieldType, name string, live, applied []any) f
 	}
 	before, after := sumOf(live), sumOf(applied)
 	if t.List != nil {
-		return max(before, after) // one list replaces the other
+		return max(before, after) // the list is atomic, so the applied list replaces the live one
 	}
 	// Without a schema, assume the worst: the list is associative, and all nested items end up in one list.
 	sum := before + after + 2*math.Sqrt(before*after)

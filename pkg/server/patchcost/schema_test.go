@@ -131,7 +131,8 @@ func TestOnlyMergedItemsAreCounted(t *testing.T) {
 	}
 }
 
-// No built-in resource has a field with patchStrategy "replace", but one in an out-of-tree API group may.
+// Out-of-tree types may have a field with patchStrategy "replace". No resource built into Pinnace has one, so this test uses a
+// PodDisruptionBudget.
 func TestReplacedStructsAreNotCounted(t *testing.T) {
 	t.Parallel()
 	items := list(8000, `{"key":"k#"}`)

@@ -62,7 +62,7 @@ func (e *event) frame(format *Format) (frame, error) {
 	if cached, ok := e.cached(format); ok {
 		return cached, nil
 	}
-	// A CacheableObject retains all of its serializations, so unwrap it.
+	// Unwrap a CacheableObject, because it would keep all of its serializations in memory.
 	if shared, ok := e.object.(runtime.CacheableObject); ok {
 		e.object = shared.GetObject()
 	}

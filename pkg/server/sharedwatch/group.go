@@ -163,7 +163,7 @@ func (g *group) dispatch() {
 				}
 			}
 		}
-		g.trim(false) // not strict, because subscribers have not had a chance to read the new events
+		g.trim(false) // do not enforce the lag limits, because subscribers have not had a chance to read the new events
 		for _, s := range subscribers {
 			s.wake()
 		}
@@ -254,7 +254,7 @@ func (g *group) take(s *subscriber) (batch, bool) {
 	default:
 	}
 	defer g.resume()
-	// Copy, so that a slow subscriber does not pin the whole buffer.
+	// Copy the events, so that a slow subscriber does not keep the group's whole buffer in memory.
 	s.buffer = append(s.buffer[:0], g.events[at:min(at+historyEvents, int64(len(g.events)))]...)
 	events := s.buffer
 	s.next.Add(int64(len(events)))

@@ -144,7 +144,7 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 			count.Inc()
 			sizes.Observe(float64(frame.size))
 		}
-		clear(s.buffer) // an idle subscriber must not pin events
+		clear(s.buffer) // let the events be garbage collected while the subscriber is idle
 		if written > before {
 			flusher.Flush()
 		}

@@ -494,7 +494,8 @@ func TestLargeEventsAreNotKept(t *testing.T) {
 		large.Annotations = map[string]string{"a": strings.Repeat("x", maxLagBytes/32)}
 		server.upstream.Add(large)
 	}
-	// Wait until the large events are encoded. Sending more now could make the batch too long to be encoded in advance.
+	// Wait until the large events are encoded. The dispatch goroutine encodes only small batches, so sending more events now
+	// could make it skip the encoding.
 	for full := false; !full; time.Sleep(time.Millisecond) {
 		server.group.lock.RLock()
 		full = server.group.first > 0 || server.group.bytes.Load() > maxLagBytes

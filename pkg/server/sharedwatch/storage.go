@@ -56,7 +56,7 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 	}
 	if g := s.group(ctx, id, startVersion, opts); g != nil {
 		if r.subscriber = g.join(r.format, startVersion, deadline, opts.Predicate.AllowWatchBookmarks); r.subscriber != nil {
-			// Priority and Fairness counts a watch as executing until it is initialized.
+			// Signal initialization. Until then, API Priority and Fairness counts the watch as an executing request.
 			flowcontrol.WatchInitialized(ctx)
 			return placeholderWatch{r}, nil
 		}
@@ -101,7 +101,8 @@ func (s *Storage) group(ctx context.Context, id watchKey, startVersion uint64, o
 	}
 	select {
 	case event, ok := <-upstream.ResultChan():
-		// An error such as "too old resource version" applies only to this request.
+		// Do not share a watch that starts with an error. An error such as "too old resource version" applies only to this
+		// request.
 		if !ok || event.Type == watch.Error {
 			upstream.Stop()
 			return nil
