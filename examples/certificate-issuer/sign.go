@@ -40,7 +40,7 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 		EmailAddresses:        request.EmailAddresses,
 		NotBefore:             now.Add(-5 * time.Minute), // allow for clock skew
 		NotAfter:              now.Add(i.lifetime(spec)),
-		BasicConstraintsValid: true, // with IsCA false
+		BasicConstraintsValid: true, // marks the certificate as not a CA, because IsCA is false
 	}
 	if i.CA.Leaf.NotAfter.Before(template.NotAfter) {
 		template.NotAfter = i.CA.Leaf.NotAfter
@@ -59,7 +59,7 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 			return nil, refusalError(fmt.Sprintf("%s does not allow usage %q", i.SignerName, usage))
 		}
 	}
-	// A certificate without extended key usages is valid for every purpose.
+	// Require an extended key usage, because a certificate without one is valid for every purpose.
 	if len(template.ExtKeyUsage) == 0 {
 		return nil, refusalError(i.SignerName + ` requires the usage "client auth" or "server auth"`)
 	}

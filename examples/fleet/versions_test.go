@@ -40,7 +40,7 @@ func TestVersionLifecycle(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	v1, alpha := resource.Version{Name: "v1"}, resource.Version{Name: "v1alpha1"}
-	// An empty patch changes the resourceVersion only if the object is not in the storage version.
+	// migrate sends an empty patch. The server rewrites the object only if it is not yet stored in the storage version.
 	migrate := func(t *testing.T, s *testServer) (rewritten bool) {
 		before := s.get(t, "v1", "vega").GetResourceVersion()
 		return s.patch(t, "v1", "vega", types.MergePatchType, "{}").GetResourceVersion() != before

@@ -117,8 +117,8 @@ func (a *allocs) mean(other *allocs) *allocs {
 
 var errGrown = errors.New("allocations increased; if this is intended, run make update-allocs")
 
-// compare reports how the measured counts differ from the baseline, which is the receiver. It returns an error if a count grew or
-// the set of workloads changed.
+// compare reports how the measured counts (found) differ from the baseline (a). It returns an error if a count grew or the set of
+// workloads changed.
 func (a *allocs) compare(found *allocs) (report string, err error) {
 	text, kinds := a.differences(found)
 	switch {

@@ -13,8 +13,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// listDuringWrites measures the latency of a consistent list while objects of another resource are being updated. All resources
-// share one etcd revision counter, so the watch cache has to ask etcd whether the cache is up to date.
+// listDuringWrites measures the latency of a consistent list while objects of another resource are being updated. Those updates
+// advance etcd's shared revision without sending events to the listed resource's watch cache. That cache must therefore ask etcd
+// whether it has missed any changes.
 func listDuringWrites(ctx context.Context, s *session) error {
 	const (
 		lists, writes = 40, 50 // per second

@@ -31,7 +31,7 @@ type enrollment struct {
 	clients, count int
 }
 
-// scaled returns a copy whose certificate count is multiplied by the share argument. It reduces the number of clients if there
+// scaled returns a copy whose certificate count is multiplied by the given factor. It reduces the number of clients if there
 // would be more clients than certificates.
 func (e enrollment) scaled(share float64) enrollment {
 	e.count = max(1, int(float64(e.count)*share))

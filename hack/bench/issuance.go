@@ -75,7 +75,7 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 	return f.publish(ctx, issuanceCommand)
 }
 
-// issuanceTable returns a table with a row for each workload and server. Its ratios compare the last contender with the others.
+// issuanceTable returns a table with a row for each workload and server. Its ratios compare the last server with the others.
 func (out *result) issuanceTable(contenders []contender, workloads []workload) string {
 	rows := [][]string{{"Load", "Server", "CPU per certificate (ms)", "Pinnace's CPU ratio", "Certificates/s", "p50 (ms)", "p99 (ms)", "Memory (MiB)"}, nil}
 	ours := contenders[len(contenders)-1].name

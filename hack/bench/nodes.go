@@ -27,7 +27,7 @@ type nodeRequest struct {
 // nodeRequests caches keys and CSRs, so that all servers get the same requests. The zero value is ready to use.
 type nodeRequests struct{ created []nodeRequest }
 
-// get returns n node requests, skipping as many as the argument "first" specifies. Each node has its own P-256 key.
+// get returns n node requests, starting at the given index. Each node has its own P-256 key.
 func (a *nodeRequests) get(first, n int) ([]nodeRequest, error) {
 	for len(a.created) < first+n {
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

@@ -21,7 +21,7 @@ const (
 
 type collection struct {
 	path, prefix string
-	// body returns the JSON of an object. The turn argument is written into the object, so that each update changes the object.
+	// body returns the JSON of an object. The object contains the turn string, so a different string produces a different object.
 	body func(name string, number int, turn string) []byte
 }
 
@@ -63,7 +63,7 @@ func daemonSets(namespace string) collection {
 	return collection{"/apis/apps/v1/namespaces/" + namespace + "/daemonsets", "ds", daemonSetBody}
 }
 
-// Each kind of DaemonSet workload has its own namespace: read or update, create, delete, and watch.
+// These namespaces hold the DaemonSets that the workloads read or update, create, delete, and watch, respectively.
 const (
 	present = "present"
 	created = "created"

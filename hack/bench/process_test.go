@@ -12,7 +12,7 @@ import (
 
 func TestParseMachineStat(t *testing.T) {
 	t.Parallel()
-	// Idle, iowait and guest time are not added.
+	// The result must exclude the idle, iowait and guest fields.
 	if got, err := parseMachineStat([]byte("cpu  100 20 30 9000 800 4 5 6 50 7\ncpu0 1 2 3 4 5 6 7 8 9 10\n")); err != nil || got != 1650*time.Millisecond {
 		t.Errorf("%v, %v, want 1.65 s", got, err)
 	}

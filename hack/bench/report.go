@@ -15,7 +15,7 @@ import (
 )
 
 // table returns the full report. It has a section for each measured quantity and a row for each workload. Ratios are relative to
-// the first contender.
+// the first server.
 func (out *result) table(contenders []contender, workloads []workload) string {
 	header := []string{""}
 	for i, c := range contenders {

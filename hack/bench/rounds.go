@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// run configures a comparison. Each round measures every contender on all workloads, one server at a time.
+// run configures a comparison. Each round runs all workloads against every server (contender), one server at a time.
 type run struct {
 	contenders []contender
 	// parts holds the workloads in groups. The workloads in one group run in order on the same server process.
@@ -143,7 +143,7 @@ func (r *run) measurePart(ctx context.Context, out *result, part int) (map[strin
 		case ctx.Err() != nil:
 			return nil, context.Cause(ctx)
 		case err != nil && (out.rounds == 0 || out.failed == c.name):
-			return nil, fmt.Errorf("%s: %w", c.name, err) // a first-round or repeated failure is not transient
+			return nil, fmt.Errorf("%s: %w", c.name, err) // do not retry a first-round or repeated failure
 		case err != nil:
 			out.failed = c.name
 			r.note(out, "Discarded, starting at %q: %s: %v", first, c.name, err)
@@ -171,8 +171,8 @@ func (r *run) remainingTime(longest map[string]time.Duration, measured map[strin
 	return sum
 }
 
-// measure starts a contender, runs the workloads and removes the data. It probes the disk before each workload, while the server
-// is idle.
+// measure starts a contender, runs the workloads and removes the data. It measures fsync latency before each workload, while the
+// server is idle.
 func (r *run) measure(ctx context.Context, out *result, c contender, part []workload) (_ measurement, err error) {
 	title := fmt.Sprintf("round %d of %d, %s", out.rounds+1, r.rounds, c.name)
 	dir := filepath.Join(r.dir, "data")

@@ -138,7 +138,7 @@ func startServer(ctx context.Context, port *kube.Port, logPath string, env []str
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		_ = command.Wait() // the log has the cause
+		_ = command.Wait() // if the server fails, its log file contains the reason
 	}()
 	return &server{processes: []int{command.Process.Pid}, close: func(context.Context) error {
 		stop()

@@ -103,7 +103,7 @@ func configureStepCA(dir, address string) (string, stepIssuer, error) {
 	root, rootErr := x509.CreateCertificate(rand.Reader, template("root"), template("root"), rootKey.Public(), rootKey)
 	intermediate, intermediateErr := x509.CreateCertificate(rand.Reader, template("intermediate"), template("root"), key.Public(), rootKey)
 	keyPEM, keyErr := keyutil.MarshalPrivateKeyToPEM(key)
-	public, publicErr := provisioner.PublicKey.Bytes() // 0x04, X, Y
+	public, publicErr := provisioner.PublicKey.Bytes() // the byte 0x04, followed by the X and Y coordinates
 	if err := errors.Join(rootErr, intermediateErr, keyErr, publicErr); err != nil {
 		return "", stepIssuer{}, err
 	}

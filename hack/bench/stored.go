@@ -37,8 +37,8 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, err
 	sizes, load := storedSizes(r.share), enrollment{nodes, 16, storedCount}
 	r.contenders = nil
 	for _, size := range sizes {
-		// Leave room for the CSRs that the run creates, so that the total reaches size.count only at the end. The cleaner would start
-		// deleting CSRs if there were more than 100,000.
+		// Leave room for the CSRs that the run creates, so that the total reaches size.count only at the end. The total must not
+		// exceed 100,000, or the CSR cleaner would start deleting CSRs.
 		before := max(0, size.count-seedCount-int(float64(warmUpCount+storedCount)*r.share))
 		r.contenders = append(r.contenders, prefilledPinnace(size.name+" stored", program, seed, before))
 	}
@@ -63,7 +63,7 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, err
 	return markdown(rows) + "\n" + records, err
 }
 
-// seedCount is the number of certificates that are really issued. All prefilled objects are copies of these.
+// seedCount is the number of certificates that are issued through the API. The prefill function copies their stored objects.
 const seedCount = 50
 
 // issueSeed starts a server in dir, issues seedCount certificates, and stops the server. Its data stays in dir.

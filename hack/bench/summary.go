@@ -22,7 +22,7 @@ const chartFile = "performance.svg"
 // This makes the comparison fair, because Pinnace lets its own heap grow by an extra 96 MiB.
 const comparableGC = "GOGC=200"
 
-// summaryNames holds the names of the servers in the summary. The tuned field names the baseline server run with comparableGC.
+// summaryNames holds the names of the servers in the summary. The tuned server is the baseline server with comparableGC set.
 type summaryNames struct{ baseline, tuned, server string }
 
 // summaryRow is a table row on the performance page. In every row, a lower value is better.

@@ -61,8 +61,8 @@ const probes, probeSize = 200, 4 << 10
 
 // probeFrom returns the median fsync time while the thread is pinned to one CPU. It then restores the given CPU set.
 func probeFrom(cpu int, usable unix.CPUSet, file *os.File) (_ time.Duration, err error) {
-	// Unlock the thread afterwards, or Go would terminate it. Because of Pdeathsig, that would kill any server started from this
-	// thread.
+	// Unlock the thread afterwards, because Go terminates a locked thread when its goroutine exits. The kernel would then kill
+	// any server that was started from this thread (see dieWithParent).
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var only unix.CPUSet

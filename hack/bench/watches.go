@@ -65,7 +65,7 @@ func (s *session) watch(ctx context.Context, c collection, n int) (streams []io.
 func idleWatches(ctx context.Context, s *session) error {
 	const watches = 5000
 	if s.allocsOnly {
-		return nil // this workload does not measure allocations
+		return nil // skip this workload, because it does not measure allocations
 	}
 	before, err := s.live(ctx)
 	if err != nil {

@@ -120,7 +120,7 @@ const manyWorkers = 64
 
 const latencySeconds = 2
 
-// minAllocsRequests is the minimum number of requests for a stable allocation count. Reading /metrics adds variable overhead.
+// minAllocsRequests is the number of requests needed to average out the variable allocations caused by reading /metrics.
 const minAllocsRequests = 80
 
 func (l load) run(ctx context.Context, s *session) error {

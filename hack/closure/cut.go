@@ -75,7 +75,7 @@ func (s *source) finish(header []byte, generator string) ([]byte, error) {
 		return true
 	})
 	for _, spec := range rest.file.Imports {
-		if spec.Name != nil && !used[spec.Name.Name] { // generators name all imports
+		if spec.Name != nil && !used[spec.Name.Name] { // the generators give every import an explicit name
 			rest.cut(spec)
 		}
 	}

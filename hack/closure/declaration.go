@@ -31,7 +31,7 @@ func (t goType) String() string { return t.pkg + "." + t.name }
 
 type group struct {
 	dir string
-	// types are the client-facing types of the declared resources, each followed by its list type.
+	// types are the versioned Go types of the declared resources, each followed by its list type.
 	types []goType
 	// defaults is set if the package has the defaulter-gen marker.
 	defaults bool

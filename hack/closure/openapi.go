@@ -167,7 +167,8 @@ func readDefinitions(s *source) (*definitions, error) {
 		return false
 	})
 	if len(nameless) > 0 {
-		// References to these types would use Go names, but their definitions would be published under different names.
+		// Reject types that have no OpenAPI model name. References to them would use their Go names, which would not match the
+		// names of the published definitions.
 		return nil, fmt.Errorf("these types have no %s(): %s\nadd +k8s:openapi-model-package=NAME to their package's doc.go and run openapi-gen, "+
 			"with --output-model-name-file", modelNameFunc, strings.Join(nameless, ", "))
 	}

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command parity runs the parity corpus against kube-apiserver and Pinnace, and compares the responses.
+// Command parity sends the same scripted requests to kube-apiserver and Pinnace, and compares the responses.
 package main
 
 import (
@@ -116,7 +116,7 @@ func run(ctx context.Context, f flags) (err error) {
 	return report(f, corpus, results, since)
 }
 
-// selectScenarios returns the scenarios to run and their total number of exchanges.
+// selectScenarios returns the scenarios to run and their total number of request-response exchanges.
 func selectScenarios(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 	scenarios, err := corpus.Select(f.only)
 	if err != nil {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package conformance runs the tests in k8s.io/kubernetes/test/e2e/{apps,auth} that -ginkgo.focus selects. They must not
-// need running containers.
+// Package conformance runs the tests in k8s.io/kubernetes/test/e2e/{apps,auth} that -ginkgo.focus selects. Select only tests that
+// need no running containers.
 package conformance
 
 import (

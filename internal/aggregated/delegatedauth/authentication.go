@@ -66,7 +66,7 @@ func (c Config) applyAuthentication(ctx context.Context, config *genericapiserve
 }
 
 // readConfigMap returns the data of authenticationConfigMap and logs any missing CAs. It fails if the ConfigMap is missing,
-// because k8s.io/apiserver would start without an error and then reject every request.
+// because the server would otherwise start normally and then reject every request.
 func (c Config) readConfigMap(ctx context.Context, client kubernetes.Interface) (map[string]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()

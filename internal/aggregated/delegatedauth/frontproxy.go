@@ -14,8 +14,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// frontProxyGuard ignores identity headers while requestheader-allowed-names is empty. k8s.io/apiserver would accept
-// them from any certificate that the front proxy CA has signed.
+// frontProxyGuard ignores identity headers while requestheader-allowed-names is empty. Without this guard, k8s.io/apiserver would
+// accept those headers from any certificate that the front proxy CA has signed.
 type frontProxyGuard struct {
 	authenticator.Request
 	names, usernameHeaders headerrequest.StringSliceProvider
@@ -43,7 +43,7 @@ func (g frontProxyGuard) AuthenticateRequest(r *http.Request) (*authenticator.Re
 	}
 	response, ok, err := g.Request.AuthenticateRequest(r)
 	if err != nil {
-		// The upstream error does not list the allowed names.
+		// Add the allowed front proxy names, because the error from k8s.io/apiserver does not list them.
 		err = fmt.Errorf("%w; the allowed front proxy names are %q", err, g.names.Value())
 	}
 	return response, ok, err

@@ -36,7 +36,8 @@ func (c Config) TrustedCAs(ctx context.Context, clientCAProvider dynamiccertific
 		initial = append(initial, cas...)
 	}
 	return func() []*x509.Certificate {
-		cas, _ := cert.ParseCertsPEM(clientCAProvider.CurrentCABundleContent()) // validated by the provider, or still empty
+		// Ignore the error: the provider validates the bundle, so parsing fails only if no bundle is loaded yet.
+		cas, _ := cert.ParseCertsPEM(clientCAProvider.CurrentCABundleContent())
 		return append(cas, initial...)
 	}, nil
 }

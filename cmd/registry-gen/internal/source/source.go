@@ -84,7 +84,7 @@ func (t *Tree) Package(dir string) (*Package, error) {
 	return pkg, nil
 }
 
-// Fset returns the file set that has the positions of the package.
+// Fset returns the file set that records source positions for the package's files.
 func (p *Package) Fset() *token.FileSet {
 	return p.fset
 }

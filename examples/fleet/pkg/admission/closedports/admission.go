@@ -24,7 +24,7 @@ func New(io.Reader) (admission.Interface, error) {
 	return plugin{admission.NewHandler(admission.Create, admission.Update)}, nil
 }
 
-// Validate sees every Ship in the hub version, whichever version the client sent.
+// Validate rejects a Ship that is sent to the closed port. The server first converts every Ship to the hub version, v1.
 func (plugin) Validate(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	ship, ok := a.GetObject().(*fleetv1.Ship)
 	if !ok || ship.Spec.Port != closedPort {
