@@ -67,8 +67,9 @@ type Authenticator struct {
 // New reads the files and builds the authenticator. It fetches the keys of JWT issuers in the background until Close, and rejects an
 // issuer's tokens until it has the keys. ctx supplies the logger; its cancellation is ignored.
 //
-// A request without credentials is anonymous if that is enabled, and is rejected otherwise. A request with an untrusted certificate,
-// or with no certificate and an unknown token, is always rejected, because clients refresh their credentials on a 401.
+// A request without credentials is anonymous if that is enabled, and is rejected otherwise. A request with an untrusted
+// certificate, or with no certificate and an unknown token, is never treated as anonymous. It is rejected, because clients need
+// the 401 response to refresh their credentials.
 func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	if config.FrontProxy != nil && len(config.FrontProxy.AllowedClientNames.Value()) == 0 {
 		if err := checkFrontProxy(config); err != nil {

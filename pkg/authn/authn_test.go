@@ -145,7 +145,7 @@ func TestClientCertificates(t *testing.T) {
 	}{
 		"a certificate of the first CA": {
 			certificate: ours.issue(t, pkix.Name{CommonName: "bob", Organization: []string{"developers", "testers"}}, nil),
-			// DER sorts the organizations as a set, so the shortest comes first (X.690, 11.6).
+			// The groups are reordered, because DER encoding puts the shorter organization first (X.690, 11.6).
 			name: "bob", groups: []string{"testers", "developers", user.AllAuthenticated},
 		},
 		"an administrator's certificate": {

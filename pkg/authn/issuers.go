@@ -155,7 +155,7 @@ func newGeneration(ctx context.Context, config Config, configuration *apiserver.
 		g.urls = append(g.urls, issuer.Issuer.URL)
 		g.checks = append(g.checks, token.HealthCheck)
 	}
-	// Only the authenticator of a token's issuer can return an error for it, so stop at the first error.
+	// Stop at the first error. Each authenticator ignores tokens from other issuers, so no other one could accept the token.
 	g.Token = authenticator.WrapAudienceAgnosticToken(config.Audiences, tokenunion.NewFailOnError(tokens...))
 	return g, nil
 }

@@ -20,8 +20,9 @@ import (
 
 var (
 	commentLine = regexp.MustCompile(`^"?\s*(#|;|//|/\*|<!--|-- |sep=,$)`)
-	// paddedBase64 matches a line that starts with a padded base64 token. Such a token can begin with "//" by chance. A token that
-	// was commented out with "//" does not match, because its length is no longer a multiple of four.
+	// paddedBase64 matches a line that starts with a padded base64 token. Such a token can begin with "//" and must not be
+	// mistaken for a comment. A token that was commented out with "//" does not match, because its length is no longer a multiple
+	// of four.
 	paddedBase64 = regexp.MustCompile(`^"?([A-Za-z0-9+/]{4}){4,}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]="?,`)
 	// trailingComment captures the text before an unquoted trailing comment. The "#" in "team #1" does not start a comment.
 	trailingComment = regexp.MustCompile(`^((?:[^"]|"[^"]*")*?)\s+(#(\D|$)|//(\s|$))`)
@@ -49,7 +50,7 @@ func parseTokens(content []byte) (map[string]*user.DefaultInfo, userfile.Warning
 		return nil, nil, err
 	}
 	p := tokenParser{users: map[string]*user.DefaultInfo{}}
-	// Each line is parsed separately, so that an unclosed quote cannot swallow the next credential.
+	// Each line is parsed separately, so that an unclosed quote cannot extend into the next line.
 	for line := range strings.Lines(text) {
 		p.line++
 		if err := p.parseLine(trim(line)); err != nil {

@@ -126,7 +126,7 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 	if hasRBAC {
 		return configuration, nil
 	}
-	// Without RBAC, the bootstrap roles that grant access to health checks and discovery would have no effect.
+	// Require RBAC, because the bootstrap roles that grant access to health checks and discovery have no effect without it.
 	return nil, errors.New("authorizers: Required value: must include an authorizer of type RBAC")
 }
 

@@ -23,9 +23,9 @@ func Read(content []byte) (*Configuration, error) {
 	return config, err
 }
 
-// ReadWithWarnings decodes a YAML or JSON file without applying defaults. It returns warnings about restrictions that were left
-// blank. The error lists each field that is unknown, duplicated or of the wrong type. Values are checked later by Validate, and
-// CA files and CEL expressions by signing.New.
+// ReadWithWarnings decodes a YAML or JSON file without applying defaults. It warns about blank fields whose default may be more
+// permissive than intended. The error lists each field that is unknown, duplicated or of the wrong type. Values are checked later
+// by Validate, and CA files and CEL expressions by signing.New.
 func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 	checked, syntaxErr := userfile.YAML(content)
 	if syntaxErr == nil {
@@ -57,7 +57,8 @@ func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 // mistaken for a comment.
 var celStringOrComment = regexp.MustCompile(`'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|(//.*)`)
 
-// checkFoldedComments rejects a multi-line CEL expression if YAML has joined its lines so that a "//" comment hides the rest.
+// checkFoldedComments rejects a multi-line CEL expression if YAML has joined its lines so that a "//" comment extends over the
+// code that follows it.
 func checkFoldedComments(config *Configuration, source string) error {
 	var expressions []string
 	for _, signer := range config.Signers {

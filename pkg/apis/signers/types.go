@@ -14,7 +14,7 @@ const (
 	Kind       = "SignersConfiguration"
 )
 
-// OwnAuthority is the name of the server's own CA. It is reserved and cannot be used in authorities.
+// OwnAuthority is the name of the server's own CA. No entry in Configuration.Authorities can have this name.
 const OwnAuthority = "pinnace"
 
 // Configuration is the content of the --signers-config file.
@@ -34,7 +34,7 @@ type Configuration struct {
 // Authority is a CA. If it names no files, the server generates it and keeps it in the data directory or, in
 // aggregated mode, in a Secret.
 type Authority struct {
-	// Name identifies the CA in signers. It is a DNS label other than "pinnace". Required.
+	// Name is how signers refer to this CA. It is a DNS label other than "pinnace". Required.
 	Name string `json:"name"`
 
 	// CertificateFile is the path of a PEM chain that starts with the CA's certificate and leads to a root. The chain,
@@ -61,8 +61,8 @@ const (
 
 // Signer defines the CA and the policy for one spec.signerName.
 //
-// The kubernetes.io signers always enforce kube-controller-manager's rules in addition to this policy. Usages and Keys
-// have no defaults for them, and they support neither Extensions nor CertificateAuthorities.
+// The kubernetes.io signers always enforce kube-controller-manager's rules in addition to this policy. For these signers, Usages
+// and Keys have no defaults, and Extensions and CertificateAuthorities are not supported.
 type Signer struct {
 	// SignerName is a signer name, or "<domain>/*" for every name in a domain that has no entry of its own. Required.
 	SignerName string `json:"signerName"`
@@ -83,8 +83,8 @@ type Signer struct {
 	// street and postalCode. Each entry is a name ("DC", "UID", "emailAddress") or an OID. Listing CN or serialNumber allows that
 	// attribute to appear more than once.
 	ExtraSubjectAttributes []string `json:"extraSubjectAttributes,omitempty"`
-	// ExtraSANTypes are the subject alternative names that certificates keep besides DNS names, IP addresses, URIs and email addresses:
-	// "UPN", "directoryName", "registeredID", or the OID of an otherName.
+	// ExtraSANTypes lists the subject alternative name types to keep in certificates in addition to DNS names, IP addresses, URIs
+	// and email addresses. Each entry is "UPN", "directoryName", "registeredID", or the OID of an otherName.
 	ExtraSANTypes []string `json:"extraSANTypes,omitempty"`
 	// Extensions are the OIDs of the extensions that are copied unchanged from the request to the certificate.
 	Extensions []string `json:"extensions,omitempty"`

@@ -46,7 +46,7 @@ func TestRolesMatchUpstream(t *testing.T) {
 		if diff := cmp.Diff(want.Labels, role.Labels) + cmp.Diff(want.Annotations, role.Annotations) + cmp.Diff(want.AggregationRule, role.AggregationRule); diff != "" {
 			t.Errorf("%s (-kube-apiserver +ours):\n%s", role.Name, diff)
 		}
-		// Upstream's versions of the skipped roles also cover resources that Pinnace does not serve.
+		// Check for missing permissions, except in roles whose upstream rules cover resources that Pinnace does not serve.
 		if !strings.HasPrefix(role.Name, "system:aggregate-to-") && role.Name != "system:monitoring" {
 			if ok, missing := validation.Covers(role.Rules, want.Rules); !ok {
 				t.Errorf("%s allows less than kube-apiserver's: %v", role.Name, missing)

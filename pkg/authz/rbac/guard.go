@@ -50,8 +50,8 @@ func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthoriz
 	return nil
 }
 
-// endpoint combines the storage interfaces that guardedEndpoint must preserve. One of them allows deleting corrupt objects, which
-// matters because a single unreadable role breaks the authorizer.
+// endpoint combines the storage interfaces that guardedEndpoint must preserve. CorruptObjectDeleterProvider is needed to delete
+// an unreadable role, because a single such role breaks the authorizer.
 type endpoint interface {
 	rest.StandardStorage
 	rest.Scoper
@@ -111,7 +111,8 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 		name, rules, aggregates = role.Name, role.Rules, isAggregate(role)
 	}
 	if before, ok := old.(*rbacv1.ClusterRole); ok && before != nil {
-		// Removing an aggregationRule needs the same permissions as adding one, because the role then keeps its rules permanently.
+		// Removing an aggregationRule needs the same permissions as adding one, because the role would keep the aggregated rules
+		// permanently.
 		aggregates = aggregates || isAggregate(before)
 	}
 	if err := g.confirmNoEscalation(ctx, rules); err != nil {
@@ -129,7 +130,8 @@ const (
 	// permissions needs 100 MB of memory.
 	maxCompared = 200_000
 	// maxSteps limits a check to about two seconds of CPU. The step count is the number of expanded permissions multiplied by the
-	// size of the user's own rules. A user who may write roles can inflate that size with redundant rules.
+	// number of entries (verbs, resources and so on) in the user's own rules. A user who may write roles can inflate that number
+	// with redundant rules.
 	maxSteps = 50_000_000
 	// maxText limits the total bytes of the names in the expanded permissions, because the error lists every missing permission.
 	maxText = 64 << 20

@@ -48,7 +48,7 @@ type endpoint interface {
 type fakeStore struct {
 	endpoint
 	objects map[string]runtime.Object
-	// The empty field is the old object for an update of an object that does not exist. The list field is an empty list object.
+	// If an updated object does not exist, the "empty" field is used as the old object. The "list" field is an empty list.
 	empty, list runtime.Object
 }
 

@@ -142,7 +142,8 @@ func deletionTime(csr *certificatesv1.CertificateSigningRequest, retention signi
 	return end, string(state)
 }
 
-// awaitedRetention is the minimum retention of a CSR for which isAwaited is true. It lets a monthly job fetch its certificate.
+// awaitedRetention is the minimum retention of a CSR for which isAwaited is true. It is long enough for a client that checks for
+// its certificate only once a month.
 const awaitedRetention = 32 * 24 * time.Hour
 
 // isAwaited reports whether a CSR has AwaitedAnnotation and was approved manually. Automatically approved CSRs are excluded, so

@@ -44,7 +44,7 @@ func (c *Controller) enforceLimit(ctx context.Context) {
 	for {
 		for excess := c.count(); excess > 0 && ctx.Err() == nil; excess = c.count() {
 			klog.FromContext(ctx).Error(nil, "CertificateSigningRequest limit exceeded; deleting the oldest before their retention expires", "excess", excess, "limit", c.config.Limit)
-			// Delete an extra 5% of the limit, so that each new CSR does not trigger another round.
+			// Delete an extra 5% of the limit, so that the next few new CSRs do not trigger another eviction.
 			if err := c.evict(ctx, excess+c.config.Limit/20, min(maxWorkers, minWorkers+maxWorkers*excess/c.config.Limit)); err != nil {
 				if ctx.Err() == nil {
 					klog.FromContext(ctx).Error(err, "Failed to delete excess CertificateSigningRequests; retrying", "after", countPeriod)
@@ -105,7 +105,7 @@ func (c *Controller) evict(ctx context.Context, targetWeight, workers int) error
 			gone[i] = err == nil || apierrors.IsNotFound(err)
 			changed[i] = apierrors.IsConflict(err)
 			if gone[i] || changed[i] {
-				return nil // a changed CSR is reconsidered in the next round
+				return nil // the next eviction pass reconsiders a CSR that has changed
 			}
 			return err
 		})
@@ -154,7 +154,7 @@ func recentlyIssuedLate(csr *certificatesv1.CertificateSigningRequest, now time.
 }
 
 // awaitObserved waits until the informer cache shows that a CSR was deleted or, after a conflict, that it has changed. Without
-// this wait, the next round would count a deleted CSR and evict too many, or retry the conflicting delete in a busy loop.
+// this wait, the next eviction pass would count a deleted CSR and evict too many, or retry the conflicting delete in a busy loop.
 func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, gone bool) {
 	for ctx.Err() == nil {
 		object, _, _ := c.config.Informer.GetStore().GetByKey(csr.Name) // an informer's store never fails
@@ -177,7 +177,8 @@ func evictionOrder(requests []*certificatesv1.CertificateSigningRequest, now tim
 		csr     *certificatesv1.CertificateSigningRequest
 		awaited bool
 		since   time.Time
-		// userWeight is the total weight of this CSR and the same user's newer CSRs. Only candidates whose awaited field is true count.
+		// userWeight is the total weight of this CSR and the same user's newer CSRs. It excludes CSRs that finished more than
+		// fetchGrace ago.
 		userWeight int
 	}
 	candidates := make([]candidate, 0, len(requests))

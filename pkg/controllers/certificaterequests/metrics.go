@@ -47,7 +47,9 @@ var globalMetrics = sync.OnceValue(func() *Metrics {
 	m := NewMetrics()
 	legacyregistry.MustRegister(m.registerables()...)
 	legacyregistry.CustomMustRegister(m.stateCollector)
-	prometheus.Unregister(m.stateCollector) // component-base also registers it with Prometheus's default registry, which etcd.Metrics reads
+	// Component-base also adds the collector to Prometheus's default registry. Remove it there, because etcd.Metrics reads that
+	// registry.
+	prometheus.Unregister(m.stateCollector)
 	return m
 })
 

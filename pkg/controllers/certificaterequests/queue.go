@@ -71,7 +71,7 @@ func (q *Queue) Run(ctx context.Context) {
 		AddFunc: r.enqueue, UpdateFunc: func(_, now any) { r.enqueue(now) },
 	}, 0)
 	if err != nil {
-		// The informer has stopped, so ctx is about to be canceled.
+		// Adding a handler fails only if the informer has stopped. That happens at shutdown, so ctx is about to be canceled.
 		klog.FromContext(ctx).V(2).Info("Informer has stopped; not processing CertificateSigningRequests", "reason", err)
 	} else {
 		defer func() { _ = q.Informer.RemoveEventHandler(registration) }()
@@ -146,7 +146,7 @@ func (r *run) work(ctx context.Context) bool {
 		}
 		return true
 	}
-	// A conflict is expected when another writer wins, and the informer will deliver that change.
+	// Do not log conflicts. They mean that another client updated the CSR first, and the informer will deliver that update.
 	if !errors.Is(err, ErrNotYet) && !apierrors.IsConflict(err) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to sync CertificateSigningRequest; retrying", "csr", name)
 	}

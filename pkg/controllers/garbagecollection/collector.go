@@ -151,7 +151,7 @@ func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingI
 		queue.Forget(uid)
 		return true
 	}
-	// A conflict is expected when another writer wins, so it is not logged.
+	// Do not log conflicts, which are expected when another client updates the object first.
 	if !apierrors.IsConflict(err) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to garbage collect object; retrying", "kind", object.kind.Kind, "object", object, "uid", uid)
 	}

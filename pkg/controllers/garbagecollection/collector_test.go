@@ -32,8 +32,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// test/integration/controllers covers what is collected. These tests inject faults between the collector and the API
-// server.
+// The tests in test/integration/controllers check which objects are garbage collected. These tests inject faults between the
+// collector and the API server.
 
 // server is a test server without built-in controllers, with a collector running against it.
 type server struct {

@@ -142,7 +142,8 @@ func (g *graph) hasLiveOwners(o *object) bool {
 }
 
 // inBlockingCycle reports whether o is in a cycle of objects that block each other's foreground deletion. The cycle is detected
-// only when its last member enters foreground deletion. That is early enough to break the cycle.
+// only when its last member enters foreground deletion. That is sufficient, because the collector then processes that member and
+// breaks the cycle.
 func (g *graph) inBlockingCycle(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()

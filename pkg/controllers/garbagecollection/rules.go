@@ -36,7 +36,8 @@ func (c *Collector) process(ctx context.Context, o *object) error {
 }
 
 // finishForeground removes the foregroundDeletion finalizer from an owner that has no blocking dependents left. It collects the
-// non-blocking dependents first. Otherwise they would survive for as long as another finalizer delays the owner's deletion.
+// non-blocking dependents first. Otherwise, if another finalizer delays the owner's deletion, those dependents would remain until
+// the owner is gone.
 func (c *Collector) finishForeground(ctx context.Context, owner *object) error {
 	owner, err := c.rereadOwner(ctx, owner)
 	if owner == nil || err != nil {
@@ -120,7 +121,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			}
 		}
 	}
-	// Read the graph last, because hasSyncedTo says nothing about earlier reads of the graph.
+	// Read the graph after calling hasSyncedTo. An earlier read could miss changes that hasSyncedTo reports as present.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {
 			dependents[dependent.uid] = dependent
@@ -139,8 +140,8 @@ func (c *Collector) collect(ctx context.Context, o *object) error {
 	return c.tryCollect(ctx, o, true)
 }
 
-// tryCollect rereads the object and its owners, and makes one attempt to collect the object. Collector.delete describes the
-// contended argument.
+// tryCollect rereads the object and its owners, and makes one attempt to collect the object. The "contended" argument allows a
+// delete without a resourceVersion precondition; see Collector.delete.
 func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || live.DeletionTimestamp != nil || len(live.OwnerReferences) == 0 {

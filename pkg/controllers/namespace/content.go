@@ -25,7 +25,7 @@ type deletionResult struct {
 	objects, finalizers map[string]int
 }
 
-// err joins all errors. If there are any, the namespace may not be empty.
+// err joins all errors. A non-nil result means that the namespace might still contain objects.
 func (r *deletionResult) err() error {
 	return errors.Join(r.discoveryErr, r.parseErr, errors.Join(r.deleteErrs...))
 }
@@ -120,7 +120,7 @@ func needsDelete(object *metav1.PartialObjectMetadata) bool {
 func (c *Controller) deleteObject(ctx context.Context, namespace instance, client metadata.ResourceInterface, object *metav1.PartialObjectMetadata) error {
 	for _, preconditions := range []*metav1.Preconditions{
 		{UID: &object.UID, ResourceVersion: &object.ResourceVersion},
-		{UID: &object.UID}, // an object that is updated constantly must not block the deletion
+		{UID: &object.UID}, // retry with only the UID, because a constantly updated object would always conflict
 	} {
 		if _, err := c.get(ctx, namespace); err != nil {
 			return err

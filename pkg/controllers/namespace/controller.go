@@ -95,7 +95,7 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 	registration, err := c.config.Informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: enqueue, UpdateFunc: func(_, now any) { enqueue(now) }})
 	if err != nil {
-		// The informer has stopped, so ctx is about to be canceled.
+		// Adding a handler fails only if the informer has stopped. That happens at shutdown, so ctx is about to be canceled.
 		klog.FromContext(ctx).V(2).Info("Namespace controller did not start", "reason", err)
 	} else {
 		defer func() { _ = c.config.Informer.RemoveEventHandler(registration) }()
@@ -121,7 +121,7 @@ func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimiting
 	again, err := c.reconcile(ctx, key)
 	switch {
 	case err != nil:
-		// A conflict is expected when another writer wins, so it is not logged.
+		// Do not log conflicts, which are expected when another client updates the namespace first.
 		if !apierrors.IsConflict(err) && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete namespace contents; retrying", "namespace", key.name)
 		}
@@ -170,7 +170,7 @@ func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Du
 	if len(result.objects) > 0 {
 		return finalizersPeriod, nil
 	}
-	slices.Sort(namespace.Spec.Finalizers) // upstream also sorts them
+	slices.Sort(namespace.Spec.Finalizers) // kube-controller-manager also sorts the finalizers
 	namespace.Spec.Finalizers = slices.DeleteFunc(slices.Compact(namespace.Spec.Finalizers), func(f corev1.FinalizerName) bool { return f == corev1.FinalizerKubernetes })
 	_, err = c.config.Namespaces.Finalize(ctx, namespace, metav1.UpdateOptions{FieldManager: fieldManager})
 	return 0, ignoreNotFound(err)

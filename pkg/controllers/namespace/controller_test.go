@@ -220,7 +220,7 @@ func runOurs(t *testing.T, config *rest.Config, injected *faults, name string) f
 func runUpstream(t *testing.T, config *rest.Config, injected *faults, name string) func() {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
-	injected.cleared.Store(true) // the constructor runs discovery and exits the process if that finds nothing
+	injected.cleared.Store(true) // suspend the faults, because the constructor exits the process if discovery finds nothing
 	deleter := deletion.NewNamespacedResourcesDeleter(t.Context(), client.CoreV1().Namespaces(), metadata.NewForConfigOrDie(config), client.CoreV1(),
 		injected.ServerPreferredNamespacedResources, corev1.FinalizerKubernetes)
 	injected.cleared.Store(false)

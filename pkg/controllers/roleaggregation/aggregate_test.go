@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A role can have up to 3 MB of rules. Comparing every pair would take minutes.
+// Deduplication must not compare every pair of rules. That would take minutes, because a role can have up to 3 MB of rules.
 func TestAggregateManyRules(t *testing.T) {
 	t.Parallel()
 	var want []rbacv1.PolicyRule

@@ -147,7 +147,7 @@ func (c *Controller) apply(ctx context.Context, cached *rbacv1.ClusterRole, rule
 	}
 	_, err := c.client.Apply(ctx, role, metav1.ApplyOptions{FieldManager: Name, Force: true})
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
-		return nil // the informer will deliver the change
+		return nil // the role was updated or deleted, and its informer event will trigger another sync
 	}
 	return err
 }
