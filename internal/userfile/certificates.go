@@ -84,7 +84,7 @@ func (b block) certificate() (*x509.Certificate, error) {
 	if b.label != "TRUSTED CERTIFICATE" {
 		return x509.ParseCertificate(b.der)
 	}
-	// OpenSSL appends its trust settings to the certificate.
+	// In a TRUSTED CERTIFICATE block, OpenSSL appends trust settings to the certificate, so parse the two parts separately.
 	var certificate asn1.RawValue
 	rest, err := asn1.Unmarshal(b.der, &certificate)
 	if err != nil {

@@ -17,8 +17,8 @@ var (
 	// pemFragment detects a PEM block whose BEGIN line is damaged. It matches a partial BEGIN or END marker, or the start of
 	// base64-encoded DER data.
 	pemFragment = regexp.MustCompile(`^[> ]*(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
-	// pemComment matches the prefix of a commented-out PEM marker, such as "# ". A prefix that contains words does not match,
-	// because it is more likely a comment line that has lost its newline.
+	// pemComment matches the prefix of a commented-out PEM marker, such as "# ". It does not match a prefix that contains words.
+	// Such a prefix is more likely a separate comment that was joined to the marker because a newline is missing.
 	pemComment = regexp.MustCompile(`^(#|;|//)[#;/\s]*$`)
 	pemData    = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
 )
@@ -99,7 +99,7 @@ func (s *pemScanner) scanText(text string) (string, error) {
 	case prefix == "", pemData.MatchString(text):
 		return "", s.fragment()
 	default:
-		return "", nil // prose that mentions a marker
+		return "", nil // ignore ordinary text that mentions a PEM marker
 	}
 	return rest, nil
 }

@@ -76,7 +76,7 @@ func TestNoBlockIsSkippedSilently(t *testing.T) {
 func TestTrustBundleSkipsUnsupportedRoot(t *testing.T) {
 	leaf, root, _ := newChain(t)
 	legacy, _ := pem.Decode([]byte(root))
-	const serialOffset = 15 // after two sequence headers, the version, and the integer's header
+	const serialOffset = 15 // the serial number follows two SEQUENCE headers, the version, and an INTEGER header
 	legacy.Bytes[serialOffset] = 0x80
 	content := pem.EncodeToMemory(legacy)
 	if _, _, err := TrustBundle(content); err == nil || !strings.Contains(err.Error(), "negative serial") {

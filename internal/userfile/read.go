@@ -25,9 +25,9 @@ const (
 	slowPipeDelay = 3 * time.Second
 )
 
-// Read returns the raw content of a file. Unlike os.ReadFile, it limits the file size and caches the content of pipes. The cache
-// lets validation, startup and reloads all read a process substitution such as <(command). Callers must not modify the result.
-// Errors are of type *fs.PathError.
+// Read returns the raw content of a file. Unlike os.ReadFile, it limits the file size and caches the content of pipes. A pipe
+// such as <(command) can be read only once, but validation, startup and reloads all need its content. Callers must not modify the
+// result. Errors are of type *fs.PathError.
 func Read(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err == nil && isPipe(info) {
 		return pipes.get(path, info).read()

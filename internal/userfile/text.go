@@ -27,7 +27,8 @@ func Text(content []byte) (string, error) {
 			units[i] = order.Uint16(content[2*i:])
 		}
 		text = string(utf16.Decode(units))
-		// Detect ASCII text that was appended to a UTF-16 file. It decodes as valid CJK characters, but ends in a one-byte newline.
+		// Detect ASCII text that was appended to a UTF-16 file. Such text decodes without error as CJK characters, so look for
+		// its one-byte newline at the end of the file.
 		if last := units[len(units)-1]; last > 0xff && content[len(content)-1] == '\n' {
 			return "", fmt.Errorf("line %d: UTF-16 text is mixed with another encoding; save the file as UTF-8", lineAt(text, len(text)))
 		}

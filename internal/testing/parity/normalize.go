@@ -129,8 +129,9 @@ func (n *normalizer) times() {
 	})
 }
 
-// managedFieldsOrder sorts managedFields again, ignoring timestamps, because two writes may or may not happen in the same second.
-// If the server did not sort the entries as apimachinery's sortEncodedManagedFields does, they are left unchanged.
+// managedFieldsOrder re-sorts managedFields without using timestamps. The server sorts by timestamp, so its order depends on
+// whether two writes happen in the same second. Entries that are not in the order of apimachinery's sortEncodedManagedFields are
+// left unchanged, so that a wrong order is still detected.
 func (n *normalizer) managedFieldsOrder() {
 	compare := func(a, b *Value, fields ...string) int {
 		for _, field := range fields {
@@ -300,9 +301,9 @@ func (n *normalizer) resourceVersions() {
 
 var versionParameter = regexp.MustCompile(`resourceVersion=\d+`)
 
-// eachVersion calls the visit function for every object that has a resource version. The list argument is true for lists, tables
-// and bookmarks, because their version is the current etcd revision. It is false for a table in a watch event, which has the
-// version of the changed object.
+// eachVersion calls the visit function for every object that has a resource version. The list argument is true if that version is
+// the current etcd revision, as it is for lists, tables and bookmarks. A table in a watch event is an exception: it has the
+// version of the changed object, so the list argument is false.
 func (v *Value) eachVersion(visit func(owner *Value, version uint64, list bool)) {
 	bookmark, event := v.isBookmark(), v.Field("type") != nil
 	v.eachObject(func(object *Value) {
@@ -333,8 +334,8 @@ func (v *Value) setField(key string, value *Value) {
 	}
 }
 
-// lateBookmarks drops the periodic and final bookmarks of watches that requested bookmarks. A bookmark that is older
-// than a preceding event is kept, because a client that resumed from it would see that event twice.
+// lateBookmarks drops the periodic and final bookmarks of watches that requested bookmarks. It keeps a bookmark that is older
+// than a preceding event, so that the comparison detects this bug: a client that resumed from it would see the event twice.
 func (n *normalizer) lateBookmarks() {
 	for i := range n.exchanges {
 		if !n.exchanges[i].bookmarks {
@@ -419,7 +420,7 @@ func (n *normalizer) ages() {
 		switch {
 		case e.Response.Format != "text":
 		case strings.Contains(e.Request, "--no-headers"):
-			// Without a header, mask the first cell that looks like an age. No earlier column holds such values.
+			// There is no header row, so mask the first cell that looks like an age. No column before AGE has such values.
 			e.Response.Text = ageCell.ReplaceAllString(e.Response.Text, "$1<age>$2$2$2")
 		default:
 			e.Response.Text = maskAges(e.Response.Text)

@@ -145,7 +145,7 @@ func (c *Corpus) check(s *Scenario) error {
 
 // Count returns the number of exchanges of a scenario.
 func (c *Corpus) Count(s *Scenario) int {
-	// Load has already reported any error.
+	// Ignore the error, because Load has already validated the scenario.
 	exchanges, _ := c.dryRun(s)
 	return len(exchanges)
 }
@@ -305,7 +305,7 @@ type preparedRequest struct {
 // Convert_Slice_string_To_bool.
 func (r *preparedRequest) bookmarks() bool {
 	_, query, _ := strings.Cut(r.path, "?")
-	// On error, ParseQuery still returns the valid parameters.
+	// Ignore the error, because ParseQuery still returns the valid parameters.
 	values, _ := url.ParseQuery(query)
 	asked := values["allowWatchBookmarks"]
 	return len(asked) > 0 && asked[0] != "0" && !strings.EqualFold(asked[0], "false")

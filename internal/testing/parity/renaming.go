@@ -50,7 +50,7 @@ func NewRenaming() *Renaming {
 		"/certificates" + renamedSuffix + "/clustertrustbundles", "/clustertrustbundles",
 		"apps" + renamedSuffix, "apps",
 		"certificates" + renamedSuffix, "certificates.k8s.io",
-		// Definitions, tags and operations of OpenAPI documents.
+		// These pairs restore the group names in the definitions, tags and operation IDs of OpenAPI documents.
 		"dev.pinnace.apps.", "io.k8s.api.apps.",
 		"dev.pinnace.certificates.", "io.k8s.api.certificates.",
 		"appsPinnaceDev", "apps", "AppsPinnaceDev", "Apps",
@@ -182,8 +182,8 @@ func groupName(group *Value) string {
 	return cmp.Or(group.Field("name"), group.At("metadata", "name")).orEmpty()
 }
 
-// nativeOrder returns a group's position in kube-apiserver's discovery document. It is needed because renamed groups are listed
-// last.
+// nativeOrder returns a group's position in kube-apiserver's discovery document. Renamed groups are listed last, so the restore
+// method uses this position to sort them back into the native order.
 func nativeOrder(group *Value) int {
 	return slices.Index([]string{
 		"apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "certificates.k8s.io", "rbac.authorization.k8s.io", "coordination.k8s.io",

@@ -179,7 +179,7 @@ func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
 	}
 }
 
-// A recording without a scenario would never be compared.
+// Every recording must belong to a scenario. Otherwise, no test would use the recording.
 func TestEveryRecordingHasAScenario(t *testing.T) {
 	t.Parallel()
 	var want, got []string

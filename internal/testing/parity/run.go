@@ -215,8 +215,8 @@ func (c *count) add(r Result) {
 	}
 }
 
-// WriteTable writes the report. Rows for which no scenario ran are omitted, unless allRows is true. An exchange is counted in
-// every row that its scenario lists, but only once in the total.
+// WriteTable writes the results as a table. Rows for which no scenario ran are omitted, unless allRows is true. An exchange is
+// counted in each row that Scenario.Rows names, but only once in the total.
 func (c *Corpus) WriteTable(out io.Writer, results []Result, allRows bool) {
 	counts := map[string]*count{}
 	var total count

@@ -262,7 +262,7 @@ func (s *scope) base(reference *Value) (*Value, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	if found {
-		// Manifests are used verbatim, so braces in them are not variables.
+		// Do not substitute variables in a "file:" reference, because any braces in such a file are literal text.
 		return value, nil
 	}
 	return s.resolve(value)

@@ -148,7 +148,7 @@ func (t *Target) maskAddress(a *Response) {
 func (t *Target) withoutAddress() func(string) string {
 	config, err := t.config(administrator)
 	if err != nil {
-		return func(s string) string { return s } // no request can have been sent without a config
+		return func(s string) string { return s } // without a config, no request was sent, so there is nothing to mask
 	}
 	return strings.NewReplacer(config.Host[strings.LastIndex(config.Host, "/")+1:], "<address>").Replace
 }

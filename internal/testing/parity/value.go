@@ -181,7 +181,7 @@ func readObject(decoder *json.Decoder) (*Value, error) {
 	return out, unexpectedEnd(err)
 }
 
-// unexpectedEnd converts io.EOF inside a value, so that callers do not mistake it for the end of the input.
+// unexpectedEnd converts io.EOF to io.ErrUnexpectedEOF, so that callers do not mistake a truncated value for the end of input.
 func unexpectedEnd(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF

@@ -67,7 +67,7 @@ func newCgroup(t *testing.T, limitMiB int) string {
 	if !v1 || os.Mkdir(dir, 0o700) != nil {
 		return ""
 	}
-	t.Cleanup(func() { // the killed process stays in the cgroup briefly
+	t.Cleanup(func() { // retry the removal, because the killed server stays in the cgroup briefly
 		for deadline := time.Now().Add(Timeout); os.Remove(dir) != nil && time.Now().Before(deadline); {
 			time.Sleep(10 * time.Millisecond)
 		}

@@ -97,7 +97,7 @@ func Open(t *testing.T, req Request) *http.Response {
 	request, err := http.NewRequestWithContext(t.Context(), req.Method, config.Host+req.Path, req.reader(t))
 	require.NoError(t, err)
 	request.Header.Set("Accept", OrDefault(req.Accept, "application/json"))
-	// Without this header, net/http would request gzip and transparently decompress the response.
+	// Set Accept-Encoding, because net/http would otherwise request gzip and transparently decompress the response.
 	request.Header.Set("Accept-Encoding", "identity")
 	if req.Body != nil {
 		request.Header.Set("Content-Type", OrDefault(req.ContentType, ContentJSON))

@@ -39,7 +39,7 @@ func Main(ctx context.Context, m *testing.M) int {
 }
 
 func run(ctx context.Context, m *testing.M) (int, error) {
-	// The default of one minute would stall the key rotation test.
+	// Poll the encryption config every second. The default of one minute would stall the key rotation test.
 	encryptionconfig.EncryptionConfigFileChangePollDuration = time.Second
 	if External() {
 		config, err := clientcmd.BuildConfigFromFlags("", os.Getenv(KubeconfigEnv))

@@ -60,8 +60,8 @@ func WantTable(t *testing.T, table map[string]any, columns []any, ageAt int, row
 	}
 }
 
-// PartialMetadata returns object as PartialObjectMetadata. It omits a DaemonSet's template generation annotation,
-// because kube-apiserver takes the metadata from its internal type.
+// PartialMetadata returns object as PartialObjectMetadata. It omits a DaemonSet's template generation annotation, because
+// kube-apiserver takes the metadata from its internal DaemonSet type, which does not have that annotation.
 func PartialMetadata(t *testing.T, object map[string]any) map[string]any {
 	t.Helper()
 	metadata := ToObject(t, object)["metadata"].(map[string]any)

@@ -103,8 +103,8 @@ func WatchAs(t *testing.T, path, accept string) *Watcher {
 	return StartWatch(t, Request{Path: path, Accept: accept})
 }
 
-// PrimeSharedWatch opens a watch and ignores its events. The server shares a watch between clients only from the second identical
-// request onward. After this call, the test's own watch therefore uses the shared code path, like most real watches.
+// PrimeSharedWatch opens a watch and ignores its events. The server shares a watch between clients only after it has seen an
+// identical request. Call this first, so that the test's own watch is shared, as most watches in production are.
 func PrimeSharedWatch(t *testing.T, req Request) {
 	t.Helper()
 	first := Open(t, req)

@@ -95,7 +95,8 @@ func (f *File) Context() clientcmdapi.Context {
 
 // RESTConfig returns the client configuration of the current context.
 func (f *File) RESTConfig() (*rest.Config, error) {
-	// The deferred loader falls back to the pod's service account, as kubectl and kube-apiserver do.
+	// Use client-go's deferred loader, so that an empty kubeconfig falls back to the pod's service account. kubectl and
+	// kube-apiserver do the same.
 	loader := staticLoader{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loader, f.overrides).ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
@@ -198,7 +199,7 @@ func (f *File) loadToken(user *clientcmdapi.AuthInfo) error {
 	content, err := userfile.Read(user.TokenFile)
 	if err != nil {
 		if user.Token != "" {
-			return nil // client-go falls back to the token
+			return nil // client-go uses the inline token if it cannot read the token file
 		}
 		return err
 	}
@@ -213,7 +214,7 @@ func (f *File) loadToken(user *clientcmdapi.AuthInfo) error {
 	return nil
 }
 
-// detach clears the path of a file whose content is being embedded.
+// detach clears the path of a credential file whose content is being embedded in the kubeconfig.
 func (f *File) detach(path *string) {
 	if *path != "" && !userfile.IsPipe(*path) {
 		f.warn(*path, "changes will not be reloaded, because the credential's encoding or layout had to be converted")

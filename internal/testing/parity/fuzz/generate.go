@@ -14,8 +14,8 @@ import (
 
 const (
 	maxItems = 3
-	// malformedOneIn sets how often a value gets a wrong type or an unknown field: 1 time in 400. It applies only to objects that
-	// may be invalid.
+	// malformedOneIn sets how often a value gets a wrong type or an unknown field: 1 time in 400. It applies only if the
+	// generator's invalidRate is not zero.
 	malformedOneIn = 400
 )
 
@@ -118,8 +118,8 @@ func (g *generator) predefinedValue(at place) (any, bool) {
 	return nil, false
 }
 
-// fitsType reports whether the candidate values suit type t. Values that are registered for a field name alone may not: for
-// example, "mode" is a number in some structs and a string in others.
+// fitsType reports whether the candidate values suit type t. The check is needed because fields with the same name can have
+// different types. For example, "mode" is a number in some structs and a string in others.
 func fitsType(t reflect.Type, candidates choice) bool {
 	text := len(candidates.valid) > 0 && strings.HasPrefix(candidates.valid[0], `"`)
 	switch t.Kind() {

@@ -41,8 +41,8 @@ func newServer(config *rest.Config, namespace string) (*server, error) {
 // reply holds the parts of an HTTP response that are compared between the servers.
 type reply struct {
 	code     int
-	warnings string // one per line
-	body     string // with UIDs and timestamps masked
+	warnings string // the response's warnings, one per line
+	body     string // the response body, with UIDs and timestamps masked
 }
 
 func (s *server) create(ctx context.Context, object map[string]any) (reply, error) {

@@ -10,7 +10,7 @@ import (
 )
 
 type edit struct {
-	path   []any // keys and indexes
+	path   []any // the map keys and list indexes that lead to the edited value
 	remove bool
 	value  any // the replacement, unless remove is set
 }

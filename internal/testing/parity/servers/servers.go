@@ -126,7 +126,8 @@ func checkVersion(ctx context.Context, config *rest.Config, want string) error {
 	return nil
 }
 
-// Pinnace starts standalone servers. They run in process unless the profile sets feature gates, which are global.
+// Pinnace starts standalone servers in the current process. If the profile sets feature gates, the server runs in a separate
+// process instead, because feature gates are global to a process.
 type Pinnace struct {
 	pool
 
