@@ -55,7 +55,7 @@ func testFaults(t *testing.T, start topology, faults faults) {
 
 	h := r.traffic.Stop()
 	h.Backups = r.backups
-	// Check the history even if the wait fails, because the violations identify the affected objects.
+	// Check the history even if the controllers never finish, because the violations identify the affected objects.
 	defer func() {
 		t.Log("checking", h.Summary())
 		for property, violations := range h.Check() {
@@ -64,7 +64,7 @@ func testFaults(t *testing.T, start topology, faults faults) {
 	}()
 	r.Await("the controllers to finish", func(context.Context) error {
 		if h.Final = r.listAll(r.Servers[0]); !h.Converged() {
-			time.Sleep(time.Second) // full lists would starve the controllers
+			time.Sleep(time.Second) // pause, because listing all objects continuously would slow down the controllers
 			return errors.New("objects remain to be signed or deleted")
 		}
 		return nil
@@ -123,7 +123,7 @@ type run struct {
 func startRun(t *testing.T, start topology) *run {
 	r := &run{t: t, random: rand.New(rand.NewPCG(*seed, 0))}
 	r.Cluster = start(t, clusterConfig(t))
-	// client-go would log every interrupted response.
+	// Disable logging, because client-go would log every interrupted response.
 	quiet := klog.NewContext(t.Context(), klog.Logger{})
 	var err error
 	r.traffic, err = traffic.Start(quiet, traffic.Config{Seed: *seed, Endpoints: r.Endpoints, GroupSuffix: r.GroupSuffix, SignerName: r.SignerName})

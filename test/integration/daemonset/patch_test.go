@@ -179,7 +179,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 			if contentType == ts.JSONPatch {
 				body = `[{"op":"replace","path":"/kind","value":"Deployment"}]`
 			}
-			// The cause depends on whether the server knows that kind.
+			// Do not check the cause's message, because it depends on whether the server knows the Deployment kind.
 			got := ts.Send(t, ts.Patch(contentType, ts.DaemonSetPath(ns, "d"), body))
 			ts.WantFields(t, got, http.StatusUnprocessableEntity, map[string]string{"reason": "Invalid", "details.causes.0.field": "patch", "details.causes.1": "null"})
 			ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
@@ -187,7 +187,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 	}
 }
 
-// TestDaemonSetPatchFieldValidation covers patches that Strict rejects and the other modes accept.
+// TestDaemonSetPatchFieldValidation covers patches that fieldValidation=Strict rejects and the other modes accept.
 func TestDaemonSetPatchFieldValidation(t *testing.T) {
 	t.Parallel()
 	patches := map[string]struct {
@@ -237,7 +237,8 @@ func TestDaemonSetPatchFieldValidation(t *testing.T) {
 	}
 }
 
-// TestDaemonSetApplyFieldValidation checks that an unknown field fails in every mode, because it has no schema.
+// TestDaemonSetApplyFieldValidation checks that server-side apply rejects an unknown field in every fieldValidation mode, because
+// the field is not in the schema.
 func TestDaemonSetApplyFieldValidation(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -222,7 +222,7 @@ func TestDaemonSetSizes(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, ts.DaemonSetPath(ns, "d"), `{"metadata":{"annotations":{"a":"`+strings.Repeat("x", 3_200_000)+`"}}}`)), tooLarge)
 	ts.WantUnchanged(t, created, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
 
-	// The size includes the key "a".
+	// The size of an annotation includes its key, so subtract the length of the key "a".
 	annotation := func(size int) ts.Mutation {
 		return ts.Metadata("annotations: {a: " + strings.Repeat("x", size-len("a")) + "}")
 	}

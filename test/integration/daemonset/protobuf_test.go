@@ -30,7 +30,7 @@ func TestDaemonSetProtobuf(t *testing.T) {
 		t.Errorf("the object differs (-want +got):\n%s", diff)
 	}
 
-	// Writing the same bytes back is a no-op, and they can also create a new object.
+	// A PUT of the protobuf response changes nothing. A POST of the same object under a new name creates a DaemonSet.
 	put := ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: path, ContentType: ts.ContentProtobuf, Body: read.Raw}, http.StatusOK)
 	ts.WantUnchanged(t, created, put)
 	ds.Name, ds.ResourceVersion, ds.ManagedFields = "e", "", nil

@@ -668,7 +668,7 @@ func TestDaemonSetCreateUndecodable(t *testing.T) {
 		t.Parallel()
 		got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), Body: object(ts.Merge("kind: Deployment"))})
 		ts.WantFields(t, got, http.StatusBadRequest, map[string]string{"reason": "BadRequest"})
-		// The rest of the message depends on whether the server knows that kind.
+		// Check only the prefix, because the rest of the message depends on whether the server knows the Deployment kind.
 		if prefix := `Deployment in version "v1" cannot be handled as a DaemonSet: `; !strings.HasPrefix(got.Message(), prefix) {
 			t.Errorf("the message is %q", got.Message())
 		}

@@ -72,7 +72,7 @@ func TestAddingAResource(t *testing.T) {
 	generate(t, dir, steps[last])
 	original, err := filepath.Abs(filepath.Join(root, "pkg"))
 	require.NoError(t, err)
-	inModule(t, dir, "diff -r '"+original+"' pkg") // removal must restore the original tree
+	inModule(t, dir, "diff -r '"+original+"' pkg") // removing the new resource must restore the original pkg directory
 }
 
 func generate(t *testing.T, dir string, step consoleStep) {

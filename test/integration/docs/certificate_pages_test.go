@@ -54,7 +54,7 @@ func TestTLSClientsPage(t *testing.T) {
 	page{
 		path: "docs/operations/tls-clients.md", tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
 		edit: func(text string) string {
-			// Only root can create nginx's default directories.
+			// Override nginx's temporary directories, because only root can create the default ones.
 			const dirs = "client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;"
 			return withFreePorts(t, strings.Replace(text, "access_log off;", "access_log off; "+dirs, 1), "8443", "9443")
 		},

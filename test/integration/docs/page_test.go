@@ -69,7 +69,7 @@ func (p page) run(t *testing.T) string {
 	for _, arg := range strings.Fields(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
 		flag, value, _ := strings.Cut(arg, "=")
 		if _, err := os.Stat(filepath.Join(dir, value)); err == nil {
-			value = filepath.Join(dir, value) // the test has a different working directory
+			value = filepath.Join(dir, value) // use an absolute path, because the server does not run in dir
 		}
 		args = append(args, flag+"="+value)
 	}

@@ -53,7 +53,7 @@ func TestCleaning(t *testing.T) {
 	}
 	onEach(t, func(t *testing.T, s *server) {
 		if s.clean == nil {
-			return // Pinnace's cleaner is tested on copies of the other servers' data
+			return // this setup is Pinnace alone; its cleaner is tested below, on copies of the other setups' data
 		}
 		names := map[string]string{}
 		for name, test := range tests {

@@ -195,7 +195,7 @@ func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	}
 }
 
-// distinguishedName formats a name without reordering its attributes, as pkix.Name would. As in RFC 2253, the last attribute is
+// distinguishedName formats a name and, unlike pkix.Name, does not reorder its attributes. As in RFC 2253, the last attribute is
 // printed first.
 func distinguishedName(t *testing.T, der []byte) string {
 	t.Helper()

@@ -185,7 +185,7 @@ func kubeletServingSignings() map[string]signing {
 	usages := []certificatesv1.KeyUsage{digitalSignature, serverAuth}
 	const subject, otherUsages = "subject CN=system:node:a,O=system:nodes", "usages did not match [digital signature key encipherment server auth]"
 	return map[string]signing{
-		// The CA expires in less than a year.
+		// The CA expires before the default lifetime of one year ends, so the certificate expires together with the CA.
 		"a node": {
 			request{template: node(withDNS, withIP), usages: usages},
 			[]string{subject, "names DNS:a.example IP:192.0.2.1", "usages digitalSignature serverAuth", signingName, "life the CA's"},

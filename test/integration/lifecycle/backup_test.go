@@ -24,7 +24,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// runOnDataDir runs a subcommand that must succeed, in the way that "kubectl exec" does.
+// runOnDataDir runs a subcommand that must succeed. It passes dataDir in PINNACE_DATA_DIR, as under "kubectl exec".
 func runOnDataDir(t *testing.T, dataDir string, stdin []byte, args ...string) (stdout []byte, stderr string) {
 	t.Helper()
 	var messages strings.Builder
@@ -40,7 +40,7 @@ func runOnDataDir(t *testing.T, dataDir string, stdin []byte, args ...string) (s
 
 func wantCommandError(t *testing.T, wantCode int, want string, args ...string) {
 	t.Helper()
-	ts.Binary(t) // so that building it does not count toward the timeout
+	ts.Binary(t) // build the binary first, so that the build does not count toward RunFailing's timeout
 	if code, stderr := ts.RunFailing(t, args...); code != wantCode || !strings.Contains(stderr, want) {
 		t.Errorf("pinnace %v: got status %d and %q, want %d and %q", args, code, stderr, wantCode, want)
 	}
@@ -126,7 +126,7 @@ func TestRecoveryOfAnIncompleteDataDirectory(t *testing.T) {
 	dir := t.TempDir()
 	db, segment := dir+"/etcd/member/snap/db", dir+"/etcd/member/wal/0000000000000000-0000000000000000.wal"
 	p := ts.StartProcess(t, dir)
-	// Copy the write-ahead log before the database, as can happen when tar archives a running server's data directory.
+	// Simulate a write-ahead log that is older than the database, as when tar archives a running server's data directory.
 	oldSegment, err := os.ReadFile(segment)
 	check(err)
 	check(p.CreateNamespace(t, "only-in-db"))

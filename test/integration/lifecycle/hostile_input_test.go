@@ -177,7 +177,7 @@ func oversized(namespace string) map[string]hostileRequest {
 	tooLarge := before + strings.Repeat("x", bodyLimit+1-len(before)-len(after)) + after
 	var bomb bytes.Buffer
 	packer := gzip.NewWriter(&bomb)
-	// Writes to memory cannot fail.
+	// Ignore the errors, because writes to an in-memory buffer cannot fail.
 	_, _ = packer.Write(make([]byte, 100<<20))
 	_ = packer.Close()
 	packed := hostilePost(ts.NamespacesPath, ts.ContentJSON, bomb.String(), http.StatusBadRequest)

@@ -22,7 +22,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// The timing, and other kinds of outage, are tested with a fake clock in internal/apiserver/storage.
+// TestEtcdQuorumLoss checks that requests fail with 503 after etcd loses quorum. Tests in internal/apiserver/storage use a fake
+// clock to cover how soon requests fail, and other kinds of outage.
 func TestEtcdQuorumLoss(t *testing.T) {
 	t.Parallel()
 	assets, err := kube.Assets()
@@ -35,7 +36,8 @@ func TestEtcdQuorumLoss(t *testing.T) {
 	p := ts.StartProcess(t, t.TempDir(), "--etcd-servers="+etcd.EtcdEndpoint())
 	wantSigning(t, p.Config) // the server now holds the leader Lease
 	members := etcd.Processes()
-	defer func() { _ = syscall.Kill(members[0], syscall.SIGKILL) }() // a graceful stop would wait for the others
+	// Kill the last member too, because a graceful stop would wait for the members that were already killed.
+	defer func() { _ = syscall.Kill(members[0], syscall.SIGKILL) }()
 	for _, pid := range members[1:] {
 		require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
 	}

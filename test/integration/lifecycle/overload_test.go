@@ -167,7 +167,7 @@ func TestUnreadListLosesItsSeats(t *testing.T) {
 		return expectStatus(t.Context(), separateClient(t, as("alice")), http.StatusOK, http.MethodGet, p.Config.Host+path, "")
 	})
 	admin := separateClient(t, p.Config)
-	for i := range 16 { // more than the socket buffers and the HTTP/2 window hold
+	for i := range 16 { // make the list response too large for the socket buffers and the HTTP/2 flow control window
 		body := fmt.Sprintf(`{"metadata": {"name": "r%d"}, "data": {"a": "%s"}}`, i, strings.Repeat("x", 1<<20))
 		require.NoError(t, expectStatus(t.Context(), admin, http.StatusCreated, http.MethodPost, p.Config.Host+path, body))
 	}
@@ -228,7 +228,7 @@ func TestOpenFileLimit(t *testing.T) {
 		}
 		open = append(open, last)
 	}
-	_, _ = last.Read(make([]byte, 1)) // returns when the server has refused it
+	_, _ = last.Read(make([]byte, 1)) // Read blocks until the server has closed the last connection
 	files, err := os.ReadDir(fmt.Sprintf("/proc/%d/fd", p.Command.Process.Pid))
 	if err != nil || len(files) > limit-reserve/2 {
 		t.Errorf("%d of %d files are open: %v", len(files), limit, err)

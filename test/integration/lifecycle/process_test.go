@@ -167,7 +167,7 @@ func TestProcessStartupErrors(t *testing.T) {
 	tests := map[string]struct {
 		args []string
 		code int
-		// want has a pattern for each line of output. The last line of a usage error needs no pattern.
+		// want has one regular expression for each line of standard error.
 		want []string
 	}{
 		"the port is in use": {

@@ -389,7 +389,8 @@ func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3
 	note("was applied to", err)
 	propagation := metav1.DeletePropagationForeground
 	if kind.resource.Resource == "namespaces" {
-		propagation = metav1.DeletePropagationBackground // with the other policy, kube-apiserver orders the finalizers randomly
+		// With foreground deletion, kube-apiserver would put the finalizers in random order.
+		propagation = metav1.DeletePropagationBackground
 	}
 	note("is being deleted", kind.on(by).Delete(ctx, name, metav1.DeleteOptions{PropagationPolicy: &propagation}))
 	deleteWithFinalizer(t, kind, by, name)

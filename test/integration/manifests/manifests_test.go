@@ -190,7 +190,7 @@ func checkAccepted(t *testing.T, k tools, dir string) {
 	}
 }
 
-// create creates a pod and the service account that a controller would normally create.
+// create creates a pod. It first creates the default ServiceAccount, which kube-controller-manager would normally create.
 func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 	t.Helper()
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default"}}

@@ -83,7 +83,7 @@ func testCompromisedKey(t *testing.T, s server) {
 	earlier := s.issue(t, loginSigner, "ada.test")
 	later, serving := s.issueForKeyOf(t, loginSigner, earlier), s.issueForKeyOf(t, servingSigner, earlier)
 
-	// Other reasons do not revoke the key, and do not prevent a later keyCompromise.
+	// A reason other than keyCompromise revokes only the certificate, not its key. The key can still be revoked later.
 	_, err := s.revoke(t, spec{Certificate: string(later.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
 	require.NoError(t, err)
 	require.NoError(t, s.withCredential(earlier).login(t.Context()))

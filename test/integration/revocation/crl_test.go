@@ -50,7 +50,7 @@ func download(t *testing.T, url string) (int, []byte) {
 func TestCRL(t *testing.T) {
 	t.Parallel()
 	ts.SkipUnlessLinux(t, "loopback addresses other than 127.0.0.1")
-	// The kernel assigns no ports on this loopback address to other tests, so the port stays free.
+	// No other test uses this loopback address, so the port stays free after the listener is closed.
 	listener, err := net.Listen("tcp", "127.0.0.25:0")
 	require.NoError(t, err)
 	address := listener.Addr().String()

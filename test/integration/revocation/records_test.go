@@ -153,7 +153,7 @@ func TestCleanup(t *testing.T) {
 	_, err := s.pki.IssuedCertificates().UpdateStatus(t.Context(), &record, metav1.UpdateOptions{})
 	require.NoError(t, err)
 
-	// On a busy machine, the certificate can expire before it is revoked.
+	// On a busy machine, the certificate can expire before it is revoked. In that case, retry with a longer lifetime.
 	for lifetime := 2 * time.Second; ; lifetime *= 2 {
 		brief := issueOffline(t, dir, "brief", lifetime)
 		require.NoError(t, s.storeExternally(t, brief.certPEM, metav1.UpdateOptions{}))

@@ -150,7 +150,8 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			s.withCredential(ada).wantUnauthorized(t)
 			s.withCredential(admin).wantUnauthorized(t)
 			require.NoError(t, s.withCredential(bob).login(t.Context()))
-			require.Eventually(t, func() error { // the kill may have preceded the replacement of the key
+			// Retry, because the server may have been killed before it replaced the revoked key in admin.kubeconfig.
+			require.Eventually(t, func() error {
 				config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(s.dir, "admin.kubeconfig"))
 				require.NoError(t, err)
 				s.server = connect(config)

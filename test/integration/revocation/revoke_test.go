@@ -176,7 +176,7 @@ func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
 		require.NoError(t, s.withCredential(c).login(t.Context()))
 	}
 
-	// The file also has the private key, which must not be stored.
+	// Send the private key together with the certificate. The server must not store the key.
 	revocation, err := loginOnly.revoke(t, spec{Certificate: string(ada.certPEM) + string(ada.keyPEM)})
 	require.NoError(t, err)
 	if revocation.Spec.Certificate != string(ada.certPEM) || revocation.Status.RevokedBy != loginOnly.config.Impersonate.UserName {

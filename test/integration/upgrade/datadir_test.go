@@ -78,7 +78,7 @@ func testPKIFiles(t *testing.T, release string) {
 	if diff := cmp.Diff(want, [][]byte{bundle.CA.CertPEM, bundle.Admin.CertPEM, devices.CertPEM}); diff != "" {
 		t.Errorf("server CA, admin certificate and signer CA (-released +got):\n%s", diff)
 	}
-	// The serving certificate is reissued if the host name differs.
+	// Verify the serving certificate instead of comparing it, because it is reissued on a machine with another host name.
 	verifyCertificate(t, bundle.Serving.CertPEM, want[0], "localhost", clock.Now())
 }
 

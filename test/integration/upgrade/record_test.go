@@ -108,7 +108,7 @@ func recordDataDir(t *testing.T) {
 	env := startStandalone(t, r.dir, *recordWith)
 	r.kubeconfig = env.KubeconfigPath
 	r.kubectl(t, "apply", "--server-side", "--filename=testdata/objects.yaml")
-	// A failed CSR has a status but, unlike an issued one, no certificate whose expiry would make the cleaner delete it.
+	// Record a failed CSR to cover the status fields. The cleaner would delete an issued CSR once its certificate expired.
 	requestCertificate(t, env.Config, "fixture-failed", "www.example.com")
 
 	r.rotate(t)

@@ -46,7 +46,7 @@ func (c *Cluster) startProcess(name, program string, args ...string) *Process {
 // Start starts the program without waiting for it to be ready.
 func (p *Process) Start() {
 	command, exited := exec.Command(p.program, p.args...), make(chan struct{})
-	// Log through a pipe, so that logging still works after FailWrites is called.
+	// Wrap the log file so that exec gives the process a pipe. FailWrites affects only files, so logging keeps working.
 	output := io.MultiWriter(p.log)
 	command.Stdout, command.Stderr = output, output
 	command.SysProcAttr = dieWithParent()

@@ -119,8 +119,8 @@ type List struct {
 	Items    []Object
 }
 
-// Watch is one stream of all changes to a resource. Its From field is the revision after which the stream starts. That revision
-// is always the end of an earlier recorded List or Watch.
+// Watch is one stream of all changes to a resource. Its From field is the revision after which the stream starts. From is always
+// the revision of an earlier recorded List, or the last revision of an earlier recorded Watch.
 type Watch struct {
 	Resource Resource
 	From     int64

@@ -20,7 +20,8 @@ func (c *client) lister() step {
 		metav1.ResourceVersionMatchNotOlderThan: c.require("stale lists", 1),
 	}
 	nextMatch := cycle("", metav1.ResourceVersionMatchExact, metav1.ResourceVersionMatchNotOlderThan)
-	nextAge := cycle[int64](0, 3, 20) // on a slow machine, only the latest revision may survive compaction
+	// These are offsets from the latest revision. Include 0, because on a slow machine older revisions may be compacted.
+	nextAge := cycle[int64](0, 3, 20)
 	return func(ctx context.Context) error {
 		match := nextMatch()
 		query := history.List{Resource: history.DaemonSets, Consistent: match == "", Exact: match == metav1.ResourceVersionMatchExact}

@@ -49,8 +49,8 @@ func backUp(r *run) error {
 	return nil
 }
 
-// restoreAndRotate issues a certificate and restores an earlier backup, which has no record of it. It then rotates the signing
-// key.
+// restoreAndRotate issues a certificate and restores an earlier backup, which has no IssuedCertificate for that certificate. It
+// then rotates the CA's signing key.
 func restoreAndRotate(r *run) error {
 	r.do("back up")
 	ca, p := pick(r, allCAs()...), r.anyReplica()

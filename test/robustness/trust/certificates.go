@@ -62,7 +62,7 @@ func revokeByNumber(r *run) error {
 		case "decimal":
 			errs = append(errs, r.revoke(r.must, c, c.Leaf.SerialNumber.String(), authority))
 		case "fingerprint":
-			// This may fail. If it succeeds, the checks expect the certificate to be revoked.
+			// Revoking by fingerprint is allowed to fail. If it succeeds, the checks expect the certificate to be revoked.
 			_ = r.revoke(r.try, c, fmt.Sprintf("%x", sha256.Sum256(c.Leaf.Raw)), authority)
 		}
 		r.verify()
@@ -145,7 +145,8 @@ func (r *run) anyValid(ca authority) (*certificate, error) {
 	return r.request(r.must, ca)
 }
 
-// request obtains a certificate that expires after all earlier ones. Its expiry therefore determines how long its root is needed.
+// request obtains a certificate that expires after all earlier ones. The server must therefore keep publishing the issuing root
+// until this certificate expires.
 func (r *run) request(pinnace runner, ca authority, flags ...string) (*certificate, error) {
 	name, subject := r.newName("server"), "--dns="
 	if ca == loginCA() {

@@ -29,8 +29,8 @@ type check struct {
 	always bool
 }
 
-// checks returns all checks, starting with those that do not read from etcd. An etcd read blocks until the replica reconnects, so
-// later checks would miss certificates that the replica wrongly accepts in the meantime.
+// checks returns all checks, starting with those that do not read from etcd. An etcd read blocks until the replica reconnects. If
+// such a read came first, the checks would miss certificates that the replica wrongly accepts while it is disconnected.
 func checks() []check {
 	return []check{
 		{name: "logins", run: checkLogins, always: true},

@@ -130,11 +130,11 @@ func (c *client) get(path string, into any) error {
 	return json.Unmarshal(content, into)
 }
 
-// login returns nil if the server authenticates the client. Discovery needs neither etcd nor a role binding.
+// login returns nil if the server authenticates the client. It requests /api, which needs neither etcd nor an extra role.
 func (c *client) login() error {
 	_, err := c.do(http.MethodGet, "/api", "")
 	if statusOf(err) == http.StatusForbidden && !strings.Contains(err.Error(), "system:anonymous") {
-		return nil // a starting server has not loaded its roles yet
+		return nil // the client was authenticated, but the server is still starting and has not loaded its RBAC roles
 	}
 	return err
 }

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// quotaBytes is the database quota. It is large enough to leave external etcd free space beyond the reserve for revocations.
+	// quotaBytes is the database quota. It must exceed the space that the server reserves for revocations in external etcd.
 	quotaBytes = 32 << 20
 	configMaps = "/api/v1/namespaces/default/configmaps"
 )
@@ -82,8 +82,8 @@ func partition(r *run) error {
 	return err
 }
 
-// elect kills the etcd leader and checks that logins keep working on each replica. It logs in for the whole staleness period,
-// because a replica that had lost etcd would reject logins only after that time.
+// elect kills the etcd leader and checks that logins keep working on each replica. It repeats logins for as long as a replica may
+// use cached revocations, because a replica that had lost its etcd connection would reject logins only after that time.
 func elect(r *run) error {
 	c, err := r.anyValid(loginCA())
 	if err != nil {

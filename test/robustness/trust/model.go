@@ -56,8 +56,8 @@ type model struct {
 	// unreadable is set while etcd has a revocation that cannot be decoded. Replicas may then be unavailable.
 	unreadable bool
 
-	// acknowledged is the time at which the most recent command that invalidates certificates returned. If handler is set, that
-	// replica must enforce the command's result immediately.
+	// acknowledged is when the last command that invalidates certificates returned. The handler field, if set, is the replica
+	// that served that command. That replica must enforce the result immediately.
 	acknowledged time.Time
 	handler      *replica
 }
@@ -97,7 +97,7 @@ func (m *model) rejectBy(c *certificate, replica *replica) time.Time {
 	return m.acknowledged.Add(staleness)
 }
 
-// settle records that all checks have passed.
+// settle marks every distrusted certificate as rejected by all replicas. It is called after all checks have passed.
 func (m *model) settle() {
 	for _, c := range m.certificates {
 		c.rejected = m.distrust(c) != ""

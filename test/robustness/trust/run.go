@@ -139,7 +139,7 @@ func (r *run) verify() {
 	r.cluster.Await("the checks to pass", func(context.Context) error {
 		var pending []error
 		for _, replica := range r.replicas {
-			// Deadlines are compared with the time before the requests, so a slow machine cannot cause a violation.
+			// Read the clock before sending requests and compare deadlines with that time, so slow responses cause no violation.
 			began, seen := time.Now(), r.observe(replica)
 			for _, c := range checks() {
 				seen.fail = func(deadline time.Time, format string, args ...any) {
@@ -148,7 +148,7 @@ func (r *run) verify() {
 					case r.reported[summary(message)]:
 					case !began.After(deadline):
 						pending = append(pending, errors.New(message))
-					case shown[format+seen.state()]: // one example of each kind is enough
+					case shown[format+seen.state()]: // report only the first violation with this format and replica state
 						r.reported[summary(message)] = true
 					default:
 						shown[format+seen.state()] = true
