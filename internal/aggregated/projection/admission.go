@@ -65,11 +65,11 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 	required := []permission{{info.Verb, info.Name}}
 	source, found := a.GetObject().(*appsv1.DaemonSet)
 	if !found {
-		return required, nil // a deletion
+		return required, nil // the request is a deletion, so it has no new object
 	}
 	old, _ := a.GetOldObject().(*appsv1.DaemonSet)
 	if old == nil && info.Verb != "create" {
-		required = append(required, permission{"create", info.Name}) // server-side apply
+		required = append(required, permission{"create", info.Name}) // a server-side apply request is creating the object
 	}
 	adopting := requestsAdoption(source, old)
 	if adopting {

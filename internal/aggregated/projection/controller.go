@@ -53,7 +53,8 @@ func (p *Projector) Run(ctx context.Context) {
 func (c *controller) enqueue(object metav1.Object) {
 	name := cache.MetaObjectToName(object)
 	if c.queue.NumRequeues(name) > 0 {
-		// Delay the sync to avoid a busy loop: each new error message updates the source and triggers another sync.
+		// The last sync failed, so delay this one. Each new error is written to the status of the source DaemonSet, which
+		// triggers another sync and could cause a busy loop.
 		c.queue.AddAfter(name, time.Second)
 	} else {
 		c.queue.Add(name)

@@ -32,7 +32,7 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 	desired.Annotations[sourceGenerationAnnotation] = strconv.FormatInt(source.Generation, 10)
 	desired.Annotations[revisionAnnotation] = revision
 	copyAnnotation(desired, source, changeCauseAnnotation)
-	// An adopted DaemonSet must not be pruned by the tool that created it.
+	// Remove deployment tools' tracking annotations, so that the tool that created an adopted DaemonSet does not prune it.
 	maps.DeleteFunc(desired.Annotations, func(key, _ string) bool { return isTrackingKey(key) && !preventsPruning(key) })
 	return desired
 }
@@ -40,7 +40,8 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 // keepHostChanges preserves the host cluster's mutations of the native copy, because undoing them would restart the pods. It
 // keeps the copy's spec or pod template if nobody has edited that part of either DaemonSet since the last sync.
 func keepHostChanges(desired, source, native *appsv1.DaemonSet, r record, template string) {
-	// A new copy's UID is saved in the source's record only after the copy is created, and that second write can fail.
+	// Detect a new, unedited copy whose UID is missing from the record annotation. The UID is saved in a separate write after the
+	// copy is created, and that write can fail.
 	unrecorded := r.CopyUID == "" && native.Generation == 1 &&
 		native.Annotations[sourceGenerationAnnotation] == desired.Annotations[sourceGenerationAnnotation]
 	switch {

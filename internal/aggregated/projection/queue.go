@@ -50,7 +50,7 @@ func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionRes
 			onChange(object)
 		}
 	}
-	// These two calls fail only on an informer that has been started.
+	// Ignore the errors. These two calls can fail only after the informer has started, and it has not started yet.
 	_ = informer.SetTransform(trimMetadata)
 	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc: handle, UpdateFunc: func(_, obj any) { handle(obj) }, DeleteFunc: handle,
@@ -65,8 +65,8 @@ func trimMetadata(obj any) (any, error) {
 	return obj, nil
 }
 
-// run processes the queue until ctx is done. It does not wait for the informers, so a namespace without a
-// RoleBinding does not block the others.
+// run processes the queue until ctx is done. It does not wait for the informers to sync. An informer cannot sync in a namespace
+// that lacks Pinnace's RoleBinding, and waiting would block the other namespaces.
 func (q *queue) run(ctx context.Context, syncOne func(context.Context, cache.ObjectName) error) {
 	var wg sync.WaitGroup
 	for _, informer := range q.informers {

@@ -39,8 +39,9 @@ type record struct {
 	// Adopting is true if a user has asked to adopt the existing native DaemonSet with CopyUID and CopyGeneration.
 	Adopting bool `json:"adopting,omitempty"`
 
-	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy's finalizer cannot be used for
-	// this: the source has no dependents, so the garbage collector removes that finalizer immediately.
+	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy cannot be read later from the
+	// orphan or foregroundDeletion finalizer: the source has no dependents, so the garbage collector removes those finalizers
+	// immediately.
 	Deletion metav1.DeletionPropagation `json:"deletion,omitempty"`
 }
 

@@ -68,7 +68,7 @@ func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 		return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, update, cached)
 	}
 	updateAndSign := func(existing runtime.Object, meta storage.ResponseMeta) (runtime.Object, *uint64, error) {
-		old := existing.(*appsv1.DaemonSet).DeepCopy() // a deletion modifies existing
+		old := existing.(*appsv1.DaemonSet).DeepCopy() // copy it, because update modifies the object in place on deletion
 		updated, ttl, err := update(existing, meta)
 		if err != nil {
 			return nil, nil, err
@@ -120,7 +120,8 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 		}
 		return nil
 	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):
-		// A second DELETE may change the propagation policy, but an update by the garbage collector must not.
+		// Save the propagation policy of the first DELETE. Later, ignore a change to Background, because the garbage collector's
+		// removal of the orphan or foregroundDeletion finalizer looks like such a change.
 		r.Deletion = propagationPolicy(source)
 	}
 	if !deleting && !slices.Contains(source.Finalizers, finalizer) {
@@ -133,8 +134,8 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 }
 
 // adoptionRecord returns a record that allows the existing native DaemonSet to be overwritten. The record applies only to that
-// DaemonSet's current UID and generation, so it is harmless if it is later restored from a backup. The previous argument is the
-// source's current record, which may be empty.
+// DaemonSet's current UID and generation, so restoring it from a backup cannot overwrite a newer DaemonSet. The previous argument
+// is the source's current record, which may be empty.
 func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.DaemonSet, previous record) (record, error) {
 	native, err := s.getNative(ctx, source.Namespace, source.Name)
 	if err != nil {

@@ -83,7 +83,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	}
 	owned := native != nil && r.owns(source, native)
 	applied := r.Applied == revision && r.Pending == ""
-	// Do not compare the specs, because the host cluster's defaults and webhooks can make them differ permanently.
+	// Detect changes by revision and generation. Host cluster defaults and webhooks can make the two specs differ permanently.
 	if !owned || !applied || !r.matchesCopy(native) || len(native.OwnerReferences) > 0 {
 		// Record a new revision as pending before writing the native copy. This is not needed when only reverting a manual edit.
 		if !applied {

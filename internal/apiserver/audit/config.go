@@ -25,7 +25,8 @@ import (
 type Config struct {
 	// Options.PolicyFile is read twice, so it must not be a pipe. The options.OpenFiles function guarantees this.
 	Options genericoptions.AuditOptions
-	// StayReady omits the audit sink checks from /readyz, because an unready extension server breaks the cluster's discovery.
+	// StayReady omits the audit sink checks from /readyz, because an unready extension API server breaks API discovery in the
+	// host cluster.
 	StayReady bool
 }
 
@@ -73,7 +74,8 @@ func (c Config) newBackend(ctx context.Context, o genericoptions.AuditOptions, c
 		{&webhook, &webhook.WebhookOptions.BatchOptions, &webhook.WebhookOptions.TruncateOptions, o.WebhookOptions.GroupVersionString},
 	} {
 		mode, truncating := one.batch.Mode, one.truncate.Enabled
-		one.batch.Mode, one.truncate.Enabled = genericoptions.ModeBlockingStrict, false // leaves the sink unwrapped
+		// With these settings, ApplyTo creates the sink without buffering or truncation.
+		one.batch.Mode, one.truncate.Enabled = genericoptions.ModeBlockingStrict, false
 		if err := one.options.ApplyTo(config); err != nil {
 			return nil, err
 		}

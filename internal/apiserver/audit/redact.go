@@ -60,7 +60,7 @@ func (b redactingBackend) ProcessEvents(events ...*auditinternal.Event) bool {
 			continue
 		}
 		if b.privateKeys {
-			// The request still uses the event, so modify a copy.
+			// Modify a copy, because the request handler still uses the original event.
 			redacted := *event
 			redacted.RequestObject, redacted.ResponseObject = redactBody(event.RequestObject), redactBody(event.ResponseObject)
 			redacted.ResponseStatus = redactStatus(withoutSecretError(event))

@@ -36,7 +36,7 @@ type monitoredSink struct {
 
 // ProcessEvents implements audit.Sink. A failed write rejects the request only in blocking-strict mode.
 func (s *monitoredSink) ProcessEvents(events ...*auditinternal.Event) bool {
-	if s.mode == genericoptions.ModeBatch { // the caller is the buffer, not a request
+	if s.mode == genericoptions.ModeBatch { // in batch mode no request waits for the write, so it needs no timeout
 		s.begin()
 		return s.write(events)
 	}

@@ -88,7 +88,7 @@ func TestPatchesMatchUpstream(t *testing.T) {
 	}
 }
 
-// Covers the watch handler, sharedwatch, and listcache's event encoders.
+// This test covers the watch handler, sharedwatch, and listcache's event encoders.
 func TestWatchesMatchUpstream(t *testing.T) {
 	for _, accept := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf, asMetadata} {
 		for _, initialEvents := range []bool{false, true} {

@@ -66,7 +66,7 @@ func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind)
 	return gen.RandomRBAC(random, kind.Kind)
 }
 
-// managedFields and errors are byte for byte those of the upstream converter, for every kind of write.
+// For every kind of write, the converter must produce exactly the same managedFields and errors as the upstream converter.
 func TestManagedFieldsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
@@ -146,7 +146,7 @@ func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w 
 		result, err = manager.Update(w.live.DeepCopyObject(), next, w.manager)
 	}
 	if err != nil {
-		lines := strings.Split(err.Error(), "\n") // their order is not deterministic
+		lines := strings.Split(err.Error(), "\n") // sort the error lines, because their order is not deterministic
 		slices.Sort(lines)
 		return w.live, strings.Join(lines, "\n")
 	}

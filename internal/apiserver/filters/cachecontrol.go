@@ -11,7 +11,7 @@ import (
 type proxiedKey struct{}
 
 // WithProxyDetection marks requests that were forwarded by kube-aggregator. It must run before authentication, which removes the
-// X-Remote-User header. Any client can send that header, so do not base security decisions on the mark.
+// X-Remote-User header. Any client can send that header, so do not use the result for security decisions.
 func WithProxyDetection(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("X-Remote-User") != "" {

@@ -22,7 +22,7 @@ func (c *controller) Handle(
 	note func(*flowcontrolv1.FlowSchema, *flowcontrolv1.PriorityLevelConfiguration, string),
 	estimate func() flowcontrolrequest.WorkEstimate, noteQueued fairqueuing.QueueNoteFn, execute func(),
 ) {
-	if digest.RequestInfo.Verb == "list" && digest.RequestInfo.Name != "" { // selects by name, as kubectl wait does
+	if digest.RequestInfo.Verb == "list" && digest.RequestInfo.Name != "" { // kubectl wait sends such LISTs
 		info := *digest.RequestInfo
 		info.Verb = "get"
 		digest.RequestInfo = &info

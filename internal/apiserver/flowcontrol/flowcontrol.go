@@ -54,7 +54,8 @@ type controller struct {
 
 func (c *controller) Run(stop <-chan struct{}) error {
 	c.informers.Start(stop)
-	c.informers.WaitForCacheSync(stop) // upstream polls for this, which would add 100 ms to startup
+	// Wait for the informers here. Otherwise the upstream controller polls until they sync, which adds 100 ms to startup.
+	c.informers.WaitForCacheSync(stop)
 	return c.Interface.Run(stop)
 }
 

@@ -72,7 +72,7 @@ func (p *policy) add(name string, seats int, rules ...flowcontrolv1.PolicyRulesW
 		level = name
 		p.addLevel(name, flowcontrolv1.PriorityLevelConfigurationSpec{
 			Type: flowcontrolv1.PriorityLevelEnablementLimited,
-			// No level lends seats, so none can borrow.
+			// LendablePercent is unset in every priority level, so no level can borrow seats from another.
 			Limited: &flowcontrolv1.LimitedPriorityLevelConfiguration{
 				NominalConcurrencyShares: new(int32(min(seats, maxSeats))),
 				LimitResponse: flowcontrolv1.LimitResponse{
@@ -100,8 +100,8 @@ func (p *policy) addLevel(name string, spec flowcontrolv1.PriorityLevelConfigura
 	}
 }
 
-// objectMeta sets the UID to the name, so that response headers are readable. The headers contain only UIDs, and this server has
-// no API for looking them up.
+// objectMeta sets the UID to the name, so that response headers are readable. The API Priority and Fairness headers identify the
+// flow schema and priority level only by UID, and this server has no API for looking up those UIDs.
 func objectMeta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: name, UID: types.UID(name)}
 }

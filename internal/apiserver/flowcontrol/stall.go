@@ -23,8 +23,9 @@ const (
 	stallRecheck = time.Second
 )
 
-// WithStalledListAbort aborts a LIST whose client has stopped reading, if other LISTs are waiting for its seats. Merely
-// releasing the seats would not free its memory. It does nothing unless flowControl was created by this package.
+// WithStalledListAbort aborts a LIST whose client has stopped reading, if other LISTs are waiting for its seats. Releasing the
+// seats without aborting would not free the response's memory. The filter does nothing unless flowControl was created by this
+// package.
 func WithStalledListAbort(next http.Handler, flowControl utilflowcontrol.Interface, closeConnection func(*http.Request)) http.Handler {
 	c, ok := flowControl.(*controller)
 	if !ok {
@@ -96,7 +97,7 @@ func (w *stallWriter) onStall() {
 		return
 	case w.queued.Load() > 0:
 		w.aborted = true
-		// If this fails, the next check closes the connection.
+		// Abort the write with an expired deadline. If the write stays blocked, the next onStall call closes the connection.
 		_ = http.NewResponseController(responsewriter.GetOriginal(w.ResponseWriter)).SetWriteDeadline(time.Unix(1, 0))
 	}
 	w.timer.Reset(stallRecheck)

@@ -30,7 +30,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// patch is a recorded request body. It is complete by the time the handler calls the storage.
+// patch holds a copy of a PATCH request body. The handler has read the whole body by the time it calls the storage.
 type patch struct {
 	kind types.PatchType
 	body bytes.Buffer
@@ -129,8 +129,8 @@ func (s limitedStorage) GuaranteedUpdate(
 	return s.Interface.GuaranteedUpdate(ctx, key, destination, ignoreNotFound, preconditions, update, cached)
 }
 
-// Get checks the cost of a dry-run patch. A dry run never calls GuaranteedUpdate, and reads the object with its first Get
-// instead.
+// Get checks the cost of a dry-run patch. A dry run never calls GuaranteedUpdate. Instead, its first Get call reads the object to
+// be patched.
 func (s limitedStorage) Get(ctx context.Context, key string, options storage.GetOptions, object runtime.Object) error {
 	if err := s.Interface.Get(ctx, key, options, object); err != nil {
 		return err

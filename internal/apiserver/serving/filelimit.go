@@ -70,7 +70,7 @@ func openFileLimit() uint64 {
 func descriptor(conn net.Conn) (number uint64) {
 	if socket, ok := conn.(syscall.Conn); ok {
 		if raw, err := socket.SyscallConn(); err == nil {
-			_ = raw.Control(func(fd uintptr) { number = uint64(fd) }) // fails only after Close
+			_ = raw.Control(func(fd uintptr) { number = uint64(fd) }) // Control fails only on a closed connection
 		}
 	}
 	return number

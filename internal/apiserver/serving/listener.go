@@ -85,7 +85,7 @@ func (l *trackingListener) closeSilent() {
 	}
 	slices.SortFunc(found, func(a, b silent) int { return cmp.Compare(a.since, b.since) })
 	for _, c := range found[:max(0, len(found)-maxSilent)] {
-		_ = c.Close() // the reader then fails and closes the trackedConn
+		_ = c.Close() // the HTTP server's pending Read then fails, and the server closes the trackedConn
 	}
 }
 
@@ -133,8 +133,8 @@ func CloseConnection(r *http.Request) {
 	}
 }
 
-// closeAfter closes all connections once the timeout has passed after ctx is done. It returns early if the stopped channel is
-// closed. Otherwise k8s.io/apiserver would wait forever to finish a response to a client that does not read.
+// closeAfter closes all connections once the timeout has passed after ctx is done. Without this, k8s.io/apiserver would wait
+// forever for a client that does not read its response. closeAfter returns early if the stopped channel is closed.
 func (l *trackingListener) closeAfter(ctx context.Context, timeout time.Duration, stopped <-chan struct{}) {
 	select {
 	case <-ctx.Done():

@@ -180,7 +180,7 @@ func TestDefinitionsAreComplete(t *testing.T) {
 	require.NoError(t, err)
 	var names, kinds []string
 	add := func(kind schema.GroupVersionKind) {
-		object, err := s.New(kind) // the served type, which may differ from the hub
+		object, err := s.New(kind) // the Go type of the served version, which may differ from the conversion hub type
 		require.NoError(t, err)
 		names, kinds = append(names, openapiutil.GetCanonicalTypeName(object)), append(kinds, kind.String())
 	}

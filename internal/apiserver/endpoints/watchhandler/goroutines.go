@@ -12,7 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 )
 
-// runAndWait runs f on another goroutine, waits for it, and propagates any panic. startGoroutine provides that goroutine.
+// runAndWait runs f on another goroutine, waits for it, and propagates any panic. It calls startGoroutine to start that
+// goroutine.
 func runAndWait(f func(), startGoroutine func(task func())) {
 	done := make(chan any, 1)
 	startGoroutine(func() {

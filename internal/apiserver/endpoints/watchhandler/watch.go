@@ -73,7 +73,7 @@ func (routes Routes) find(r *http.Request) http.Handler {
 	return nil
 }
 
-// acceptsKnownType reports whether the upstream router is certain to accept an Accept header.
+// acceptsKnownType reports whether an Accept header is empty or lists a media type that the k8s.io/apiserver router allows.
 func acceptsKnownType(accept string) bool {
 	for one := range strings.SplitSeq(accept, ",") {
 		switch mediaType, _, _ := strings.Cut(one, ";"); strings.TrimSpace(mediaType) {

@@ -49,7 +49,7 @@ func New(upstream managedfields.TypeConverter, objects map[schema.GroupVersionKi
 func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
 	empty, known := c.types[object.GetObjectKind().GroupVersionKind()]
 	_, isTyped := object.(metav1.ObjectMetaAccessor)
-	// Without AllowDuplicates, the caller relies on validation to detect duplicate keys.
+	// Validate if the caller did not pass AllowDuplicates, because it then relies on validation to detect duplicate keys.
 	if !known || !isTyped || !slices.Contains(options, typed.AllowDuplicates) {
 		return c.TypeConverter.ObjectToTyped(object, options...)
 	}

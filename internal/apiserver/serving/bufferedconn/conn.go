@@ -22,7 +22,7 @@ const (
 // If sending fails, the next Write returns the error. The write deadline limits how long Write waits for buffer space.
 type conn struct {
 	net.Conn
-	buffers  *sync.Pool // of *[]byte
+	buffers  *sync.Pool // holds *[]byte values
 	onClosed func()
 
 	mu sync.Mutex
@@ -169,7 +169,7 @@ func (c *conn) Close() error {
 		return c.Conn.Close()
 	}
 	now := time.Now()
-	// These calls fail only on a broken connection, which also stops the sending goroutine.
+	// Ignore the errors. These calls fail only if the connection is broken, and then the sending goroutine stops anyway.
 	_, _ = c.SetReadDeadline(now), c.Conn.SetWriteDeadline(now.Add(lingerTimeout))
 	return nil
 }

@@ -97,5 +97,6 @@ func servingConfig(t *testing.T) *tls.Config {
 
 func tlsPipe(serving *tls.Config) (server, client *tls.Conn) {
 	ours, theirs := net.Pipe()
-	return tls.Server(ours, serving), tls.Client(theirs, &tls.Config{InsecureSkipVerify: true}) // no secret is sent
+	// Skipping certificate verification is safe, because the test sends no credentials.
+	return tls.Server(ours, serving), tls.Client(theirs, &tls.Config{InsecureSkipVerify: true})
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // keepAliveWriter removes "Connection: close" from responses to kube-aggregator. k8s.io/apiserver sets this header for
-// unauthenticated requests, but the aggregator sends all users' requests over one connection.
+// unauthenticated requests, but the aggregator sends all users' requests over one connection, so closing it would affect every
+// user.
 //
 // The peer's certificate is verified for each response, because the peer may connect before the front proxy CA has been loaded.
 type keepAliveWriter struct {

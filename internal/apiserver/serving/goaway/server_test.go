@@ -194,7 +194,7 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 		_, _, loopback := start(t, 0, c.proxies)
 		config := rest.AnonymousClientConfig(loopback)
 		config.CertData, config.KeyData = slices.Concat(proxy.CertPEM, c.chain), proxy.KeyPEM
-		config.Dial = (&net.Dialer{}).DialContext // prevents transport sharing
+		config.Dial = (&net.Dialer{}).DialContext // a custom dialer stops client-go from reusing a cached transport
 		client, err := rest.HTTPClientFor(config)
 		require.NoError(t, err)
 		// Without an identity header the requests are unauthenticated.
@@ -258,7 +258,7 @@ func handshake(t *testing.T, host string) []string {
 	t.Helper()
 	var out []string
 	dialer := tls.Dialer{Config: &tls.Config{
-		InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, // no secret is sent
+		InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, // safe, because the test sends no credentials
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			out = append(out, "asks for a certificate")
 			return &tls.Certificate{}, nil
@@ -352,7 +352,8 @@ func sendOnce(ctx context.Context, client *http.Client, url, body string) (conne
 	if body != "" {
 		method = http.MethodPost
 	}
-	request, err := http.NewRequestWithContext(ctx, method, url, io.NopCloser(strings.NewReader(body))) // not replayable
+	// NopCloser hides the reader type, so that the HTTP client cannot resend the body.
+	request, err := http.NewRequestWithContext(ctx, method, url, io.NopCloser(strings.NewReader(body)))
 	if err != nil {
 		return "", err
 	}

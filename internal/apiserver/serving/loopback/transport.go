@@ -65,7 +65,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	// closed, because shutdown waits for the outer request, which depends on the nested one.
 	if _, nested := request.RequestInfoFrom(r.Context()); !nested {
 		if s.inFlight.Add(1) != nil {
-			return t.send(r) // fails, as the server no longer accepts requests
+			return t.send(r) // the server is shutting down, so this network request will fail
 		}
 		defer s.inFlight.Done()
 	}

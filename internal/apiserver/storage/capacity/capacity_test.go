@@ -138,14 +138,14 @@ func TestTrimHistory(t *testing.T) {
 	}
 	require.Eventually(t, s.ReadinessCheck)
 	var versions []string
-	for round := range 2 { // the buffer has 100 slots, so it grows and shrinks
+	for round := range 2 { // each round grows the 100-slot event buffer, and then trims it
 		for n := range 105 {
 			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%d-%d", round, n)}, Data: map[string][]byte{"a": make([]byte, 20_000)}}
 			require.NoError(t, s.Create(ctx, "/secrets/"+secret.Name, secret, secret, 0))
 			versions = append(versions, secret.ResourceVersion)
 		}
 		last := len(versions) - 1
-		from(versions[last-1]) // waits for the cache
+		from(versions[last-1]) // blocks until the watch cache has the last Secret
 		h.trim(50_000)
 		if event := from(versions[last-2]); event.Type != watch.Added {
 			t.Errorf("a watch of the last two events got %+v", event)

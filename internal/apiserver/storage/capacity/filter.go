@@ -111,7 +111,8 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		}
 		release, err := admit(r, info, state.account)
 		if err != nil {
-			if info.Verb == "watch" { // an idle connection would use as much memory as the rejected watch
+			// Close the connection, because an idle connection uses as much memory as the rejected watch would.
+			if info.Verb == "watch" {
 				w.Header().Set("Connection", "close")
 			}
 			responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)

@@ -16,8 +16,9 @@ import (
 const minCapacity = 100
 
 // history gives access to a watch cache's ring buffer of past events, so that the buffer can be shortened. k8s.io/apiserver keeps
-// between 100 and 102,400 events regardless of their size, and evicts old events only when new ones arrive. Without trimming,
-// deleting objects would therefore increase memory use. There is no API for this, so the type uses unexported fields.
+// between 100 and 102,400 events regardless of their size, and evicts old events only when new ones arrive. Each deletion adds an
+// event that retains the object, so deleting objects can increase memory use. There is no API for shortening the buffer, so this
+// type uses unexported fields.
 type history struct {
 	lock      sync.Locker
 	snapshots *store.WatchCacheStorage
