@@ -133,7 +133,7 @@ const (
 	deleteAPIServices
 )
 
-// outages groups unavailable APIServices by cause, because a server fault affects all of the server's groups.
+// outages groups unavailable APIServices by cause, because one fault in a server affects all of its APIServices.
 func outages(services []apiService) []outage {
 	var out []outage
 	for _, s := range services {

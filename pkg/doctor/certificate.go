@@ -145,8 +145,8 @@ func (insp *inspection) checkExpiry(verified []*x509.Certificate, now time.Time)
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it tries a TLS
-// handshake before the Secret. For other Services it tries the Secret first, because a handshake works only from inside the
-// cluster. A damaged Secret is always an error, because a new replica could not start with it.
+// handshake before the Secret. For other Services it tries the Secret first, because a cluster IP is reachable only from inside
+// the cluster. An unparsable certificate in the Secret is always an error, because a new replica could not start with it.
 func (insp *inspection) servingChain(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
 	service, err := insp.service(ctx)
 	if err != nil {

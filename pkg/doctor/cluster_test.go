@@ -27,7 +27,7 @@ import (
 
 const waitTimeout = 3 * time.Minute
 
-// testCluster is a real kube-apiserver with certificates.k8s.io/v1 disabled, so that Pinnace can take it over.
+// testCluster is a real kube-apiserver with certificates.k8s.io/v1 disabled, so that Pinnace can serve that group.
 type testCluster struct {
 	cluster *kube.Cluster
 	config  *rest.Config // authenticates as an administrator
@@ -80,7 +80,8 @@ func (tc *testCluster) examine(t *testing.T, q target) doctor.Report {
 	return doctor.Examine(t.Context(), clients, q.Config)
 }
 
-// expect polls until the report matches a pattern, and returns the report. kube-apiserver takes a moment to observe changes.
+// expect polls until the report matches a pattern, and returns the report. It polls because kube-apiserver observes changes with
+// a delay.
 func (tc *testCluster) expect(t *testing.T, q target, want string) (report doctor.Report) {
 	t.Helper()
 	pattern := regexp.MustCompile(want)

@@ -113,7 +113,7 @@ func availableAPIService(group string) any {
 	return remoteAPIService(group, "True", "Passed", "all checks passed")
 }
 
-// since backdates the last transition of an APIService's condition.
+// The since function sets the lastTransitionTime of an APIService's condition to the given duration in the past.
 func since(ago time.Duration, apiService any) any {
 	conditions := apiService.(map[string]any)["status"].(map[string]any)["conditions"].([]any)
 	conditions[0].(map[string]any)["lastTransitionTime"] = metav1.NewTime(time.Now().Add(-ago))

@@ -72,7 +72,8 @@ func takeover(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if !takenOver(certificatesv1.GroupName) {
 		return out, nil
 	}
-	// This label selects kubeadm's static pods. On other control planes, the component flags cannot be read through the API.
+	// Read kube-controller-manager's flags from the static pods that kubeadm creates. Other control planes do not expose these
+	// flags through the API.
 	pods, err := insp.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "component=kube-controller-manager"})
 	if err != nil {
 		return out, err
@@ -90,7 +91,8 @@ func takeover(ctx context.Context, insp *inspection) ([]Finding, error) {
 
 const trustBundlePublisher = "kube-apiserver-serving-clustertrustbundle-publisher-controller"
 
-// runsTrustBundlePublisher evaluates --controllers as kube-controller-manager does: the first mention of a name wins over "*".
+// runsTrustBundlePublisher evaluates --controllers as kube-controller-manager does: the first entry that names the controller
+// takes precedence over "*".
 func runsTrustBundlePublisher(pod *corev1.Pod) bool {
 	var args, controllers []string
 	for _, c := range pod.Spec.Containers {

@@ -108,7 +108,7 @@ func (g group) serves(version string) bool {
 	return slices.ContainsFunc(g.ServedVersions(), func(insp resource.Version) bool { return insp.Name == version })
 }
 
-// nameSetting returns the setting that a user changes to rename the group.
+// nameSetting names the setting that determines the group's name, for use in messages to the user.
 func (g group) nameSetting() string {
 	if kubegroups.Renameable(g.Name) {
 		return "--api-group-suffix"

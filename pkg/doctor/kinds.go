@@ -78,7 +78,7 @@ func (insp *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion
 // kind, so clusters had to enable v1beta1 in kube-apiserver.
 func (insp *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
 	for _, version := range []schema.GroupVersion{certificatesv1beta1.SchemeGroupVersion, gv} {
-		// missingKinds has already reported any error.
+		// Ignore the error, because missingKinds has already reported it.
 		if served, _ := insp.served(ctx, version); !slices.Contains(served, trustBundle) {
 			return nil
 		}
@@ -101,7 +101,7 @@ func (insp *inspection) served(ctx context.Context, gv schema.GroupVersion) ([]s
 	return out, nil
 }
 
-// The kinds that back projected volumes.
+// These are the kinds that the clusterTrustBundle and podCertificate projected volume sources require.
 const (
 	trustBundle    = "ClusterTrustBundle"
 	podCertificate = "PodCertificateRequest"

@@ -36,7 +36,7 @@ type permission struct {
 	verbs                        []string
 }
 
-// The kubectl apply arguments for Pinnace's RBAC manifests.
+// These are the kubectl apply arguments for Pinnace's RBAC manifests.
 const (
 	baseManifests     = "-k artifacts/aggregated/rbac"
 	renamedManifests  = "-f artifacts/components/renamed/rbac.yaml"

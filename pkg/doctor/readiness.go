@@ -38,7 +38,7 @@ func readiness(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return podReadiness(pods), nil
 }
 
-// podReadiness reports what the kubelets' readiness probes found.
+// podReadiness reports whether Pinnace's pods are ready, according to their status.
 func podReadiness(pods []corev1.Pod) []Finding {
 	pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool {
 		return pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
@@ -65,7 +65,7 @@ func podReadiness(pods []corev1.Pod) []Finding {
 	return []Finding{finding}
 }
 
-// externalReadiness queries a server outside the cluster directly. It verifies the server and sends no credentials.
+// externalReadiness queries a server outside the cluster directly. It verifies the server's certificate and sends no credentials.
 func (insp *inspection) externalReadiness(ctx context.Context, s *apiService) ([]Finding, error) {
 	service, err := insp.service(ctx)
 	if err != nil {

@@ -50,7 +50,7 @@ func registration(ctx context.Context, insp *inspection) ([]Finding, error) {
 				Remedy: "choose another " + g.nameSetting() + ", or delete the CustomResourceDefinitions of that group",
 			})
 		}
-		if g.servedAs.Version == g.ServedVersions()[0].Name { // once per group
+		if g.servedAs.Version == g.ServedVersions()[0].Name { // run these checks for only one version of each group
 			out = append(out, foreignVersions(insp, g, all)...)
 			out = append(out, obsoleteAPIServices(insp, g, all)...)
 		}
@@ -58,7 +58,8 @@ func registration(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return slices.Concat(out, summarizeRegistration(insp, here, missing, taken), withoutPKI, autoManaged(insp, all)), nil
 }
 
-// missingPKI warns if Pinnace serves CSRs but the PKI group has no APIService. This happens if only the image is upgraded.
+// missingPKI warns if Pinnace serves CSRs but the PKI group has no APIService. This happens if the container image is upgraded
+// but the manifests are not.
 func missingPKI(insp *inspection, pki group, groups []group, all []apiService) []Finding {
 	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
 	if i < 0 || !slices.ContainsFunc(all, func(s apiService) bool { return s.Name == groups[i].apiService() && insp.pointsToService(&s) }) {

@@ -67,8 +67,8 @@ func requestFailed(insp *inspection, what string, err error) ([]Finding, error) 
 	}}, nil
 }
 
-// storage checks that Pinnace can reach etcd. Pinnace's health checks are not reachable through an APIService, so it sends a list
-// request with limit=1 instead. The server reads that list from etcd even if the watch cache has the object.
+// storage checks that Pinnace can reach etcd. Pinnace's health checks are not reachable through an APIService, so this check
+// sends a list request with limit=1 instead. Pinnace serves such a list from etcd, not from the watch cache.
 func storage(ctx context.Context, insp *inspection) ([]Finding, error) {
 	groups, err := insp.reachable(ctx)
 	if err != nil || len(groups) == 0 {
@@ -85,7 +85,7 @@ func storage(ctx context.Context, insp *inspection) ([]Finding, error) {
 				err = response.err()
 			}
 			if apierrors.IsNotFound(err) && g.servedAs.Version != g.Version {
-				continue // a version other than the group's hub version may omit a kind
+				continue // only the group's primary version (g.Version) is guaranteed to serve every kind
 			}
 			if err != nil {
 				return requestFailed(insp, r.Plural+" cannot be listed", err)
@@ -113,7 +113,7 @@ func clocks(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	// kube-apiserver forwards Pinnace's Date header unchanged.
+	// Read Pinnace's clock from a proxied response. kube-apiserver forwards the Date header unchanged.
 	ours, err := insp.Paths.Get(ctx, "/apis/"+groups[0].servedAs.String())
 	if err != nil {
 		return nil, err

@@ -21,7 +21,8 @@ const (
 	csrSample = 500
 )
 
-// signing reports approved CSRs that no signer handles. Without --signers-config, Pinnace records no Event for such CSRs.
+// signing reports approved CSRs that no signer handles. The check is needed because Pinnace emits no Event for such CSRs when it
+// runs without --signers-config.
 func signing(ctx context.Context, insp *inspection) ([]Finding, error) {
 	// Ignore the error, because earlier checks have already reported it.
 	groups, _ := insp.reachable(ctx)

@@ -155,7 +155,7 @@ func (e *Environment) Stop(ctx context.Context) error {
 		}
 		errs = append(errs, e.instance.err)
 		e.instance = nil
-		closeIdleConnections(e.Cluster) // the server's connections to the host cluster
+		closeIdleConnections(e.Cluster) // also closes the server's connections to the host cluster
 	}
 	if e.temporary {
 		e.temporary = false

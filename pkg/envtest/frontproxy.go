@@ -16,7 +16,8 @@ import (
 const (
 	// frontProxyName is the common name of kube-apiserver's client certificate. Extension API servers accept only this name.
 	frontProxyName = "front-proxy-client"
-	// frontProxyLifetime is long because some test clusters run for days.
+	// frontProxyLifetime is the validity period of the front-proxy certificates. It is long because some test clusters run for
+	// days.
 	frontProxyLifetime = 365 * 24 * time.Hour
 )
 

@@ -47,7 +47,7 @@ func (p program) start(ctx context.Context) (*instance, error) {
 		defer runtime.UnlockOSThread()
 		err := command.Run()
 		if command.ProcessState != nil && command.ProcessState.Success() {
-			return nil // after a clean shutdown, Run returns the context's error
+			return nil // ignore err: Run returns the context's error even after a clean shutdown
 		}
 		return fmt.Errorf("%s: %w%s", p, err, printed.tail())
 	})

@@ -223,7 +223,8 @@ func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Int
 		case 2:
 			require.NoError(t, got.Delete(t.Context(), key, out, nil, storage.ValidateAllObjectFunc, nil, storage.DeleteOptions{}))
 		}
-		_, err := client.Put(t.Context(), "/other", "x") // makes the lists wait for a progress notification
+		// Write an unrelated key, so that the watch cache lags behind etcd and lists must wait for a progress notification.
+		_, err := client.Put(t.Context(), "/other", "x")
 		require.NoError(t, err)
 		if diff := cmp.Diff(list(t, want, all), list(t, got, all)); diff != "" {
 			t.Errorf("step %d: list (-want +got):\n%s", step, diff)

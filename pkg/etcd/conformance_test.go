@@ -100,7 +100,7 @@ func newRawStore(t *testing.T) *rawStore {
 	require.NoError(t, err)
 	t.Cleanup(closeStore)
 	s.Interface = store
-	// Otherwise the store would probe for RangeStream support, which adds a call to the counts that the tests check.
+	// Mark RangeStream as unsupported. Otherwise the store would probe for it, and the tests would count an extra etcd call.
 	feature.DefaultFeatureSupportChecker.MarkUnsupported(storage.RangeStream)
 	return s
 }

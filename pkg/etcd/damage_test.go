@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// etcd itself hangs or panics on these directories, so the test runs it in a child process.
+// etcd can hang or panic on a damaged data directory, so this test runs etcd in a child process.
 func TestDamageIsReportedWithFileAndRemedy(t *testing.T) {
 	t.Parallel()
 	const fromDB = "pinnace restore --from-db --overwrite"

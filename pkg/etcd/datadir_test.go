@@ -45,7 +45,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 		t.Errorf("got %q, want %q…%q", got, prefix, suffix)
 	}
 
-	// Start in this process returns the same details, as an *InUseError.
+	// Calling Start in this process must return an *InUseError with the same details that the second process printed.
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: 100 * time.Millisecond})
 	var held *InUseError
 	if !errors.As(err, &held) {
@@ -90,7 +90,7 @@ func TestDataDirHeldByPlainEtcd(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
 	closeBackend(t, start(t, inDir(dir)))
-	// A plain etcd locks only its database file, not Pinnace's LOCK file.
+	// Simulate an etcd that runs outside Pinnace. It locks only its database file, not Pinnace's LOCK file.
 	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
 	require.NoError(t, err)
 	defer db.Close()
@@ -219,7 +219,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 	const nobody = 65534
 	asNobody := func(c *exec.Cmd) {
 		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
-		// The build directory may be inaccessible to the user "nobody".
+		// Copy the test binary, because the user "nobody" may be unable to access the build directory.
 		copied := filepath.Join(publicDir(t), "etcd.test")
 		binary, err := os.ReadFile(os.Args[0])
 		require.NoError(t, err)
@@ -257,7 +257,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 	if want := fmt.Sprintf("data directory %s belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner", dir); err == nil || err.Error() != want {
 		t.Errorf("error: %v, want %s", err, want)
 	}
-	// Another user's symlink could point to any directory.
+	// A symlink that another user owns must be rejected, because that user could point it at any directory.
 	link := dir + ".link"
 	require.NoError(t, os.Symlink(t.TempDir(), link))
 	lock, err := LockDir(t.Context(), link)

@@ -21,8 +21,8 @@ func TestDiskFailureWhileWriting(t *testing.T) {
 		t.Errorf("got exit status %d, want 1", code)
 	}
 	output := c.stderr.String()
-	// Either the WAL or the database can fail first, depending on timing. etcd's error names the WAL segment by its original path
-	// under wal.tmp.
+	// Either the WAL or the database can fail first, depending on timing. etcd creates the WAL in wal.tmp and then renames that
+	// directory, but its error still shows the wal.tmp path.
 	want := regexp.MustCompile(`"Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost" ` +
 		`err="(failed to save Raft hard state and entries: write ` + etcddatadir.ToWALDir(dir) + `\S*/0000000000000000-0000000000000000.wal|failed to commit tx: write ` + etcddatadir.ToBackendFileName(dir) + `): file too large" ` +
 		`logger="etcd" dataDir="` + dir + `"`)

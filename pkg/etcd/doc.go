@@ -18,13 +18,13 @@
 //  6. Clear a NOSPACE alarm if possible, or log it.
 //  7. Start compaction and a periodic check of that alarm.
 //
-// [Embedded.Close] stops compaction, closes the clients, waits for calls in flight, stops etcd and releases the lock.
-// Destroy all storage first; any that remains returns "etcdserver: server stopped".
+// [Embedded.Close] stops compaction, closes the clients, waits for calls in flight, stops etcd and releases the lock. Call the
+// destroy function of every storage first. A storage that is used after Close returns "etcdserver: server stopped".
 //
 // # Fatal errors
 //
-// etcd exits when it cannot write its log or database, because its memory may then be ahead of the disk. This package
-// logs the cause and the directory, then calls [EmbeddedConfig.Exit] with status 1. A Go panic inside etcd still
+// etcd exits when it cannot write its log or database, because its in-memory state may then contain changes that are not on disk.
+// This package logs the cause and the directory, then calls [EmbeddedConfig.Exit] with status 1. A Go panic inside etcd still
 // terminates the process with a stack trace and status 2.
 //
 // During Start, a fatal error is returned instead. If etcd itself raised it, etcd's files stay open, and only a new

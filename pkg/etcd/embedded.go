@@ -38,8 +38,9 @@ import (
 const (
 	// DefaultQuotaBackendBytes is etcd's own default.
 	DefaultQuotaBackendBytes = 2 << 30
-	// MaxQuotaBackendBytes is twice etcd's recommended maximum. Deleting an object can require a write, so an operator may have
-	// to raise the quota of a full database before cleaning it up. Startup and defragmentation take longer as the database grows.
+	// MaxQuotaBackendBytes is twice etcd's recommended maximum. It is this high so that an operator can raise the quota of a full
+	// database to clean it up, since deleting an object can require a write. Startup and defragmentation take longer as the
+	// database grows.
 	MaxQuotaBackendBytes = 16 << 30
 	// MinQuotaBackendBytes is the smallest allowed quota. It leaves space for etcd's metadata and some objects.
 	MinQuotaBackendBytes = 16 << 20
@@ -191,7 +192,7 @@ func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 	}
 	cfg.MaxWalFiles = maxWALFiles
 	cfg.WarningApplyDuration, cfg.WarningUnaryRequestDuration = slowWarning, slowWarning
-	cfg.DowngradeCheckTime = 0 // no peers
+	cfg.DowngradeCheckTime = 0 // the downgrade check is not needed, because there are no other members
 	cfg.QuotaBackendBytes = c.QuotaBackendBytes
 	return cfg
 }
@@ -300,7 +301,8 @@ func (e *Embedded) start(ctx context.Context) error {
 // verbosityStart is the log verbosity of "etcd is ready", which is hidden by default because the server prints its own message.
 const verbosityStart = 2
 
-// launch runs embed.StartEtcd in its own goroutine, which logging.FatalHook may terminate.
+// launch runs embed.StartEtcd in a separate goroutine, because on a fatal etcd error logging.FatalHook terminates the calling
+// goroutine.
 func (e *Embedded) launch() error {
 	cfg := e.config.embedConfig(logging.NewZapLogger(e.logger, e.hook))
 	started := make(chan error, 1)
@@ -337,8 +339,8 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 	}
 }
 
-// awaitInitialized calls e.initialize and waits for it. The call gets its own goroutine, because logging.FatalHook may terminate
-// that goroutine.
+// awaitInitialized calls e.initialize and waits for it. The call runs in a separate goroutine, because on a fatal etcd error
+// logging.FatalHook terminates the calling goroutine.
 func (e *Embedded) awaitInitialized(ctx context.Context) error {
 	served := make(chan error, 1)
 	go func() { served <- e.initialize(ctx) }()
@@ -389,7 +391,7 @@ const featureCheckTimeout = 2 * time.Second
 // registerWatchProgress tells k8s.io/apiserver that this etcd supports RequestWatchProgress. The storage layer detects support
 // per endpoint, and would otherwise silently disable streaming lists and consistent lists from the watch cache.
 func (e *Embedded) registerWatchProgress() {
-	// Each endpoint is checked only once, even if that check is canceled, so the name must be unique.
+	// Use a unique endpoint name, because k8s.io/apiserver checks each endpoint only once, even if that check is canceled.
 	probe := progressProbe{endpoint: fmt.Sprintf("in-process:%s:%d", e.config.DataDir, time.Now().UnixNano())}
 	feature.DefaultFeatureSupportChecker.CheckClient(e.client.Ctx(), probe, storage.RequestWatchProgress)
 	for deadline := time.Now().Add(featureCheckTimeout); time.Now().Before(deadline); time.Sleep(time.Millisecond) {

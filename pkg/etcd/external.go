@@ -56,8 +56,8 @@ type ExternalConfig struct {
 	// Prefix is the key prefix of all objects. It defaults to DefaultPrefix.
 	Prefix string
 
-	// CompactionInterval is how often revisions older than one interval are compacted. Replicas coordinate through etcd. The
-	// default is DefaultCompactionInterval. A negative value disables compaction.
+	// CompactionInterval is how often revisions older than one interval are compacted. Replicas coordinate compaction through a
+	// key in etcd. The default is DefaultCompactionInterval. A negative value disables compaction.
 	CompactionInterval time.Duration
 }
 
@@ -166,7 +166,7 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 		return nil, fmt.Errorf("external etcd: %w", err)
 	}
 	logger := klog.FromContext(ctx).WithName("etcd")
-	// gRPC's default backoff reaches two minutes, which would delay readiness after an outage.
+	// Shorten the reconnect backoff. gRPC's default reaches two minutes, which would delay readiness after an outage.
 	reconnect := backoff.DefaultConfig
 	reconnect.BaseDelay, reconnect.MaxDelay = probeInterval, 4*probeInterval
 	client, err := clientv3.New(clientv3.Config{
@@ -253,7 +253,7 @@ func (x *External) probe(ctx context.Context) error {
 	read := func() {
 		for {
 			err := checkRead(ctx, x.client, x.config.Prefix)
-			// A leader election fails all pending reads. Without a retry, every replica would become unready at once.
+			// Retry after an etcd leader change. It fails all pending reads, which would make every replica unready at once.
 			if !errors.Is(err, rpctypes.ErrLeaderChanged) || ctx.Err() != nil {
 				results <- err
 				return
@@ -336,7 +336,7 @@ func (x *External) Uncached() generic.StorageDecorator {
 		storageConfig := *config
 		storageConfig.Type = storagebackend.StorageTypeETCD3
 		storageConfig.Transport = x.transport
-		// Keep the caller's tracer provider, which is created after Connect.
+		// Use the caller's tracer provider. x.transport has none, because the provider is created after Connect is called.
 		storageConfig.Transport.TracerProvider = config.Transport.TracerProvider
 		if storageConfig.Transport.TracerProvider == nil {
 			storageConfig.Transport.TracerProvider = noop.NewTracerProvider()
@@ -366,7 +366,7 @@ func (x *External) shutdown() {
 	defer close(x.closed)
 	x.cancel()
 	x.waiting.Wait()
-	_ = x.client.Close() // the connection is discarded either way
+	_ = x.client.Close() // ignore the error, because the client is not used again
 	close(x.errc)
 }
 

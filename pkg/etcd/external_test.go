@@ -163,7 +163,7 @@ func TestExternalCloseHonorsContext(t *testing.T) {
 	close(hang)
 }
 
-// One available member is enough. If none is available, the error names each member.
+// The backend must work if only one etcd member is available. If none is available, the error must name each member.
 func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	t.Parallel()
 	available, missing := freePort(t, "http"), freePort(t, "http")
@@ -234,7 +234,7 @@ func TestExternalElectsALeader(t *testing.T) {
 	require.NoError(t, x.probe(ctx))
 }
 
-// The error names the unresponsive members.
+// If etcd stops responding, the health check error must name the unresponsive members.
 func TestExternalThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")

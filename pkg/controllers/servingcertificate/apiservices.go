@@ -34,7 +34,8 @@ func (c *Controller) apiServices() dynamic.ResourceInterface {
 }
 
 // getAPIServices reads the APIServices. It logs errors instead of returning them, because they must not prevent serving. If an
-// APIService cannot be read, the result contains a placeholder with only its name. Such a placeholder blocks CA rotation.
+// APIService cannot be read, the result contains a placeholder with only its name. The placeholder has no caBundle, so it appears
+// not to trust the next CA, which blocks CA rotation.
 func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.APIService {
 	var out []apiregistrationv1.APIService
 	for _, name := range c.config.APIServices {

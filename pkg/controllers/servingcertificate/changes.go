@@ -9,8 +9,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
 
-// describeChanges returns a log message for each change. It does not log the rotation.Change values directly, because their
-// wording is public API and cannot be improved.
+// describeChanges returns a log message for each change. It does not log the rotation.Change values directly, because those
+// strings are part of the public API, so they cannot be reworded for readability.
 func describeChanges(changes []rotation.Change) []string {
 	texts := map[rotation.Change]string{
 		rotation.CAMade:          "generated a CA",

@@ -49,7 +49,7 @@ func (d *dateRoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	if date, err := http.ParseTime(response.Header.Get("Date")); err == nil {
-		// Ignore small differences, or the clock would jump by up to a second with each response.
+		// Ignore small differences. The Date header has only whole seconds, so each response would otherwise move the clock.
 		if differs := date.Sub(d.clock.Now()); differs.Abs() > clockTolerance {
 			d.clock.offset.Store(int64(date.Sub(d.clock.Clock.Now())))
 		}

@@ -221,7 +221,7 @@ func (i *installation) deleteSecret(t *testing.T) {
 	require.NoError(t, i.admin.CoreV1().Secrets(i.config.Namespace).Delete(t.Context(), i.config.Name, metav1.DeleteOptions{}))
 }
 
-// start is like New, but does not use the global metric.
+// start is like New, but does not use the globally registered certificate expiry metric.
 func (i *installation) start(t *testing.T) *Controller {
 	t.Helper()
 	c, err := newController(i.config, expiry.New())

@@ -194,7 +194,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 			}
 			secret, err := i.admin.CoreV1().Secrets(i.config.Namespace).Get(ctx, i.config.Name, metav1.GetOptions{})
 			if err != nil {
-				return false // not recreated yet
+				return false // the controller has not recreated the Secret yet
 			}
 			state, err := rotation.Load(secret.Data)
 			require.NoError(t, err)
@@ -202,8 +202,8 @@ func testThroughAggregator(t *testing.T, i *installation) {
 		})
 	}
 	until("the next CA to be published", func(state rotation.State) bool { return !state.NextPublished.IsZero() })
-	// Wait until kube-apiserver has loaded the new caBundle, because the simulated hour passes too quickly for that. kube-apiserver
-	// opens a new connection once it has loaded the caBundle.
+	// The fake clock could reach the next rotation step before kube-apiserver loads the new caBundle, so wait for it here.
+	// kube-apiserver opens a new connection once it has loaded the caBundle.
 	require.Until(t, "kube-apiserver to load the new caBundle", func() bool { return api.connection.Load() != connection })
 	api.closeConnections.Store(true)
 	until("both replicas to have a certificate from the next CA", func(state rotation.State) bool {

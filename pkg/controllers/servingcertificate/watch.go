@@ -15,7 +15,7 @@ import (
 type objectWatch struct {
 	name string
 	open func(context.Context, metav1.ListOptions) (watch.Interface, error)
-	// notifyOnDelete is set if the controller recreates the object, so that a deletion must also trigger a reconciliation.
+	// notifyOnDelete makes a deletion trigger a reconciliation. It is set for objects that the controller recreates.
 	notifyOnDelete bool
 }
 
