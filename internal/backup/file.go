@@ -43,8 +43,10 @@ func (f File) Write(ctx context.Context, writeContent func(io.Writer) error) err
 	if err != nil {
 		return fmt.Errorf("creating a file in %s: %w", dir, datadir.StripPath(err))
 	}
-	defer func() { _, _ = os.Remove(temp.Name()), temp.Close() }() // Sync has reported any write error
-	// Ignore the error. If the file system has no locks, removeAbandoned cannot lock the file either, and skips it.
+	// Ignore cleanup errors. Write errors are detected earlier, by temp.Sync.
+	defer func() { _, _ = os.Remove(temp.Name()), temp.Close() }()
+	// Lock the file so that removeAbandoned skips it. Ignore the error: on a file system without locks, removeAbandoned cannot
+	// lock the file either, and so also skips it.
 	_ = datadir.Flock(ctx, temp, time.Second, nil)
 	var w io.Writer = temp
 	if sameDevice(dir, filepath.Join(f.DataDir, datadir.EtcdDir)) {

@@ -14,13 +14,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Kept reports which revocations, certificate records and CA keys a restore carried over from the data that it replaced.
+// Kept reports which revocations, IssuedCertificates and CA keys a restore carried over from the data that it replaced.
 type Kept struct {
 	// Notes describe what was carried over. Warnings describe what could not be carried over.
 	Notes, Warnings []string
 }
 
-// trustMerger copies revocations, certificate records and CA keys from the replaced data into the restored data. It runs before
+// trustMerger copies revocations, IssuedCertificates and CA keys from the replaced data into the restored data. It runs before
 // the restored data is moved into place, so that no server starts without them. It is safe to run again after a crash.
 type trustMerger struct {
 	restored string
@@ -41,7 +41,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 	m := &trustMerger{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
 	needKeys, needDatabase := restoresKeys, restoresDatabase
-	// If dataDir is incomplete or from another server, an earlier restore may have moved this server's data aside.
+	// Also search the directories that earlier restores moved aside, because dataDir may be incomplete or from another server.
 	for _, source := range slices.Concat([]string{dataDir}, replacedDirs(dataDir)) {
 		var cas caComparison
 		var err error

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// comparison describes how the CAs in the replaced data relate to those in the restored data.
+// caComparison describes how the CAs in the replaced data relate to those in the restored data.
 type caComparison struct {
 	// These flags say whether the two versions of the server's own CA share a key. Both are false if that CA cannot be read.
 	related, unrelated bool
@@ -45,7 +45,7 @@ func authoritiesIn(dataDir string) []string {
 func (m *trustMerger) keepKeys(ctx context.Context, sourceDataDir string) (c caComparison, _ error) {
 	for _, authority := range authoritiesIn(sourceDataDir) {
 		own, target := authority == signers.OwnAuthority, ringDir(m.restored, authority)
-		archived, found, _ := target.Load(ctx) // the server reports invalid restored files at startup
+		archived, found, _ := target.Load(ctx) // ignore the error: the server reports invalid files at startup
 		replaced, err := ringDir(sourceDataDir, authority).Salvage(ctx, archived)
 		switch {
 		case err != nil:

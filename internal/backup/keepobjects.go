@@ -76,9 +76,9 @@ func isSameDatabase(restored, replaced string) (same bool) {
 	return same || len(namespaces) == 0 // aggregated mode stores no namespaces
 }
 
-// keepObjects copies objects from the database in sourceDataDir into the restored database: revocations, certificate records, and
-// the objects that publish current CAs. It copies the stored bytes, so it needs no encryption keys. It returns false if the
-// source database is damaged or unrelated to the restored one.
+// keepObjects copies objects from the database in sourceDataDir into the restored database: revocations, IssuedCertificates, and
+// the objects that publishesCurrentCA selects. It copies the stored bytes, so it needs no encryption keys. It returns false if
+// the source database is damaged or unrelated to the restored one.
 func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (complete bool, _ error) {
 	dir, sourceDir := filepath.Join(m.restored, datadir.EtcdDir), filepath.Join(sourceDataDir, datadir.EtcdDir)
 	isKept := func(key string) bool { return resourceOf(key) != "" }

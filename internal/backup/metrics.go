@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// stampPath returns the path of an empty file whose modification time is the time of the last backup. A file survives
-// restarts, and the backup command can update it after the archive is stored.
+// stampPath returns the path of an empty file whose modification time is the time of the last backup. The time is kept in a file
+// so that it survives restarts, and so that the backup command can update it after the archive is stored.
 func stampPath(dataDir string) string { return filepath.Join(runDir(dataDir), "last-backup") }
 
 // RecordSuccess records that dataDir has just been backed up.

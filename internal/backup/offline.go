@@ -77,7 +77,7 @@ func (o offlineEtcd) copyElsewhere(ctx context.Context, dir string) (*os.File, e
 		if err == nil {
 			return lock, nil
 		}
-		_ = lock.Close() // read-only
+		_ = lock.Close() // nothing was written through this handle
 		errs = append(errs, err, os.RemoveAll(copied))
 	}
 	return nil, errors.Join(errs...)

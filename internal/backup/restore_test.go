@@ -27,7 +27,7 @@ func TestVerifyDetectsAnyTruncationOrChangedByte(t *testing.T) {
 		changed := bytes.Clone(archive)
 		changed[n] ^= 0xff
 		if _, err := Verify(t.Context(), bytes.NewReader(changed), nil); err == nil {
-			// Some bytes, such as gzip's timestamp, do not affect the content.
+			// Verify may accept a change that does not affect the content, such as to gzip's timestamp. Check the content.
 			dir := t.TempDir()
 			_, err := Restorer{DataDir: dir}.FromArchive(t.Context(), bytes.NewReader(changed))
 			require.NoError(t, err)

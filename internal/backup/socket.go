@@ -41,7 +41,7 @@ func (s Source) Serve(ctx context.Context) {
 }
 
 func (s Source) serve(ctx context.Context, writeTimeout time.Duration) error {
-	// Only the permissions of this directory protect the socket.
+	// Restrict the directory's permissions, because they are the only access control for the socket.
 	if err := datadir.Prepare(klog.FromContext(ctx), runDir(s.DataDir)); err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (s Source) serve(ctx context.Context, writeTimeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = dir.Close() }() // close dir last, because the listener removes the socket through it
+	defer func() { _ = dir.Close() }() // close dir last: the listener may need its file descriptor to remove the socket
 	address := socketAddress(dir)
 	_ = os.Remove(address) // remove a socket left by a crash; if this fails, Listen reports it
 	listener, err := net.Listen("unix", address)
@@ -99,7 +99,7 @@ func (d deadlineWriter) Write(p []byte) (int, error) {
 }
 
 func dial(ctx context.Context, dataDir string) (conn net.Conn, err error) {
-	// A relative address that begins with @ would name an abstract socket.
+	// Make the path absolute, because a relative path that begins with @ would name an abstract socket.
 	if dataDir, err = filepath.Abs(dataDir); err != nil {
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func (s Source) writeArchive(ctx context.Context, w io.Writer, manifest Manifest
 		snapshot := &snapshotWriter{archive: archive, etcdDir: cmp.Or(s.etcdDir, filepath.Join(s.DataDir, datadir.EtcdDir))}
 		err := s.Etcd.Snapshot(ctx, snapshot)
 		if snapshot.Scrubber != nil {
-			_ = snapshot.Close() // read-only
+			_ = snapshot.Close() // closes the database file, which was only read
 		}
 		if err != nil {
 			return err
@@ -70,7 +70,7 @@ func (s Source) writeArchive(ctx context.Context, w io.Writer, manifest Manifest
 	return archive.finish()
 }
 
-// snapshotWriter adds an etcd snapshot to an archive, scrubbed so that it contains only the current objects.
+// snapshotWriter adds an etcd snapshot to an archive. It erases deleted objects and old revisions from that copy.
 type snapshotWriter struct {
 	*dbfile.Scrubber
 	archive *archiveWriter

@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// With these values, failover after a crash takes at most 13 s. Candidates poll every 1 to 2 retry periods and wait for
-	// leaseDuration. A leader that cannot renew the Lease stops 6 s after its last renewal.
+	// With these values, failover after a crash takes at most 13 s. Other replicas poll the Lease every 1 to 2 retry periods, and
+	// take over once it is unchanged for leaseDuration. A leader that cannot renew the Lease stops 6 s after its last renewal.
 	leaseDuration = 8 * time.Second
 	renewDeadline = 5 * time.Second
 	retryPeriod   = time.Second
@@ -148,11 +148,12 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	return nil
 }
 
-// checkLeaderCA logs an error if the leader has a different CA. Otherwise the only symptom would be occasional 401 errors.
+// checkLeaderCA logs an error if the leader's CA differs from this replica's. Without this message, the only symptom of the
+// mismatch would be occasional 401 errors.
 func (c *candidate) checkLeaderCA(ctx context.Context) {
 	lease, err := c.leases.Leases(c.namespace).Get(ctx, c.name, metav1.GetOptions{})
 	if err != nil {
-		return // best effort; checked again for the next leader
+		return // best effort: the check runs again when the leader changes
 	}
 	if theirs, known := lease.Labels[caLabel]; known && theirs != c.caFingerprint {
 		klog.FromContext(ctx).Error(nil, "The leader has a different CA, so the replicas reject each other's clients; "+

@@ -110,7 +110,7 @@ func (m *Manager) leaderElected(election *LeaderElectionConfig, fn runFunc) (run
 	}
 	candidate, err := newCandidate(*election, func(ctx context.Context) {
 		fn(ctx)
-		<-ctx.Done() // an early return would end the term and start the next one at once
+		<-ctx.Done() // returning early would release the Lease and immediately start a new election
 	})
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (m *Manager) Run(ctx context.Context) {
 	case <-m.serverStarted:
 	case <-ctx.Done():
 		if m.leaseReleased != nil {
-			close(m.leaseReleased) // never acquired
+			close(m.leaseReleased) // this replica never acquired the Lease
 		}
 		return
 	}

@@ -14,8 +14,9 @@ import (
 const (
 	// storageGrace is how long a leader's storage checks may fail before it steps down.
 	storageGrace = 5 * time.Second
-	// stepDownPause is how long a former leader waits before it rejoins the election. It exceeds the candidates' polling
-	// interval. If no other replica takes over, this one leads again, because it can still sign pod certificates without etcd.
+	// stepDownPause is how long a former leader waits before it rejoins the election. It exceeds the other replicas' polling
+	// interval, so that they can take over. If none does, this replica leads again, which is useful because it can sign pod
+	// certificates without etcd.
 	stepDownPause = 3 * retryPeriod
 )
 

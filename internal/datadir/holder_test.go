@@ -62,7 +62,7 @@ func TestLockHolderWithStaleFile(t *testing.T) {
 		t.Errorf("holder = %+v, want this process", got)
 	}
 	require.NoError(t, lock.Release())
-	// Without an entry in /proc/locks, the file is the only source.
+	// Without an entry in /proc/locks, the holder is read from the lock file.
 	file, err := os.Open(filepath.Join(dir, LockName))
 	require.NoError(t, err)
 	defer file.Close()

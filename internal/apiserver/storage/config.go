@@ -91,8 +91,7 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 }
 
 // withoutCache returns the resources that get no watch cache. IssuedCertificates and objects with a TTL are too numerous to keep
-// in memory. CertificateRevocations have a separate in-memory copy that keeps working if an object is unreadable, which a watch
-// cache does not.
+// in memory. CertificateRevocations are cached separately, because a watch cache stops working if one object is unreadable.
 func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {

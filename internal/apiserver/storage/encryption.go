@@ -14,8 +14,8 @@ import (
 	encryptionmetrics "k8s.io/apiserver/pkg/server/options/encryptionconfig/metrics"
 )
 
-// applyEncryption loads the encryption configuration itself, because that is the only way to get the KMS health checks. It does
-// nothing if automatic reload is enabled. In that case k8s.io/apiserver loads the file, and its transformers provide the check.
+// applyEncryption loads the encryption configuration, because that is the only way to get the KMS health checks. It does nothing
+// if automatic reload is enabled. In that case k8s.io/apiserver loads the file, and config.ResourceTransformers is the check.
 func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
 	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
 		return nil

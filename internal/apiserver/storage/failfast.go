@@ -88,7 +88,7 @@ func isUnavailable(err error) bool {
 // Watch implements storage.Interface. Starting a watch may need a read from etcd, so it fails during an outage. An outage does
 // not cancel a watch that is already established.
 func (s failFastStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
-	ctx, cancel := context.WithCancelCause(ctx) // outlives this call, and ends with its parent
+	ctx, cancel := context.WithCancelCause(ctx) // not canceled on return, because the watch keeps using ctx
 	pendingCtx, established := context.WithCancel(ctx)
 	defer established()
 	defer s.cancelOnOutage(pendingCtx, cancel).Stop()
@@ -96,7 +96,7 @@ func (s failFastStorage) Watch(ctx context.Context, key string, opts storage.Lis
 	if !s.endedByOutage(ctx, err) {
 		return w, err
 	}
-	if err == nil { // the watch cache reports errors as events
+	if err == nil { // the watch cache returns a watch even on failure, and sends the error as an event
 		w.Stop()
 	}
 	return nil, apierrors.NewServiceUnavailable(readUnavailable)

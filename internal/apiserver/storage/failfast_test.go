@@ -35,7 +35,7 @@ func (slowStorage) Get(ctx context.Context, _ string, _ storage.GetOptions, _ ru
 	}
 }
 
-// Watch reports a cancellation through the watch, as the watch cache does.
+// Watch returns no error if ctx is canceled. It stops the returned watch instead, as the watch cache does.
 func (s slowStorage) Watch(ctx context.Context, key string, _ storage.ListOptions) (watch.Interface, error) {
 	_ = s.Get(ctx, key, storage.GetOptions{}, nil)
 	w := watch.NewFake()

@@ -24,7 +24,7 @@ type quotaCollector struct {
 	source atomic.Pointer[func(context.Context) (int64, error)]
 }
 
-// registeredQuota returns the process-wide collector. With several servers, it reports the last one started.
+// registeredQuota returns the process-wide collector. If a process runs several servers, it reports the last server's quota.
 //
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
 var registeredQuota = sync.OnceValue(func() *quotaCollector {

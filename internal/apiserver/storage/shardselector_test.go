@@ -60,7 +60,7 @@ func newContainer(seen *route, actions ...string) http.Handler {
 
 func TestShardSelector(t *testing.T) {
 	t.Parallel()
-	if _, err := options.NewStandalone(); err != nil { // turns the gate on
+	if _, err := options.NewStandalone(); err != nil { // enables the ShardedListAndWatch feature gate
 		t.Fatal(err)
 	}
 	const (

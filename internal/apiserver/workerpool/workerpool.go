@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package workerpool runs tasks on reusable goroutines, whose stacks have already grown.
+// Package workerpool runs tasks on reusable goroutines, which avoids the cost of growing a new goroutine's stack for each task.
 package workerpool
 
 import "time"

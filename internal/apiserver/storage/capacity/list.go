@@ -39,7 +39,8 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 	if s.guard.memory == nil || !opts.Recursive {
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
-	if _, ok := request.UserFrom(ctx); !ok { // a list without a user loads the revocations, and must not fail
+	// Never reject the server's internal list of CertificateRevocations, which has no user in its context.
+	if _, ok := request.UserFrom(ctx); !ok {
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
 	if !s.cached {

@@ -15,9 +15,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
-// These thresholds are percentages of the Go memory limit. Above trimPercent, watch cache histories are trimmed. Above each of
-// the others, requests of that priority are rejected. The memory above ordinaryPercent is needed for in-flight requests, for
-// uncollected garbage, and for loading all objects at the next startup.
+// These thresholds are percentages of the Go memory limit. Above trimPercent, watch cache histories are trimmed. The other three
+// are the usage above which requests of the corresponding priority are rejected. The memory above ordinaryPercent is needed for
+// in-flight requests, for uncollected garbage, and for loading all objects at the next startup.
 const (
 	trimPercent        = 40
 	ordinaryPercent    = 55

@@ -19,7 +19,7 @@ const (
 	readPeriod = 200 * time.Millisecond
 	// reclaimWait bounds how long a request waits for space to be reclaimed.
 	reclaimWait = 20 * time.Second
-	// After reclaiming space, the meter pauses. The pause is the duration of the reclaim multiplied by reclaimPauseFactor.
+	// reclaimPauseFactor sets the pause between two reclaims, as a multiple of the time that the first one took.
 	reclaimPauseFactor = 3
 	// reclaimValidity is how long to skip further reclaims if this server has written nothing since the last one.
 	reclaimValidity = time.Second
@@ -93,7 +93,8 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	return nil
 }
 
-// release ends a reservation of size bytes. retainedBytes is the part that remains in use. After a deletion, call release(0, 0).
+// release ends a reservation of size bytes. retainedBytes is the part that remains in use. After a deletion, call release(0, 0),
+// so that the next reclaim is not skipped (see reclaimValidity).
 func (m *meter) release(size, retainedBytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

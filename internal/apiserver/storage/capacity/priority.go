@@ -63,10 +63,11 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	}
 	_, isLease := obj.(*coordinationv1.Lease)
 	size, oldSize := heapSize(obj), heapSize(old)
-	if object, ok := old.(metav1.Object); ok { // the storage has already cleared obj's resource version
+	if object, ok := old.(metav1.Object); ok { // ignore the resource version, which the storage has cleared in obj
 		oldSize -= int64(len(object.GetResourceVersion()))
 	}
-	// Allow cleanup: removing a finalizer or an owner shrinks an object, and clearing blockOwnerDeletion keeps its size.
+	// Give cleanup a higher priority than ordinary writes. Cleanup includes updates that shrink an object (removing a finalizer
+	// or an owner), and updates by the server that keep its size (clearing blockOwnerDeletion).
 	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && isServer(ctx) || isLease && size <= maxLeaseBytes {
 		return maintenance
 	}

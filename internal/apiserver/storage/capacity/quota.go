@@ -84,7 +84,8 @@ func (q *quotaSource) read(ctx context.Context) (reading, bool) {
 		return reading{}, false
 	}
 	ceiling, reserve := q.limits(status)
-	// etcd's quota applies to the whole file, including free pages. Count the free pages that exceed half of the reserve as used.
+	// etcd's quota applies to the whole file, including free pages. Free space beyond half of the reserve therefore counts as
+	// used.
 	used := max(status.InUseBytes, status.DatabaseBytes-reserve/2)
 	if isAlarmed(status) {
 		used = max(used, ceiling+reserve)

@@ -51,7 +51,8 @@ type Guard struct {
 	// requests is the memory budget for in-flight requests.
 	requests *semaphore.Weighted
 	accounts accounts
-	// largestSizes maps each schema.GroupResource to the size of its largest object. It holds guardedStorage.largestSize.
+	// largestSizes maps each schema.GroupResource to the size of its largest object. The values are the same pointers as
+	// guardedStorage.largestSize.
 	largestSizes sync.Map
 }
 
@@ -124,7 +125,8 @@ type operation struct {
 	hasTTL, isList bool
 	// These fields count the bytes that this call has reserved in etcd and in memory.
 	disk, memory int64
-	// refusal saves the error with which the transformer rejected the call. The storage would report that error as a 500.
+	// refusal is the error with which the transformer rejected the call. It is saved here because the wrapped storage turns
+	// transformer errors into a 500.
 	refusal error
 }
 
@@ -255,7 +257,7 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 	p, err := op.admit(&s.guard.disk, size+entryBytes)
 	if err == nil {
 		op.disk = size + entryBytes
-	} else if p != essential { // only etcd itself can reject a write with essential priority
+	} else if p != essential { // attempt an essential write anyway, and let etcd reject it if it is full
 		return err
 	}
 	return nil

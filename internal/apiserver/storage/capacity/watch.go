@@ -26,10 +26,10 @@ const (
 	// writes are rejected.
 	priorityWatches = 16
 
-	// eventCopies is how many copies of an object a watch holds until its client has read the event. initialCopies is the same
-	// number for initial events. It is higher because the watch cache also queues copies of the objects that follow.
+	// eventCopies is how many copies of an object a watch holds until its client has read the event. initialCopies is the
+	// equivalent for initial events. It is higher because the watch cache also queues copies of the objects that follow.
 	eventCopies, initialCopies = 5, 20
-	// Without a watch cache, each watch has its own etcd watch, decoders and queues.
+	// These estimates apply to a watch without a watch cache, which has its own etcd watch, decoders and queues.
 	uncachedCopies, uncachedWatchBytes = 200, 512 << 10
 	// The initial events are considered complete when no event has arrived for initialPause. A client must read each initial
 	// event within stallTimeout.
@@ -94,8 +94,8 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 		w.user.watches.Release(w.reservedShare)
 		return nil, err
 	}
-	// Set a deadline for the initial events. Without a watch cache, live events cannot be told apart from initial events, and
-	// there may never be a pause between them.
+	// Set a deadline after which events no longer count as initial events. Without a watch cache, live events look the same as
+	// initial events, and may follow them without a pause.
 	if w.cached = s.cached; opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
 		w.initialUntil = time.Now().Add(stallTimeout)
 	}
