@@ -40,7 +40,7 @@ const (
 
 func TestMain(m *testing.M) {
 	if mode := os.Getenv(childMode); mode != "" {
-		syscall.Exit(runChild(mode)) // skips the coverage hooks of os.Exit, which write to stderr
+		syscall.Exit(runChild(mode)) // unlike os.Exit, this skips the coverage hooks, which write to stderr
 	}
 	os.Exit(m.Run())
 }

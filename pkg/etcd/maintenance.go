@@ -31,7 +31,7 @@ type Status struct {
 	Alarms []string
 }
 
-// Status returns the state of the database without reading from it.
+// Status returns the state of the database. It does not read any keys.
 func (e *Embedded) Status(context.Context) (Status, error) {
 	if err := e.gate.Enter(); err != nil {
 		return Status{}, fmt.Errorf("%s: %w", e, err)
@@ -97,7 +97,7 @@ func (e *Embedded) compact(ctx context.Context, revision int64) error {
 }
 
 // checkAlarms handles active alarms. etcd never clears NOSPACE itself, even after the quota is raised. The API server's compactor
-// cannot free space either, because it must first write a key.
+// cannot free space either, because it writes a key before it compacts, and etcd rejects writes during the alarm.
 func (e *Embedded) checkAlarms(ctx context.Context) error {
 	for _, alarm := range e.etcd.Server.Alarms() {
 		switch alarm.Alarm {
@@ -128,7 +128,7 @@ func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) er
 			return err
 		}
 		if err := e.defragment(status); err != nil {
-			// Not fatal: reads and deletes still work, and the quota may have been raised.
+			// Only log the error. Reads and deletes still work, and the alarm can still be cleared if the quota was raised.
 			e.logger.Error(err, "etcd's database is full (alarm NOSPACE) and defragmentation failed", "dataDir", e.config.DataDir)
 		}
 		if status, err = e.Status(ctx); err != nil {

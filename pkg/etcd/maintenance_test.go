@@ -155,7 +155,7 @@ func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	require.Long(t)
 	e := start(t, quota(MinQuotaBackendBytes))
 	fill(t, e)
-	e.recoverSpace() // this call alone may free enough, because old revisions take most of the space
+	e.recoverSpace() // this call may already clear the alarm, because old revisions take most of the space
 	_, err := e.client.Delete(t.Context(), "/", clientv3.WithPrefix())
 	require.NoError(t, err)
 	require.Until(t, "the NOSPACE alarm to clear", func() bool {

@@ -193,8 +193,8 @@ func TestDamagedLog(t *testing.T) {
 				last := all[len(all)-1]
 				damage := make([]byte, 20)
 				if sector := (last.end() - 1) / 512 * 512; sector > last.offset && sector >= last.end()-20 {
-					// Overwrite with ones. Zeros would clear the part of the record that is in its last sector, which looks like
-					// a torn write.
+					// Overwrite with ones. Here, zeros would cover all of the record's bytes in its last disk sector, and etcd
+					// would treat that as a torn write.
 					damage = bytes.Repeat([]byte{1}, 20)
 				}
 				overwrite(t, segment, last.end()-20, damage)
@@ -302,7 +302,7 @@ func TestDamagedLog(t *testing.T) {
 			t.Parallel()
 			dir, segment := populatedDir(t)
 			offset := tt.damage(t, dir, segment, frames(t, segment))
-			// Use a child process, because etcd exits if the check misses the damage.
+			// Use a child process, because etcd exits the process if Start does not detect the damage first.
 			c := startChild(t, "start", dir)
 			if code := c.exitCode(t); code != 1 {
 				t.Fatalf("got exit status %d, want 1: %s", code, c.stderr)

@@ -79,8 +79,8 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	defer func() { err = errors.Join(err, lock.Release()) }()
 	// etcd has applied the whole WAL, so the database file can serve as the snapshot without a further copy.
 	r := restorer{logger: e.logger, dir: dir, file: etcddatadir.ToBackendFileName(dir)}
-	// Read the newest revision in the file, because that is what revisionBump is added to. A running etcd can report a higher
-	// one.
+	// Read the newest revision from the file, because the restore adds revisionBump to that revision. The revision that a running
+	// etcd reports can be higher.
 	status, err := snapshot.NewV3(zap.NewNop()).Status(r.file)
 	if err != nil {
 		return 0, fmt.Errorf("reading the revision of %s: %w", r.file, err)
@@ -99,7 +99,7 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	return revision, nil
 }
 
-// earliestPlausibleYear detects a system clock that was never set. Such a clock reports an earlier year.
+// earliestPlausibleYear is used to detect a system clock that was never set. Such a clock reports an earlier year.
 const earliestPlausibleYear = 2020
 
 func nextRevision(logger klog.Logger, current int64, now time.Time) (int64, error) {

@@ -49,7 +49,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 
 	var held *InUseError
 	if err := Restore(shortContext(t), dir, file); err == nil || errors.As(err, &held) {
-		t.Errorf("restoring into a directory in use: %v", err) // the context expires before the lock timeout
+		t.Errorf("restoring into a directory in use: %v", err) // want a context error, which precedes the lock timeout
 	}
 	closeBackend(t, restored)
 	wantError(t, Restore(t.Context(), dir, file), "data directory %s already contains data: move %s/member away first", dir, dir)

@@ -53,8 +53,8 @@ func compactAll(ctx context.Context, client *clientv3.Client) error {
 	return nil
 }
 
-// Status returns the state of one member's database. Successive calls ask the members in turn. QuotaBytes is 0 if etcd is
-// too old to report it.
+// Status returns the state of one member's database. Successive calls query the etcd members in round-robin order. QuotaBytes is
+// 0 if etcd is too old to report it.
 func (x *External) Status(ctx context.Context) (Status, error) {
 	// Reuse the existing connection, because the client's Status method would dial a new one.
 	response, err := pb.NewMaintenanceClient(x.client.ActiveConnection()).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(false))

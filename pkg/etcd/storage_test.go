@@ -60,8 +60,8 @@ func resetFeatures(t *testing.T) {
 	t.Cleanup(func() { feature.DefaultFeatureSupportChecker = before })
 }
 
-// After a write to another resource, the watch cache catches up with etcd only if RequestWatchProgress is registered as supported
-// and the progress request is sent on the cache's own watch stream.
+// A write to another resource advances etcd's revision. The watch cache learns the new revision only if RequestWatchProgress is
+// registered as supported and the progress request is sent on the cache's own watch stream.
 func TestConsistentReadsFromTheCache(t *testing.T) {
 	cachermetrics.Register() // unregistered metrics record nothing
 	resetFeatures(t)

@@ -26,7 +26,7 @@ const (
 	emptySettleTime = 10 * time.Second
 )
 
-// ErrLater marks a failure of the File.Use callback as temporary. The callback gets the same content again at the next check.
+// ErrLater marks a failure of the File.Use callback as temporary. The callback is retried the next time the file is checked.
 var ErrLater = errors.New("will retry")
 
 // File is a file to watch and reload.

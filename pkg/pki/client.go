@@ -20,7 +20,8 @@ func LoadCA(dir string) (KeyPair, error) {
 	if err := restrictDir(dir); err != nil {
 		return KeyPair{}, err
 	}
-	// No lock is needed, because a CA rotation adds the new certificate to ca.crt before it replaces ca.key.
+	// No lock is needed. A CA rotation adds the new certificate to ca.crt before it replaces ca.key, so ca.crt always contains a
+	// certificate for the key.
 	found, err := (&store{dir: dir, env: realEnv(clock.RealClock{})}).loadCA()
 	if err != nil {
 		return KeyPair{}, err

@@ -11,7 +11,7 @@
 //	ca.crt       ca.key        ECDSA P-256, 10 years. Created if both are missing.
 //	serving.crt  serving.key   1 year, for the server's DNS names and IP addresses.
 //	admin.crt    admin.key     1 year, for user kubernetes-admin in group system:masters.
-//	rotation.json              The CA's other keys, whose roots ca.crt also has during a rotation.
+//	rotation.json              The CA's other keys. During a rotation, ca.crt also contains their root certificates.
 //	LOCK                       Locked while the files are checked.
 //
 // Users can supply their own ca.crt and ca.key. ca.crt can be a chain in any order; the CA is the certificate that

@@ -12,8 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
-// servingSwitchLead sets when the serving certificate is reissued with a newer CA key: this long before the old key is retired.
-// It must be longer than the interval between renewal checks.
+// servingSwitchLead is how long before a CA key's retirement the serving certificate is reissued with a newer CA key. It must be
+// longer than the interval between renewal checks.
 const servingSwitchLead = 24 * time.Hour
 
 // withoutRotationRoots removes the roots that a rotation has added to ca.crt.
@@ -25,8 +25,8 @@ func (s *store) withoutRotationRoots(active *x509.Certificate, others []*x509.Ce
 }
 
 // servingIssuer returns the CA key that signs the serving certificate: the oldest key that is not about to be retired.
-// Kubeconfigs written before a rotation trust only that key's root, so they keep working until their client certificates are no
-// longer accepted.
+// Kubeconfigs written before a rotation trust only the old key's root. Signing with the old key keeps them working until their
+// client certificates are no longer accepted.
 func (s *store) servingIssuer(ca pair) (pair, error) {
 	keys, err := keyring.Dir(s.dir).OtherKeys(ca.Certificate)
 	for _, key := range keys {
@@ -40,7 +40,7 @@ func (s *store) servingIssuer(ca pair) (pair, error) {
 
 // loadLeaf is like store.load, but treats the certificate and key as missing if a different key of the same CA signed the
 // certificate. The leaf then gets a new key too, because the CA may have been rotated in response to a leak of this directory.
-// The check looks only at the certificate, which is written last, so the next run repeats an interrupted replacement.
+// Only the certificate is checked. It is written after the key, so an interrupted replacement is repeated on the next run.
 func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	files := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
 	content, _ := readFile(files.certFile) // errors are reported by s.load below

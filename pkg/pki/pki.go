@@ -186,7 +186,7 @@ func (s *store) ensureCA() (pair, error) {
 	if err != nil || found.Certificate != nil {
 		return found, err
 	}
-	// A CA key without a certificate is expected only if the first startup was killed, and then no other certificate exists yet.
+	// ca.key can exist without ca.crt if the first startup was killed. That is not the cause if other certificates exist.
 	if other := s.firstExisting("serving.crt", "admin.crt"); found.Key != nil && other != "" {
 		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)

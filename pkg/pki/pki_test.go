@@ -455,7 +455,7 @@ func readAllFiles(t *testing.T, dir string) map[string]string {
 	files := map[string]string{}
 	entries, _ := os.ReadDir(dir) // the directory may not exist
 	for _, entry := range entries {
-		content, _ := os.ReadFile(filepath.Join(dir, entry.Name())) // fails for subdirectories
+		content, _ := os.ReadFile(filepath.Join(dir, entry.Name())) // ignore the error for subdirectories
 		files[entry.Name()] = string(content)
 	}
 	return files
@@ -530,7 +530,7 @@ func TestEnsureRejectsFilesOfAnotherUser(t *testing.T) {
 	}
 }
 
-// Another user's symlink could point to any directory that the server's user owns.
+// A symlink owned by another user is rejected, because that user could point it to any directory that the server's user owns.
 func TestEnsureRejectsSymlinkOfAnotherUser(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {

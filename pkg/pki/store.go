@@ -81,8 +81,8 @@ func restrictDir(dir string) error {
 	if err != nil {
 		return fmt.Errorf("directory %s cannot be read: %w", dir, cause(err))
 	}
-	// The owner of a symlink can point it at any directory. Links owned by root are allowed, since root has full access
-	// anyway.
+	// Reject a symlink that another user owns, because that user can point it at any directory. Links owned by root are allowed,
+	// since root has full access anyway.
 	if stat, ok := link.Sys().(*syscall.Stat_t); ok && link.Mode()&fs.ModeSymlink != 0 && stat.Uid != 0 {
 		if err := checkOwner("the link "+dir, link); err != nil {
 			return err
@@ -103,8 +103,8 @@ func restrictDir(dir string) error {
 	return nil
 }
 
-// checkOwner returns an error if a file belongs to another user. That user could have planted a CA, and could then issue any
-// certificate.
+// checkOwner returns an error if a file belongs to another user. That user could have installed their own CA, and could then
+// issue any certificate.
 func checkOwner(what string, info fs.FileInfo) error {
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok && int(stat.Uid) != os.Geteuid() {
 		return fmt.Errorf("%s belongs to user %d, but this process runs as user %d: run it as that user, or change the owner",

@@ -214,7 +214,7 @@ func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	}
 	for definition := range definitions {
 		if isOwn(definition) {
-			// com.example.fleet.v1.Ship is defined by schema_pkg_apis_fleet_v1_Ship.
+			// Skip Pinnace's types. For example, the function for com.example.fleet.v1.Ship is schema_pkg_apis_fleet_v1_Ship.
 			parts := strings.Split(definition, ".")
 			end := "_" + strings.Join(parts[len(parts)-2:], "_")
 			maps.DeleteFunc(ours, func(name, _ string) bool { return upstream[name] == "" && strings.HasSuffix(name, end) })

@@ -67,7 +67,7 @@ func renderReference() string {
 	return r.String()
 }
 
-// section describes a type, followed by the types in its group that it refers to.
+// section writes the documentation of a type, followed by that of the types that it refers to in the same API group.
 func (r *reference) section(heading, name string) {
 	definition, found := r.definitions[name]
 	if !found || !strings.HasPrefix(name, pkiModelPrefix) {
@@ -82,7 +82,7 @@ func (r *reference) section(heading, name string) {
 			continue
 		}
 		property := schema.Properties[field]
-		// openapi-gen appends a list of the enum values, which a table cell cannot hold.
+		// Remove the list of enum values that openapi-gen appends, because a table cell cannot hold a list.
 		description, _, _ := strings.Cut(property.Description, "\n\nPossible enum values:")
 		description = strings.Join(strings.Fields(escape(description)), " ")
 		if slices.Contains(schema.Required, field) {

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package expiry exports the expiration times of the server's certificates as one metric for both modes.
+// Package expiry exports the expiration times of the server's certificates as one metric, in standalone and aggregated mode.
 package expiry
 
 import (
@@ -39,7 +39,7 @@ func New() Gauge {
 	}, []string{"kind"})}
 }
 
-// Set records when the certificate of a kind expires. A nil certificate removes the series.
+// Set records a certificate's expiration time under the given value of the "kind" label. A nil certificate removes the series.
 func (g Gauge) Set(kind string, certificate *x509.Certificate) {
 	if certificate == nil {
 		g.DeleteLabelValues(kind)

@@ -112,7 +112,7 @@ func TestNext(t *testing.T) {
 			if err := after.Serving.Certificate.CheckSignatureFrom(after.CA.Certificate); err != nil {
 				t.Error(err)
 			}
-			for range 3 { // allow for generating and publishing a next CA
+			for range 3 { // generating and publishing a next CA takes several calls
 				after, changes = next(t, after, Inputs{Now: tt.inputs.Now, Names: tt.inputs.Names})
 			}
 			if len(changes) > 0 {

@@ -49,7 +49,7 @@ type simulation struct {
 	t       *testing.T
 	random  *rand.Rand
 	now     time.Time
-	secret  map[string][]byte // nil when there is none
+	secret  map[string][]byte // nil if the Secret does not exist
 	version int
 	// The parsed field caches the result of Load for the Secret at parsedVersion, because parsing the keys is slow.
 	parsed        State
@@ -159,7 +159,8 @@ func (r *replica) publish(bundle []byte, versions []int) {
 			c.history.begin(r.simulation.now, bundle, clientLag)
 		}
 	}
-	// The real controller reconciles every minute. That frequency matters only during a rotation, so otherwise wait for days.
+	// The real controller reconciles every minute. Outside a rotation the frequency does not matter, so simulate a longer
+	// interval.
 	usual := 4 * day
 	if r.state.NextCA.Certificate != nil {
 		usual = 5 * time.Minute
@@ -213,7 +214,7 @@ func TestYears(t *testing.T) {
 }
 
 // verifyAll verifies each certificate against each bundle that was in use at the same time. It checks only the start and end of
-// each overlap, which is enough because validity periods have no gaps.
+// that shared period, because a certificate that is valid at both times is also valid in between.
 func verifyAll(t *testing.T, served, trusted history, end time.Time) {
 	t.Helper()
 	overlaps := 0

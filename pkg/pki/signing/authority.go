@@ -28,7 +28,7 @@ const maxChainBytes = 256 << 10
 type authority struct {
 	certgen.CA
 	name string
-	// names are the subjects and issuers in the chain.
+	// names holds the subject and issuer names of the certificates in the chain.
 	names []x509name.DN
 	// intermediatesPEM holds the chain without the root, as PEM. It is appended to each issued certificate.
 	intermediatesPEM []byte
@@ -151,7 +151,7 @@ func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 }
 
 // issue signs a template for a public key, and returns the PEM chain. Every error is a *Refusal: the CA's key is in memory and
-// already validated, so only the request can be at fault. If the strict argument is true, the certificate must also pass
+// already validated, so only the request can cause an error. If the strict argument is true, the certificate must also pass
 // verifyStrictly.
 func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) ([]byte, error) {
 	certificate, err := a.Sign(template, public)

@@ -29,8 +29,8 @@ func readAuthority(ctx context.Context, config signers.Authority, path *field.Pa
 	var a *authority
 	chain, others, err := userfile.OrderChain(certificates, key)
 	if err == nil {
-		// Any leftover certificates, such as a cross-signed root, must continue the chain. Ignoring them would hide a missing
-		// intermediate CA.
+		// Append the certificates that OrderChain left out, such as a cross-signed root, so that newAuthority rejects them unless
+		// they continue the chain. Ignoring them would hide a missing intermediate CA.
 		a, err = newAuthority(config.Name, slices.Concat(chain, others), key)
 	}
 	if err != nil {
@@ -44,7 +44,7 @@ func readPEM[T any](ctx context.Context, file string, parse func([]byte) (T, use
 	var warnings userfile.Warnings
 	content, err := userfile.Read(file)
 	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
-		err = fmt.Errorf("cannot read file: %w", pathErr.Err) // the field error already has the path
+		err = fmt.Errorf("cannot read file: %w", pathErr.Err) // strip the path, which the field error already includes
 	}
 	if err == nil {
 		parsed, warnings, err = parse(content)

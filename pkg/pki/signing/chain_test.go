@@ -118,7 +118,7 @@ func TestIntermediatesThatClientsReject(t *testing.T) {
 	}
 }
 
-// x509.Certificate.Verify accepts all of these certificates, so the refusals come from verifyStrictly.
+// x509.Certificate.Verify accepts every certificate in this test, so any refusal comes from verifyStrictly.
 func TestConstraintsOfTheRoot(t *testing.T) {
 	t.Parallel()
 	directory := directoryConstraint(t)

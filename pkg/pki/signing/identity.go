@@ -49,15 +49,16 @@ type identity struct {
 	droppedSANs       []x509name.SAN
 }
 
-// identity applies the policy to a request. It fails only if the names are malformed. namePolicy.check decides whether they may
-// be signed.
+// identity returns the names in a request that the policy keeps. It fails only if the names are malformed. namePolicy.check
+// decides whether they may be signed.
 func (p *namePolicy) identity(request *x509.CertificateRequest) (*identity, error) {
 	id := &identity{}
 	var err error
 	if id.rawSubject, id.droppedAttributes, err = p.filterSubject(request); err != nil {
 		return nil, err
 	}
-	// Rules must see the subject in its encoded order. Encoding sorts multi-valued RDNs, which can change which CN is last.
+	// Parse the encoded subject, so that CEL rules see the attributes in the same order as in the certificate. Encoding sorts
+	// multi-valued RDNs, which can change which CN is last.
 	if id.subject, err = x509name.ParseDN(id.rawSubject); err != nil {
 		return nil, err
 	}
@@ -90,7 +91,7 @@ func (p *namePolicy) filterSubject(request *x509.CertificateRequest) (der []byte
 		switch attribute.Type {
 		case x509name.CommonName: // a custom signer never drops a CN; namePolicy.check refuses extra CNs instead
 			return !p.kubernetes || attribute.Value == request.Subject.CommonName
-		case x509name.SerialNumber: // by default, keep only the last one, which CEL rules see as csr.subject.serialNumber
+		case x509name.SerialNumber: // by default, keep only the last serialNumber (csr.subject.serialNumber in CEL)
 			serialNumbersLeft--
 			allowed = allowed || serialNumbersLeft == 0
 		case "O", "OU", "C", "ST", "L", "street", "postalCode":
@@ -136,8 +137,8 @@ func (p *namePolicy) check(id *identity) error {
 	case len(id.subject) == 0 && len(id.sans) == 0:
 		return refuse("the request has neither a subject nor a SAN")
 	case len(id.subject) == 0 && !slices.ContainsFunc(id.sans, x509name.SAN.IsStandard):
-		// If there is no subject, the SAN extension is critical. Go rejects such a certificate unless it supports one of the SAN
-		// types.
+		// Without a subject, the SAN extension is critical. Go then rejects the certificate unless at least one SAN has a type
+		// that Go supports.
 		return refuse("a request without a subject needs a DNS, IP, URI or email SAN")
 	}
 	if err := id.subject.Validate(); err != nil {

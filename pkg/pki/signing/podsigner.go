@@ -98,8 +98,8 @@ func (s *PodSigner) checkNotClientCA() error {
 	return nil
 }
 
-// checkNotShared rejects a root that a CSR signer also uses, because CSR requestors choose their own URIs and could
-// impersonate pods.
+// checkNotShared returns an error if a CSR signer uses the same root CA. CSR requestors choose their own URI SANs, so they could
+// obtain a certificate with a pod's SPIFFE ID.
 func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
 	for _, other := range csrSigners {
 		if err := s.checkDistrusts(other.Name(), other.authority); err != nil {
@@ -167,7 +167,8 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	}
 	chain, err := s.authority.issue(template, public, now, true)
 	if err != nil {
-		return PodCertificate{}, errors.New(err.Error()) // not a *Refusal: the cause is a constraint of the CA
+		// Convert the *Refusal to a temporary error, because it is caused by a constraint of the CA and not by the request.
+		return PodCertificate{}, errors.New(err.Error())
 	}
 	return PodCertificate{
 		Chain: chain, ID: id.String(), NotBefore: template.NotBefore, NotAfter: template.NotAfter,
@@ -208,7 +209,8 @@ func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto
 	return stub.PublicKey, s.compromised.check(stub.PublicKey)
 }
 
-// setValidity sets the validity period in whole seconds, because the times in the status must equal the certificate's.
+// setValidity sets the validity period. It uses whole seconds, as X.509 does, because the times in the PodCertificateRequest's
+// status must equal those in the certificate.
 func (s *PodSigner) setValidity(template *x509.Certificate, maxSeconds *int32, now time.Time) error {
 	template.NotBefore = now.Add(-podBackdate).Truncate(time.Second)
 	remaining := s.authority.NotAfter().Sub(template.NotBefore)

@@ -19,8 +19,8 @@ import (
 const (
 	// backdate is subtracted from NotBefore to allow for clock skew. It must be less than the shortest certificate duration.
 	backdate = 5 * time.Minute
-	// shortLifetime is the threshold for short-lived certificates, as in kube-controller-manager. Backdating makes only their start
-	// earlier. For other certificates, it also makes the expiry earlier.
+	// shortLifetime is the threshold for short-lived certificates, as in kube-controller-manager. For those, backdate is
+	// subtracted only from NotBefore. For all other certificates, it is also subtracted from NotAfter.
 	shortLifetime = 8 * time.Hour
 )
 
@@ -87,7 +87,8 @@ func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certifi
 		return nil, err
 	}
 	if len(id.sans) > 0 {
-		extension, err := x509name.SANExtension(id.sans, len(id.subject) == 0) // RFC 5280, 4.2.1.6
+		// The extension must be critical if the subject is empty (RFC 5280, 4.2.1.6).
+		extension, err := x509name.SANExtension(id.sans, len(id.subject) == 0)
 		if err != nil {
 			return nil, err
 		}

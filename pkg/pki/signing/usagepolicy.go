@@ -36,12 +36,14 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 	return inherited, nil
 }
 
-// grantKeyUsages returns the key usages of a custom signer's certificate, or a *Refusal. It omits usages that do not apply to the
-// key type or the extended key usages, because many clients request "key encipherment" for every key. The result is never empty,
-// because a certificate without key usages is valid for all of them.
+// grantKeyUsages returns the key usages of a custom signer's certificate, or a *Refusal. Usages that do not apply to the key type
+// or the extended key usages are omitted instead of refused, because many clients request "key encipherment" for every key. The
+// result is never empty, because a certificate without key usages is valid for all of them.
 func (s *Signer) grantKeyUsages(requested usages, algorithm signers.KeyAlgorithm) (x509.KeyUsage, error) {
 	if requested.isCA() {
-		if len(s.usages.extended) == 0 { // with a signature usage, the CA certificate would also be a valid leaf for any purpose
+		// Omit signature usages. Without extended key usages, they would make this CA certificate valid as a leaf for any
+		// purpose.
+		if len(s.usages.extended) == 0 {
 			return requested.key & caUsages, nil
 		}
 		return requested.key & (signatureUsages | caUsages), nil

@@ -78,8 +78,8 @@ func (s *Signer) activation(csr *parsedCSR) activation {
 	return a
 }
 
-// usageVariables returns the values of the CEL variables spec.usages and csr.usages. The value of spec.usages includes the
-// implied extended key usages, so that a request cannot evade a rule by omitting them.
+// usageVariables returns the values of the CEL variables spec.usages and csr.usages. If the request has no extended key usages,
+// spec.usages includes those that the certificate would be valid for, so that a request cannot evade a rule by omitting them.
 func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
 	for _, usage := range csr.spec.Usages {
 		spec = append(spec, string(usage))

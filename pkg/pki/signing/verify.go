@@ -64,7 +64,8 @@ func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 	if slices.ContainsFunc(a.names, subject.Equal) {
 		return errors.New("the subject is that of a CA in the chain")
 	}
-	// Only the top certificate needs this check. The signatures of the other CAs were verified when the chain was loaded.
+	// Check the signature algorithm of the last CA in the chain. The other CAs' signatures were verified when the chain was
+	// loaded.
 	switch top := a.Root(); top.SignatureAlgorithm {
 	case x509.UnknownSignatureAlgorithm, x509.MD5WithRSA, x509.SHA1WithRSA, x509.ECDSAWithSHA1, x509.DSAWithSHA1, x509.DSAWithSHA256:
 		if !bytes.Equal(top.RawSubject, top.RawIssuer) {
@@ -101,7 +102,7 @@ func identifiesIssuer(child, ca *x509.Certificate) bool {
 		return false
 	}
 	for _, name := range id.Issuers {
-		issuer, _ := x509name.ParseDN(ca.RawIssuer) // checked when the CA was loaded
+		issuer, _ := x509name.ParseDN(ca.RawIssuer) // ignore the error: the name was validated when the CA was loaded
 		if named, err := x509name.ParseDN(name.Bytes); err == nil && !named.Equal(issuer) {
 			return false
 		}
@@ -131,8 +132,8 @@ func checkNameConstraints(ca *x509.Certificate, below []*x509.Certificate) error
 	return nil
 }
 
-// checkPurpose returns an error if a CA in the chain has extended key usages that do not include purpose. The usage "any" does
-// not count, because OpenSSL does not accept it.
+// checkPurpose returns an error if a CA in the chain has extended key usages that do not include purpose. The usage "any" in a CA
+// is not treated as a wildcard, because OpenSSL does not treat it as one.
 func (a *authority) checkPurpose(purpose x509.ExtKeyUsage) error {
 	for _, ca := range a.Chain {
 		if findExtension(ca.Extensions, oidExtendedKeyUsage) != nil && !slices.Contains(ca.ExtKeyUsage, purpose) {

@@ -67,8 +67,8 @@ func (c Columns) Cells(ds *appsv1.DaemonSet) []any {
 	}
 }
 
-// Metadata implements table.MetadataView. It omits the template generation annotation, because kube-apiserver builds
-// rows from its internal type, which has no such annotation.
+// Metadata implements table.MetadataView. It omits the template generation annotation to match kube-apiserver, which builds rows
+// from an internal type that has no such annotation.
 func (Columns) Metadata(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return apps.WithoutTemplateGeneration(ds)
 }
