@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package csrsignature verifies the signatures of PKCS #10 requests and caches successful results. API validation and the signer
-// run in one process, and both verify the signature. It is their most expensive step.
+// both verify each signature, which is expensive. They run in one process, so the cache saves the second verification.
 package csrsignature
 
 import (

@@ -44,7 +44,7 @@ func TestCacheAcceptsNoAlteredRequest(t *testing.T) {
 		if err != nil || altered.CheckSignature() == nil {
 			continue
 		}
-		// A failure must not be cached as a success either.
+		// Recheck must also fail, which shows that Check did not cache the invalid request.
 		if Check(altered) == nil || Recheck(altered) == nil {
 			t.Errorf("a request with byte %d altered was accepted", i)
 		}

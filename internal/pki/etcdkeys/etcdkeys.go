@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// The resources of the group.
+// Resource names in the pki.pinnace.dev API group.
 const (
 	Revocations = "certificaterevocations"
 	Records     = "issuedcertificates"

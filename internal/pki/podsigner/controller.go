@@ -47,7 +47,7 @@ type Controller struct {
 // Run signs requests until ctx is done. Without pod signers it makes no API calls, and so needs no permissions.
 func (c Controller) Run(ctx context.Context) {
 	for ctx.Err() == nil {
-		// Restart all signers after a reload, so that each CA is published before it signs anything.
+		// Restart all signers after a configuration reload. At startup, a signer publishes its CA before it signs any request.
 		configCtx, cancel := context.WithCancel(ctx)
 		var wg sync.WaitGroup
 		for _, signer := range c.Signers().PodSigners() {

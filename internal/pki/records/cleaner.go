@@ -41,8 +41,8 @@ type Revocations interface {
 	All() []*pkiv1alpha1.CertificateRevocation
 }
 
-// Cleaner deletes the IssuedCertificate records and revocations of expired certificates, and marks the records of revoked
-// certificates. It is idempotent, so every replica runs it without leader election. All fields are required.
+// Cleaner deletes the IssuedCertificate records and revocations of expired certificates, and copies each revocation to the status
+// of its IssuedCertificate. It is idempotent, so every replica runs it without leader election. All fields are required.
 type Cleaner struct {
 	Records        Client
 	Revocations    Revocations
@@ -62,7 +62,7 @@ func (c Cleaner) Run(ctx context.Context) {
 			return
 		case <-time.After(wait.Jitter(delay, 0.1)):
 		}
-		// Deletion cannot be undone, so ignore forward jumps of the wall clock.
+		// Ignore forward jumps of the wall clock. They would make valid certificates look expired, and deletion cannot be undone.
 		uptime, now := time.Since(started), c.Clock.Now().Round(0)
 		if steady := startedAt.Add(uptime); steady.Before(now) {
 			now = steady

@@ -77,7 +77,7 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 	}
 	if issuedBy == user.APIServerUser {
 		if err := e.checkKey(ctx, certificates[0]); err != nil {
-			// Delete the record, because it would expose the rejected certificate.
+			// Delete the IssuedCertificate. It contains the rejected certificate, which clients must not be able to obtain.
 			err = errors.Join(err, e.records.delete(ctx, certificates[0]))
 			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored: %v", err))
 		}

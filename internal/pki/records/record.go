@@ -45,7 +45,7 @@ func (c Client) create(ctx context.Context, certificate *x509.Certificate, csr *
 			return err
 		}
 		if i == len(names)-1 {
-			break // the last name includes the certificate's hash
+			break // this name includes the certificate's hash, so the existing object is for the same certificate
 		}
 		existing, err := c.API.Get(ctx, name, metav1.GetOptions{})
 		if err != nil || bytes.Equal(existing.Spec.Certificate, certificate.Raw) {
@@ -75,7 +75,7 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 		IssuedBy:     truncate(issuedBy),
 		Request:      pkiv1alpha1.RequestReference{Name: truncate(csr.Name), UID: csr.UID},
 	}
-	sans, _, _ := x509name.ParseSANs(certificate.Extensions) // malformed names must not prevent the record
+	sans, _, _ := x509name.ParseSANs(certificate.Extensions) // record the certificate even if its SANs are malformed
 	for _, san := range sans[:min(len(sans), maxSANs)] {
 		text := san.String()
 		if san.IsStandard() {

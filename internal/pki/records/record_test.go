@@ -95,7 +95,7 @@ func TestSearches(t *testing.T) {
 	c, _ := newClient()
 	first, sameKey := issue(t, c, ca, ca, 1, time.Hour), issue(t, c, ca, ca, 2, 2*time.Hour)
 	issue(t, c, ca, ca, 3, -time.Hour)
-	issue(t, c, forger, forger, 4, 4*time.Hour) // has the same issuer name
+	issue(t, c, forger, forger, 4, 4*time.Hour) // forger has the same name as ca, but a different key
 	revoked := issue(t, c, ca, forger, 5, 5*time.Hour)
 	require.NoError(t, c.MarkRevoked(ctx, certid.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
 

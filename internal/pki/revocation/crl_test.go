@@ -41,7 +41,7 @@ func TestCRL(t *testing.T) {
 			require.NoError(r, crl.CheckSignatureFrom(r.web.Certificate()))
 			got := map[string]int{}
 			for _, e := range crl.RevokedCertificateEntries {
-				got[certid.Serial(e.SerialNumber)] += e.ReasonCode // a duplicate entry shows in the sum
+				got[certid.Serial(e.SerialNumber)] += e.ReasonCode // add, so that a duplicate entry fails the comparison
 			}
 			if diff := cmp.Diff(reasons, got); diff != "" || (crl.Number.Cmp(number) > 0) != wantNew {
 				r.Errorf("%s: number %s follows %s, want an increase: %t; reason codes (-want +got):\n%s", step, crl.Number, number, wantNew, diff)

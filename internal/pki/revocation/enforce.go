@@ -24,8 +24,8 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 )
 
-// Enforcer rejects revoked client certificates on every request, regardless of open connections and authentication caches.
-// It rejects all client certificates while this replica may have missed a revocation.
+// Enforcer rejects revoked client certificates on every request, even if the connection is already open or the authentication
+// result is cached. It rejects all client certificates while this replica may have missed a revocation.
 type Enforcer struct {
 	// KeysConfirmedAt, if set, returns when the client CAs were last known to be current.
 	KeysConfirmedAt func() time.Time
@@ -104,7 +104,8 @@ func (e *Enforcer) ready() error {
 	return nil
 }
 
-// waitReady waits briefly for the replica to become ready, so that requests do not fail just after startup or a pause.
+// waitReady waits briefly for the replica to become ready, so that requests do not fail just after the process starts or resumes
+// from being suspended.
 func (e *Enforcer) waitReady(r *http.Request) error {
 	if e.ready() == nil {
 		return nil
@@ -131,7 +132,7 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 			responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("client certificates cannot be checked: "+err.Error()), serializer, schema.GroupVersion{}, w, r)
 			return
 		}
-		// Register the watch before the check below, so that no revocation can be missed in between.
+		// Register the watch before the check below, so that either that check or Run sees a concurrent revocation.
 		if info, ok := request.RequestInfoFrom(r.Context()); ok && longRunning(r, info) {
 			ctx, cancel := context.WithCancel(r.Context())
 			defer cancel()

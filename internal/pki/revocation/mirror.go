@@ -116,13 +116,14 @@ func (s status) err() error {
 // Confirm waits until the set has every revocation that was acknowledged before the call.
 func (m *Mirror) Confirm(ctx context.Context) error {
 	if m.exclusive && m.Check() == nil {
-		return nil // only this process creates revocations, and it syncs before it responds
+		// No wait is needed. Only this process creates revocations, and it adds each one to the Set before acknowledging it.
+		return nil
 	}
 	return m.sync(ctx)
 }
 
-// sync waits until the set has every revocation that was stored before the call. It waits through an etcd leader election,
-// but fails immediately during a longer outage.
+// sync waits until the set has every revocation that was stored before the call. It tolerates brief etcd failures, such as a
+// leader election, but fails fast once the last successful check is older than maxAge.
 func (m *Mirror) sync(ctx context.Context) error {
 	asked := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
@@ -151,7 +152,7 @@ func (m *Mirror) requestConfirmation() {
 	}
 }
 
-// WaitLoaded waits until the set has been filled or ctx is done.
+// WaitLoaded waits until the initial list of revocations is loaded or ctx is done.
 func (m *Mirror) WaitLoaded(ctx context.Context) {
 	for s := m.currentStatus(); s.confirmedAt.IsZero(); s = m.currentStatus() {
 		select {

@@ -52,7 +52,7 @@ const (
 
 type spec = pkiv1alpha1.CertificateRevocationSpec
 
-// replica is a server on a fake external etcd. It has its own CA, the CA "web" with two signers, and a --client-ca-file.
+// replica is a test server on a fake external etcd. Its CAs are the built-in CA, a CA "web" with two signers, and a client CA.
 type replica struct {
 	*testing.T
 	Config

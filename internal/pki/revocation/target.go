@@ -144,7 +144,7 @@ func (c Config) unknownCertificate(authority cacontroller.Authority, serial stri
 		}
 	}
 	if c.ClientCA != nil {
-		cas, _ := cert.ParseCertsPEM(c.ClientCA.CurrentCABundleContent()) // the provider has validated it
+		cas, _ := cert.ParseCertsPEM(c.ClientCA.CurrentCABundleContent()) // c.ClientCA has already validated the bundle
 		if slices.ContainsFunc(cas, named) {
 			t.signers = append(t.signers, certificatesv1.KubeAPIServerClientSignerName)
 		}
@@ -166,12 +166,12 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		SerialNumber: certid.Serial(certificate.SerialNumber), Subject: certrecords.Name(certificate.RawSubject),
 		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
 	}}
-	// An unreadable record must not prevent the revocation.
+	// Ignore errors from an unreadable IssuedCertificate, so that the certificate can still be revoked.
 	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !apierrors.IsInternalError(err) && !apierrors.IsStoreReadError(err) {
 		return target{}, err
 	}
 
-	// Several configured CAs can share one key.
+	// Do not stop at the first match, because several configured CAs can share one key.
 	for _, authority := range c.Catalog.All() {
 		if issuer := issuerIn(authority, certificate); issuer != nil {
 			t.nameSuffix, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)

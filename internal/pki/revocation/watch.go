@@ -71,7 +71,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	wg.Go(func() { watchEnded <- m.watch(ctx, watcher) })
 	wg.Go(func() {
 		for range progressWanted {
-			_ = watcher.RequestProgress(ctx) // a failure shows as a stalled watch
+			_ = watcher.RequestProgress(ctx) // if this fails, the loop below returns errWatchStalled
 		}
 	})
 	defer close(progressWanted)
@@ -110,7 +110,8 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 				pending = append(pending, r)
 			}
 		case <-relist.C:
-			if len(m.unreadable()) > 0 { // retry them, because a missing encryption key may have been added
+			// Relist to retry unreadable revocations, because a missing encryption key may have been added.
+			if len(m.unreadable()) > 0 {
 				return m.relistAfter(cancel, watchEnded, nil)
 			}
 		case err := <-watchEnded:

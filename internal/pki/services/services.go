@@ -77,7 +77,7 @@ func (s *Services) client(userAgent string) (pkiclient.Interface, error) {
 	return pkiclient.New(restclient.AddUserAgent(s.config.ClientConfig(), userAgent), s.config.Group)
 }
 
-// Authorities returns the configuration with which the signers publish their CAs.
+// Authorities returns the configuration that the signing controllers need to expose their CAs in the pki.pinnace.dev API.
 func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
 	return pkicontrollers.AuthoritiesConfig{Catalog: s.catalog, Client: s.client}
 }

@@ -64,7 +64,7 @@ func (c *Constraints) Check(certificate *x509.Certificate, isLeaf bool) error {
 		names = append(names, EmailSAN(address))
 	}
 	for _, name := range values[CommonName] {
-		// Without a DNS SAN, clients match the host against the common name.
+		// Check the common name as a DNS name, because clients use it as the host name if there is no DNS SAN.
 		if isLeaf && len(certificate.DNSNames) == 0 && looksLikeHost(name) {
 			names = append(names, newSAN(CommonName, name, tagDNS, nil))
 		}

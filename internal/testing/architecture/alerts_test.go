@@ -27,8 +27,8 @@ func TestEveryAlertIsDocumentedAndTested(t *testing.T) {
 	}
 	const rowWithTwoCells = "(?m)^\\| `(Pinnace\\w+)` \\| [^|]+ \\| [^|]+ \\|$"
 	for file, pattern := range map[string]string{
-		"docs/operations/monitoring.md":        rowWithTwoCells, // severity and condition
-		"docs/operations/troubleshooting.md":   rowWithTwoCells, // cause and remedy
+		"docs/operations/monitoring.md":        rowWithTwoCells, // the cells are the alert's severity and condition
+		"docs/operations/troubleshooting.md":   rowWithTwoCells, // the cells are the alert's cause and remedy
 		"artifacts/monitoring/rules_test.yaml": `alertname(?:="|: )(\w+)`,
 	} {
 		if diff := cmp.Diff(want, alertsIn(file, pattern)); diff != "" {

@@ -99,7 +99,7 @@ func localLinks(file, markdown string) []string {
 	return targets
 }
 
-// isRedirect reports whether a page exists only for links in alert rules that users have already deployed.
+// isRedirect reports whether a page only points to moved content. Such pages keep the links in released alert rules working.
 func isRedirect(target string) bool {
 	return path.Dir(target) == "docs" && !strings.HasPrefix(target, "docs/README.md")
 }

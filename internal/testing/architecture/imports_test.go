@@ -55,7 +55,7 @@ func dependOnSources(t *testing.T) {
 	t.Helper()
 	err := filepath.WalkDir(filepath.Join("..", "..", ".."), func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
-			return nil // removed during the walk
+			return nil // the file was removed during the walk
 		}
 		if name := entry.Name(); entry.IsDir() && name != "." && name != ".." && (strings.HasPrefix(name, ".") || name == "bin") {
 			return filepath.SkipDir

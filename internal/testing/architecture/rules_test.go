@@ -83,7 +83,7 @@ func (l layers) checkImport(from, to string) string {
 		return fmt.Sprintf("%s imports %s, which is for tests", source, target)
 	case upper == lower, upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
 		return ""
-	case upper == "pkg/admission" && lower == "pkg/authz": // The plugins check who may use a signer.
+	case upper == "pkg/admission" && lower == "pkg/authz": // Allowed, because admission plugins authorize the use of signers.
 		return ""
 	case l[upper] >= l[lower]:
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)

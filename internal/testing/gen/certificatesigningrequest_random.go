@@ -125,7 +125,7 @@ func randomRequest(random *rand.Rand) []byte {
 		pem.EncodeToMemory(&pem.Block{Type: block.Type, Bytes: block.Bytes[:len(block.Bytes)-10]}),
 		pem.EncodeToMemory(&pem.Block{Type: block.Type, Bytes: append(block.Bytes, 0, 0)}),
 		bytes.ReplaceAll(valid, []byte("CERTIFICATE REQUEST"), []byte("NEW CERTIFICATE REQUEST")),
-		bytes.Replace(valid, []byte("jY3UIw=="), []byte("jY3UIA=="), 1), // the last byte of the signature
+		bytes.Replace(valid, []byte("jY3UIw=="), []byte("jY3UIA=="), 1), // corrupts the last byte of the signature
 		RobotCertificate())
 }
 

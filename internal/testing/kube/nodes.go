@@ -39,7 +39,7 @@ func (c *Cluster) SimulateNodes(ctx context.Context, count int) (stop func(), er
 		if err != nil {
 			return nil, err
 		}
-		node.Spec.Taints = nil // admission marks a new node as not ready
+		node.Spec.Taints = nil // remove the not-ready taint that admission adds to a new node
 		if _, err := client.CoreV1().Nodes().Update(ctx, node, metav1.UpdateOptions{}); err != nil {
 			return nil, err
 		}

@@ -203,7 +203,7 @@ func compareValues(path string, theirs, ours *Value) []Difference {
 func compareObjects(path string, theirs, ours *Value) []Difference {
 	var out []Difference
 	if slices.Equal(theirs.keys(), ours.keys()) {
-		// Compare by position, because a key may be duplicated.
+		// Compare the fields by position instead of by name, because an object may contain the same key twice.
 		for i, m := range theirs.Members {
 			out = append(out, compareValues(path+"/"+escapeKey(m.Key), m.Value, ours.Members[i].Value)...)
 		}

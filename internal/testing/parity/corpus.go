@@ -33,13 +33,13 @@ type Corpus struct {
 	fixtures string
 }
 
-// Section is a part of the report.
+// Section is a named group of rows in the parity report.
 type Section struct {
 	Name string
 	Rows []Row
 }
 
-// Row is a line of the report.
+// Row is one row of the parity report, as defined in rows.yaml.
 type Row struct{ ID, Title string }
 
 // Scenario is one file of the corpus.
@@ -101,7 +101,7 @@ type EtcdStep struct {
 	Compact bool   `yaml:"compact"`
 }
 
-// reports holds bug report numbers. In YAML it is one number or a list.
+// reports holds the numbers of the bug reports that a scenario is based on. In YAML it is one number or a list.
 type reports []int
 
 func (r *reports) UnmarshalYAML(node *yaml.Node) error {

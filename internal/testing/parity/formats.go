@@ -187,7 +187,7 @@ func decodeEnvelope(data []byte) (*Value, error) {
 func decodeCBOR(data []byte) ([]*Value, error) {
 	reader := cbor.NewFramer().NewFrameReader(io.NopCloser(bytes.NewReader(data)))
 	var out []*Value
-	// No frame can be longer than the whole input.
+	// A buffer as large as the whole input can hold any frame.
 	for frame := make([]byte, len(data)); ; {
 		n, err := reader.Read(frame)
 		if errors.Is(err, io.EOF) {

@@ -66,7 +66,7 @@ func newTestCA() (*testCA, error) {
 	return &testCA{CA: ca}, err
 }
 
-// sign issues a certificate that became valid age ago and expires after timeLeft. An old certificate makes the client rotate it.
+// sign issues a certificate that is valid from now-age to now+timeLeft. A large age makes the client rotate the certificate.
 func (ca *testCA) sign(request []byte, age, timeLeft time.Duration) ([]byte, error) {
 	block, _ := pem.Decode(request)
 	if block == nil {

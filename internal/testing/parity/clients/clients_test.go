@@ -37,7 +37,8 @@ func play(t *testing.T, config *rest.Config, namespace string) string {
 	return transcript
 }
 
-// startPinnace starts a server without controllers, like kube-apiserver. Writes by controllers would race with the script.
+// startPinnace starts Pinnace with its controllers disabled, because their writes would race with the script. This matches
+// kube-apiserver, which runs without kube-controller-manager.
 func startPinnace(t *testing.T) *rest.Config {
 	t.Helper()
 	environment := &envtest.Environment{Args: []string{"--controllers="}}

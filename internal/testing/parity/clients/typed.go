@@ -254,7 +254,7 @@ func (s *script) conflictRetries(ctx context.Context) error {
 	if _, err := sets.Create(ctx, newDaemonSet("count"), metav1.CreateOptions{}); err != nil {
 		return err
 	}
-	// Each conflict means that another writer has finished, so 50 attempts are enough for 5 writers.
+	// A writer gets a conflict only when another one has succeeded, so each of the 5 writers needs far fewer than 50 attempts.
 	backoff := wait.Backoff{Steps: 50, Duration: 5 * time.Millisecond, Jitter: 1}
 	errs := make([]error, 5)
 	var writers sync.WaitGroup
