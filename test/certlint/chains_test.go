@@ -14,7 +14,7 @@ import (
 )
 
 type chain struct {
-	certificates []*x509.Certificate // root first
+	certificates []*x509.Certificate // ordered from the root CA to the issuing CA
 	key          crypto.Signer
 	// suspect is true if the chain has an unusual feature, so that the signer is allowed to reject it when loading.
 	suspect bool
@@ -57,7 +57,7 @@ func (g generator) damage(ca *x509.Certificate) {
 		ca.KeyUsage = x509.KeyUsageDigitalSignature
 	case 2:
 		ca.ExtraExtensions = []pkix.Extension{{Id: oid("1.2.3"), Critical: true, Value: tlv(5)}}
-	case 3: // requireExplicitPolicy
+	case 3: // a policyConstraints extension that sets requireExplicitPolicy
 		ca.ExtraExtensions = []pkix.Extension{{Id: oid("2.5.29.36"), Critical: true, Value: tlv(tagSequence, tlv(0x80, []byte{0}))}}
 	case 4:
 		ca.ExtraExtensions = []pkix.Extension{g.nameConstraints()}

@@ -62,7 +62,7 @@ func updateWithMaxUnavailable(sh *shell) {
 func updateWithMaxSurge(sh *shell) {
 	setUpdateStrategy(sh, "rollingUpdate: {maxUnavailable: 0, maxSurge: 1}")
 	updateAgent(sh, "unready", closedPort)
-	// The status counts only the oldest pod of each node.
+	// The status counts only the oldest pod on each node, so it does not report the surge pod as updated.
 	awaitAgent(sh, "unready v2 v2 v2", 3, 0)
 	updateAgent(sh, "v3", openPort)
 	awaitAgent(sh, "v3 v3 v3", 3, 3)
@@ -77,7 +77,7 @@ func updateOnDelete(sh *shell) {
 }
 
 func drainNode(sh *shell) {
-	// etcd's PodDisruptionBudget would block draining a worker node that runs two etcd members.
+	// Choose a worker node with at most one etcd member. Otherwise etcd's PodDisruptionBudget would block the drain.
 	node := "$CLUSTER-worker"
 	if strings.Count(sh.run(`kubectl get pods -n pinnace-system -o name --field-selector=spec.nodeName=`+node), "pinnace-etcd") > 1 {
 		node += "2"

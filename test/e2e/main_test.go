@@ -81,7 +81,7 @@ func (s scenario) run(t *testing.T) {
 		sh.check(os.RemoveAll(sh.dir))
 		sh = newShell(t, s.name)
 	} else {
-		// Fail early if no earlier run left a cluster. Without a kubeconfig, kubectl would use localhost:8080.
+		// Resuming needs the cluster of an earlier run. Fail if there is none, because kubectl would fall back to localhost:8080.
 		sh.run(`kind export kubeconfig`)
 	}
 	defer tearDown(*sh)

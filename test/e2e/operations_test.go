@@ -33,7 +33,7 @@ func restartNode(sh *shell, namespace string) {
 	getContainer := get + ` -o 'jsonpath={.status.containerStatuses[0].containerID}'`
 	before := sh.run(getContainer)
 	sh.run(`docker restart ` + sh.run(get+` -o 'jsonpath={.spec.nodeName}'`))
-	// Pods keep their earlier status until the kubelet is back.
+	// Wait for a new container ID first, because pods keep their old Ready status until the kubelet has restarted.
 	sh.retry(getContainer + ` | grep -v ` + before)
 	sh.retry(`kubectl wait --for=condition=Ready pods --all -n ` + namespace)
 }

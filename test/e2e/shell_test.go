@@ -70,7 +70,7 @@ func (sh *shell) try(script string) (string, error) {
 	cmd.Dir = sh.dir
 	tools := filepath.Join(sh.root, "bin", "e2e", "tools")
 	for _, variable := range cmd.Environ() {
-		// Variables such as HELM_KUBEAPISERVER would override the kubeconfig.
+		// Drop the HELM_* variables, because some of them, such as HELM_KUBEAPISERVER, would override the kubeconfig.
 		if !strings.HasPrefix(variable, "HELM_") {
 			cmd.Env = append(cmd.Env, variable)
 		}

@@ -54,7 +54,8 @@ func underWrites(sh *shell, kubectl, group string, action func()) (longestOutage
 	return longestOutage
 }
 
-// rollOut runs a script that replaces the Pinnace pods in aggregated mode. As documented, a write may need one retry meanwhile.
+// rollOut runs a script that replaces the Pinnace pods in aggregated mode. It checks the documented guarantee that a write during
+// the rollout needs at most one retry.
 func rollOut(sh *shell, script string) {
 	old := strings.Join(strings.Fields(sh.run(`kubectl get -o name`+serverPods)), " ")
 	outage := underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
@@ -86,7 +87,7 @@ func upgradeRenamed(sh *shell) {
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
 }
 
-// enableFeatures checks that enabling projection does not start a previously stored DaemonSet until a user requests it.
+// enableFeatures enables projection, and checks that an existing DaemonSet gets no pods until a user sets the adopt annotation.
 func enableFeatures(sh *shell) {
 	sh.run(`kind load docker-image pinnace-mtls:dev`)
 	rollOut(sh, sh.docs(kindPage, "Signers and DaemonSets", 1))

@@ -57,7 +57,7 @@ func TestCertificateCommands(t *testing.T) {
 		return err
 	})
 
-	// The host signs the client certificate in this kubeconfig.
+	// The host cluster, not Pinnace, signs the client certificate in this kubeconfig.
 	ada, err := clientcmd.RESTConfigFromKubeConfig(run(0, "kubeconfig create ada --group=dev --approve", "Issued"))
 	require.NoError(t, err)
 	review := mustSend(t, ada, creation("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}"))

@@ -233,7 +233,7 @@ func grant(t *testing.T, rules string, users ...string) {
 	require.NoError(t, err)
 	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{GenerateName: unique(t) + "-"}}
 	require.NoError(t, yaml.Unmarshal([]byte("["+rules+"]"), &role.Rules))
-	// Once this marker binding is in effect, the earlier ones are too.
+	// Add a rule for a unique URL to the role. Once a user may access that URL, the role's other rules are also in effect.
 	marker := randomName(t)
 	role.Rules = append(role.Rules, rbacv1.PolicyRule{NonResourceURLs: []string{"/" + marker}, Verbs: []string{"get"}})
 	if role, err = client.RbacV1().ClusterRoles().Create(t.Context(), role, metav1.CreateOptions{}); err != nil {

@@ -82,7 +82,7 @@ func TestTakeoverHostStartsWithoutPinnace(t *testing.T) {
 	})
 
 	require.NoError(t, cluster.StartControllerManager(t.Context(), controllerManagerFlags...))
-	// /healthz passes before the controllers start. The default service account proves that they are running.
+	// /healthz passes before the controllers start, so wait until a controller has created the default service account.
 	require.Eventually(t, func() error {
 		_, err := client.CoreV1().ServiceAccounts("default").Get(t.Context(), "default", metav1.GetOptions{})
 		return err

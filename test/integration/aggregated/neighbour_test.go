@@ -223,7 +223,7 @@ func (h *host) testRollingRestart(t *testing.T) {
 	send := func(method, body string) {
 		reply, err := request(method, body)
 		if strings.Contains(reply, "cannot rewind body after connection loss") {
-			// The Go client lost the connection before it sent the request: https://github.com/golang/go/issues/62450.
+			// Retry, because the connection was lost before the request was sent (https://github.com/golang/go/issues/62450).
 			reply, err = request(method, body)
 		}
 		if err != nil {

@@ -302,7 +302,7 @@ func (d daemonSetRef) awaitProblem(reason, message string) *appsv1.DaemonSet {
 	})
 }
 
-// resync clears the status conditions. When a condition reappears, the controller has seen all earlier writes.
+// resync clears the status conditions so that the controller sets them again. Once it does, it has seen all earlier writes.
 func (d daemonSetRef) resync() {
 	d.t.Helper()
 	d.do(d.patchCall("/status", "{status: {conditions: null}}"))
@@ -315,7 +315,8 @@ func (d daemonSetRef) awaitEvent(reason, message string) {
 	d.cluster.await(d.t, path, message, func(a reply) bool { return strings.Contains(a.text("items.0.message"), message) })
 }
 
-// expect checks the DaemonSet's image and generation. Checking the generation detects a reverted change or a deletion.
+// expect checks the DaemonSet's image and generation. The generation reveals whether the DaemonSet was changed and then changed
+// back, or has started terminating.
 func (d daemonSetRef) expect(image string, generation int64) {
 	d.t.Helper()
 	ds := d.get()

@@ -120,8 +120,8 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:1", 1)
 		},
 		"outdated": func(_ *testing.T, source daemonSetRef) {
-			// The restored source must still be treated as outdated after its generation passes the one recorded on the native
-			// DaemonSet.
+			// The source DaemonSet was restored from a backup. It must stay SourceOutdated even after edits raise its generation
+			// above the one recorded on the native DaemonSet.
 			for limit := range 3 {
 				source.resync()
 				source.awaitProblem("SourceOutdated", "restore")

@@ -93,7 +93,7 @@ func testProjectedRollout(t *testing.T, source daemonSetRef) {
 		t.Errorf("status (-want +got):\n%s", diff)
 	}
 
-	// The documented equivalent of "kubectl rollout undo".
+	// Roll back with a patch, which is the documented replacement for "kubectl rollout undo".
 	source.cluster.kubectl(t, "", "patch", "-n=agents", "daemonsets.apps.pinnace.dev/rollout", "-p", first)
 	source.awaitRollout()
 	source.native().expect("agent:1", 3)
@@ -154,7 +154,7 @@ func testCopyDrift(_ *testing.T, source daemonSetRef) {
 	native.awaitEvent("Reverted", "daemonsets.apps.pinnace.dev/drift")
 	native.expect("agent:1", 3)
 	source.resync()
-	source.awaitRollout() // the status reports the source's generation, 1, and not the native DaemonSet's
+	source.awaitRollout() // observedGeneration must be that of the source DaemonSet (1), not of the native one (3)
 
 	uid := native.get().UID
 	native.delete("Background")
@@ -326,7 +326,7 @@ func testProjectionPermissions(t *testing.T, source daemonSetRef) {
 		}
 	}
 
-	// A status update needs no write access to native DaemonSets, and cannot change the spec or the record annotation.
+	// A status update needs no write access to native DaemonSets, and cannot change the spec or the "record" annotation.
 	mustSend(t, c.user(t, "get"), source.patchCall("/status",
 		"{metadata: {annotations: {"+projectionPrefix+"record: forged}}, spec: {minReadySeconds: 1}, status: {conditions: null}}"))
 	source.awaitRollout()

@@ -28,7 +28,7 @@ const (
 
 func renamed(text string) string {
 	return strings.NewReplacer(
-		"group=certificates.k8s.io", "group=certificates.k8s.io", // field descriptions keep upstream's text
+		"group=certificates.k8s.io", "group=certificates.k8s.io", // not renamed: this text is in upstream field descriptions
 		"certificates.k8s.io", renamedCertificates,
 		`"apps"`, `"`+renamedApps+`"`, "apps/v1", renamedApps+"/v1",
 		"daemonsets.apps ", "daemonsets."+renamedApps+" ", "DaemonSet.apps ", "DaemonSet."+renamedApps+" ",
@@ -220,7 +220,7 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 			}
 		}
 		for path := range described {
-			// Another test may have registered other groups in this cluster.
+			// Retry while unexpected paths are listed, because another test may have temporarily registered other groups.
 			if before.object["paths"].(map[string]any)[path] == nil && !strings.Contains(path, ".pinnace.dev/") {
 				return fmt.Errorf("%s is described", path)
 			}

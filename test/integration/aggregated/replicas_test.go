@@ -186,7 +186,7 @@ func (e *endpoints) forward(client net.Conn) {
 	var sendToBoth sync.WaitGroup
 	for from, to := range map[net.Conn]net.Conn{client: server, server: client} {
 		sendToBoth.Go(func() {
-			// The client and the server detect a closed or broken connection themselves.
+			// Ignore errors, because the client and the server detect a closed or broken connection themselves.
 			_, _ = io.Copy(to, from)
 			_ = to.(*net.TCPConn).CloseWrite()
 		})

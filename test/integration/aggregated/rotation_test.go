@@ -53,7 +53,8 @@ func (s signingServer) wantRotation(t *testing.T) {
 		key := awaitText(t, s.server, path, "status.keys.0.id", "").text("status.keys.0.id")
 		mustSend(t, s.server, merge(path, `{spec: {publishFor: 0s, rotateKeyID: "`+key+`"}}`))
 	}
-	// Read the trust bundles as soon as the status lists the new keys. The new roots must be published before they sign.
+	// Read the trust bundles as soon as the status lists the new keys. Each new root certificate must be published before its key
+	// signs any certificate.
 	for _, authority := range []string{"devices", "pods"} {
 		awaitText(t, s.server, renamedPKI+"/certificateauthorities/"+authority, "status.keys.1.id", "")
 	}

@@ -100,7 +100,7 @@ func TestResponseEncodings(t *testing.T) {
 func withoutVolatileFields(object map[string]any) map[string]any {
 	out := maps.Clone(object)
 	if items, ok := out["items"].([]any); ok {
-		// kube-apiserver omits the kind and apiVersion of items in every format.
+		// Compare only the number of items, because the server omits their kind and apiVersion in every format.
 		out["items"] = len(items)
 		out["metadata"] = nil
 		return out
@@ -369,7 +369,8 @@ func TestPartialObjectMetadata(t *testing.T) {
 		name := created.Text("metadata.name")
 		want := func(version string) map[string]any {
 			metadata := maps.Clone(created.Object["metadata"].(map[string]any))
-			// kube-apiserver adds this annotation only when it converts the whole object to v1.
+			// Expect no annotations. kube-apiserver adds a DaemonSet's template generation annotation only when it converts the
+			// whole object to v1.
 			delete(metadata, "annotations")
 			return map[string]any{"kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/" + version, "metadata": metadata}
 		}
@@ -513,7 +514,7 @@ func TestTableForOtherRequests(t *testing.T) {
 			c, name, _ := o.prepare(t, s)
 			c.Path, c.Accept = ts.WithQuery(c.Path, "dryRun=All"), acceptAs("Table", "v1")
 			if o.subresource == "approval" {
-				// This is the only endpoint without tables.
+				// /approval is the only endpoint that cannot return a Table.
 				if diff := cmp.Diff(ts.StatusSummary{Code: 406, Reason: "NotAcceptable", Message: acceptedTypes}, ts.Send(t, c).Status()); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
 				}
@@ -708,7 +709,7 @@ func TestBodyOfAnotherKind(t *testing.T) {
 				object["apiVersion"], object["kind"] = tc.apiVersion, tc.kind
 				c.Body = object
 				got := ts.Send(t, c).Status()
-				// The scheme's name differs between servers.
+				// Remove the scheme's name from the message, because it differs between Pinnace and kube-apiserver.
 				if before, _, ok := strings.Cut(got.Message, ` in scheme "`); ok {
 					got.Message = before + " in scheme "
 				}

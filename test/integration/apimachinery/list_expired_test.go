@@ -155,7 +155,7 @@ func (s fixture) checkExpiredWatch(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", path, diff)
 		}
 	}
-	// A watch with initial events needs no history.
+	// A watch with initial events starts from the current state, so it accepts an expired resourceVersion.
 	watch := ts.StartWatch(t, ts.Request{Path: s.listPath(watchList, "allowWatchBookmarks=true&resourceVersion=1"), Config: s.config})
 	if got := watch.Next(t).Type; got != "ADDED" {
 		t.Errorf("initial events: got %s", got)

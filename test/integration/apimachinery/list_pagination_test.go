@@ -38,7 +38,7 @@ type token struct {
 }
 
 func (k token) String() string {
-	// A struct of two strings and a number can always be encoded.
+	// Ignore the error, because a struct of two strings and a number can always be encoded.
 	data, _ := json.Marshal(k)
 	return base64.RawURLEncoding.EncodeToString(data)
 }
@@ -237,7 +237,7 @@ func TestListContinueErrors(t *testing.T) {
 				}
 			}
 		}
-		// resourceVersion=0 accepts any version, so it cannot conflict with a token.
+		// resourceVersion=0 means any version, so the server allows it together with a continue token.
 		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("limit=1")}, http.StatusOK)
 		version, err := strconv.ParseInt(page.Text("metadata.resourceVersion"), 10, 64)
 		require.NoError(t, err)

@@ -30,7 +30,7 @@ func shardRange(field, start, end string) string {
 
 func hashOf(value string) string { return "0x" + sharding.HashField(value) }
 
-// nextHash returns the hash plus one. As the exclusive end of a range, it selects exactly one hash.
+// nextHash returns hash+1, so that the range [hash, nextHash(hash)) contains exactly one hash.
 func nextHash(t *testing.T, hash string) string {
 	t.Helper()
 	var n uint64
@@ -221,7 +221,7 @@ func TestListShardErrors(t *testing.T) {
 				}
 			}
 		}
-		// A get ignores the parameter.
+		// A get request ignores the shardSelector parameter.
 		name := s.new(t).Text("metadata.name")
 		ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.path(name), "shardSelector=foo")}, http.StatusOK)
 	})

@@ -105,7 +105,7 @@ func TestFieldsV1(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{"metadata":{"finalizers":null}}`}, http.StatusOK)
 }
 
-// TestFieldsV1CSR checks that a CSR's spec has no field manager, because every endpoint lists the spec as a reset field.
+// TestFieldsV1CSR checks that no field manager owns a CSR's spec. Every endpoint excludes the spec from field ownership.
 func TestFieldsV1CSR(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)

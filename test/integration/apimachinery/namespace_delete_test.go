@@ -92,7 +92,7 @@ func TestNamespaceDeletionPropagation(t *testing.T) {
 			finalized := ts.FinalizeNamespace(t, name, "", ts.SpecFinalizers("[]"), waiting)
 			ts.WantNamespace(t, finalized, http.StatusOK, name, ts.Terminating(), none, waiting)
 			ts.WantUnchanged(t, finalized, ts.MustSend(t, ts.Get(path)))
-			// From here on, the namespace is deleted like any other object.
+			// With no spec finalizers left, the namespace is deleted like any other object that has a metadata finalizer.
 			again := ts.Send(t, ts.Request{Method: http.MethodDelete, Path: path})
 			ts.WantNamespace(t, again, http.StatusOK, name, ts.Terminating(), none, waiting, ts.Metadata("deletionGracePeriodSeconds: 0"))
 			gone := ts.Send(t, ts.Patch(ts.MergePatch, path, `{"metadata":{"finalizers":null}}`))

@@ -164,8 +164,8 @@ func TestNamespaceUpdate(t *testing.T) {
 	}
 }
 
-// The main endpoint's reset fields include status but not spec.finalizers. An applier therefore owns spec.finalizers, even though
-// this endpoint sets them only on create.
+// The main endpoint excludes status from field ownership, but not spec.finalizers. A manager that applies spec.finalizers
+// therefore owns that field, even though this endpoint sets it only on create.
 func TestNamespaceApply(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")

@@ -185,7 +185,7 @@ func TestOpenAPICaching(t *testing.T) {
 		if got := a.Header.Get("Content-Type"); got != "application/json" {
 			t.Errorf("%s: Content-Type = %s", root, got)
 		}
-		// Like kube-apiserver, the server writes UTC where HTTP specifies GMT.
+		// Like kube-apiserver, the server ends the Expires header with "UTC", although HTTP requires "GMT".
 		if expires, err := time.Parse(time.RFC1123, a.Header.Get("Expires")); err != nil || time.Until(expires) < 360*24*time.Hour {
 			t.Errorf("%s: Expires = %s", root, a.Header.Get("Expires"))
 		}

@@ -259,7 +259,7 @@ func TestParamIgnoreStoreReadError(t *testing.T) {
 				}
 			})
 		}
-		// false is the same as unset.
+		// Setting the option to false is the same as omitting it.
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.WithQuery(s.path(name), "ignoreStoreReadErrorWithClusterBreakingPotential=false&gracePeriodSeconds=1")}, http.StatusOK)
 		if s.exists(t, name) {
 			t.Error("the object was not deleted")
@@ -464,7 +464,7 @@ func TestParamDeleteCollection(t *testing.T) {
 		}
 		remove("fieldSelector=metadata.name%3D" + prefix + "-3")
 		left("0", "1", "2", "4")
-		// labelSelector appears twice. The first value wins, so all of this test's objects are selected.
+		// labelSelector appears twice. The server uses only the first value, so it deletes only the objects with tier=1.
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.WithQuery(s.root, "labelSelector=test%3D"+s.label+"%2Ctier%3D1", "labelSelector=test%3D"+s.label)}, 200)
 		left("0", "2", "4")
 		page := remove("limit=2")

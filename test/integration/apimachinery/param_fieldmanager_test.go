@@ -193,7 +193,7 @@ func checkForce(t *testing.T, s fixture, subresource string) {
 		t.Fatalf("got %d: %s", a.Code, a.Raw)
 	}
 	conflict := ts.StatusSummary{Code: 409, Reason: "Conflict", Message: `Apply failed with 1 conflict: conflict with "first"` + withSubresource(subresource) + `: .metadata.labels.who`}
-	// Any value other than 0 and false is true.
+	// The force parameter is false only if it is omitted, "0" or "false".
 	for _, force := range []string{"", "force=false", "force=0"} {
 		a := apply("second", "second", force)
 		if diff := cmp.Diff(conflict, a.Status()); diff != "" {

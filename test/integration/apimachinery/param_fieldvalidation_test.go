@@ -76,7 +76,8 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	return map[string]nonStrictBody{"JSON": inJSON, "YAML": inYAML}
 }
 
-// restoreBraces returns the closing braces of the nested objects. The caller's Trim removes them along with the outermost brace.
+// restoreBraces returns all but one of the closing braces at the end of a JSON object. The caller needs them because it strips
+// the outer braces with strings.Trim, which also removes those of nested objects.
 func restoreBraces(object []byte) string {
 	trimmed := strings.TrimRight(string(object), "}")
 	return strings.Repeat("}", len(object)-len(trimmed)-1)
@@ -191,7 +192,7 @@ func (s fixture) nonStrictPatches(name string) map[string]nonStrictBody {
 				`json patch duplicate field "[2].value.a"`,
 				`json patch unknown field "[4].OP"`,
 				`unknown field "extra"`,
-				// An operation's value is copied into the object verbatim, so this duplicate is reported twice.
+				// The duplicate "[2].value.a" is reported again, because the value is copied into the object verbatim.
 				`duplicate field "metadata.labels.a"`,
 				`unknown field "spec.replicas"`,
 			},

@@ -67,7 +67,7 @@ func TestQuantity(t *testing.T) {
 		{"cpu", `"12e2"`, "1200"},
 		{"cpu", `"1e-3"`, "1e-3"},
 		{"cpu", `"1.5e0"`, "1500e-3"},
-		// Some short forms are returned unchanged.
+		// Some non-canonical values are returned unchanged.
 		{"cpu", `"+1"`, "+1"},
 		{"cpu", `"1."`, "1."},
 		{"cpu", `"01"`, "01"},
@@ -111,7 +111,7 @@ func TestQuantity(t *testing.T) {
 			if got := s.get(t, name).Text(path); got != tc.want {
 				t.Errorf("stored %q, want %q", got, tc.want)
 			}
-			// kube-apiserver treats a byte count that milli-units cannot represent exactly as fractional.
+			// Exbibyte values overflow an int64 when converted to milli-units, so kube-apiserver warns that they are fractional.
 			var want []string
 			if strings.HasSuffix(tc.want, "Ei") {
 				want = []string{`spec.template.spec.containers[0].resources.requests[memory]: fractional byte value "` + tc.want + `" is invalid, must be an integer`}

@@ -423,7 +423,7 @@ func checkReset(t *testing.T, c resetCase) {
 	if c.namespaced {
 		c.namespace = "default"
 	}
-	if c.Plural == "certificaterevocations" { // named after the serial number, which can be revoked only once
+	if c.Plural == "certificaterevocations" { // use a unique serial number, because each can be revoked only once
 		c.stub = overlaid(c.stub, map[string]any{"spec": map[string]any{"serialNumber": fmt.Sprintf("%x", name)}})
 	}
 	before := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: c.path(c.namespace), Body: c.servedResource.object(name, c.stub)})
@@ -442,7 +442,7 @@ func checkReset(t *testing.T, c resetCase) {
 	ts.MustSend(t, write)
 	after := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: object})
 
-	// A generated /status endpoint ignores metadata.
+	// In pki.pinnace.dev, /status ignores metadata, so look for the change in the status instead of in the labels.
 	changedStatus := c.endpoint.Name == "status" && c.group.Name == "pki.pinnace.dev" && cmp.Equal(after.Field("status"), c.changes["status"])
 	if after.Text("metadata.labels.changed") != "yes" && !changedStatus {
 		t.Errorf("the write had no effect: %s", after.Raw)
@@ -450,7 +450,7 @@ func checkReset(t *testing.T, c resetCase) {
 	owned := ownedBy(t, after, "writer")
 	for _, path := range c.endpoint.ResetFields {
 		compared := path
-		if path == "metadata" { // the server itself changes other metadata fields
+		if path == "metadata" { // compare only the labels, because the server itself changes other metadata fields
 			compared = "metadata.labels"
 		}
 		if diff := cmp.Diff(before.Field(compared), after.Field(compared)); diff != "" && !slices.Contains(c.writableResetFields[c.endpoint.Name], path) {

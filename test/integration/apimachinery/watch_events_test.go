@@ -402,7 +402,8 @@ func (s fixture) checkGzipMembers(t *testing.T, names []string) {
 	}
 }
 
-// TestManyWatchers checks that identical watches receive the same bytes, whether or not the server shares them.
+// TestManyWatchers checks that identical watches receive the same bytes, even if the server encodes each event only once for all
+// of them.
 func TestManyWatchers(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

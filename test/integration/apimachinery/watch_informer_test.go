@@ -122,7 +122,7 @@ func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLo
 	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithNamespace(c.namespace),
 		informers.WithTweakListOptions(func(o *metav1.ListOptions) { o.FieldSelector = c.field }))
 	informer := c.informer(factory)
-	// The context of the test ends before its cleanups run, so the informer has stopped by then.
+	// Shutdown waits for the informer to stop. This cannot hang, because t.Context() is canceled before cleanups run.
 	t.Cleanup(factory.Shutdown)
 	factory.Start(t.Context().Done())
 	// The sync depends on the initial-events-end bookmark. Without it, client-go would wait until an object changes.

@@ -96,7 +96,7 @@ func TestWatchInitialEvents(t *testing.T) {
 							t.Errorf("the bookmark is at %s, before %s", version, live)
 						}
 					}
-					// The next event proves that nothing else was sent.
+					// Create an object and expect its event next. This shows that the watch sent no extra events.
 					created := s.new(t)
 					next := watch.Next
 					if want.bookmark {

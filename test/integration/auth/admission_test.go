@@ -106,7 +106,7 @@ func TestMissingNamespace(t *testing.T) {
 	})
 }
 
-// TestNewlyCreatedNamespace checks that clients do not notice lag in the admission plugin's cache.
+// TestNewlyCreatedNamespace checks that a new namespace is usable at once, even if the admission plugin has not cached it yet.
 func TestNewlyCreatedNamespace(t *testing.T) {
 	t.Parallel()
 	for range 20 {

@@ -180,7 +180,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 	bob, err := environment.AddUser("bob")
 	require.NoError(t, err)
 
-	// A private key is appended to both the request and the certificate.
+	// Append a private key to both the request and the certificate, to check that it does not reach the audit log.
 	key, err := x509.MarshalPKCS8PrivateKey(ts.ECDSAKey(t, elliptic.P256()))
 	require.NoError(t, err)
 	secret := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})

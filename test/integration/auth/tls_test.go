@@ -17,7 +17,7 @@ import (
 func TestTLS(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts servers with flags")
-	const aes128 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" // required by HTTP/2
+	const aes128 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" // HTTP/2 requires an AES-128-GCM cipher suite
 	strict := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tls-min-version=VersionTLS13", "--tls-curve-preferences=24"}})
 	few := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tls-cipher-suites=" + aes128}})
 	for name, test := range map[string]struct {

@@ -149,7 +149,7 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 	require.NoError(t, s.requests.Delete(t.Context(), evaluated.Name, metav1.DeleteOptions{}))
 	s.create(t, newRequest(t, "request", pkix.Name{CommonName: "mallory"}))
 
-	// The controller's cache still has the old CSR.
+	// Simulate a stale informer cache that still contains the deleted CSR.
 	source := cachetesting.NewFakeControllerSource()
 	source.Add(evaluated)
 	informer := cache.NewSharedInformer(source, evaluated, 0)

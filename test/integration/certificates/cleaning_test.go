@@ -27,7 +27,8 @@ signers:
 retention: {pending: 1m}
 `
 
-// The CSRs were approved or denied at different times. The test waits for a minute, the shortest configurable retention.
+// TestCleaning checks which CSRs the cleaner deletes, given their state and age. It takes at least a minute, because that is the
+// shortest configurable retention.
 func TestCleaning(t *testing.T) {
 	t.Parallel()
 	s := start(t, cleaned, "--controllers=csrcleaner")

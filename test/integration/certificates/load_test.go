@@ -56,7 +56,7 @@ func BenchmarkCleaning(b *testing.B) {
 		begin := time.Now()
 		leak(b, config)
 		b.ReportMetric(abandonedCSRs/time.Since(begin).Seconds(), "created/s")
-		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // some CSRs have expired by then
+		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // wait until the oldest CSRs exceed the one-minute retention
 
 		requests := &pausableClient{CertificateSigningRequestInterface: connect(b, config).CertificatesV1().CertificateSigningRequests()}
 		requests.gate.Lock()

@@ -185,7 +185,7 @@ func scrapeBusyServer(t *testing.T) testutil.Metrics {
 		if err := testutil.ParseMetrics(string(content), &exported); err != nil {
 			return err.Error()
 		}
-		// The CSR counts in the metric come from an informer cache, which may lag.
+		// Retry until the CSR counts are correct, because the metric reads from an informer cache that may lag.
 		counted := map[string]float64{}
 		for _, sample := range exported["pinnace_certificate_requests"] {
 			counted[string(sample.Metric["state"])] += float64(sample.Value)

@@ -51,7 +51,7 @@ func parseQuery(text string) (query, error) {
 	})
 	take(`,\s*"(\w+)",\s*"[^"]*",\s*"[^"]*",\s*"[^"]*"`, func(match []string) { q.made = append(q.made, match[1]) }) // the arguments of label_replace
 	take(`\[[^\]]*\]`, func([]string) {})
-	take(`\b(?:\w+\s*\(|and|or|unless|[\d.]+)`, func([]string) {}) // functions, operators, numbers
+	take(`\b(?:\w+\s*\(|and|or|unless|[\d.]+)`, func([]string) {}) // discard functions, operators and numbers
 	if rest := regexp.MustCompile(`[^\s()+*/<>=,-]+`).FindString(text); rest != "" {
 		return query{}, fmt.Errorf("cannot parse %s: a metric needs label matchers in braces", rest)
 	}
@@ -60,7 +60,7 @@ func parseQuery(text string) (query, error) {
 
 // labels returns all labels of the query's metrics, given the samples that the server exports.
 func (q query) labels(exported testutil.Metrics) []string {
-	labels := append([]string{"job", "instance"}, q.made...) // Prometheus adds the first two
+	labels := append([]string{"job", "instance"}, q.made...) // Prometheus adds "job" and "instance" when it scrapes
 	for _, s := range q.selectors {
 		for _, sample := range exported[s.metric] {
 			for label := range maps.Keys(sample.Metric) {

@@ -62,7 +62,7 @@ func (r *replica) start(t *testing.T) {
 func (r *replica) end(t *testing.T, signal os.Signal) {
 	t.Helper()
 	require.NoError(t, r.command.Process.Signal(signal))
-	_ = r.command.Wait() // the error only reports the signal
+	_ = r.command.Wait() // ignore the error, which only says that the signal ended the process
 }
 
 func (r *replica) isLeader(t *testing.T) bool {

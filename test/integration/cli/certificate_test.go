@@ -227,7 +227,7 @@ func testRevoke(t *testing.T, s session) {
 
 	s.ok("certificate revoke 0123456789abcdef --authority=serving", "^Warning: no known certificate.*\nSerial number 0123456789abcdef is on the CRL of CA serving\n$")
 
-	// This user can detect the revocation only through the CRL.
+	// This user cannot read IssuedCertificates, so the command must detect the revocation through the CRL.
 	s.newUser("ray", "--group=requesters").fails("certificate renew @leaked --force", "was revoked at")
 	s.fails("certificate renew @leaked --approve --new-key --watch", "was revoked at.*--force --new-key")
 	s.fails("certificate request @leaked --dns=leaked.test --approve", "was revoked at.*--new-key")

@@ -143,7 +143,7 @@ func TestReplaceAllOnTwoReplicas(t *testing.T) {
 	if _, stderr := ts.RunFailing(t, "standalone", "--secure-port=0", "--data-dir="+leaked, etcd); !strings.Contains(stderr, "does not have the new keys") {
 		t.Errorf("the leaked copy fails for another reason: %s", stderr)
 	}
-	_ = process.Stop(t, syscall.SIGKILL) // the error only reports the signal
+	_ = process.Stop(t, syscall.SIGKILL) // ignore the error, which only says that the process was killed
 	ts.StartProcess(t, follower.dir, etcd)
 	follower.ok("certificate request @web --dns=web.test --approve", "Issued")
 	follower.verify("web")

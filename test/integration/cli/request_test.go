@@ -106,7 +106,8 @@ func testSecondRequest(t *testing.T, s session) {
 		}
 	}
 
-	// The command cannot infer the signer: this user cannot read the IssuedCertificate, and the roots apply to a whole domain.
+	// The command cannot infer the signer. This user cannot read the IssuedCertificate, and the root certificates identify only
+	// the domain of the signer name.
 	require.NoError(t, os.Remove(s.path(".id.state")))
 	s.newUser("sid", "--group=requesters").fails(strings.Replace(request, "--approve", "", 1), "set --signer")
 

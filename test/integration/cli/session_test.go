@@ -87,7 +87,7 @@ func (c *backgroundCommand) text() string {
 	return ts.WithoutProgress(c.stderr.String()) + c.stdout.String()
 }
 
-// await waits for output that matches a pattern, and returns the last group of the match.
+// await waits for output that matches a pattern, and returns the text of the last capture group.
 func (c *backgroundCommand) await(pattern string) (found string) {
 	c.t.Helper()
 	require.Eventually(c.t, func() error {

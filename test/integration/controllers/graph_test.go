@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// The kinds that a graph can contain. The zero value is a ControllerRevision.
+// Values of member.kind. An empty kind means a ControllerRevision.
 const (
 	daemonSet = "daemonsets"
 	request   = "certificatesigningrequests" // cluster-scoped

@@ -128,7 +128,7 @@ func TestCSRCertificateIsImmutable(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(nil)}, http.StatusOK)
-		// Storage distinguishes an empty certificate from a missing one, so this is a write with no visible change.
+		// Storage distinguishes an empty certificate from a missing one, so the patch changes only the resourceVersion.
 		if a.Text("metadata.resourceVersion") == before.Text("metadata.resourceVersion") {
 			t.Error("the resourceVersion did not change")
 		}

@@ -324,7 +324,7 @@ func TestCSRMethods(t *testing.T) {
 
 func TestCSRNames(t *testing.T) {
 	t.Parallel()
-	// Two of the names test the length limits of etcd and of URLs. All other names get a unique suffix.
+	// Every name ends with a unique suffix. The two long names check that the usual 253-character limit does not apply.
 	suffix := ts.UniqueName("")
 	accepted := map[string]string{
 		"blanks, colons, plus and equals signs": "CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76" + suffix,

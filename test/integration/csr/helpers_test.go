@@ -80,7 +80,7 @@ func expectEvents(t *testing.T, w *ts.Watcher, want ...string) ts.WatchEvent {
 		if text == "BOOKMARK" {
 			last = w.Next(t)
 		} else {
-			last = w.NextChange(t) // a periodic bookmark can come at any time
+			last = w.NextChange(t) // skip periodic bookmarks, which can arrive at any time
 		}
 		if got := strings.TrimSpace(last.Summary()); got != text {
 			t.Fatalf("got the event %q, want %q: %v", got, text, last.Object)

@@ -198,7 +198,7 @@ func TestCSRApplyConditions(t *testing.T) {
 	}
 	ts.WantOwnership(t, a, approver)
 
-	// No manager owns Failed, so withdrawing the approval would remove both conditions.
+	// No manager owns the Failed condition, so an empty apply by the approver would remove it along with the Approved condition.
 	a = apply("?fieldManager=appr", map[string]any{}, "approval")
 	ts.WantCSRInvalid(t, a, name,
 		`status.conditions: Forbidden: updates may not remove a condition of type "Approved"`,

@@ -58,7 +58,7 @@ func serverOverEtcd(t *testing.T) (*rest.Config, *clientv3.Client) {
 func TestCSRRatcheting(t *testing.T) {
 	t.Parallel()
 	config, etcd := serverOverEtcd(t)
-	moment := metav1.Now().Rfc3339Copy() // the cleaner deletes old CSRs
+	moment := metav1.Now().Rfc3339Copy() // use the current time, so that the cleaner does not delete the CSRs
 	conditions := func(forms ...string) gen.CSROption {
 		return func(csr *certificatesv1.CertificateSigningRequest) {
 			for _, form := range forms {

@@ -39,7 +39,7 @@ func requestFor(t *testing.T, key crypto.Signer) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 }
 
-// opensslRequest loads a request that Go cannot generate from the API group's test data.
+// opensslRequest reads a PKCS #10 request from pkg/apis/certificates/testdata. Go cannot generate these requests.
 func opensslRequest(t *testing.T, name string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join("..", "..", "..", "pkg", "apis", "certificates", "testdata", name))

@@ -127,7 +127,7 @@ func TestCSRWatchStart(t *testing.T) {
 	})
 }
 
-// The bookmark that ends the initial events is an empty object of the kind.
+// The bookmark that ends the initial events contains an empty CertificateSigningRequest.
 func TestCSRWatchBookmark(t *testing.T) {
 	t.Parallel()
 	for about, query := range map[string]string{

@@ -123,7 +123,7 @@ func TestDaemonSetApplyConflicts(t *testing.T) {
 	ts.WantManagedFields(t, forced, http.StatusOK, ts.ManagedFieldsEntry(t, "m2", "Apply", "", "{f:spec: {f:minReadySeconds: {}}}"),
 		ts.ManagedFieldsEntry(t, "p", "Update", "", createdFields))
 
-	// The message omits the operation for an applier. Equal values do not conflict.
+	// If the other manager used apply, the message omits "using apps/v1". Applying the same value is not a conflict.
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m3", fmt.Sprintf(ready, 6))), ts.ApplyConflict(
 		`Apply failed with 1 conflict: conflict with "m2": .spec.minReadySeconds`, `.spec.minReadySeconds: conflict with "m2"`))
 	shared := ts.MustSend(t, ts.Apply(path, "m3", fmt.Sprintf(ready, 5)), http.StatusOK)
@@ -131,7 +131,7 @@ func TestDaemonSetApplyConflicts(t *testing.T) {
 		t.Errorf("the managers differ (-want +got):\n%s", diff)
 	}
 
-	// Several conflicts with one manager.
+	// Several conflicts with the same manager are listed in one message.
 	several := "{apiVersion: apps/v1, kind: DaemonSet, spec: {revisionHistoryLimit: 3, template: {spec: {containers: [{name: c, image: 'img:2'}]}}}}"
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m4", several)), ts.ApplyConflict(
 		"Apply failed with 2 conflicts: conflicts with \"p\" using apps/v1:\n- .spec.revisionHistoryLimit\n- .spec.template.spec.containers[name=\"c\"].image",
@@ -235,7 +235,7 @@ func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	})
 }
 
-// The object in this test has so many labels that its managedFields increase its total number of fields by 50%.
+// Apply must work for an object with 11,000 labels, although managedFields increase its number of fields by 50%.
 func TestDaemonSetApplyToManyLabels(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

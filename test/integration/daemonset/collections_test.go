@@ -332,7 +332,7 @@ func TestDaemonSetInformer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			// client-go waits ten seconds before it reports a missing bookmark.
+			// Time out in under ten seconds, which is how long client-go waits before it reports a missing bookmark.
 			ctx, cancel := context.WithTimeout(t.Context(), 9*time.Second)
 			defer cancel()
 			factory := informers.NewSharedInformerFactoryWithOptions(client, 0, test.options...)

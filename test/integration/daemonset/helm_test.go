@@ -29,7 +29,7 @@ func TestHelm(t *testing.T) {
 	helm := func(args ...string) {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), binary, append(args, "--kubeconfig="+kubeconfig, "--namespace="+namespace)...)
-		// The user's HELM_* variables could select another cluster or storage driver.
+		// Use a minimal environment, because the user's HELM_* variables could select another cluster or storage driver.
 		command.Env = []string{"HOME=" + home, "PATH=" + os.Getenv("PATH")}
 		if out, err := command.CombinedOutput(); err != nil {
 			t.Fatalf("helm %v: %v\n%s", args, err, out)
