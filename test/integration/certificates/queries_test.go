@@ -143,7 +143,7 @@ took_bucket{le="1"} 1
 		"a pattern of errors":            {query: `requests{state=~"failed"}`},
 		"grouping by a missing label":    {query: `histogram_quantile(0.99, sum by (le, verb) (took_bucket{}))`, want: `the label verb`},
 		"a label that the query creates": {query: `min by (kind) (label_replace(requests{}, "kind", "$1", "state", "(.*)")) - time()`},
-		"a metric without braces":        {query: `rate(requests[5m])`, want: `what is requests? A metric has its labels in braces`},
+		"a metric without braces":        {query: `rate(requests[5m])`, want: `cannot parse requests: a metric needs label matchers in braces`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

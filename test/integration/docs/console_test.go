@@ -155,7 +155,7 @@ func TestParseConsole(t *testing.T) {
 			text: "```console\n$ a |\n> b\nc\n> d\n```\n",
 			want: []consoleStep{{line: 2, command: "a |\nb", output: "c\n> d\n"}},
 		},
-		"output without a command": {text: "```console\n$ a\n```\n```console\nb\n```\n", wantErr: `line 5: a console block begins with no command: "b"`},
+		"output without a command": {text: "```console\n$ a\n```\n```console\nb\n```\n", wantErr: `line 5: a console block does not begin with a command: "b"`},
 		"a block without an end":   {text: "```console\n$ a\n", wantErr: "line 2: the last console block has no end"},
 	}
 	for name, test := range tests {
