@@ -119,6 +119,11 @@ func TestKubernetesSigners(t *testing.T) {
 			signed := 0
 			for _, name := range slices.Sorted(maps.Keys(csrs)) {
 				want, got := theirs[name], outcomeOf(ours.Find(csrs[name].Spec.SignerName).Sign(csrs[name]))
+				// A lifetime that ends with the CA's depends on the time of signing, so only its end is comparable.
+				if end := ca.Certificate.NotAfter; want.NotAfter.Equal(end) && got.NotAfter.Equal(end) {
+					got.Life = want.Life
+				}
+				got.NotAfter = want.NotAfter
 				if diff := cmp.Diff(want, got); diff != "" {
 					t.Errorf("%s (-kube-controller-manager +ours):\n%s", name, diff)
 				}
@@ -161,6 +166,7 @@ type outcome struct {
 	// implementations sign at slightly different times.
 	Life         time.Duration
 	Begin        int
+	NotAfter     time.Time
 	SerialNumber bool
 
 	Reason, Message string
@@ -175,11 +181,11 @@ func outcomeOf(content []byte, err error) outcome {
 		return outcome{Message: err.Error()}
 	}
 	c := certificates[0]
-	// A lifetime that is limited by the CA's expiry depends on the time of signing, so it is rounded to minutes below.
 	life := c.NotAfter.Sub(c.NotBefore)
 	return outcome{
 		Subject: string(c.RawSubject), Issuer: string(c.RawIssuer), Extensions: c.Extensions, Signature: c.SignatureAlgorithm, PublicKey: string(c.RawSubjectPublicKeyInfo),
 		Certificates: len(certificates), Life: life.Round(time.Minute), Begin: int(time.Since(c.NotBefore).Round(time.Minute).Minutes()),
+		NotAfter:     c.NotAfter,
 		SerialNumber: c.SerialNumber.Sign() > 0 && c.SerialNumber.BitLen() > 64 && c.SerialNumber.BitLen() <= 128,
 	}
 }
