@@ -16,15 +16,16 @@ status=0
 
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/...)
-# With -race, "all" detects races in these packages. They include all product code that starts goroutines. The other
-# packages are sequential, or are suites that mostly run subprocesses, so the detector would mainly multiply their time.
+# With -race, "all" detects races in these packages. They include all product code that starts goroutines, and the suites that
+# run several components together. In the others, the detector would mainly multiply the time of sequential loops.
 concurrent=(
-  ./test/integration/{aggregated,apimachinery,auth,certificates,csr,daemonset}
-  ./cmd/pinnace/app ./pkg/registry/metadataview ./pkg/{server,etcd,controllers,envtest,authn,authz,follow,pki}/...
-  ./internal/{apiserver,aggregated,backup,configfiles,controllermanager,etcd,gctuner,pki}/...
+  ./test/integration/{aggregated,auth,certificates} ./cmd/pinnace/app
+  ./pkg/{etcd,controllers,envtest,authn,authz,follow}/... ./pkg/server{,/listcache,/sharedwatch} ./pkg/registry/metadataview
+  ./internal/{aggregated,backup,configfiles,controllermanager,etcd,gctuner,pki}/...
+  ./internal/apiserver/{audit,endpoints,filters,flowcontrol,serving,storage,workerpool}/...
 )
-# These tests send requests that exceed the server's timeout under the race detector.
-too_slow_for_race='^TestDaemonSetManagedFieldsTooLong$'
+# This test runs by itself. On a busy machine, its requests exceed the server's fixed timeout.
+alone='^TestHostileInput$'
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {
@@ -58,7 +59,7 @@ test_covered() {
 }
 
 test_all() {
-  local flag plain=() race=false skip=$too_slow_for_race rest
+  local flag plain=() race=false skip=$alone rest
   for flag; do
     if [[ $flag == -race ]]; then race=true; else plain+=("$flag"); fi
     if [[ $flag == -skip=* ]]; then skip+="|${flag#*=}"; fi
@@ -66,14 +67,14 @@ test_all() {
   set -- ${plain[@]+"${plain[@]}"}
   test_covered "$@"
   # Packages start in the order given. The slow ones go first, so that the others run while they wait.
-  rest=(./test/... ./internal/testing/parity ./... -- "${covered[@]}")
+  rest=(./test/integration/docs ./test/... ./internal/testing/parity ./... -- "${covered[@]}")
   if $race; then
-    go_test race -race "${concurrent[@]}" "$@" -skip="$skip"
-    go_test slow -run="$too_slow_for_race" ./test/integration/daemonset "$@"
+    go_test race -race "${concurrent[@]}" "$@"
     rest+=("${concurrent[@]}")
   fi
   # shellcheck disable=SC2046 # import paths have no spaces
-  go_test rest $(except "${rest[@]}") "$@"
+  go_test rest $(except "${rest[@]}") "$@" -skip="$skip"
+  go_test alone ./test/integration/lifecycle "$@" -run="$alone"
   (cd hack/bench && go_test bench ./... "$@" && exit "$status") || status=1
 }
 
