@@ -20,7 +20,7 @@ func check(err error) {
 
 // This example runs a standalone server until it is ready, and then stops it.
 func Example() {
-	ctx, stop := context.WithCancel(context.Background()) //nolint:forbidigo // an example has no t.Context()
+	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	o, err := options.NewStandalone()
 	check(err)

@@ -14,7 +14,7 @@ import (
 // A real main function passes os.Args[1:] and a context that is canceled on SIGTERM, and exits with the returned code.
 func ExampleRun() {
 	options := app.Options{Name: "fleet", Version: "v1.2.3"}
-	ctx := context.Background() //nolint:forbidigo // an example has no caller
+	ctx := context.Background()
 	code := app.Run(ctx, []string{"--version"}, os.Stdout, os.Stderr, options)
 	fmt.Println("exit code", code)
 	// Output:

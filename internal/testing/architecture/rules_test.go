@@ -31,7 +31,7 @@ func readLayers(t *testing.T) layers {
 	_, section, _ := strings.Cut(string(page), "\n## Packages\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	rows := layers{}
-	for row, cells := range regexp.MustCompile("(?m)^\\|[^|]*\\|([^|]*)\\|").FindAllStringSubmatch(section, -1) {
+	for row, cells := range regexp.MustCompile(`(?m)^\|[^|]*\|([^|]*)\|`).FindAllStringSubmatch(section, -1) {
 		for _, dir := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cells[1], -1) {
 			if _, err := fs.Stat(repository(), dir[1]); err != nil {
 				t.Errorf("%s: %v", layersPage, err)

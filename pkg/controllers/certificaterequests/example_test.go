@@ -18,7 +18,7 @@ import (
 
 // A custom approver runs a Queue over the pending CSRs.
 func ExampleQueue() {
-	ctx, cancel := context.WithCancel(context.Background()) //nolint:forbidigo // an example has no caller to take a context from
+	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	client := fake.NewClientset(&certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "web"}})
 	factory := informers.NewSharedInformerFactory(client, 0)

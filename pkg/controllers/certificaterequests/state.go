@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// AwaitedAnnotation, when set to "true", marks a CSR whose requester may collect the result days later. If such a CSR is approved
+// AwaitedAnnotation with the value "true" marks a CSR whose requester may collect the result days later. If such a CSR is approved
 // manually, the cleaner keeps it for longer after it is issued or fails.
 const AwaitedAnnotation = "pinnace.dev/awaited"
 

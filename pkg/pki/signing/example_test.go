@@ -40,7 +40,7 @@ signers:
 	if err != nil {
 		log.Fatal(err)
 	}
-	all, err := signing.New(context.Background(), config, signing.Options{Own: ca}) //nolint:forbidigo // an example has no testing.T
+	all, err := signing.New(context.Background(), config, signing.Options{Own: ca})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -35,7 +35,7 @@ func (r DeclaredRules) ValidateDeclaratively(
 // Question provides defaults for the strategy of a review resource.
 //
 // Deprecated: Use ReviewBase.
-type Question[T any] = ReviewBase[T]
+type Question[T any] struct{ ReviewBase[T] }
 
 // MostErrors is the maximum number of hand-written validation errors returned to a client.
 //

@@ -38,7 +38,7 @@ func validateSpec(spec *appsv1.DeploymentSpec) field.ErrorList {
 
 // A strategy can be tested without a server. Generated storage adds the same wrappers for +pinnace:generation and +pinnace:status.
 func Example() {
-	ctx := context.Background() //nolint:forbidigo // an example has no caller to take a context from
+	ctx := context.Background()
 	s := strategy.WithGeneration(strategy.WithoutStatus(Strategy{}))
 
 	old := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Status: appsv1.DeploymentStatus{Replicas: 3}}
