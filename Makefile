@@ -29,9 +29,11 @@ FUZZ_EACH ?= 30s
 FUZZ_IN ?= cmd pkg internal
 # Stripping symbols makes the binary a third smaller and does not affect stack traces.
 LDFLAGS ?= -s -w
-# Build tags for "make build". With none, it shares compiled packages with the tests. Releases and benchmarks use grpcnotrace:
 # gRPC tracing uses templates, which stop the linker from dropping unused methods, another third of the binary.
-TAGS ?=
+TAGS ?= grpcnotrace
+# All targets compile with the same flags as bin/kube, so that they share compiled packages. With -trimpath, copies of the
+# repository share them too.
+export GOFLAGS := $(filter-out -trimpath -tags=%,$(shell go env GOFLAGS)) -trimpath -tags=$(TAGS)
 IMAGE ?= pinnace:dev
 # Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
 REGISTRY ?=
@@ -49,7 +51,7 @@ help: ## Print this help
 
 .PHONY: build
 build: ## Build bin/pinnace
-	stamp=$$(hack/version.sh ldflags) && go build -tags=$(TAGS) -ldflags="$(LDFLAGS) $$stamp" -o bin/pinnace ./cmd/pinnace
+	stamp=$$(hack/version.sh ldflags) && go build -ldflags="$(LDFLAGS) $$stamp" -o bin/pinnace ./cmd/pinnace
 
 .PHONY: run
 run: build ## Build and run a standalone server with its data in ./.pinnace (DATA_DIR)
@@ -146,7 +148,6 @@ cover: ## Report unit test coverage of the registries, API types and PKI; fail b
 ##@ Benchmarks (run on an idle machine)
 
 .PHONY: bench-tool
-bench-tool: TAGS = grpcnotrace
 bench-tool: build
 	go -C hack/bench build -o ../../bin/bench .
 
