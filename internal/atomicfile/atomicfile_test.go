@@ -34,7 +34,7 @@ func TestWrite(t *testing.T) {
 		t.Errorf("WriteWith = %v, want the error of setAccess", err)
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
-		t.Errorf("directory = %v, %v; want no temporary file", entries, err)
+		t.Errorf("ReadDir = %v, %v; want no temporary file", entries, err)
 	}
 }
 
@@ -69,7 +69,7 @@ func TestFailedSteps(t *testing.T) {
 				t.Errorf("content = %q, %v; want %s", content, err, tc.want)
 			}
 			if entries, err := os.ReadDir(filepath.Dir(path)); err != nil || len(entries) != 1 {
-				t.Errorf("directory = %v, %v; want no temporary file", entries, err)
+				t.Errorf("ReadDir = %v, %v; want no temporary file", entries, err)
 			}
 		})
 	}

@@ -28,7 +28,8 @@ const (
 type File struct {
 	Path      string
 	Overwrite bool
-	// DataDir is the directory that is backed up. Write fails rather than fill the file system that holds its database.
+	// DataDir is the data directory being backed up. If Path is on the same file system as its etcd database, Write returns an
+	// error before the archive uses up the free space that etcd needs.
 	DataDir string
 }
 

@@ -21,7 +21,8 @@ import (
 
 // caComparison describes how the CAs in the replaced data relate to those in the restored data.
 type caComparison struct {
-	// These flags say whether the two versions of the server's own CA share a key. Both are false if that CA cannot be read.
+	// related is true if the server's own CA has a key in common between the replaced and the restored data, and unrelated is
+	// true if it has none. Both are false if that CA cannot be read.
 	related, unrelated bool
 	// These are CA names. A CA is outdated if the backup has a newer version than the replaced data, and current otherwise.
 	current, outdated []string

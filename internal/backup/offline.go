@@ -17,8 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// offlineQuota is the largest storage quota that etcd accepts without a warning. It is safe, because an offline backup only
-// reads.
+// offlineQuota is the largest storage quota that etcd accepts without a warning. A database that exceeds it can still be backed
+// up, because an offline backup only reads.
 const offlineQuota = 8 << 30
 
 // offlineEtcd starts etcd on the data of a stopped server. Copying the database file is not enough, because after a crash the

@@ -106,7 +106,7 @@ func TestOnlyReplacedDirectoriesMustShareTheMount(t *testing.T) {
 	archive := archiveOf(t, tree{"pki/ca.key": "new"})
 	restoreWithLink := func(name string) error {
 		dir := t.TempDir()
-		require.NoError(t, os.Symlink("unmounted", filepath.Join(dir, name))) // a dangling link counts as another device
+		require.NoError(t, os.Symlink("unmounted", filepath.Join(dir, name))) // a dangling symlink simulates a separate mount
 		_, err := Restorer{DataDir: dir}.FromArchive(t.Context(), bytes.NewReader(archive))
 		return err
 	}

@@ -128,7 +128,7 @@ func TestPrivateFileIsReplacedAtomically(t *testing.T) {
 		before, _ := io.ReadAll(reader)
 		after, _ := os.ReadFile(file.path())
 		if string(before) != "old" || string(after) != "new" {
-			t.Errorf("%T: an open reader got %q and a new one %q", file, before, after)
+			t.Errorf("%T: a reader opened before replace got %q and one opened after it got %q, want old and new", file, before, after)
 		}
 		require.NoError(t, errors.Join(reader.Close(), file.remove()))
 	}

@@ -32,7 +32,7 @@ var _ dynamiccertificates.ControllerRunner = (*reloader)(nil)
 
 func (r *reloader) init(ctx context.Context, load func(context.Context) error, paths ...string) error {
 	r.logger, r.load = klog.FromContext(ctx), load
-	// Record each file's content before the first load. If a file changes in between, it is then reloaded.
+	// Record each file's content before the first load, so that a change between this read and the load triggers a reload.
 	for _, path := range slices.Compact(paths) {
 		content, err := userfile.Read(path)
 		if err != nil {

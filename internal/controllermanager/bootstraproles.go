@@ -103,7 +103,8 @@ func isObserved[T metav1.Object](storedObject T, getCached func(name string) (T,
 	return err == nil && order >= 0
 }
 
-// isAggregated reports whether every aggregated ClusterRole in the list has the rules of the listed roles that it selects.
+// isAggregated reports whether aggregation is complete: each ClusterRole with an aggregationRule contains the rules of all the
+// given roles that its selectors match.
 func isAggregated(roles []rbacv1.ClusterRole) bool {
 	for _, role := range roles {
 		if role.AggregationRule == nil {

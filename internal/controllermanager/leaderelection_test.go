@@ -131,7 +131,7 @@ func TestCAMismatchIsLogged(t *testing.T) {
 			}
 			time.Sleep(10 * leaseDuration)
 			if got := int(logged.Load()); got != want {
-				t.Errorf("CAs a and %s: logged %d times, want %d", caFingerprint, got, want)
+				t.Errorf("replicas with CA fingerprints a and %s logged a mismatch %d times, want %d", caFingerprint, got, want)
 			}
 			stop()
 			running.Wait()

@@ -30,8 +30,8 @@ func (t gracefulTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 			return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: http.NoBody, Request: r}, nil
 		}
 		if err == nil && response.StatusCode == http.StatusTooManyRequests {
-			// The watch cache is initializing. Leave the retry to the reflector: the REST client logs an error if it is canceled
-			// while it waits.
+			// The watch cache is initializing. Remove Retry-After, so that the reflector retries instead of the REST client. The
+			// REST client logs an error if it is canceled while it waits to retry.
 			response.Header.Del("Retry-After")
 		}
 		return response, err

@@ -67,7 +67,7 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 					t.Error("the request was canceled before its body was closed")
 				}
 				if err := response.Body.Close(); err != nil || ctx.Err() == nil {
-					t.Errorf("closing the response doesn't end the request: %v", err)
+					t.Errorf("closing the response body did not cancel the request context: %v", err)
 				}
 			})
 		})

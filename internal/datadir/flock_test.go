@@ -26,9 +26,9 @@ func TestFlock(t *testing.T) {
 		defer waiter.Close()
 		require.NoError(t, Flock(t.Context(), holder, 0, nil))
 
-		notices := 0
-		if err := Flock(t.Context(), waiter, time.Minute, func() { notices++ }); !errors.Is(err, ErrLocked) || notices != 1 {
-			t.Errorf("got %v after %d notices, want ErrLocked after 1", err, notices)
+		onSlowCalls := 0
+		if err := Flock(t.Context(), waiter, time.Minute, func() { onSlowCalls++ }); !errors.Is(err, ErrLocked) || onSlowCalls != 1 {
+			t.Errorf("got %v after %d onSlow calls, want ErrLocked after 1", err, onSlowCalls)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
@@ -36,6 +36,6 @@ func TestFlock(t *testing.T) {
 			t.Errorf("got %v, want the context's error", err)
 		}
 		time.AfterFunc(time.Second/2, func() { _ = holder.Close() })
-		require.NoError(t, Flock(t.Context(), waiter, time.Minute, func() { t.Error("a short wait was reported") }))
+		require.NoError(t, Flock(t.Context(), waiter, time.Minute, func() { t.Error("onSlow was called for a wait of less than a second") }))
 	})
 }

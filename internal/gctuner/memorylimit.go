@@ -28,15 +28,15 @@ const (
 // FollowCgroup keeps the Go memory limit in line with the cgroup memory limit until ctx is done, unless GOMEMLIMIT is set. It
 // also records that the server is not embedded in another program; see EnforcesLimit.
 func FollowCgroup(ctx context.Context) {
-	isServer.Store(true)
+	ownsProcess.Store(true)
 	follow(ctx, memlimit.FromCgroup)
 }
 
-var isServer atomic.Bool //nolint:gochecknoglobals // the memory limit is process-wide too
+var ownsProcess atomic.Bool //nolint:gochecknoglobals // the memory limit is process-wide too
 
 // EnforcesLimit reports whether the server should reject requests to stay within the memory limit. It is false when the
 // server is embedded in another program, such as a test, whose memory would also be counted.
-func EnforcesLimit() bool { return isServer.Load() && HasMemoryLimit() }
+func EnforcesLimit() bool { return ownsProcess.Load() && HasMemoryLimit() }
 
 func follow(ctx context.Context, provider memlimit.Provider) {
 	if HasMemoryLimit() { // from GOMEMLIMIT, or from a program that embeds the server

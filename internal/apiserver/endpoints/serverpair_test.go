@@ -46,8 +46,8 @@ import (
 )
 
 // serverPair runs two apps/v1 servers on the same storage. One has the routes from Install, and the other has the plain
-// k8s.io/apiserver routes. The storage decorators have no effect on the plain routes, because those routes do not add a patch or
-// a shared watch to the request context.
+// k8s.io/apiserver routes. The patch cost and shared watch decorators of the storage do not affect the plain routes, because they
+// act on request context values that only the routes from Install set.
 type serverPair struct {
 	optimized, upstream *httptest.Server
 	storageWatches      atomic.Int32

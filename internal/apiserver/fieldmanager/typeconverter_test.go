@@ -57,7 +57,7 @@ func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind)
 		require.NoError(t, err)
 		ds := &appsv1.DaemonSet{}
 		if err := json.Unmarshal(text, ds); err != nil {
-			return &appsv1.DaemonSet{} // the decoder would have rejected the request
+			return &appsv1.DaemonSet{} // skip this input: the server would reject it before tracking fields
 		}
 		return ds
 	case "CertificateSigningRequest":

@@ -19,9 +19,8 @@ import (
 
 // Config configures API Priority and Fairness.
 type Config struct {
-	// MemoryUsage returns the fraction of the memory limit that is in use. It is nil if there is no limit. Setting it has two
-	// effects. Every LIST is treated as large. LISTs by system:masters, which are normally exempt, are queued in their own
-	// priority level.
+	// MemoryUsage returns the fraction of the memory limit that is in use. It is nil if there is no limit. If it is set, every
+	// LIST is treated as large, and LISTs by system:masters, which are normally exempt, are queued in their own priority level.
 	MemoryUsage func() float64
 }
 

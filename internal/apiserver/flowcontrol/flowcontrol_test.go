@@ -144,7 +144,7 @@ func TestUsersTakeTurns(t *testing.T) {
 		synctest.Wait()
 		response := send(t.Context(), handler, &user.DefaultInfo{Name: "alice"}, "list", "")
 		if got := served.Load(); response.Code != http.StatusOK || got > 3*6 {
-			t.Errorf("got %d after %d LISTs, want 200 within three rounds of six", response.Code, got)
+			t.Errorf("the second user got status %d after %d LISTs were served, want 200 after at most 18", response.Code, got)
 		}
 		clients.Wait()
 		if rejected.Load() == 0 {

@@ -92,7 +92,7 @@ func (w *stallWriter) onStall() {
 	switch {
 	case !w.writing:
 		return
-	case w.aborted: // an HTTP/2 stream cannot be reset while its whole connection is stalled
+	case w.aborted: // still blocked: HTTP/2 cannot reset a stream on a stalled connection, so close the connection
 		w.closeConnection()
 		return
 	case w.queued.Load() > 0:

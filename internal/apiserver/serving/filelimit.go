@@ -24,7 +24,7 @@ import (
 // file limit, but at most maxReserve descriptors.
 const maxReserve = 512
 
-// fileLimitListener keeps connections from using up the file descriptors: etcd exits if it cannot open a file.
+// fileLimitListener keeps connections from using up the file descriptors, because etcd exits if it cannot open a file.
 //
 // The highest descriptor numbers are reserved for files, and a connection that gets such a number is closed. The range
 // below them is reserved for probes and controllers; see WithConnectionLimit. The kernel assigns the lowest free

@@ -104,7 +104,8 @@ func (c *trackedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// LocalAddr implements net.Conn. The address refers back to c, because a handler has no other way to reach its connection.
+// LocalAddr implements net.Conn. The returned address holds a pointer to c, so that a handler can get its connection from
+// http.LocalAddrContextKey. A handler has no other way to reach its connection.
 func (c *trackedConn) LocalAddr() net.Addr { return trackedAddr{c.Conn.LocalAddr(), c} }
 
 type trackedAddr struct {

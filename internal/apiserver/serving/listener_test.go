@@ -78,7 +78,7 @@ func TestSilentConnectionsAreClosed(t *testing.T) {
 		time.Sleep(silentAfter)
 		synctest.Wait()
 		if l.mu.Lock(); l.sweeping {
-			t.Error("still sweeping without connections")
+			t.Error("closeSilent is still scheduled although no connection is open")
 		}
 		l.mu.Unlock()
 	})

@@ -15,7 +15,8 @@ import (
 )
 
 // applyEncryption loads the encryption configuration, because that is the only way to get the KMS health checks. It does nothing
-// if automatic reload is enabled. In that case k8s.io/apiserver loads the file, and config.ResourceTransformers is the check.
+// if automatic reload is enabled. In that case k8s.io/apiserver loads the file and sets config.ResourceTransformers to a value
+// that implements the KMS health check.
 func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
 	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
 		return nil

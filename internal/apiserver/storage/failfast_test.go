@@ -104,7 +104,7 @@ func TestSeparateElectionsAreNoOutage(t *testing.T) {
 		detector := newFailFast(func(time.Duration) error { return timesOutIf(true) }).detector
 		for i := range 2 {
 			if detector.probe(t.Context()) {
-				t.Errorf("failure %d counts as an outage", i)
+				t.Errorf("isolated health check failure %d was reported as an outage", i)
 			}
 			time.Sleep(time.Hour)
 		}
@@ -115,10 +115,10 @@ func TestEtcdTimeoutIs503OnlyDuringAnOutage(t *testing.T) {
 	t.Parallel()
 	timeout := func(context.Context) error { return rpctypes.ErrTimeout }
 	if err := newFailFast(refused).write(t.Context(), timeout); !apierrors.IsServiceUnavailable(err) {
-		t.Errorf("during an outage: %v", err)
+		t.Errorf("during an outage: got %v, want 503", err)
 	}
 	if err := newFailFast(healthy).write(t.Context(), timeout); !errors.Is(err, rpctypes.ErrTimeout) {
-		t.Errorf("with a healthy etcd: %v", err)
+		t.Errorf("with a healthy etcd: got %v, want etcd's timeout error", err)
 	}
 }
 
@@ -143,7 +143,7 @@ func TestUnreadyCacheIs503OnlyDuringAnOutage(t *testing.T) {
 			_, watchErr := store.Watch(t.Context(), "", storage.ListOptions{})
 			for _, err := range []error{listErr, watchErr} {
 				if apierrors.IsServiceUnavailable(err) != down || apierrors.IsTooManyRequests(err) == down {
-					t.Errorf("etcd is down: %t; got %v", down, err)
+					t.Errorf("etcd down = %t: got %v, want 503 if etcd is down and 429 otherwise", down, err)
 				}
 			}
 			time.Sleep(time.Minute) // let the last check finish

@@ -45,7 +45,7 @@ func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.Ran
 		if missing <= 0 || size >= s.gate.BufferBytes {
 			break
 		}
-		// Call the MVCC store directly, because the server would count the whole range again on each call.
+		// Call the MVCC store directly, because EtcdServer.Range would count all keys in the range again on each call.
 		next := []byte(string(added[len(added)-1].Key) + "\x00")
 		result, err := s.etcd.KV().Range(ctx, next, r.RangeEnd, mvcc.RangeOptions{Limit: min(missing, rangeStep), Rev: revision})
 		if errors.Is(err, mvcc.ErrCompacted) {

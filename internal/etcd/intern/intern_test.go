@@ -81,7 +81,7 @@ func TestEqualValuesAreShared(t *testing.T) {
 		t.Error("the signer's name is not shared")
 	}
 	if unsafe.StringData(string(first.UID)) == unsafe.StringData(string(second.UID)) {
-		t.Error("the UID is shared: the list cache identifies objects by its address")
+		t.Error("the UID was interned, but the list cache needs each object's UID string to have its own address")
 	}
 	first.Spec.Groups = append(first.Spec.Groups, "mine")
 	if more := append(second.Spec.Groups, "ours"); first.Spec.Groups[1] != "mine" || more[1] != "ours" {
@@ -178,7 +178,7 @@ func TestKeysDoNotCollide(t *testing.T) {
 			seen[string(content)] = v
 		}
 		if len(seen) < len(parts)/2 {
-			t.Errorf("%s: only %d values may be shared", typ, len(seen))
+			t.Errorf("%s: only %d distinct values could be interned, too few to test for collisions", typ, len(seen))
 		}
 	}
 }

@@ -72,7 +72,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 // During startup, a fatal entry terminates its goroutine, and only the first is recorded.
 func TestFatalDuringStartup(t *testing.T) {
 	t.Parallel()
-	hook := NewFatalHook(klog.Background(), "exit was called", func(int) { t.Error("the process was ended") })
+	hook := NewFatalHook(klog.Background(), "exit was called", func(int) { t.Error("the hook called exit during startup") })
 	logger := NewZapLogger(klog.Background(), hook)
 	for _, log := range []func(){
 		func() { logger.Fatal("failed to open", zap.Error(errors.New("why"))) },

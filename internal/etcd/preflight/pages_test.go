@@ -46,19 +46,19 @@ func TestCheckSnapshotDetectsEachDamagedPage(t *testing.T) {
 	})
 	intact, err := os.ReadFile(path)
 	if err := errors.Join(filled, listed, err, db.Close(), CheckSnapshot(path)); err != nil || len(used) < 10 {
-		t.Fatalf("the intact database uses %d pages: %v", len(used), err)
+		t.Fatalf("the intact database uses %d pages with error %v, want at least 10 pages and no error", len(used), err)
 	}
 	for _, id := range used {
 		for name, damage := range map[string][]byte{
 			"zeroed":                  make([]byte, pageSize),
 			"zeroed after its header": make([]byte, pageSize-pageHeader),
-			"with wild offsets":       bytes.Repeat([]byte{0x21}, pageSize-pageHeader),
+			"with invalid offsets":    bytes.Repeat([]byte{0x21}, pageSize-pageHeader),
 		} {
 			content := bytes.Clone(intact)
 			copy(content[(id+1)*pageSize-len(damage):], damage)
 			require.NoError(t, os.WriteFile(path, content, 0o600))
 			if CheckSnapshot(path) == nil {
-				t.Errorf("page %d %s was accepted", id, name)
+				t.Errorf("CheckSnapshot accepted damaged page %d (%s)", id, name)
 			}
 		}
 	}

@@ -132,9 +132,9 @@ func TestCopyFileErrors(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if err := copyFile(filepath.Join(dir, "to"), filepath.Join(dir, "from")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("no source: %v", err)
+		t.Errorf("copyFile of a missing file = %v, want os.ErrNotExist", err)
 	}
 	if err := copyFile(filepath.Join(dir, "to"), dir); err == nil {
-		t.Error("a directory was copied")
+		t.Error("copyFile succeeded on a directory, want an error")
 	}
 }

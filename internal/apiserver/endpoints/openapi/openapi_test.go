@@ -212,12 +212,12 @@ func TestDefinitionsAreComplete(t *testing.T) {
 	}
 	for _, kind := range kinds {
 		if described[kind] == "" {
-			t.Errorf("%s is not described", kind)
+			t.Errorf("%s has no OpenAPI definition", kind)
 		}
 	}
 	for name := range definitions {
 		if !reached[name] && !slices.ContainsFunc(kinds, func(kind string) bool { return described[kind] == name }) {
-			t.Errorf("%s is described, but nothing refers to it", name)
+			t.Errorf("%s has an OpenAPI definition, but nothing refers to it", name)
 		}
 	}
 }
@@ -231,7 +231,7 @@ func TestOpenAPIInfo(t *testing.T) {
 	for _, names := range []func(string) (string, spec.Extensions){config.OpenAPIConfig.GetDefinitionName, config.OpenAPIV3Config.GetDefinitionName} {
 		_, extensions := names("io.k8s.api.apps.v1.DaemonSet")
 		if got := strings.Join(kindsOf(t, extensions), " "); got != "apps/v1, Kind=DaemonSet" {
-			t.Errorf("a configuration does not filter: %s", got)
+			t.Errorf("the DaemonSet definition lists the kinds %s, want only the served apps/v1 kind", got)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func TestWritesAreCoalesced(t *testing.T) {
 		for _, want := range []string{"a", "bcd"} {
 			all := make([]byte, 10)
 			if n, err := client.Read(all); string(all[:n]) != want || err != nil {
-				t.Errorf("the client gets %q and %v, want %q", all[:n], err, want)
+				t.Errorf("the client read %q with error %v, want %q", all[:n], err, want)
 			}
 			synctest.Wait()
 		}
@@ -143,7 +143,7 @@ func TestCloseDeliversPendingData(t *testing.T) {
 				}
 				time.Sleep(test.readDelay)
 				if got, _ := io.ReadAll(client); string(got) != test.want {
-					t.Errorf("the client gets %q, want %q", got, test.want)
+					t.Errorf("the client read %q, want %q", got, test.want)
 				}
 			})
 		})

@@ -114,8 +114,8 @@ func (s *Server) serveHTTP2(conn *tls.Conn, next http.Handler) {
 		}
 		next.ServeHTTP(w, r)
 	})
-	// The HTTP/2 server in net/http does not accept a wrapped connection. The deprecated http2.Server does, and takes
-	// everything except IdleTimeout from BaseConfig.
+	// Use the deprecated http2.Server, because the HTTP/2 server in net/http does not accept a wrapped connection. http2.Server
+	// takes all settings except IdleTimeout from BaseConfig.
 	idle := s.server.IdleTimeout
 	(&http2.Server{IdleTimeout: idle}).ServeConn(c, &http2.ServeConnOpts{BaseConfig: s.server, Handler: handler}) //nolint:staticcheck // as above
 }

@@ -115,7 +115,7 @@ func TestDrain(t *testing.T) {
 		before, err := send(ctx, client, loopback.Host+"/version", "")
 		require.NoError(t, err)
 		var clients, started sync.WaitGroup
-		// Large responses span many frames.
+		// Include /openapi/v2, because its large response spans many HTTP/2 frames.
 		for path, body := range map[string]string{createNamespace: namespaceBody, "/openapi/v2": ""} {
 			for range 4 {
 				started.Add(1)

@@ -15,7 +15,8 @@ import (
 //
 //   - Flow control, from which the loopback user is exempt.
 //   - Browsers, proxies and connections: CORS, HSTS, Cache-Control and GOAWAY.
-//   - Startup, shutdown, timeouts, watches and impersonation, which the transport handles or leaves to the network.
+//   - Startup, shutdown, timeouts, watches and impersonation. The transport handles the first three itself, and sends
+//     watches and impersonated requests over the network.
 //   - Tracing and the latency metrics of the filters. A server that exports traces does not attach a Router.
 func buildChain(handler http.Handler, c *genericapiserver.Config) http.Handler {
 	handler = apifilters.WithAuthorization(handler, c.Authorization.Authorizer, c.Serializer)

@@ -114,7 +114,7 @@ func TestNestedRequestHasItsOwnContext(t *testing.T) {
 			t.Errorf("user, verb and namespace (-want +got):\n%s", diff)
 		}
 		if ctx.Value(key{}) != nil || audit.AuditContextFrom(ctx) == audit.AuditContextFrom(outer) {
-			t.Error("the nested request has values of the outer one")
+			t.Error("the nested request inherited context values from the outer request")
 		}
 	})
 	if status, err := get(outer, transport, namespaces, nil); status != http.StatusOK {

@@ -73,7 +73,7 @@ func (m *memorySource) read(context.Context) (reading, bool) {
 	defer m.mu.Unlock()
 	stale := m.collections == memory.Collections
 	m.collections = memory.Collections
-	return reading{used: memory.Live, stale: stale, ceilings: [priorities]int64{
+	return reading{used: memory.Live, stale: stale, ceilings: [numPriorities]int64{
 		ordinary: ordinaryPercent * percent, maintenance: maintenancePercent * percent, essential: essentialPercent * percent,
 	}}, true
 }

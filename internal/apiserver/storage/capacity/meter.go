@@ -29,13 +29,13 @@ const (
 type reading struct {
 	used int64
 	// ceilings holds, for each priority, the usage above which requests are rejected. Zero means no limit.
-	ceilings [priorities]int64
+	ceilings [numPriorities]int64
 	// stale is true if usage has not been measured since the previous reading.
 	stale bool
 }
 
-// source is a limited resource: process memory or etcd space.
-type source interface {
+// usageSource measures and frees a limited resource: process memory or etcd space.
+type usageSource interface {
 	// read measures the usage. It returns false if the usage is unknown. It may be called concurrently.
 	read(ctx context.Context) (reading, bool)
 	// reclaim frees as much as possible, so that the next reading is exact. It is not called concurrently.
@@ -48,7 +48,7 @@ type source interface {
 // the size of recently admitted requests to the last measurement. That sum can be too high, so the meter reclaims space and
 // measures again before it rejects a request.
 type meter struct {
-	source source
+	source usageSource
 	// minPause is the shortest time between two reclaims.
 	minPause time.Duration
 
@@ -71,11 +71,11 @@ type meter struct {
 // tryAdmit is like admit, but returns false instead of reclaiming space.
 func (m *meter) tryAdmit(ctx context.Context, size int64, p priority) bool {
 	m.refresh(ctx)
-	_, _, ok := m.take(size, p)
+	_, _, ok := m.tryReserve(size, p)
 	return ok
 }
 
-// admit reserves size bytes, or returns the source's error if there is no space. After success, the caller must call release.
+// admit reserves size bytes, or returns an error if there is no space. After success, the caller must call release.
 func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	if m.tryAdmit(ctx, size, p) {
 		return nil
@@ -87,7 +87,7 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 		case <-ctx.Done():
 		}
 	}
-	if used, ceiling, ok := m.take(size, p); !ok {
+	if used, ceiling, ok := m.tryReserve(size, p); !ok {
 		return m.source.refusal(used, ceiling)
 	}
 	return nil
@@ -104,7 +104,7 @@ func (m *meter) release(size, retainedBytes int64) {
 	m.reclaimedAt = time.Time{}
 }
 
-func (m *meter) take(size int64, p priority) (used, ceiling int64, ok bool) {
+func (m *meter) tryReserve(size int64, p priority) (used, ceiling int64, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	used, ceiling = m.last.used+m.previous+m.recent+m.inFlight, m.last.ceilings[p]

@@ -29,7 +29,7 @@ const (
 	maintenance
 	// The essential priority is for writes that revoke certificates, rotate CAs or keep the server running.
 	essential
-	priorities
+	numPriorities
 )
 
 // maxLeaseBytes is the maximum size of a Lease that gets maintenance priority. Leader election needs much less.

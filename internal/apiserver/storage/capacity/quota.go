@@ -22,8 +22,8 @@ const (
 
 	statusTimeout      = 500 * time.Millisecond
 	maintenanceTimeout = 10 * time.Minute
-	// externalPause is the minimum time between compactions of an external etcd. It exists because a compaction affects all
-	// replicas.
+	// externalPause is the minimum time between compactions of an external etcd. Compactions are rate-limited because each one
+	// affects all replicas.
 	externalPause = 3 * time.Second
 	// recompactAfter is the minimum time before an unchanged database is compacted again. A second compaction can help,
 	// because a running backup can keep the first one from freeing pages.
@@ -84,13 +84,13 @@ func (q *quotaSource) read(ctx context.Context) (reading, bool) {
 		return reading{}, false
 	}
 	ceiling, reserve := q.limits(status)
-	// etcd's quota applies to the whole file, including free pages. Free space beyond half of the reserve therefore counts as
-	// used.
+	// etcd's quota applies to the whole file, including free pages. Therefore count free pages as used, except for an allowance
+	// of half the reserve.
 	used := max(status.InUseBytes, status.DatabaseBytes-reserve/2)
 	if isAlarmed(status) {
 		used = max(used, ceiling+reserve)
 	}
-	return reading{used: used, ceilings: [priorities]int64{ordinary: ceiling, maintenance: ceiling + reserve/4, essential: ceiling + reserve}}, true
+	return reading{used: used, ceilings: [numPriorities]int64{ordinary: ceiling, maintenance: ceiling + reserve/4, essential: ceiling + reserve}}, true
 }
 
 func (q *quotaSource) reclaim(ctx context.Context) {

@@ -26,9 +26,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
-// maxTransientBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
+// maxEventBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
 // watch queues its own copies.
-const maxTransientBytes = 64 << 10
+const maxEventBytes = 64 << 10
 
 // Config configures a Guard.
 type Config struct {
@@ -243,8 +243,8 @@ func (s *guardedStorage) remeasure() {
 // reserve reserves etcd space and memory for a write. The size argument is the length of the encoded object.
 func (s *guardedStorage) reserve(op *operation, size int64) error {
 	if memory := s.guard.memory; memory != nil {
-		if op.hasTTL && size > maxTransientBytes && priorityOf(op, op.obj, op.old) == ordinary {
-			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxTransientBytes>>10, gctuner.DescribeLimit()))
+		if op.hasTTL && size > maxEventBytes && priorityOf(op, op.obj, op.old) == ordinary {
+			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxEventBytes>>10, gctuner.DescribeLimit()))
 		}
 		// The watch cache and a controller may each keep a copy.
 		need := 2 * (heapSize(op.obj) + objectBytes)
