@@ -78,7 +78,7 @@ func startCluster(t *testing.T) *envtest.Environment {
 	for name, value := range flags {
 		arguments.Set(name, value)
 	}
-	// Only a takeover needs to disable the native group.
+	// Disable kube-apiserver's own certificates.k8s.io API, so that Pinnace can serve that group in the "takeover" subtest.
 	arguments.Set("runtime-config", "certificates.k8s.io/v1=false")
 	_, err = cluster.Start()
 	must(t, err)
@@ -128,7 +128,7 @@ func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 		t.Error(err)
 	}
 	if certificate.Subject.CommonName != "robot" || certificate.IsCA {
-		t.Errorf("the certificate is for %s, and is a CA: %t", certificate.Subject, certificate.IsCA)
+		t.Errorf("got subject %s and IsCA=%t, want CN=robot and IsCA=false", certificate.Subject, certificate.IsCA)
 	}
 	if lifetime := certificate.NotAfter.Sub(certificate.NotBefore); lifetime > 2*time.Hour {
 		t.Errorf("got lifetime %s, want about one hour", lifetime)

@@ -129,7 +129,7 @@ func TestShips(t *testing.T) {
 		applyScale := client.FleetV1().RESTClient().Patch(types.ApplyPatchType).Namespace(metav1.NamespaceDefault).Resource("ships").Name("gjoa").SubResource("scale").
 			Param("fieldManager", "other").Body([]byte(`{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"gjoa"},"spec":{"replicas":9}}`))
 		if err := applyScale.Do(t.Context()).Error(); !apierrors.IsConflict(err) {
-			t.Errorf("applying a count that the owner manages: got %v, want a conflict", err)
+			t.Errorf("applying replicas that another field manager owns: got %v, want a conflict", err)
 		}
 		scale, err := alphaShips.GetScale(t.Context(), "gjoa", metav1.GetOptions{})
 		if err != nil || scale.Spec.Replicas != 6 {

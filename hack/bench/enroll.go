@@ -65,7 +65,7 @@ func (e enrollment) warmUp(ctx context.Context, s *session) error {
 }
 
 // run prepares the requests and connections, calls the "around" callback, and then checks the issued certificates. The callback
-// must call its argument exactly once. That call sends the requests and returns the latency of each certificate.
+// must call send exactly once; send issues the certificates and returns the latency of each.
 func (e enrollment) run(ctx context.Context, s *session, around func(send func() ([]time.Duration, error)) error) error {
 	issuer := s.server.issuer
 	nodes, err := e.nodeRequests.get(s.issued, e.count)

@@ -21,7 +21,8 @@ const (
 
 type collection struct {
 	path, prefix string
-	// body returns the JSON of an object. The object contains the turn string, so a different string produces a different object.
+	// body returns the JSON of an object. A body may embed the turn argument, an update counter, so that each update changes the
+	// object.
 	body func(name string, number int, turn string) []byte
 }
 
@@ -71,8 +72,8 @@ const (
 	watched = "watched"
 )
 
-// grants returns the requests that create the namespaces and the benchmark user's RBAC role and binding.
-func grants() []request {
+// setupRequests returns the requests that create the namespaces and the benchmark user's RBAC role and binding.
+func setupRequests() []request {
 	var all []request
 	post := func(path, body string) {
 		all = append(all, request{method: http.MethodPost, path: path, contentType: jsonType, body: []byte(body)})

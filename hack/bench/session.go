@@ -128,16 +128,16 @@ func (s *session) prepare(ctx context.Context) error {
 	if err := s.connect(); err != nil {
 		return err
 	}
-	for _, r := range grants() {
+	for _, r := range setupRequests() {
 		// Ignore conflicts, because a prefilled server already has these namespaces and RBAC objects.
 		if err := s.admin.do(ctx, r); err != nil && !errors.Is(err, errConflict) {
 			return err
 		}
 	}
-	return s.user.awaitGrants(ctx)
+	return s.user.awaitRBAC(ctx)
 }
 
-func (c *client) awaitGrants(ctx context.Context) error {
+func (c *client) awaitRBAC(ctx context.Context) error {
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 		err := c.do(ctx, request{method: http.MethodGet, path: existingCSRs().path})
 		if err == nil || time.Now().After(deadline) {

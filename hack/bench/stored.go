@@ -95,11 +95,11 @@ func (s *session) warmUpPrefilled(ctx context.Context, nodes *nodeRequests) erro
 	if err := (enrollment{nodes, 16, warmUpCount}).scaled(s.share).warmUp(ctx, s); err != nil {
 		return err
 	}
-	return s.settle(ctx)
+	return s.awaitIdle(ctx)
 }
 
-// settle waits until the server's CPU usage over two seconds is below 5% of one core.
-func (s *session) settle(ctx context.Context) error {
+// awaitIdle waits until the server's CPU usage over two seconds is below 5% of one core.
+func (s *session) awaitIdle(ctx context.Context) error {
 	const period = 2 * time.Second
 	for last := -period; ; {
 		used, err := cpuTime(s.server.processes)
@@ -154,17 +154,17 @@ func measureFootprint(ctx context.Context, seed, dir string, records int) (held 
 		return held, err
 	}
 	defer func() { err = errors.Join(err, s.close(ctx)) }()
-	if err := s.settle(ctx); err != nil {
+	if err := s.awaitIdle(ctx); err != nil {
 		return held, err
 	}
 	if held.anonymous, err = anonymousMemory(s.server.processes); err != nil {
 		return held, err
 	}
 	// Objects in a sync.Pool survive one garbage collection, so run two.
-	if _, err := s.live(ctx); err != nil {
+	if _, err := s.liveMemory(ctx); err != nil {
 		return held, err
 	}
-	if held.live, err = s.live(ctx); err != nil {
+	if held.live, err = s.liveMemory(ctx); err != nil {
 		return held, err
 	}
 	metrics, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/metrics"})

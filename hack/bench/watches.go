@@ -67,7 +67,7 @@ func idleWatches(ctx context.Context, s *session) error {
 	if s.allocsOnly {
 		return nil // skip this workload, because it does not measure allocations
 	}
-	before, err := s.live(ctx)
+	before, err := s.liveMemory(ctx)
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func idleWatches(ctx context.Context, s *session) error {
 		return err
 	}
 	time.Sleep(time.Second)
-	after, err := s.live(ctx)
+	after, err := s.liveMemory(ctx)
 	if err != nil {
 		return err
 	}
@@ -91,9 +91,9 @@ func idleWatches(ctx context.Context, s *session) error {
 	return err
 }
 
-// live forces a garbage collection and returns the API server's live heap and stack, in bytes. Unlike anonymous memory, this
-// does not depend on when the runtime returns free pages.
-func (s *session) live(ctx context.Context) (sum float64, err error) {
+// liveMemory forces a garbage collection and returns the API server's live heap and stack, in bytes. Unlike anonymous memory,
+// this does not depend on when the runtime returns free pages.
+func (s *session) liveMemory(ctx context.Context) (sum float64, err error) {
 	if err := s.admin.do(ctx, request{method: http.MethodGet, path: "/debug/pprof/heap?gc=1"}); err != nil {
 		return 0, err
 	}
@@ -166,8 +166,8 @@ func fanOut(ctx context.Context, s *session) error {
 	return nil
 }
 
-// follow reads one event per change and returns their latencies, which the "since" callback computes. A missing or out-of-order
-// event is an error.
+// follow reads one watch event per update and returns the delivery latencies. The "since" callback returns the time since the
+// update with the given index was sent. A missing or out-of-order event is an error.
 func follow(stream io.Reader, changes int, since func(turn int) time.Duration) ([]time.Duration, error) {
 	var took []time.Duration
 	events := bufio.NewReaderSize(stream, 16<<10)

@@ -26,11 +26,13 @@ type workload struct {
 // directory, before the next part starts. Parts are short so that disk latency is less likely to change between servers.
 //
 // A workload that creates objects must come after the workloads that list those objects.
-func all() [][]workload { return [][]workload{idling(), reading(), changing(), creating()} }
+func all() [][]workload {
+	return [][]workload{idleWorkloads(), readWorkloads(), updateWorkloads(), createWorkloads()}
+}
 
-// idling returns the workloads that measure an idle server. They run on a separate server process, because their thousands of
-// watches would change the heap for later workloads.
-func idling() []workload {
+// idleWorkloads returns the workloads that measure an idle server. They run on a separate server process, because their thousands
+// of watches would change the heap for later workloads.
+func idleWorkloads() []workload {
 	return []workload{
 		{"startup", "From an empty data directory until the server is ready.", start},
 		{"idle", "A few seconds after startup.", idle},
@@ -38,7 +40,7 @@ func idling() []workload {
 	}
 }
 
-func reading() []workload {
+func readWorkloads() []workload {
 	csrs, sets := existingCSRs(), daemonSets(present)
 	list := func(c collection, query, accept string) func(int) request {
 		return func(int) request { return request{method: http.MethodGet, path: c.path + query, accept: accept} }
@@ -74,7 +76,7 @@ func reading() []workload {
 	}
 }
 
-func changing() []workload {
+func updateWorkloads() []workload {
 	return []workload{
 		{"PUT DaemonSet", "Replaces the object, changing an image.", change{method: http.MethodPut, contentType: jsonType, body: fullDaemonSet, rate: 100}.run},
 		{"PATCH DaemonSet, merge", "Changes a pod template annotation.", change{contentType: "application/merge-patch+json", body: annotation}.run},
@@ -88,7 +90,7 @@ func changing() []workload {
 	}
 }
 
-func creating() []workload {
+func createWorkloads() []workload {
 	return []workload{
 		{"create CSR", "Creates a CSR, which stays pending.", load{count: 1000, rate: 100, request: createdCSRs().create}.run},
 		{"create CSR, 64 at once", "As above, with 64 concurrent requests.", load{
@@ -107,7 +109,7 @@ func creating() []workload {
 type load struct {
 	count          int     // requests in the first phase, the same for all servers
 	workers        int     // defaults to 16
-	minAllocsCount int     // minimum number of requests when counting allocations, if minAllocsRequests is too low
+	minAllocsCount int     // raises minAllocsRequests for this workload
 	rate           float64 // requests per second in the second phase; 0 skips that phase
 	// The prepare function is optional. It creates the objects that n requests need.
 	prepare func(ctx context.Context, s *session, n int) error

@@ -93,7 +93,7 @@ func TestPruneOpenAPI(t *testing.T) {
 					_, name, _ := strings.Cut(left, ".")
 					entries = append(entries, name)
 					if function := "func schema_" + name + "("; !strings.Contains(string(got), function) || !strings.Contains(right, "schema_"+name+"(") {
-						t.Errorf("%s has no function", name)
+						t.Errorf("the definition of %s has no schema function", name)
 					}
 				}
 			}

@@ -65,7 +65,8 @@ func authorityNames(ctx context.Context, authorities *caclient.Authorities) (nam
 	list, err := authorities.List(ctx)
 	if err == nil && len(list.Items) > 0 {
 		// Wait until every CA has a CertificateAuthority object. The server creates missing objects in each reconcile pass.
-		// Refresh triggers a pass, but can return before that pass ends. When a second Refresh returns, the first pass has ended.
+		// Refresh triggers a pass but can return before it ends, so call Refresh twice: the second call returns only after the
+		// first pass has ended.
 		for range 2 {
 			if _, err := authorities.Refresh(ctx, list.Items[0].Name); err != nil {
 				return nil, err

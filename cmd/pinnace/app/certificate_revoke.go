@@ -86,8 +86,8 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if err != nil {
 		return err
 	}
-	// Detect an unknown certificate from the CertificateRevocation's name. That name includes the CA's name only if the
-	// certificate has no IssuedCertificate.
+	// Check whether the certificate is unknown, meaning that it has no IssuedCertificate. Only in that case does the name of the
+	// CertificateRevocation contain the CA's name.
 	unknown := f.authority != "" && strings.Contains(revocation.Name+".", "."+f.authority+".")
 	if unknown {
 		c.report("Warning: no known certificate has this serial number. If it is mistyped or a fingerprint, the certificate is still valid; revoke its file to be sure.")

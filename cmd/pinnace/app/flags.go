@@ -58,7 +58,7 @@ func parseFlags(sets cliflag.NamedFlagSets, args []string) (help bool, err error
 			flags.Lookup(name).Hidden = true // hide it, so that suggestFlag does not suggest this unknown flag
 			continue
 		}
-		// The only remaining case is a final flag without a value.
+		// The only other parse error is that the last argument is a flag whose value is missing.
 		errs = append(append(errs, err), values...)
 		break
 	}
@@ -76,7 +76,8 @@ func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (value
 		previous := flag.Value.String()
 		if err := flags.Set(flag.Name, value); err != nil {
 			valueErrs = append(valueErrs, err)
-			// Restore the previous value. pflag overwrites a numeric flag even if parsing fails, which would cause a second error.
+			// Restore the previous value. pflag overwrites a numeric flag even if parsing fails, and validation would then report
+			// a second error for the same flag.
 			if flag.Value.String() != previous {
 				_ = flag.Value.Set(previous) // the error does not matter, because the command fails anyway
 			}

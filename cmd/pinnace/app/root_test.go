@@ -180,7 +180,7 @@ func TestUsageError(t *testing.T) {
 	t.Parallel()
 	cause := errors.New("odd")
 	if err := fmt.Errorf("wrapped: %w", usageError{cause}); !isUsage(err) || !errors.Is(err, cause) {
-		t.Errorf("%v is not recognized as a usage error, or has lost its cause", err)
+		t.Errorf("%v is not recognized as a usage error, or does not wrap its cause", err)
 	}
 	if isUsage(cause) {
 		t.Error("a plain error is recognized as a usage error")
@@ -235,10 +235,10 @@ func TestRunStandalone(t *testing.T) {
 	select {
 	case err := <-done:
 		if err != nil {
-			t.Errorf("the command ended with %v", err)
+			t.Errorf("the command returned %v, want no error", err)
 		}
 	case <-time.After(30 * time.Second):
-		t.Fatal("the command did not end")
+		t.Fatal("timed out waiting for the command to return")
 	}
 	kubeconfig := filepath.Join(dir, "admin.kubeconfig")
 	checkOutput(t, "stdout", stdout.String(), `^Pinnace is ready after \d+\.\d\d s, with etcd in `+regexp.QuoteMeta(dir)+`/etcd\.
@@ -285,7 +285,7 @@ func TestRunStandaloneWithoutAKubeconfig(t *testing.T) {
 	var stdout output
 	for range 2 { // the second run proves that the lock was released
 		if err := (serverCommand{}).serve(t.Context(), o, &stdout); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
-			t.Errorf("error is %v, want one that the kubeconfig could not be written", err)
+			t.Errorf("error is %v, want an error about writing the admin kubeconfig", err)
 		}
 	}
 	checkOutput(t, "stdout", stdout.String(), "")

@@ -75,7 +75,7 @@ func TestAwaitReadyEnds(t *testing.T) {
 		defer cancel()
 		begun := time.Now()
 		if err := awaitReady(ctx, slowServer{waiting: errors.New("still starting")}); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("error is %v, want the context's", err)
+			t.Errorf("error is %v, want context.DeadlineExceeded", err)
 		}
 		if took := time.Since(begun); took != time.Second {
 			t.Errorf("waited for %s, want 1s", took)

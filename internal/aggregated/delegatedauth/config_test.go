@@ -257,10 +257,10 @@ func TestFrontProxyGuard(t *testing.T) {
 			r.Header.Set("X-Remote-User", test.user)
 			_, _, err := p.AuthenticateRequest(r)
 			if seen != test.want || !errors.Is(err, test.wantErr) {
-				t.Errorf("delegate saw %q, got the error %v; want %q and %v", seen, err, test.want, test.wantErr)
+				t.Errorf("got user header %q in the delegate and error %v; want %q and %v", seen, err, test.want, test.wantErr)
 			}
 			if listed := strings.Contains(fmt.Sprint(err), `["a" "b"]`); listed != (len(test.names) == 2) {
-				t.Errorf("the error %v lists the allowed names: %t", err, listed)
+				t.Errorf("error %v: lists the allowed names = %t, want the opposite", err, listed)
 			}
 		})
 	}

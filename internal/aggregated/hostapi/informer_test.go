@@ -93,6 +93,6 @@ func TestInformerFollowsHostUpgrade(t *testing.T) {
 
 	upgraded.Store(false)
 	if list, err := resource.list(t.Context(), metav1.ListOptions{}); !apierrors.IsNotFound(err) {
-		t.Errorf("list from a replica that is not upgraded yet = %v, %v; want NotFound, which keeps the policies", list, err)
+		t.Errorf("list from an older replica = %v, %v; want NotFound, so that the informer keeps its cache", list, err)
 	}
 }

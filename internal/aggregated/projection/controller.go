@@ -26,8 +26,8 @@ type controller struct {
 	queue  *queue
 	events eventrecord.EventRecorder
 	// confirmedCopies maps each source DaemonSet to the UID of its native copy, once this leader has verified the ownership. Only
-	// these copies are recreated if they disappear. Any other missing copy may have been deleted on purpose, together with a
-	// source that was later restored from a backup.
+	// these copies are recreated if they disappear. Any other missing copy is not recreated, because a user may have deleted both
+	// DaemonSets on purpose before a restore from a backup brought the source back.
 	confirmedCopies sync.Map
 }
 

@@ -26,7 +26,7 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 	if err != nil {
 		return c.reportFailure(ctx, source, source.DeepCopy(), err)
 	}
-	c.queue.AddAfter(cache.MetaObjectToName(source), maxRetryDelay) // also poll, in case the watch loses its RBAC permission
+	c.queue.AddAfter(cache.MetaObjectToName(source), maxRetryDelay) // poll too: RBAC may no longer allow watching the copy
 	return nil
 }
 

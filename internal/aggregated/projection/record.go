@@ -74,7 +74,8 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 		ChangeCause string               `json:"changeCause"`
 		Spec        appsv1.DaemonSetSpec `json:"spec"`
 		// Owners are not copied to the native DaemonSet, but they are part of the hash. A source restored from a backup may refer
-		// to a deleted owner and be garbage collected. Its different revision then protects the native copy from deletion.
+		// to a deleted owner and be garbage collected. Because the owners differ, its revision does not match that of the native
+		// copy, so the controller does not delete the copy.
 		Owners []metav1.OwnerReference `json:"owners,omitempty"`
 	}{Labels: source.Labels, Owners: source.OwnerReferences, ChangeCause: source.Annotations[changeCauseAnnotation]}
 	if err := content.Spec.Unmarshal(stored); err != nil {

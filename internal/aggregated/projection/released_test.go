@@ -36,6 +36,6 @@ func TestReleasedRecord(t *testing.T) {
 		t.Errorf("record = %+v, valid = %t; want a valid record that owns the copy", r, valid)
 	}
 	if revision, err := key.revision(&source); err != nil || revision != native.Annotations[revisionAnnotation] {
-		t.Errorf("revision = %q, %v; want that of the copy", revision, err)
+		t.Errorf("revision = %q, %v; want the native copy's revision", revision, err)
 	}
 }

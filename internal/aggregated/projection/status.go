@@ -72,7 +72,7 @@ func setCondition(status *appsv1.DaemonSetStatus, o outcome) bool {
 // native DaemonSet already has the source's current spec.
 func mirrorStatus(source, native *appsv1.DaemonSet, upToDate bool) {
 	status := native.Status
-	// Keep the source's collisionCount. It must never decrease, but it restarts from zero when the copy is recreated.
+	// Keep the source's collisionCount, which must never decrease. The copy's count restarts from zero if the copy is recreated.
 	status.Conditions, status.CollisionCount = source.Status.Conditions, source.Status.CollisionCount
 	status.ObservedGeneration = source.Status.ObservedGeneration
 	if upToDate && native.Status.ObservedGeneration >= native.Generation {

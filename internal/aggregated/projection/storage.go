@@ -114,7 +114,8 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 			return err
 		}
 	case !valid && old.UID != "":
-		// The stored object has no valid signature. Leave it unsigned, because this write does not authorize its other fields.
+		// The stored object has no valid signature. Leave it unsigned, because signing would also authorize stored fields that no
+		// permission check has covered.
 		if !deleting {
 			warning.AddWarning(ctx, "", "not projected: "+s.notAuthorized(source).message)
 		}
@@ -142,7 +143,7 @@ func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.Daemo
 		return record{}, apierrors.NewServiceUnavailable(fmt.Sprintf("reading the native DaemonSet to adopt: %v", err))
 	}
 	if native == nil {
-		return record{Pending: previous.Pending}, nil // the controller may be creating the native DaemonSet
+		return record{Pending: previous.Pending}, nil // keep Pending, in case the controller is creating the copy
 	}
 	if previous.owns(source, native) {
 		return previous, nil

@@ -83,7 +83,8 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	}
 	owned := native != nil && r.owns(source, native)
 	applied := r.Applied == revision && r.Pending == ""
-	// Detect changes by revision and generation. Host cluster defaults and webhooks can make the two specs differ permanently.
+	// Compare revisions and generations instead of specs. Host cluster defaults and webhooks can make the specs of the source and
+	// the copy differ permanently.
 	if !owned || !applied || !r.matchesCopy(native) || len(native.OwnerReferences) > 0 {
 		// Record a new revision as pending before writing the native copy. This is not needed when only reverting a manual edit.
 		if !applied {

@@ -47,7 +47,7 @@ func TestBlockedSink(t *testing.T) {
 			close(backend.unblocked)
 			synctest.Wait()
 			if got := backend.written.Load(); got != maxPendingWrites {
-				t.Errorf("%s: %d events were written late, want %d", mode, got, maxPendingWrites)
+				t.Errorf("%s: %d events were written after the sink was unblocked, want %d", mode, got, maxPendingWrites)
 			}
 			if err := sink.Check(nil); err != nil || !sink.ProcessEvents(&auditinternal.Event{}) {
 				t.Errorf("%s: the sink did not recover: %v", mode, err)

@@ -45,7 +45,7 @@ func (g *Generator) hasOutputName(file string) bool {
 	return strings.HasPrefix(name, source.GeneratedPrefix)
 }
 
-// IsOutput reports whether Run generated a file.
+// IsOutput reports whether the file exists and has the "Code generated" header that Generator.Run writes.
 func IsOutput(tree *source.Tree, file string) bool {
 	text, err := fs.ReadFile(tree.FS, file)
 	return err == nil && markLine.Match(text)

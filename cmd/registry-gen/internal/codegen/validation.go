@@ -22,7 +22,7 @@ import (
 const validationGen = "k8s.io/code-generator/cmd/validation-gen"
 
 // validations runs validation-gen. That generator is not available as a library, so it cannot see tags that were added in memory.
-// It therefore runs on copies of the packages that include those tags.
+// This method therefore writes the tags into copies of the packages, and runs validation-gen on the copies.
 func (g *Generator) validations() error {
 	if len(g.local) == 0 {
 		return nil

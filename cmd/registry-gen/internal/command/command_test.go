@@ -127,7 +127,8 @@ func TestInvalidPackagesAndPaths(t *testing.T) {
 	}
 }
 
-// The first run writes all files and the second writes none. --verify reports edited and deleted files until the next run.
+// The first run writes all files and the second writes none. --verify reports edited and deleted files until they are
+// regenerated.
 func TestWriteAndVerify(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

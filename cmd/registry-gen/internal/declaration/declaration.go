@@ -153,7 +153,7 @@ type SelectableField struct {
 }
 
 // Indexed reports whether the watch cache indexes the field. Status fields are not indexed, because they change too often.
-// Metadata fields are not indexed, because they have their own lookups.
+// Metadata fields are not indexed, because the cache already finds objects by namespace and name.
 func (f SelectableField) Indexed() bool {
 	return !f.Alias && f.Function == "" && f.Path.Elements[0] != "metadata" && f.Path.Elements[0] != "status"
 }

@@ -21,7 +21,7 @@ import (
 func (g *generator) checkWithoutAll() {
 	const text = "requires registry-gen --all"
 	for _, group := range g.groups {
-		// Fail if the existing code was generated with --all. This run would silently drop the generated defaults and
+		// Fail if the existing code was generated with --all. A run without --all would silently drop the generated defaults and
 		// validations.
 		if m := group.GroupMarker; codegen.IsOutput(g.Tree, path.Join(base(group.Dir), codegen.OpenAPIFile)) {
 			g.problems.Add(m.Pos, m.String(), "%s, which generated the existing code", text)
@@ -78,7 +78,8 @@ func (g *generator) addRegistrations(group *render.Group) {
 	for _, version := range group.Versions {
 		for _, generated := range []struct {
 			file, function string
-			// handWritten is set if a marker registers a hand-written function to replace the generated one.
+			// handWritten is the marker, if any, that registers a hand-written function of the same name. Having both functions
+			// is an error.
 			handWritten marker.Marker
 		}{
 			{codegen.DefaultsFile, "RegisterDefaults", group.DefaultsMarker},

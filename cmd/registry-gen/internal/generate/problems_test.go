@@ -706,7 +706,7 @@ func TestHandWrittenCodeProblems(t *testing.T) {
 // A missing type package must not hide the errors in other packages.
 func TestMissingTypePackage(t *testing.T) {
 	if testing.Short() {
-		t.Skip("loads types twice more")
+		t.Skip("slow: loads Go types two more times")
 	}
 	t.Parallel()
 	files := sources()

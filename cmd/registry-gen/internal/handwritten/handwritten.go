@@ -136,7 +136,8 @@ func hooks(kind string) []signature {
 	}
 }
 
-// CheckGroup reports markers that refer to a missing function in the declarations package, and functions that lack their marker.
+// CheckGroup checks that a group's markers match the functions in its declarations package. It reports an error if a marker
+// requires a function that does not exist, or if a function such as RegisterConversions exists but no marker enables it.
 func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem.List) {
 	c := checker{pkg: pkg, problems: problems}
 	c.defaults(group)
@@ -284,7 +285,7 @@ func (c checker) checkUnused(r declaration.Resource) {
 }
 
 // neverCalled reports an error if the package defines funcName, because nothing calls that function without missingMarker. The
-// message tells the user to add the marker to the declaration that location describes, at the position of existingMarker.
+// message tells the user where to add the marker: location describes the place, and existingMarker supplies its file and line.
 func (c checker) neverCalled(funcName, missingMarker, location string, existingMarker marker.Marker) {
 	if f, ok := c.pkg.Func(funcName); ok {
 		c.problems.Add(f.Pos, marker.Prefix+missingMarker, "is missing, so %s is never called; add it to %s (%s:%d)",

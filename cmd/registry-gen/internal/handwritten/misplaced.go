@@ -13,8 +13,8 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// CheckMisplaced reports strategies in a group's registry directory that belong to no kind. Call it if a kind has no strategy,
-// because a misnamed strategy directory would otherwise silently disable that kind's validation.
+// CheckMisplaced reports strategies under dir whose directory is not named after a declared kind. Call it if a kind has no
+// strategy, because a misnamed strategy directory would otherwise silently disable that kind's validation.
 func CheckMisplaced(tree *source.Tree, dir string, group *declaration.Group, problems *problem.List) {
 	entries, _ := fs.ReadDir(tree.FS, dir) // a group without strategies has no directory
 	names := []string{"."}

@@ -19,7 +19,7 @@ type Column struct {
 	Field, ListField, KeyField *Access
 	// Type is the column's OpenAPI type.
 	Type string
-	// Format is a fmt format string. Applied to the field's Go expression, it yields the Go expression for the table cell.
+	// Format is a fmt format string that wraps the Go expression for the field in the code that converts it to a table cell.
 	Format      string
 	Description string
 }

@@ -32,7 +32,7 @@ func FuzzScan(f *testing.F) {
 			}
 			again := marker.Scan(fset, &ast.CommentGroup{List: []*ast.Comment{{Slash: file.Doc.Pos(), Text: "// " + m.String()}}})
 			if len(again) != 1 || again[0].String() != m.String() {
-				t.Errorf("%q was parsed again as %v", m.String(), again)
+				t.Errorf("marker %q does not round-trip: parsing it returned %v", m.String(), again)
 			}
 		}
 	})

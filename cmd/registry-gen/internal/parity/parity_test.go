@@ -221,7 +221,7 @@ func TestEndpointInterfacesMatchUpstream(t *testing.T) {
 		for name, endpoint := range group.endpoints {
 			other, ok := theirs[name]
 			if !ok {
-				t.Errorf("%s is not compared with upstream", name)
+				t.Errorf("endpoint %s has no upstream endpoint to compare with", name)
 				continue
 			}
 			seen[name] = true
