@@ -50,7 +50,7 @@ func TestLeaveShared(t *testing.T) {
 	read := func() {
 		t.Helper()
 		if !bytes.Equal(mapped, content) {
-			t.Error("the file has different content than was written")
+			t.Error("the mapped content differs from what was written to the file")
 		}
 		if got := resident(t, path); got != len(content) {
 			t.Errorf("%d bytes are resident after all %d were read", got, len(content))

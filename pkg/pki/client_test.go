@@ -51,7 +51,7 @@ func TestLoadCAErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		change func(dir string) error
-		want   string // DIR is the directory
+		want   string // the expected error; DIR stands for the test's directory
 	}{
 		"no directory":      {os.RemoveAll, "directory DIR cannot be read: no such file or directory"},
 		"no certificate":    {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.crt")) }, "DIR/ca.crt is missing"},

@@ -51,7 +51,7 @@ func (b *Bundle) WriteKubeconfig(path, serverURL string, extraCerts ...[]byte) e
 	// is unreadable, the write below fails too.
 	_ = removeTempFiles(filepath.Dir(path), tempPrefix+filepath.Base(path)+"-")
 	if isUpToDate(path, content) {
-		return nil // skip the write, which would fail on a full disk
+		return nil // avoid an unnecessary write, which would fail if the disk were full
 	}
 	return realEnv(clock.RealClock{}).write(path, content, keyMode)
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
-// servingSwitchLead is how long before a CA key's retirement the serving certificate is reissued with a newer CA key. It must be
-// longer than the interval between renewal checks.
-const servingSwitchLead = 24 * time.Hour
+// retirementMargin is how long before its retirement an old CA key stops signing the serving certificate. The margin must be
+// longer than the interval between renewal checks, so that a check reissues the certificate with a newer key in time.
+const retirementMargin = 24 * time.Hour
 
-// withoutRotationRoots removes the roots that a rotation has added to ca.crt.
+// withoutRotationRoots filters out the root certificates of the CA's inactive keys, which ca.crt contains during a rotation.
 func (s *store) withoutRotationRoots(active *x509.Certificate, others []*x509.Certificate) ([]*x509.Certificate, error) {
 	keys, err := keyring.Dir(s.dir).OtherKeys(active)
 	return slices.DeleteFunc(others, func(other *x509.Certificate) bool {
@@ -30,7 +30,7 @@ func (s *store) withoutRotationRoots(active *x509.Certificate, others []*x509.Ce
 func (s *store) servingIssuer(ca pair) (pair, error) {
 	keys, err := keyring.Dir(s.dir).OtherKeys(ca.Certificate)
 	for _, key := range keys {
-		if key.Phase == keyring.Retiring && key.RetireAt.Sub(s.env.now()) > servingSwitchLead {
+		if key.Phase == keyring.Retiring && key.RetireAt.Sub(s.env.now()) > retirementMargin {
 			ca.KeyPair = KeyPair{Certificate: key.Certificate(), Key: key.Signer}
 			break
 		}
@@ -40,7 +40,8 @@ func (s *store) servingIssuer(ca pair) (pair, error) {
 
 // loadLeaf is like store.load, but treats the certificate and key as missing if a different key of the same CA signed the
 // certificate. The leaf then gets a new key too, because the CA may have been rotated in response to a leak of this directory.
-// Only the certificate is checked. It is written after the key, so an interrupted replacement is repeated on the next run.
+// Only the certificate file is checked. That file is replaced after the key file, so if a crash happens between the two writes,
+// the next run still finds the old certificate and replaces both files.
 func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	files := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
 	content, _ := readFile(files.certFile) // errors are reported by s.load below

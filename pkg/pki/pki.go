@@ -186,7 +186,8 @@ func (s *store) ensureCA() (pair, error) {
 	if err != nil || found.Certificate != nil {
 		return found, err
 	}
-	// ca.key can exist without ca.crt if the first startup was killed. That is not the cause if other certificates exist.
+	// If the first startup was killed, ca.key can exist without ca.crt, and ca.crt is issued below. But if a leaf certificate
+	// exists too, ca.crt was written and later removed, so return an error.
 	if other := s.firstExisting("serving.crt", "admin.crt"); found.Key != nil && other != "" {
 		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)
@@ -196,7 +197,7 @@ func (s *store) ensureCA() (pair, error) {
 	return s.issue(found, selfSigner(root))
 }
 
-const newCA = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
+const invalidCAHint = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
 
 // loadCA is like loadAuthority, but also requires the CA to be valid now.
 func (s *store) loadCA() (pair, error) {
@@ -209,7 +210,7 @@ func (s *store) loadCA() (pair, error) {
 	case now.Before(cert.NotBefore):
 		return pair{}, fmt.Errorf("%s is not valid before %s, but the current time is %s: check the system clock", found.certFile, formatTime(cert.NotBefore), formatTime(now))
 	case !now.Before(cert.NotAfter):
-		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, formatTime(cert.NotAfter), newCA)
+		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, formatTime(cert.NotAfter), invalidCAHint)
 	}
 	return found, nil
 }
@@ -227,7 +228,7 @@ func (s *store) loadAuthority() (pair, error) {
 	}
 	// A certificate without a key usage extension is unrestricted (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
 	if cert := found.Certificate; !cert.IsCA || cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0 {
-		return pair{}, fmt.Errorf("%s is not a CA certificate: %s", found.certFile, newCA)
+		return pair{}, fmt.Errorf("%s is not a CA certificate: %s", found.certFile, invalidCAHint)
 	}
 	return found, nil
 }
@@ -266,7 +267,7 @@ func (s *store) isCurrent(ca pair, cert *x509.Certificate, want leaf) bool {
 	now := s.env.now()
 	left, life := cert.NotAfter.Sub(now), cert.NotAfter.Sub(cert.NotBefore)
 	return cert.CheckSignatureFrom(ca.Certificate) == nil &&
-		bytes.Equal(cert.RawIssuer, ca.Certificate.RawSubject) && // a name has several encodings, and clients compare the raw bytes
+		bytes.Equal(cert.RawIssuer, ca.Certificate.RawSubject) && // compare the DER bytes, as clients do; a DN has several encodings
 		cert.Subject.String() == want.subject.String() &&
 		slices.Equal(cert.ExtKeyUsage, []x509.ExtKeyUsage{want.usage}) &&
 		slices.Equal(cert.DNSNames, want.names) &&

@@ -247,7 +247,7 @@ func TestEnsureRenews(t *testing.T) {
 		"the CA is gone":                           {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}},
 		"the CA was renewed with OpenSSL":          {opensslCA, []string{"ca.crt", "serving.crt", "admin.crt"}},
 		"a key is readable by other users":         {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
-		"admin.crt has another subject":            {otherAdmin, []string{"admin.crt"}},
+		"admin.crt has another subject":            {changeAdminSubject, []string{"admin.crt"}},
 		"a leftover temporary file":                {func(t *testing.T, f *fixture) { require.NoError(t, os.WriteFile(f.path(".tmp-1"), nil, 0o600)) }, nil},
 		"the directory is readable by other users": {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.config.Dir, 0o755)) }, nil},
 		"the key is in PKCS #8 form":               {pkcs8Key, []string{"serving.key"}},
@@ -278,7 +278,7 @@ func TestEnsureRenews(t *testing.T) {
 				t.Error("the leftover temporary file was not removed")
 			}
 			if diff := cmp.Diff([]string(nil), changedFiles(after, f.ensure(t))); diff != "" {
-				t.Errorf("the next run changes something again: %s", diff)
+				t.Errorf("a second run changed files, want no changes: %s", diff)
 			}
 		})
 	}
@@ -300,7 +300,7 @@ func removeAll(t *testing.T, f *fixture, names ...string) {
 	}
 }
 
-func otherAdmin(t *testing.T, f *fixture) {
+func changeAdminSubject(t *testing.T, f *fixture) {
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
 	require.NoError(t, err)
 	ca, err := store.load("ca")
@@ -378,22 +378,22 @@ func TestEnsureErrors(t *testing.T) {
 		}
 	}
 	const remedy = ": restore the file, or remove %s.crt and %s.key to regenerate them"
-	made := func(text, pair string) string { return text + strings.ReplaceAll(remedy, "%s", pair) }
-	const newCA = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
+	withRemedy := func(text, pair string) string { return text + strings.ReplaceAll(remedy, "%s", pair) }
+	const invalidCAHint = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
 	for name, tt := range map[string]struct {
 		change func(*testing.T, *fixture)
-		want   string // DIR is the directory
+		want   string // the expected error; DIR stands for the test's directory
 	}{
-		"the CA's key is missing":              {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.key") }, made("DIR/ca.key is missing, but DIR/ca.crt exists", "ca")},
+		"the CA's key is missing":              {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.key") }, withRemedy("DIR/ca.key is missing, but DIR/ca.crt exists", "ca")},
 		"the CA's certificate is missing":      {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt") }, "DIR/ca.crt is missing, but its key and DIR/serving.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
 		"ca.crt and serving.crt are missing":   {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "serving.crt") }, "DIR/ca.crt is missing, but its key and DIR/admin.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
-		"the CA's certificate is empty":        {replace("ca.crt", ""), made("DIR/ca.crt is invalid: no PEM certificate found", "ca")},
-		"the CA's key is empty":                {replace("ca.key", ""), made("DIR/ca.key is invalid: no PEM private key found", "ca")},
-		"the CA's certificate is half written": {half("ca.crt"), made("DIR/ca.crt is invalid: line 1: PEM block is truncated: missing -----END CERTIFICATE-----", "ca")},
-		"the CA's key is half written":         {half("ca.key"), made("DIR/ca.key is invalid: line 1: PEM block is truncated: missing -----END EC PRIVATE KEY-----", "ca")},
-		"the CA's key does not match":          {swap("ca.key", "admin.key"), made("DIR/ca.crt and DIR/ca.key do not match", "ca")},
-		"ca.crt is not a CA certificate":       {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not a CA certificate: " + newCA},
-		"the CA has expired":                   {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(11 * 365 * 24 * time.Hour)) }, "DIR/ca.crt expired at 2035-12-31T03:04:05Z: " + newCA},
+		"the CA's certificate is empty":        {replace("ca.crt", ""), withRemedy("DIR/ca.crt is invalid: no PEM certificate found", "ca")},
+		"the CA's key is empty":                {replace("ca.key", ""), withRemedy("DIR/ca.key is invalid: no PEM private key found", "ca")},
+		"the CA's certificate is half written": {truncateToHalf("ca.crt"), withRemedy("DIR/ca.crt is invalid: line 1: PEM block is truncated: missing -----END CERTIFICATE-----", "ca")},
+		"the CA's key is half written":         {truncateToHalf("ca.key"), withRemedy("DIR/ca.key is invalid: line 1: PEM block is truncated: missing -----END EC PRIVATE KEY-----", "ca")},
+		"the CA's key does not match":          {swap("ca.key", "admin.key"), withRemedy("DIR/ca.crt and DIR/ca.key do not match", "ca")},
+		"ca.crt is not a CA certificate":       {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not a CA certificate: " + invalidCAHint},
+		"the CA has expired":                   {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(11 * 365 * 24 * time.Hour)) }, "DIR/ca.crt expired at 2035-12-31T03:04:05Z: " + invalidCAHint},
 		"the clock is far behind":              {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(-time.Hour)) }, "DIR/ca.crt is not valid before 2026-01-02T02:59:05Z, but the current time is 2026-01-02T02:04:05Z: check the system clock"},
 		"the CA's certificate is a directory": {func(t *testing.T, f *fixture) {
 			removeAll(t, f, "ca.crt")
@@ -408,15 +408,15 @@ func TestEnsureErrors(t *testing.T) {
 			removeAll(t, f, "serving.key")
 			require.NoError(t, os.Mkdir(f.path("serving.key"), 0o700))
 		}, "DIR/serving.key cannot be read: is a directory"},
-		"the serving key is missing":          {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, made("DIR/serving.key is missing, but DIR/serving.crt exists", "serving")},
-		"the serving key does not match":      {swap("serving.key", "admin.key"), made("DIR/serving.crt and DIR/serving.key do not match", "serving")},
-		"the serving certificate is text":     {replace("serving.crt", "hello"), made("DIR/serving.crt is invalid: no PEM certificate found", "serving")},
-		"the serving certificate is a key":    {swap("serving.crt", "serving.key"), made(`DIR/serving.crt is invalid: no PEM certificate found: the block on line 1 is "EC PRIVATE KEY"`, "serving")},
-		"the serving key is a certificate":    {swap("serving.key", "serving.crt"), made(`DIR/serving.key is invalid: no PEM private key found: the block on line 1 is "CERTIFICATE"`, "serving")},
-		"the serving certificate is a chain":  {twice("serving.crt"), made("DIR/serving.crt is invalid: it has more than one certificate", "serving")},
-		"serving.key has two keys":            {twice("serving.key"), made(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
-		"serving.crt has an unrelated issuer": {foreign("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
-		"admin.crt has an unrelated issuer":   {foreign("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
+		"the serving key is missing":          {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, withRemedy("DIR/serving.key is missing, but DIR/serving.crt exists", "serving")},
+		"the serving key does not match":      {swap("serving.key", "admin.key"), withRemedy("DIR/serving.crt and DIR/serving.key do not match", "serving")},
+		"the serving certificate is text":     {replace("serving.crt", "hello"), withRemedy("DIR/serving.crt is invalid: no PEM certificate found", "serving")},
+		"the serving certificate is a key":    {swap("serving.crt", "serving.key"), withRemedy(`DIR/serving.crt is invalid: no PEM certificate found: the block on line 1 is "EC PRIVATE KEY"`, "serving")},
+		"the serving key is a certificate":    {swap("serving.key", "serving.crt"), withRemedy(`DIR/serving.key is invalid: no PEM private key found: the block on line 1 is "CERTIFICATE"`, "serving")},
+		"the serving certificate is a chain":  {duplicateContent("serving.crt"), withRemedy("DIR/serving.crt is invalid: it has more than one certificate", "serving")},
+		"serving.key has two keys":            {duplicateContent("serving.key"), withRemedy(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
+		"serving.crt has an unrelated issuer": {useUnrelatedIssuer("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
+		"admin.crt has an unrelated issuer":   {useUnrelatedIssuer("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
 		"the lock is a directory": {func(t *testing.T, f *fixture) {
 			removeAll(t, f, "LOCK")
 			require.NoError(t, os.Mkdir(f.path("LOCK"), 0o700))
@@ -461,7 +461,7 @@ func readAllFiles(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-func half(name string) func(*testing.T, *fixture) {
+func truncateToHalf(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		info, err := os.Stat(f.path(name))
 		require.NoError(t, err)
@@ -469,7 +469,7 @@ func half(name string) func(*testing.T, *fixture) {
 	}
 }
 
-func twice(name string) func(*testing.T, *fixture) {
+func duplicateContent(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		content, err := os.ReadFile(f.path(name))
 		require.NoError(t, err)
@@ -477,8 +477,8 @@ func twice(name string) func(*testing.T, *fixture) {
 	}
 }
 
-// foreign replaces a key pair with one from an unrelated issuer.
-func foreign(name string) func(*testing.T, *fixture) {
+// useUnrelatedIssuer replaces a key pair with one from an unrelated issuer.
+func useUnrelatedIssuer(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		other, err := NewCA(CertificateConfig{Name: "somebody", NotBefore: start, NotAfter: start.Add(time.Hour)})
 		require.NoError(t, err)
@@ -608,7 +608,7 @@ func TestEnsureFailures(t *testing.T) {
 	}
 	for name, tt := range map[string]struct {
 		inject func(*env)
-		want   string // DIR is the directory
+		want   string // the expected error; DIR stands for the test's directory
 	}{
 		"no key": {func(e *env) {
 			e.generateKey = func() (crypto.Signer, error) { return nil, errors.New("no entropy") }
@@ -706,7 +706,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	// An unchanged kubeconfig is not rewritten, so a full disk does not cause a failure.
 	require.NoError(t, bundle.WriteKubeconfig(path, server.URL))
 	if again, err := os.Stat(path); err != nil || !os.SameFile(info, again) {
-		t.Errorf("the same content was written again: %v", err)
+		t.Errorf("the unchanged kubeconfig was rewritten: %v", err)
 	}
 	// A real client can authenticate with the kubeconfig.
 	config, err := clientcmd.BuildConfigFromFlags("", path)

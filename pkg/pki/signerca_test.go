@@ -69,7 +69,7 @@ func TestEnsureAuthorityErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		change func(t *testing.T, config *AuthorityConfig)
-		want   string // DIR is the directory
+		want   string // the expected error; DIR stands for the test's directory
 	}{
 		"no name":      {func(_ *testing.T, config *AuthorityConfig) { config.Name = "" }, "a CA needs a directory and a name"},
 		"no directory": {func(_ *testing.T, config *AuthorityConfig) { config.Dir = "" }, "a CA needs a directory and a name"},

@@ -41,7 +41,7 @@ func TestNamesAreUnique(t *testing.T) {
 		for _, r := range group.Resources {
 			for _, name := range append([]string{r.Plural, r.Singular}, r.ShortNames...) {
 				if other, taken := names[name]; taken && reflect.TypeOf(other.New()) != reflect.TypeOf(r.New()) {
-					t.Errorf("%s is a name of %s and of %s", name, other.Plural, r.Plural)
+					t.Errorf("the name %s is used by both %s and %s", name, other.Plural, r.Plural)
 				}
 				names[name] = r
 			}

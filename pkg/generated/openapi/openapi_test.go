@@ -104,8 +104,8 @@ func readJSON(t *testing.T, name string, into any) {
 	require.NoError(t, json.Unmarshal(text, into))
 }
 
-// plain converts definitions to untyped JSON and removes x-kubernetes-group-version-kind, which comes from the scheme.
-func plain(t *testing.T, definitions any) map[string]map[string]any {
+// toUntyped converts definitions to untyped JSON and removes x-kubernetes-group-version-kind, which comes from the scheme.
+func toUntyped(t *testing.T, definitions any) map[string]map[string]any {
 	t.Helper()
 	text, err := json.Marshal(definitions)
 	require.NoError(t, err)
@@ -156,9 +156,9 @@ func TestDefinitionsV3MatchUpstream(t *testing.T) {
 			Components struct{ Schemas any }
 		}
 		readJSON(t, filepath.Join(upstreamDir(t), "api", "openapi-spec", "v3", name+"_openapi.json"), &published)
-		maps.Copy(upstream, plain(t, published.Components.Schemas))
+		maps.Copy(upstream, toUntyped(t, published.Components.Schemas))
 	}
-	compare(t, plain(t, ours), upstream)
+	compare(t, toUntyped(t, ours), upstream)
 }
 
 func TestDefinitionsV2MatchUpstream(t *testing.T) {
@@ -170,7 +170,7 @@ func TestDefinitionsV2MatchUpstream(t *testing.T) {
 
 	var published struct{ Definitions any }
 	readJSON(t, filepath.Join(upstreamDir(t), "api", "openapi-spec", "swagger.json"), &published)
-	compare(t, plain(t, handler.PruneDefaults(ours.Definitions)), plain(t, published.Definitions))
+	compare(t, toUntyped(t, handler.PruneDefaults(ours.Definitions)), toUntyped(t, published.Definitions))
 }
 
 // schemaFunctions returns the source of a file's schema functions by name, with import names replaced by import paths.
@@ -214,7 +214,8 @@ func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	}
 	for definition := range definitions {
 		if isOwn(definition) {
-			// Skip Pinnace's types. For example, the function for com.example.fleet.v1.Ship is schema_pkg_apis_fleet_v1_Ship.
+			// Skip the functions for Pinnace's own types, which have no upstream counterpart. Find them by the version and kind
+			// at the end of the name: the function for com.example.fleet.v1.Ship is schema_pkg_apis_fleet_v1_Ship.
 			parts := strings.Split(definition, ".")
 			end := "_" + strings.Join(parts[len(parts)-2:], "_")
 			maps.DeleteFunc(ours, func(name, _ string) bool { return upstream[name] == "" && strings.HasSuffix(name, end) })

@@ -21,9 +21,9 @@ const (
 	caLifetime      = 2 * 365 * 24 * time.Hour
 	servingLifetime = 90 * 24 * time.Hour
 
-	// propagation is how long a new CA must be in every caBundle before it signs certificates. Clients normally load a new bundle
-	// within a second, but take longer if their watch hangs.
-	propagation = time.Hour
+	// propagationDelay is how long a new CA must be in every caBundle before it signs certificates. Clients normally load a new
+	// bundle within a second, but take longer if their watch hangs.
+	propagationDelay = time.Hour
 
 	// backdate is subtracted from a new certificate's NotBefore, to allow for clock skew.
 	backdate = time.Hour
@@ -72,7 +72,7 @@ func (s State) Next(inputs Inputs) (State, []Change, error) {
 	if inputs.Lost && t.CA.Certificate != nil {
 		t.record(Restored)
 	}
-	t.adopt()
+	t.adoptUnknownCAs()
 	if err := t.rotate(); err != nil {
 		return s, nil, err
 	}
@@ -101,14 +101,15 @@ func (t *transition) expired(certificate *x509.Certificate) bool {
 	return !t.Now.Before(certificate.NotAfter)
 }
 
-// due reports whether a certificate needs renewal, which it does when at most a third of its lifetime remains.
-func (t *transition) due(certificate *x509.Certificate) bool {
+// needsRenewal reports whether at most a third of a certificate's lifetime remains.
+func (t *transition) needsRenewal(certificate *x509.Certificate) bool {
 	return certificate.NotAfter.Sub(t.Now) <= certificate.NotAfter.Sub(certificate.NotBefore)/3
 }
 
-// adopt looks for unknown Pinnace serving CAs in the clients' bundles, and adds them to FormerCAs. Other replicas may still serve
-// certificates that those CAs issued. This happens if the Secret was lost, or if those replicas use another Secret.
-func (t *transition) adopt() {
+// adoptUnknownCAs adds to FormerCAs the Pinnace serving CAs that are in a client's bundle but not in the State. Such CAs exist if
+// the Secret was lost, or if other replicas use another Secret. They must stay trusted, because other replicas may still serve
+// certificates that they issued.
+func (t *transition) adoptUnknownCAs() {
 	for _, bundle := range t.Trusted {
 		// An invalid bundle is treated as empty.
 		trusted, _ := cert.ParseCertsPEM(bundle)
@@ -138,8 +139,8 @@ func (t *transition) rotate() (err error) {
 		}
 		t.CA, err = t.newCA(CAMade)
 	case t.NextCA.Certificate != nil:
-		t.publish()
-	case t.Lost || t.due(ca):
+		t.promoteIfPublished()
+	case t.Lost || t.needsRenewal(ca):
 		t.NextCA, err = t.newCA(NextCAMade)
 	}
 	return err
@@ -152,8 +153,8 @@ func (t *transition) newCA(change Change) (pki.KeyPair, error) {
 	return pki.NewCA(pki.CertificateConfig{Name: caName, NotBefore: t.Now.Add(-backdate), NotAfter: t.Now.Add(caLifetime), Random: t.Random})
 }
 
-// publish makes NextCA the signing CA, but only after it has been in every client's bundle for the propagation period.
-func (t *transition) publish() {
+// promoteIfPublished makes NextCA the signing CA once it has been in every client's bundle for propagationDelay.
+func (t *transition) promoteIfPublished() {
 	trusted := !slices.ContainsFunc(t.Trusted, func(bundle []byte) bool {
 		// Compare parsed certificates, because the PEM may have been reformatted. An invalid bundle is treated as empty.
 		known, _ := cert.ParseCertsPEM(bundle)
@@ -166,7 +167,7 @@ func (t *transition) publish() {
 	case trusted && (since.IsZero() || since.After(t.Now)): // the publication time is in the future if a clock was set back
 		t.NextPublished = t.Now.Truncate(time.Second)
 		t.record(NextCATrusted)
-	case trusted && t.Now.Sub(since) >= propagation:
+	case trusted && t.Now.Sub(since) >= propagationDelay:
 		t.promoteNextCA()
 	}
 }
@@ -182,8 +183,8 @@ func (t *transition) renew() (err error) {
 	names := slices.Clone(t.Names)
 	if old := t.Serving.Certificate; old != nil && old.CheckSignatureFrom(t.CA.Certificate) == nil {
 		missing := slices.ContainsFunc(names, func(name string) bool { return old.VerifyHostname(name) != nil })
-		// If the certificate already expires at the same time as the CA, a new certificate would not last any longer.
-		expiring := t.due(old) && old.NotAfter.Before(t.CA.Certificate.NotAfter)
+		// Do not renew a certificate that expires at the same time as the CA, because a new one would not last any longer.
+		expiring := t.needsRenewal(old) && old.NotAfter.Before(t.CA.Certificate.NotAfter)
 		if !missing && !expiring && !t.Now.Before(old.NotBefore) {
 			return nil
 		}

@@ -20,7 +20,7 @@ const (
 	year = 365 * day
 
 	// clientLag is how long a client may keep using its previous bundle, and skew is the difference between the replicas' clocks.
-	// Their sum must be less than the propagation constant.
+	// Their sum must be less than propagationDelay.
 	clientLag = 25 * time.Minute
 	skew      = 15 * time.Minute
 )
@@ -203,7 +203,7 @@ func TestYears(t *testing.T) {
 			}
 			for _, change := range []Change{CAMade, NextCAMade, NextCATrusted, NextCASigns, FormerCADropped, ServingMade, Restored} {
 				if w.seen[change] == 0 {
-					t.Errorf("this change never occurred: %s", change)
+					t.Errorf("the simulation never produced the change: %s", change)
 				}
 			}
 			if w.seen[CAMade] != 1 || w.seen[CAExpired] != 0 {
@@ -242,7 +242,7 @@ func verifyAll(t *testing.T, served, trusted history, end time.Time) {
 		}
 	}
 	if overlaps < len(served) || overlaps < len(trusted) {
-		t.Errorf("%d certificates and %d bundles overlapped only %d times", len(served), len(trusted), overlaps)
+		t.Errorf("%d certificates and %d bundles were in use together only %d times, too few for a meaningful test", len(served), len(trusted), overlaps)
 	}
 }
 

@@ -274,7 +274,7 @@ func TestGeneratedCAIsReused(t *testing.T) {
 	issued, err := sign(newSigners(t, config, signing.Options{Dir: dir}), request{}.csr(t))
 	require.NoError(t, err)
 	if err := issued[0].CheckSignatureFrom(first[0].Certificate); err != nil {
-		t.Errorf("the renewed CA has another key: %v", err)
+		t.Errorf("the renewed CA has a different key: %v", err)
 	}
 }
 

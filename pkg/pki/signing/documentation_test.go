@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// page returns the text of the reference pages on signers, and their configuration examples.
-func page(t *testing.T) (text string, examples []string) {
+// readSignerDocs returns the text of the reference pages on signers, and their configuration examples.
+func readSignerDocs(t *testing.T) (text string, examples []string) {
 	t.Helper()
 	for _, name := range []string{"signers.md", "pod-certificates.md"} {
 		content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", name))
@@ -34,7 +34,7 @@ func page(t *testing.T) (text string, examples []string) {
 		}
 	}
 	if len(examples) < 4 {
-		t.Fatalf("the page has %d examples", len(examples))
+		t.Fatalf("the docs have %d examples, want at least 4", len(examples))
 	}
 	return text, examples
 }
@@ -42,7 +42,7 @@ func page(t *testing.T) (text string, examples []string) {
 func TestDocumentedFiles(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
-	text, examples := page(t)
+	text, examples := readSignerDocs(t)
 	dir := t.TempDir()
 	ca := makeCA(t, nil, "ECDSA P-256", func(*x509.Certificate) {})
 	write(t, dir, "ca.crt", ca.CertPEM)
@@ -65,7 +65,7 @@ func TestDocumentedFiles(t *testing.T) {
 	}
 	_, err := sign(all[0], request{signerName: "example.com/device", usages: usageList("server auth"), dnsNames: []string{"www.example.com"}}.csr(t))
 	if err == nil || !strings.Contains(text, "`"+err.Error()+"`") {
-		t.Errorf("the page doesn't have this refusal: %v", err)
+		t.Errorf("the docs do not quote this refusal message: %v", err)
 	}
 
 	written, err := signers.Read([]byte(examples[1]))
@@ -77,7 +77,7 @@ func TestDocumentedFiles(t *testing.T) {
 
 func TestDocumentedFields(t *testing.T) {
 	t.Parallel()
-	_, examples := page(t)
+	_, examples := readSignerDocs(t)
 	seen := map[reflect.Type]bool{}
 	var visit func(reflect.Type)
 	visit = func(kind reflect.Type) {
@@ -91,20 +91,20 @@ func TestDocumentedFields(t *testing.T) {
 		for field := range kind.Fields() {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 			if name != "" && !regexp.MustCompile(`(?m)(^|[\s{])`+name+`:`).MatchString(examples[2]) {
-				t.Errorf("%s.%s isn't in the example", kind.Name(), name)
+				t.Errorf("%s.%s is missing from the documented example configuration", kind.Name(), name)
 			}
 			visit(field.Type)
 		}
 	}
 	visit(reflect.TypeFor[signers.Configuration]())
 	if len(seen) < 7 {
-		t.Errorf("only %d types were checked", len(seen))
+		t.Errorf("only %d configuration types were checked, want at least 7", len(seen))
 	}
 }
 
 func TestDocumentedVariables(t *testing.T) {
 	t.Parallel()
-	text, _ := page(t)
+	text, _ := readSignerDocs(t)
 	var documented []string
 	for _, row := range regexp.MustCompile("(?m)^\\| `(csr|spec|request)\\..*$").FindAllString(text, -1) {
 		for _, match := range regexp.MustCompile("`((csr|spec|request)\\.[a-zA-Z.]+)`").FindAllStringSubmatch(row, -1) {

@@ -15,7 +15,7 @@ import (
 
 func documentedSigners(t *testing.T, n int) *signing.Signers {
 	t.Helper()
-	_, examples := page(t)
+	_, examples := readSignerDocs(t)
 	dir, ca := t.TempDir(), makeCA(t, nil, "ECDSA P-384", func(*x509.Certificate) {})
 	write(t, dir, "ca.crt", ca.CertPEM)
 	write(t, dir, "ca.key", ca.KeyPEM)

@@ -39,11 +39,11 @@ func newCompiler(variables map[string]*apiservercel.DeclType) (compiler, error) 
 type compiledExpression struct {
 	cel.Program
 
-	testsOmittedExpiration bool
+	comparesExpirationToZero bool
 }
 
-// testsOmittedExpiration reports whether an expression compares spec.expirationSeconds with 0, using == or !=.
-func testsOmittedExpiration(ast *cel.Ast) bool {
+// comparesExpirationToZero reports whether an expression compares spec.expirationSeconds with 0, using == or !=.
+func comparesExpirationToZero(ast *cel.Ast) bool {
 	isZero := func(e celast.Expr) bool { return e.Kind() == celast.LiteralKind && e.AsLiteral() == types.IntZero }
 	calls := celast.MatchDescendants(celast.NavigateAST(ast.NativeRep()), celast.KindMatcher(celast.CallKind))
 	return slices.ContainsFunc(calls, func(e celast.NavigableExpr) bool {
@@ -80,7 +80,7 @@ func (c compiler) compile(expression string, result *cel.Type, path *field.Path)
 	if err != nil {
 		return nil, field.ErrorList{field.Invalid(path, expression, err.Error())}
 	}
-	return &compiledExpression{Program: program, testsOmittedExpiration: testsOmittedExpiration(ast)}, nil
+	return &compiledExpression{Program: program, comparesExpirationToZero: comparesExpirationToZero(ast)}, nil
 }
 
 func evaluate[T bool | string](program *compiledExpression, variables map[string]any) (T, error) {

@@ -49,8 +49,8 @@ type identity struct {
 	droppedSANs       []x509name.SAN
 }
 
-// identity returns the names in a request that the policy keeps. It fails only if the names are malformed. namePolicy.check
-// decides whether they may be signed.
+// identity returns the requested subject and SANs, without those that the policy drops. It fails only if they are malformed.
+// namePolicy.check decides whether they may be signed.
 func (p *namePolicy) identity(request *x509.CertificateRequest) (*identity, error) {
 	id := &identity{}
 	var err error
@@ -137,8 +137,8 @@ func (p *namePolicy) check(id *identity) error {
 	case len(id.subject) == 0 && len(id.sans) == 0:
 		return refuse("the request has neither a subject nor a SAN")
 	case len(id.subject) == 0 && !slices.ContainsFunc(id.sans, x509name.SAN.IsStandard):
-		// Without a subject, the SAN extension is critical. Go then rejects the certificate unless at least one SAN has a type
-		// that Go supports.
+		// Without a subject, the SAN extension is critical. Go clients then reject the certificate unless at least one SAN has a
+		// type that crypto/x509 supports.
 		return refuse("a request without a subject needs a DNS, IP, URI or email SAN")
 	}
 	if err := id.subject.Validate(); err != nil {

@@ -86,8 +86,8 @@ func (s *PodSigner) Authority() string { return s.config.Authority }
 // TrustBundle returns the certificate that peers must trust, as PEM: the top of the CA's chain.
 func (s *PodSigner) TrustBundle() []byte { return userfile.EncodeCertificates(s.authority.Root()) }
 
-// checkNotClientCA rejects a CA that the cluster trusts for client or front-proxy authentication, because pod certificates are
-// issued without approval.
+// checkNotClientCA rejects a CA that the cluster trusts for client or front-proxy authentication. Pod certificates are issued
+// without approval, so they must not be usable as credentials for the cluster.
 func (s *PodSigner) checkNotClientCA() error {
 	switch roots := s.clientCAs(); {
 	case s.authority.chainsTo(roots, s.clock.Now()):
@@ -98,34 +98,34 @@ func (s *PodSigner) checkNotClientCA() error {
 	return nil
 }
 
-// checkNotShared returns an error if a CSR signer uses the same root CA. CSR requestors choose their own URI SANs, so they could
-// obtain a certificate with a pod's SPIFFE ID.
-func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
+// checkCSRSignerRoots returns an error if a CSR signer uses the same root CA. CSR requestors choose their own URI SANs, so they
+// could obtain a certificate with a pod's SPIFFE ID.
+func (s *PodSigner) checkCSRSignerRoots(csrSigners []*Signer) error {
 	for _, other := range csrSigners {
-		if err := s.checkDistrusts(other.Name(), other.authority); err != nil {
+		if err := s.checkSeparateRoot(other.Name(), other.authority); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// checkOwnsTrustDomain returns an error if another pod signer has the same trust domain and root CA. Pods choose their signer, so
+// checkPodSignerRoots returns an error if another pod signer has the same trust domain and root CA. Pods choose their signer, so
 // a pod could use the other signer to bypass this signer's rules.
-func (s *PodSigner) checkOwnsTrustDomain(podSigners []*PodSigner) error {
+func (s *PodSigner) checkPodSignerRoots(podSigners []*PodSigner) error {
 	for _, other := range podSigners {
 		if other == s || other.config.TrustDomain != s.config.TrustDomain {
 			continue
 		}
-		if err := s.checkDistrusts(other.Name(), other.authority); err != nil {
+		if err := s.checkSeparateRoot(other.Name(), other.authority); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// checkDistrusts returns an error if this signer's trust bundle might accept certificates from ca. ca is nil if it
-// failed to load.
-func (s *PodSigner) checkDistrusts(signer string, ca *authority) error {
+// checkSeparateRoot returns an error if ca, the CA of another signer, might chain to this signer's root. Peers that trust this
+// signer would then accept the other signer's certificates. ca is nil if it failed to load.
+func (s *PodSigner) checkSeparateRoot(signer string, ca *authority) error {
 	if ca == nil {
 		return nil
 	}

@@ -106,7 +106,7 @@ func TestNames(t *testing.T) {
 			policy := `[{name: seen, expression: "` + cmp.Or(tt.seen, "true") + `"}]`
 			s, csr := customSigner(t, tt.signer+" rules: "+policy+", approval: "+policy), opensslCSR(t, tt.subject, tt.sans)
 			if matches, err := s.Find(csr.Spec.SignerName).Approvals()[0].Matches(csr); !matches {
-				t.Errorf("the approval does not match: %v", err)
+				t.Errorf("the auto-approval rule does not match the CSR: %v", err)
 			}
 			chain, err := sign(s, csr)
 			if !checkRefusal(t, err, tt.refusal) {

@@ -164,7 +164,7 @@ func der(t testing.TB, request []byte) []byte {
 	t.Helper()
 	block, _ := pem.Decode(request)
 	if block == nil {
-		t.Fatal("there is no PEM block")
+		t.Fatal("the input contains no PEM block")
 	}
 	return block.Bytes
 }

@@ -199,7 +199,7 @@ signers:
 	certificates, err = sign(s, request{signerName: "example.com/ca", extensions: []pkix.Extension{basicConstraints(t, false)}}.csr(t))
 	require.NoError(t, err)
 	if certificates[0].IsCA {
-		t.Error("a request with CA:FALSE got the certificate of a CA")
+		t.Error("a request with CA:FALSE got a CA certificate")
 	}
 
 	certificates, err = sign(s, request{signerName: "example.com/windows", extensions: []pkix.Extension{extension(false, 1, 2, 3), extension(false, 1, 2, 4)}}.csr(t))
@@ -411,7 +411,7 @@ signers:
 	text := strings.Join(got, ", signers")
 	for _, line := range want {
 		if !strings.Contains(text, line) {
-			t.Errorf("the error lacks: %s", line)
+			t.Errorf("the error message does not contain: %s", line)
 		}
 	}
 	if n := len(signing.Validate(config)); n != 6 {

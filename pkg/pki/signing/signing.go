@@ -36,7 +36,7 @@ type Options struct {
 	// ClientCAs, if set, returns the CAs that this server trusts for client authentication, in addition to its own CA. Signers use
 	// them to refuse certificates that would escalate privileges.
 	ClientCAs func() []*x509.Certificate
-	// Believed is the former name of ClientCAs. If both are set, the CAs of both count.
+	// Believed is the former name of ClientCAs. If both are set, the CAs from both functions are used.
 	//
 	// Deprecated: Use ClientCAs.
 	Believed func() []*x509.Certificate
@@ -127,7 +127,7 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 		if pod.authority == nil {
 			continue // the error from loading the CA has already been recorded
 		}
-		if err := cmp.Or(pod.checkNotClientCA(), pod.checkNotShared(all), pod.checkOwnsTrustDomain(pods)); err != nil {
+		if err := cmp.Or(pod.checkNotClientCA(), pod.checkCSRSignerRoots(all), pod.checkPodSignerRoots(pods)); err != nil {
 			errs = append(errs, field.Forbidden(field.NewPath("podSigners").Index(i).Child("authority"), err.Error()))
 		}
 	}

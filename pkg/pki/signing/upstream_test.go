@@ -119,7 +119,8 @@ func TestKubernetesSigners(t *testing.T) {
 			signed := 0
 			for _, name := range slices.Sorted(maps.Keys(csrs)) {
 				want, got := theirs[name], outcomeOf(ours.Find(csrs[name].Spec.SignerName).Sign(csrs[name]))
-				// A lifetime that ends with the CA's depends on the time of signing, so only its end is comparable.
+				// If both certificates are capped at the CA's expiry, their lifetimes depend on when each was signed, so do not
+				// compare the lifetimes.
 				if end := ca.Certificate.NotAfter; want.NotAfter.Equal(end) && got.NotAfter.Equal(end) {
 					got.Life = want.Life
 				}
@@ -132,7 +133,7 @@ func TestKubernetesSigners(t *testing.T) {
 				}
 			}
 			if signed < 10 || signed > len(requests)-10 {
-				t.Errorf("%d of %d requests were signed, so the table tests little", signed, len(requests))
+				t.Errorf("%d of %d requests were signed, want at least 10 signed and 10 refused", signed, len(requests))
 			}
 		})
 	}
@@ -267,7 +268,7 @@ func TestRefusesWhereUpstreamRetries(t *testing.T) {
 			csr := request{signerName: legacyUnknown}.csr(t)
 			tt.change(csr)
 			if _, err := theirs.Sign(der(t, csr.Spec.Request), authority.PermissiveSigningPolicy{TTL: time.Hour, Usages: csr.Spec.Usages}); err == nil {
-				t.Error("upstream signs it")
+				t.Error("upstream signed the request, want an error")
 			}
 			_, err := ours.Find(legacyUnknown).Sign(csr)
 			if refusal := (*signing.Refusal)(nil); !errors.As(err, &refusal) || !strings.HasPrefix(refusal.Message, tt.want) {

@@ -141,7 +141,7 @@ func last(values []string) string {
 // explicitly compares the field with 0.
 func (a activation) satisfies(program *compiledExpression) (bool, error) {
 	satisfied, err := evaluate[bool](program, a.variables)
-	if !satisfied || a.defaultSeconds == 0 || program.testsOmittedExpiration {
+	if !satisfied || a.defaultSeconds == 0 || program.comparesExpirationToZero {
 		return satisfied, err
 	}
 	return evaluate[bool](program, a.withExpiration(a.defaultSeconds))

@@ -21,7 +21,7 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	if unhandled := certificate.UnhandledCriticalExtensions; len(unhandled) > 0 {
 		return fmt.Errorf("clients do not support the critical extensions %s; request them as non-critical", unhandled)
 	}
-	if !a.constrained { // the rest of the chain was checked when it was loaded
+	if !a.constrained { // there are no constraints to check, and newAuthority has validated the chain
 		return nil
 	}
 	roots, intermediates := x509.NewCertPool(), x509.NewCertPool()

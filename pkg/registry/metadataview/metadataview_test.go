@@ -83,7 +83,7 @@ func check(t *testing.T, what string, obj runtime.Object, viewed bool) {
 	}
 	_, shown := ds.Annotations[appsv1.DeprecatedTemplateGeneration]
 	if shown == viewed || (ds.Name != "" && ds.Annotations["kept"] != "yes") {
-		t.Errorf("%s: annotations %v, with a view: %t", what, ds.Annotations, viewed)
+		t.Errorf("%s: unexpected annotations %v (metadata view expected: %t)", what, ds.Annotations, viewed)
 	}
 }
 

@@ -101,7 +101,7 @@ func TestWatchEndsWithItsSource(t *testing.T) {
 				continue
 			}
 		case <-timeout:
-			t.Fatal("the watch is open 30 s after the incoming one has ended")
+			t.Fatal("the watch is still open 30 s after the wrapped watch ended")
 		}
 		break
 	}

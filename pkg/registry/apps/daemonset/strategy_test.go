@@ -136,7 +136,7 @@ func TestPrepareForUpdate(t *testing.T) {
 				t.Errorf("generations are %d and %d, want %d and %d", ds.Generation, apps.TemplateGeneration(ds), test.wantGeneration, test.wantTemplateGeneration)
 			}
 			if diff := cmp.Diff(old.Status, ds.Status); diff != "" {
-				t.Errorf("status isn't the old one (-old +got):\n%s", diff)
+				t.Errorf("the update changed the status (-old +got):\n%s", diff)
 			}
 		})
 	}
@@ -178,8 +178,8 @@ func TestStatusPrepareForUpdate(t *testing.T) {
 	}
 }
 
-// k8s.io/apiserver limits the total size of annotations. Near that limit, PrepareForCreate and PrepareForUpdate must remove the
-// template generation annotation, and Canonicalize must restore it after validation.
+// k8s.io/apiserver limits the total size of annotations. If the template generation annotation pushes the total over that limit,
+// PrepareForCreate and PrepareForUpdate must remove the annotation, and Canonicalize must restore it after validation.
 func TestCanonicalize(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*appsv1.DaemonSet){

@@ -18,7 +18,7 @@ import (
 
 // Strategy implements SelfSubjectReview.
 type Strategy struct {
-	strategy.Question[*authenticationv1.SelfSubjectReview] // the field name is released; new code embeds ReviewBase
+	strategy.Question[*authenticationv1.SelfSubjectReview] // kept for Go API compatibility; new code embeds ReviewBase
 	clock                                                  clock.PassiveClock
 }
 

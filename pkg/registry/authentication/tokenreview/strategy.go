@@ -20,7 +20,7 @@ import (
 
 // Strategy implements TokenReview with the server's authenticator.
 type Strategy struct {
-	strategy.Question[*authenticationv1.TokenReview] // the field name is released; new code embeds ReviewBase
+	strategy.Question[*authenticationv1.TokenReview] // kept for Go API compatibility; new code embeds ReviewBase
 	authenticator                                    authenticator.Request
 	audiences                                        authenticator.Audiences
 }

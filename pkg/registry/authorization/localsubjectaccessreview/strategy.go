@@ -22,7 +22,7 @@ import (
 
 // Strategy implements LocalSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.LocalSubjectAccessReview] // the field name is released; new code embeds ReviewBase
+	strategy.Question[*authorizationv1.LocalSubjectAccessReview] // kept for Go API compatibility; new code embeds ReviewBase
 	authorizer                                                   authorizer.Authorizer
 }
 

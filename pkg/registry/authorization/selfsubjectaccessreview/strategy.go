@@ -21,7 +21,7 @@ import (
 
 // Strategy implements SelfSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SelfSubjectAccessReview] // the field name is released; new code embeds ReviewBase
+	strategy.Question[*authorizationv1.SelfSubjectAccessReview] // kept for Go API compatibility; new code embeds ReviewBase
 	authorizer                                                  authorizer.Authorizer
 }
 

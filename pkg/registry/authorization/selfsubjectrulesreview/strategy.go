@@ -18,7 +18,7 @@ import (
 
 // Strategy implements SelfSubjectRulesReview with the server's rule resolver.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SelfSubjectRulesReview] // the field name is released; new code embeds ReviewBase
+	strategy.Question[*authorizationv1.SelfSubjectRulesReview] // kept for Go API compatibility; new code embeds ReviewBase
 	rules                                                      authorizer.RuleResolver
 }
 

@@ -18,7 +18,7 @@ import (
 
 // Strategy implements SubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SubjectAccessReview] // the field name is released; new code embeds ReviewBase
+	strategy.Question[*authorizationv1.SubjectAccessReview] // kept for Go API compatibility; new code embeds ReviewBase
 	authorizer                                              authorizer.Authorizer
 }
 

@@ -158,7 +158,7 @@ func TestWideCells(t *testing.T) {
 	}
 	for i, definition := range newColumns().Definitions() {
 		if wide := definition.Priority == 1; wide != (i >= upstreamColumns) {
-			t.Errorf("column %s: wide = %t, want the opposite", definition.Name, wide)
+			t.Errorf("column %s: wide = %t, want only the columns that Pinnace adds to be wide", definition.Name, wide)
 		}
 	}
 }
@@ -178,7 +178,7 @@ func row(condition string) []any {
 func TestTableMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		requireBubbleAt(t, now())
+		requireSynctestTime(t, now())
 		columns := newColumns()
 		generator := printers.NewTableGenerator().With(upstreamprinters.AddHandlers)
 		random := rand.New(rand.NewPCG(5, 1))

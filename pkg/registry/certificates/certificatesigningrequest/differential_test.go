@@ -35,7 +35,7 @@ const rounds = 600
 func TestCreateMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		requireBubbleAt(t, now())
+		requireSynctestTime(t, now())
 		ours := newEndpoint(t, "")
 		seen := strategytest.SeenErrors{}
 		random := rand.New(rand.NewPCG(1, 1))
@@ -94,7 +94,7 @@ func TestUpdatesMatchUpstream(t *testing.T) {
 		t.Run("subresource "+subresource, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				requireBubbleAt(t, now())
+				requireSynctestTime(t, now())
 				ours := newEndpoint(t, subresource)
 				seen := strategytest.SeenErrors{}
 				random := rand.New(rand.NewPCG(tt.seed, 1))
@@ -178,10 +178,10 @@ func randomUser(random *rand.Rand) user.Info {
 	return users[random.IntN(len(users))]
 }
 
-func requireBubbleAt(t *testing.T, moment time.Time) {
+func requireSynctestTime(t *testing.T, moment time.Time) {
 	t.Helper()
 	if !time.Now().Equal(moment) {
-		t.Fatalf("the bubble's time is %s, want %s", time.Now(), moment)
+		t.Fatalf("the synctest clock is at %s, want %s", time.Now(), moment)
 	}
 }
 

@@ -145,7 +145,7 @@ func TestCreate(t *testing.T) {
 				t.Errorf("errors (-want +got):\n%s", d)
 			}
 			if d := cmp.Diff(tt.sent.Spec.Request, created.Spec.Request); d != "" {
-				t.Errorf("the request isn't kept byte for byte (-sent +got):\n%s", d)
+				t.Errorf("spec.request was modified (-sent +got):\n%s", d)
 			}
 			empty := certificatesv1.CertificateSigningRequestStatus{Conditions: []certificatesv1.CertificateSigningRequestCondition{}}
 			if d := cmp.Diff(empty, created.Status); d != "" {
@@ -165,7 +165,7 @@ func TestCreateWithGeneratedName(t *testing.T) {
 
 	require.NoError(t, rest.BeforeCreate(e, requestContext(t.Context(), "", nil), csr))
 	if suffix, ok := strings.CutPrefix(csr.Name, "Node CSR_"); !ok || len(suffix) != 5 {
-		t.Errorf("name %q, want Node CSR_ and five characters", csr.Name)
+		t.Errorf("got name %q, want the generateName prefix followed by five characters", csr.Name)
 	}
 }
 

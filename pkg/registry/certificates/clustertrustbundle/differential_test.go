@@ -140,7 +140,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 		}
 	}
 	if ours.AllowUnconditionalUpdate(ctx) != theirs.AllowUnconditionalUpdate(ctx) || ours.AllowCreateOnUpdate(ctx) != theirs.AllowCreateOnUpdate(ctx) {
-		t.Error("the preconditions of an update differ from upstream's")
+		t.Error("AllowUnconditionalUpdate or AllowCreateOnUpdate differs from upstream's")
 	}
 }
 

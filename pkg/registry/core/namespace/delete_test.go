@@ -98,7 +98,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(), want: func(t *testing.T, got outcome) {
 				checkTerminating(t, got, "")
 				if at := got.Left.DeletionTimestamp; !at.Time.Equal(deletionTime()) {
-					t.Errorf("marked at %v, want the clock's time", at)
+					t.Errorf("deletionTimestamp is %v, want the fake clock's time", at)
 				}
 			},
 		},
@@ -251,7 +251,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 
 			tc.want(t, got)
 			if tc.stored != nil && tc.stored.DeletionTimestamp == nil {
-				sameTime(t, &got, &want)
+				alignDeletionTimestamps(t, &got, &want)
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("differs from upstream (-upstream +ours):\n%s", diff)
@@ -323,9 +323,9 @@ func comparable(ns *corev1.Namespace) *corev1.Namespace {
 	return out
 }
 
-// sameTime checks that upstream's deletionTimestamp is recent, and then replaces it with the time of the fake clock, so that the
-// two outcomes can be compared.
-func sameTime(t *testing.T, ours, upstreams *outcome) {
+// alignDeletionTimestamps checks that upstream's deletionTimestamp is recent, and then replaces it with the time of the fake
+// clock, so that the two outcomes can be compared.
+func alignDeletionTimestamps(t *testing.T, ours, upstreams *outcome) {
 	t.Helper()
 	for _, pair := range [][2]*corev1.Namespace{{ours.Returned, upstreams.Returned}, {ours.Left, upstreams.Left}} {
 		if pair[0] == nil || pair[1] == nil || pair[0].DeletionTimestamp == nil || pair[1].DeletionTimestamp == nil {

@@ -56,7 +56,7 @@ func (s Strategy) WarningsOnUpdate(ctx context.Context, secret, _ *corev1.Secret
 	return s.WarningsOnCreate(ctx, secret)
 }
 
-// Type returns the value of the "type" field selector. Using a function for the selector keeps registry-gen from indexing the
-// field. The watch cache gives a small buffer to a watch on an indexed field. That buffer could overflow, because one type can
-// match most Secrets.
+// Type returns the value of the "type" field selector. The selector is declared with this function so that registry-gen does not
+// index the field. The watch cache gives only a small buffer to a watch on an indexed field, and a watch by type could overflow
+// that buffer, because most Secrets can have the same type.
 func Type(secret *corev1.Secret) string { return string(secret.Type) }

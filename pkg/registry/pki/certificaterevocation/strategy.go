@@ -44,12 +44,12 @@ func (Strategy) PrepareForCreate(_ context.Context, revocation *pkiv1alpha1.Cert
 
 // Validate validates a new revocation.
 func (s Strategy) Validate(ctx context.Context, revocation *pkiv1alpha1.CertificateRevocation) field.ErrorList {
-	return slices.Concat(s.Default.Validate(ctx, revocation), validateLifetime(revocation), ValidateSpec(revocation.Spec))
+	return slices.Concat(s.Default.Validate(ctx, revocation), forbidOwnersAndFinalizers(revocation), ValidateSpec(revocation.Spec))
 }
 
 // ValidateUpdate allows only changes to labels and annotations.
 func (Strategy) ValidateUpdate(_ context.Context, revocation, old *pkiv1alpha1.CertificateRevocation) field.ErrorList {
-	errs := validateLifetime(revocation)
+	errs := forbidOwnersAndFinalizers(revocation)
 	if revocation.Spec != old.Spec {
 		errs = append(errs, field.Forbidden(field.NewPath("spec"), "is immutable"))
 	}
@@ -59,9 +59,9 @@ func (Strategy) ValidateUpdate(_ context.Context, revocation, old *pkiv1alpha1.C
 	return errs
 }
 
-// validateLifetime forbids owner references and finalizers, so that only this package's Delete function controls when a
+// forbidOwnersAndFinalizers rejects owner references and finalizers, so that only this package's Delete function controls when a
 // revocation is removed.
-func validateLifetime(revocation *pkiv1alpha1.CertificateRevocation) (errs field.ErrorList) {
+func forbidOwnersAndFinalizers(revocation *pkiv1alpha1.CertificateRevocation) (errs field.ErrorList) {
 	metadata := field.NewPath("metadata")
 	if len(revocation.OwnerReferences) > 0 {
 		errs = append(errs, field.Forbidden(metadata.Child("ownerReferences"), "a revocation must outlive all other objects"))
