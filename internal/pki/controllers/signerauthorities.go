@@ -38,7 +38,8 @@ func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 // open loads the signers of a configuration and then the key ring of each CA. It returns keyring.ErrConflict if a CA
 // changed between those two steps.
 func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, existingSigners *signing.Signers) (*signing.Signers, map[string]keyring.Ring, error) {
-	// CA names are used in paths, so prepare the CAs only if the configuration is valid. signing.New reports the errors.
+	// Prepare the CAs only if the configuration is valid, because CA names become part of file paths. If it is invalid,
+	// signing.New below reports the validation errors.
 	if len(apissigners.Validate(apissigners.WithDefaults(config))) == 0 {
 		for _, name := range generatedAuthorities(config) {
 			if err := s.store.Prepare(ctx, name); err != nil {

@@ -85,7 +85,7 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 			secret, err := secrets.Get(ctx, name, metav1.GetOptions{})
 			require.NoError(t, err)
 			if stored := string(secret.Data[corev1.TLSCertKey]); stored != wantStored || currentCA(loader) != wantUsed {
-				t.Fatalf("%s: stored %q and using %q, want %q and %q", step, stored, currentCA(loader), wantStored, wantUsed)
+				t.Fatalf("%s: the Secret has CA %q and the signer uses %q, want %q and %q", step, stored, currentCA(loader), wantStored, wantUsed)
 			}
 			return secret
 		}

@@ -63,9 +63,9 @@ func TestRecheckSkipsVerification(t *testing.T) {
 	}
 	request.PublicKey = nil // makes any verification fail
 	if err := Recheck(request); err != nil {
-		t.Errorf("Recheck verified again: %v", err)
+		t.Errorf("Recheck did not use the cached result: %v", err)
 	}
 	if Check(request) == nil {
-		t.Error("Check did not verify")
+		t.Error("Check used the cached result instead of verifying the signature")
 	}
 }

@@ -95,7 +95,8 @@ func (s requestSigner) processNext(ctx context.Context) bool {
 	return true
 }
 
-// sync issues or denies a request. It never sets the Failed condition, because the kubelet does not retry a failed request.
+// sync issues or denies a request. After any other error, it leaves the request pending so that it is retried. It never sets the
+// Failed condition, because the kubelet does not retry a failed request.
 func (s requestSigner) sync(ctx context.Context, name cache.ObjectName) error {
 	request, err := s.lister.PodCertificateRequests(name.Namespace).Get(name.Name)
 	if err != nil || !isPending(request) {

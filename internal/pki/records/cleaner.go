@@ -28,8 +28,8 @@ const (
 	// delayPerRecord is multiplied by the number of scanned records to get the minimum pause between cleanups. This limits
 	// cleanups to about 1% of a CPU.
 	delayPerRecord = 5 * time.Millisecond
-	// After startup, the cleaner waits for at most maxRevocationDelay before it deletes any revocations. The wait gives a wrong
-	// system clock time to be corrected.
+	// After startup, the cleaner deletes no revocations for maxRevocationDelay, or for Retention if that is shorter. This leaves
+	// time to correct a wrong system clock, which could make the revoked certificates look expired.
 	maxRevocationDelay = 24 * time.Hour
 )
 

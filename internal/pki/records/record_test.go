@@ -80,7 +80,7 @@ func TestSerialNumberCollision(t *testing.T) {
 		require.NoError(t, c.create(t.Context(), certificate, &certificatesv1.CertificateSigningRequest{}, "second signer"))
 		record, err := c.Find(t.Context(), certificate)
 		if err != nil || record.Name != certid.RecordNames(certificate)[i] || record.Spec.IssuedBy != "signer" {
-			t.Errorf("certificate %d: got %v, %v; want its first record, under name %d", i, record, err, i)
+			t.Errorf("certificate %d: got %v, %v; want the IssuedCertificate from the first create, named RecordNames()[%d]", i, record, err, i)
 		}
 	}
 	for serial, want := range map[string]int{"1122334455667788": 1, "1122334455667799": 0} {

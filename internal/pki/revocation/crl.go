@@ -24,8 +24,8 @@ import (
 const (
 	// crlRefresh is how long a signed CRL is cached if no revocation changes.
 	crlRefresh = time.Hour
-	// maxSnapshotAttempts limits the retries in CRLs.confirm, so that continuous revocations cannot delay a CRL indefinitely.
-	maxSnapshotAttempts = 3
+	// maxConfirmAttempts limits the retries in CRLs.confirm, so that continuous revocations cannot delay a CRL indefinitely.
+	maxConfirmAttempts = 3
 )
 
 var errNotCurrent = errors.New("this replica signs no CRL")
@@ -58,7 +58,7 @@ func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
 		if err := c.Mirror.Confirm(ctx); err != nil {
 			return now, fmt.Errorf("%w: %w", errNotCurrent, err)
 		}
-		if changed == c.Mirror.Changed() || attempt == maxSnapshotAttempts {
+		if changed == c.Mirror.Changed() || attempt == maxConfirmAttempts {
 			return now, nil
 		}
 	}

@@ -31,8 +31,8 @@ type fakeEtcd struct {
 	stalled bool
 }
 
-// locked calls the given function while holding the lock. It also advances the fake clock, because the mirror orders events by
-// time.
+// locked calls the given function while holding the lock. It then advances the fake clock, because the Mirror compares timestamps
+// to tell which of two operations happened first.
 func (f *fakeEtcd) locked(change func()) {
 	defer time.Sleep(time.Microsecond)
 	f.mu.Lock()

@@ -47,8 +47,8 @@ type target struct {
 	chain  []*x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
 	// nameSuffix follows the serial number in the revocation's name. It is the issuer's key ID if the certificate is known, and
-	// the CA's name otherwise. Because the two names differ, a user can revoke by serial number first and by full certificate
-	// later. The full certificate is needed to block an administrator's key.
+	// the CA's name otherwise. A user who revoked by serial number can therefore revoke again with the full certificate, without
+	// a name conflict. Only that second revocation can block an administrator's key, which the server reads from the certificate.
 	nameSuffix string
 	// signers lists every signer that may have issued the certificate. The user needs the revoke verb on each.
 	signers []string
@@ -207,8 +207,8 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		t.nameSuffix, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
 		return t, nil
 	}
-	// An external signer can store anyone's certificate in a CSR. Trust the record's signer name only if this server issued the
-	// certificate.
+	// Authorize against the IssuedCertificate's signer name only if this server issued the certificate. An external signer can
+	// copy any certificate into its own CSR, and the IssuedCertificate would then name the wrong signer.
 	if t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
 		t.signers = []string{t.record.Spec.SignerName}
 	}

@@ -103,7 +103,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 		select {
 		case r := <-reads:
 			if errors.Is(r.err, errRolledBack) {
-				return m.relistAfter(cancel, watchEnded, r.err)
+				return m.forceRelist(cancel, watchEnded, r.err)
 			} else if r.err != nil {
 				m.failed(r.err)
 			} else {
@@ -112,7 +112,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 		case <-relist.C:
 			// Relist to retry unreadable revocations, because a missing encryption key may have been added.
 			if len(m.unreadable()) > 0 {
-				return m.relistAfter(cancel, watchEnded, nil)
+				return m.forceRelist(cancel, watchEnded, nil)
 			}
 		case err := <-watchEnded:
 			return err
@@ -122,9 +122,9 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	}
 }
 
-// relistAfter forces a relist on the next attempt. It stops the watch first, so that the watch cannot set the revision
+// forceRelist forces a relist on the next attempt. It stops the watch first, so that the watch cannot set the revision
 // again.
-func (m *Mirror) relistAfter(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
+func (m *Mirror) forceRelist(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
 	cancel()
 	<-watchEnded //nolint:errcheck // it is the result of the cancellation
 	m.setStatus(func(s *status) { s.revision = 0 })

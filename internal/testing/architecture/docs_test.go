@@ -48,7 +48,7 @@ func readFiles(t *testing.T, pattern string) map[string]string {
 	return texts
 }
 
-// withoutCodeBlocks removes fenced code blocks, in which a comment would look like a heading.
+// withoutCodeBlocks removes fenced code blocks, so that a "# comment" line in one is not parsed as a Markdown heading.
 func withoutCodeBlocks(markdown string) string {
 	return regexp.MustCompile("(?ms)^ *```.*?^ *```$").ReplaceAllString(markdown, "")
 }

@@ -135,8 +135,9 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
 		}
 		due, err := c.reconcile(ctx, authority, object, slices.Concat(leakedKeyIDs, object.Spec.ReplaceKeyIDs))
-		// Replace the server's own CA first. Until then, a leaked client certificate could be used to get certificates from the
-		// other CAs' new keys, and a leaked keyring.Ring.SharingKey could decrypt those keys.
+		// Pass the leaked key IDs on to the other CAs only after the server's own CA has been replaced. Before that, a leaked
+		// client certificate could still request certificates from their new keys, and a leaked keyring.Ring.SharingKey could
+		// decrypt those keys.
 		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
 			leakedKeyIDs = object.Spec.ReplaceKeyIDs
 		}

@@ -136,7 +136,7 @@ func TestReconcilePublishesARotation(t *testing.T) {
 	f.reconcileAt(t, 0)
 	f.wantPublished(t, "Active", "Pending")
 	if delay := f.reconcileAt(t, day-time.Second); delay != time.Second {
-		t.Errorf("the next run is in %s, want it at the switch in 1s", delay)
+		t.Errorf("the next reconcile is in %s, want 1s, when the Pending key becomes Active", delay)
 	}
 	f.reconcileAt(t, day)
 	f.wantPublished(t, "Retiring", "Active")
@@ -162,7 +162,7 @@ func TestUnpublishedKeyDoesNotSign(t *testing.T) {
 		for _, elapsed := range []time.Duration{0, 2 * day} {
 			f.clock.SetTime(begin.Add(elapsed))
 			if _, err := f.reconcileAll(t.Context()); !errors.Is(err, unavailable) {
-				t.Errorf("%s: got error %v, want the failure to publish", name, err)
+				t.Errorf("%s: got error %v, want the error from publishing the trust bundle", name, err)
 			}
 		}
 		if status := f.get(t, "web").Status; f.rings["web"].Active().ID() != active || !status.Progressing || !strings.Contains(status.Message, "unavailable") {
@@ -198,7 +198,7 @@ func TestRemovedCAIsDeletedAndReportedAsUnused(t *testing.T) {
 	list, err := f.API.CertificateAuthorities().List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
 	if len(list.Items) != 1 || !slices.Equal(list.Items[0].Status.UnusedAuthorities, []string{"old", "web"}) {
-		t.Errorf("got %+v, want only the server's own CA, with old and web as unused", list.Items)
+		t.Errorf("got %+v, want only the server's own CA, with status.unusedAuthorities [old web]", list.Items)
 	}
 }
 

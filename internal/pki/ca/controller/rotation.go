@@ -113,8 +113,8 @@ func (r rotation) removalEffectiveAt() time.Time {
 
 func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
 
-// expired reports whether the Active key has expired and nobody has requested a rotation. Such a CA is not rotated automatically,
-// because the clock may be wrong and a rotation would discard the key within seconds.
+// expired reports whether the Active key has expired and nobody has requested a rotation. Such a CA is not rotated automatically:
+// the key may only appear expired because the clock is wrong, and rotating an expired key discards it within seconds.
 func (r rotation) expired() bool { return !r.requested() && !r.now.Before(r.Ring.Active().NotAfter()) }
 
 // publishFor returns how long the Pending key must be published before it starts signing. The value is stored with the key, so

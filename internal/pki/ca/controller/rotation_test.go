@@ -113,7 +113,7 @@ func TestLateCertificatePostponesRetirement(t *testing.T) {
 
 	r.now, r.lastRecordedExpiry = begin.Add(92*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
 	if _, _, err := r.step(); err == nil {
-		t.Error("the key was retired although the records could not be read")
+		t.Error("the key was retired although the IssuedCertificates could not be read")
 	}
 	r.lastRecordedExpiry = expiringAt(begin.Add(95 * day))
 	r.wantPhasesAt(t, 92*day, "Retiring Active")

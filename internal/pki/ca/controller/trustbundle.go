@@ -68,11 +68,11 @@ func wantedBundles(authority Authority, allCAs []Authority, stored []certificate
 		domain, _, _ := strings.Cut(signer, "/")
 		bundle := trustBundle(signer, authority)
 		// If a signer has moved to another CA, keep updating its old bundle, so that retired keys are removed from it.
-		isOwn := bundle.Name == old.Name
-		// A removed signer may now match this CA's wildcard signer. Clients ignore the wildcard's bundles while the removed
-		// signer still has its own bundle, so also publish this CA's roots under that signer's name.
-		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(allCAs, func(a Authority) bool { return a.signs(signer) })
-		if isOwn || fallsToWildcard {
+		belongsToCA := bundle.Name == old.Name
+		// A signer name that is no longer configured may now be served by this CA's wildcard signer (<domain>/*). Clients use the
+		// wildcard's bundles only for a signer that has no bundle, so also publish this CA's roots under the old signer name.
+		servedByWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(allCAs, func(a Authority) bool { return a.signs(signer) })
+		if belongsToCA || servedByWildcard {
 			wanted[bundle.Name] = bundle
 		}
 	}

@@ -46,8 +46,8 @@ func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.
 	template := &x509.RevocationList{
 		Number: big.NewInt(number), ThisUpdate: now.Add(-crlBackdate), NextUpdate: now.Add(crlLifetime), RevokedCertificateEntries: slices.Clone(entries),
 	}
-	// A revocation time must not be later than the CRL's thisUpdate time. thisUpdate cannot be moved into the future, because
-	// clients would reject the CRL.
+	// A revocation time must not be later than the CRL's thisUpdate time, so advance thisUpdate to the latest revocation time.
+	// Cap revocation times at now first, because clients reject a CRL whose thisUpdate is in the future.
 	for i := range entries {
 		revoked := &template.RevokedCertificateEntries[i].RevocationTime
 		if revoked.After(now) {

@@ -29,7 +29,8 @@ const (
 // Dir is the directory of a CA. It contains three files: ca.key (the Active private key), ca.crt (the root certificates of all
 // keys) and rotation.json (the rest of the Ring).
 //
-// Save also uses rotation.json as a journal. If that file contains the Active private key, the other files may be outdated.
+// Save also uses rotation.json as a journal: it first writes the whole Ring there, including the Active private key. If that key
+// is still in rotation.json, Save has not finished, and the other two files may be outdated.
 type Dir string
 
 func (d Dir) path(name string) string { return filepath.Join(string(d), name) }

@@ -81,7 +81,7 @@ func (r Ring) Merged(peer Ring) (Ring, error) {
 		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
 			continue
 		}
-		if key.Phase == Active { // the certificates that it issued are unknown, so trust the key until it expires
+		if key.Phase == Active { // the expiry of this key's last certificate is unknown, so trust the key until it expires
 			key.Phase, key.RetireAt = Retiring, key.NotAfter()
 		}
 		merged = merged.With(key)

@@ -113,12 +113,12 @@ func TestMerge(t *testing.T) {
 				t.Fatalf("Merged returned error %v, want keys %v", err, test.want)
 			}
 			if err == nil && (!maps.Equal(phases(merged), test.want) || merged.Revision < max(test.ring.Revision, test.other.Revision)) {
-				t.Errorf("got keys %v at revision %d, want %v and no older revision than either ring", phases(merged), merged.Revision, test.want)
+				t.Errorf("got keys %v at revision %d, want %v at a revision no lower than that of either input ring", phases(merged), merged.Revision, test.want)
 			}
 		})
 	}
 	if first.IsRelated(newRing(t)) {
-		t.Error("two independent CAs are related")
+		t.Error("IsRelated = true for two independent CAs")
 	}
 }
 

@@ -82,7 +82,7 @@ func TestRunLoadsTheCAOfOtherReplicas(t *testing.T) {
 	require.Until(t, "the follower to confirm its keys", func() bool { return follower.KeysConfirmedAt().After(began) })
 	wantSameRing(t, replaced, follower.Ring())
 	if !bytes.Equal(clientCA.CurrentCABundleContent(), leader.Bundle().CA.CertPEM) {
-		t.Error("the follower's client CA is not exactly the replacement")
+		t.Error("the follower's client CA bundle differs from the new CA certificate")
 	}
 	require.NoError(t, follower.Bundle().Admin.Certificate.CheckSignatureFrom(replaced.Active().Certificate()))
 }

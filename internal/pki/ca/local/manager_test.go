@@ -40,7 +40,7 @@ func TestServingNames(t *testing.T) {
 		}
 	}
 	if slices.ContainsFunc(certificate.IPAddresses, net.IP.IsUnspecified) {
-		t.Error("the certificate is for an unspecified address")
+		t.Error("the certificate has an IP SAN of 0.0.0.0 or ::")
 	}
 }
 
@@ -113,7 +113,7 @@ func TestKubeconfigTrustsUserCertificate(t *testing.T) {
 	config, err = clientcmd.BuildConfigFromFlags("", path)
 	require.NoError(t, err)
 	if !bytes.Contains(config.CAData, bytes.TrimSpace(m.bundle.Serving.CertPEM)) {
-		t.Error("the kubeconfig does not trust the user's next certificate")
+		t.Error("the kubeconfig does not trust the reloaded user-provided serving certificate")
 	}
 	require.NoError(t, os.Remove(other.bundle.ServingCertFile))
 	if err := m.WriteKubeconfig(path, "https://127.0.0.1:7443"); err == nil {

@@ -55,7 +55,7 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 		if m.rings.shared, err = newSharedRings(m.etcd, m.etcdPrefix, ring); err != nil {
 			return nil, nil, err
 		}
-		_ = m.rings.shared.register(ctx) // a full etcd must not prevent startup, and syncWithReplicas tries again
+		_ = m.rings.shared.register(ctx) // start even if etcd is out of space; syncWithReplicas retries the registration
 	}
 	if ring, err = m.loadUnexpired(ctx); err != nil {
 		return nil, nil, err

@@ -55,7 +55,8 @@ func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	if _, _, err := dir.Load(ctx); err != nil || dir.HasKey() {
 		return err
 	}
-	// Copy the CA from etcd, so that a replica that lost its key does not generate a new CA for all replicas.
+	// If etcd has the CA, copy it from there. Otherwise a replica that lost its key would generate a new CA instead of using the
+	// one that the other replicas have.
 	if s.shared != nil {
 		remote, err := s.shared.get(ctx, authority)
 		if err != nil {

@@ -137,7 +137,7 @@ func TestRestoredEtcdDoesNotUndoARotation(t *testing.T) {
 
 	kv.values = backup
 	if differs, err := a.needsSync(t.Context(), "web", switched); err != nil || !differs {
-		t.Errorf("isBehind = %t, %v; want the restore to be noticed", differs, err)
+		t.Errorf("needsSync = %t, %v after etcd was restored; want true", differs, err)
 	}
 	wantSameRing(t, switched, open(t, a))
 	wantSameRing(t, switched, open(t, b))

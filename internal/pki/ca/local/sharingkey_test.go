@@ -58,11 +58,11 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 		for _, m := range []*Manager{leader, follower} {
 			wantSameRing(t, next, m.Ring())
 			if bytes.Equal(m.Bundle().Admin.KeyPEM, leaked.Admin.KeyPEM) || bytes.Equal(m.Bundle().Serving.KeyPEM, leaked.Serving.KeyPEM) {
-				t.Error("a leaked key got a new certificate")
+				t.Error("the leaked admin or serving key is still in use")
 			}
 		}
 		if _, err := start(leakedDir); !errors.Is(err, errKeyMissed) {
-			t.Errorf("starting from the leaked copy: got %v, want it to lack the new keys", err)
+			t.Errorf("starting from the leaked data directory: got %v, want errKeyMissed", err)
 		}
 		old, _, err := keyring.Dir(leakedDir).Load(t.Context())
 		require.NoError(t, err)
@@ -84,7 +84,7 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 		wantSameRing(t, next, follower.Ring())
 		confirmed := stale.KeysConfirmedAt()
 		if err := stale.syncOwn(t.Context()); !errors.Is(err, errKeyMissed) || stale.KeysConfirmedAt().After(confirmed) {
-			t.Errorf("got %v, want the keys of the leaked copy to stay unconfirmed", err)
+			t.Errorf("syncOwn with the leaked data directory = %v, want errKeyMissed and no change in KeysConfirmedAt", err)
 		}
 		_, err = start(copyOf(t, leader))
 		require.NoError(t, err)

@@ -60,8 +60,8 @@ func (c secretContent) ring() (keyring.Ring, error) {
 	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
 }
 
-// follows reports whether c holds the same CA as previous, either with the same Active key or after a key rotation.
-func (c secretContent) follows(previous secretContent) bool {
+// isSameCA reports whether c holds the same CA as previous, either with the same Active key or after a key rotation.
+func (c secretContent) isSameCA(previous secretContent) bool {
 	ring, err := c.ring()
 	old, oldErr := previous.ring()
 	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.Knows(old.Active().ID())

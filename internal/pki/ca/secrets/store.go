@@ -69,7 +69,7 @@ func (s *Store) Commit(ctx context.Context, authorities []string) {
 	loaded := map[string]secretContent{}
 	for _, authority := range authorities {
 		loaded[authority] = s.stagedCAs[authority]
-		if previous, inUse := s.activeCAs[authority]; inUse && !loaded[authority].follows(previous) {
+		if previous, inUse := s.activeCAs[authority]; inUse && !loaded[authority].isSameCA(previous) {
 			klog.FromContext(ctx).Error(nil, "Switching to a different CA key; if this is unexpected, restore the Secret from a backup",
 				"secret", klog.KRef(s.namespace, s.secretName(authority)))
 		}

@@ -115,7 +115,7 @@ func TestRotationReachesOtherReplicas(t *testing.T) {
 		wantSync(t, follower, true)
 		wantRing(t, load(t, leader), next)
 		wantRing(t, load(t, follower), next)
-		if !follower.activeCAs["web"].follows(previous) {
+		if !follower.activeCAs["web"].isSameCA(previous) {
 			t.Errorf("revision %d would be logged as an unexpected change of key", next.Revision)
 		}
 	}

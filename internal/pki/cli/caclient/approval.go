@@ -81,7 +81,7 @@ func (g *Group) Decide(ctx context.Context, csr *certificatesv1.CertificateSigni
 
 // ApproveArguments returns the command-line arguments that a user needs to approve the named CSR in this API group.
 func (g *Group) ApproveArguments(name string) string {
-	if g.hasPeers {
+	if g.hasOtherGroups {
 		name += " --api-group=" + g.Name
 	}
 	return "certificate approve " + name

@@ -27,8 +27,8 @@ const (
 )
 
 // Refresh forces the server to reconcile a CA, and returns the new status. Call it before changing the CA's keys, because the
-// stored status can list outdated keys, for example after an etcd restore. A request to rotate those keys would wrongly appear to
-// be complete.
+// stored status can list keys that the CA no longer has, for example after an etcd restore. A request to rotate such a key would
+// do nothing, but would appear to have succeeded.
 func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
 	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
 		// Add or remove the dummy ID noKeyID. This change increments metadata.generation and has no other effect.

@@ -83,7 +83,7 @@ func New(ctx context.Context, config *rest.Config, csrGroup string, report Repor
 		if err != nil {
 			return nil, err
 		}
-		group.hasPeers = len(names) > 1
+		group.hasOtherGroups = len(names) > 1
 		client.groups = append(client.groups, group)
 	}
 	return client, nil

@@ -23,9 +23,9 @@ type Group struct {
 	// pki is nil unless Pinnace serves the group.
 	pki     pkiclient.Interface
 	pkiName string
-	// hasPeers is true if the server also serves CSRs in other API groups.
-	hasPeers bool
-	report   Reporter
+	// hasOtherGroups is true if the server also serves CSRs in other API groups.
+	hasOtherGroups bool
+	report         Reporter
 }
 
 func newGroup(config *rest.Config, name, pkiGroup string, report Reporter) (*Group, error) {

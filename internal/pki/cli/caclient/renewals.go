@@ -22,8 +22,8 @@ import (
 // Renewal identifies a valid certificate that has replaced an older certificate.
 type Renewal struct {
 	SerialNumber string `json:"serialNumber"`
-	// NewKey is true if the new certificate has a different key. In that case the renewal is uncertain, because the new
-	// certificate could belong to another host.
+	// NewKey is true if the two certificates have different keys. The newer one is then only assumed to be a renewal: it has the
+	// same signer, names and requester, but could have been issued to a second host that uses the same names.
 	NewKey bool `json:"newKey,omitempty"`
 }
 
@@ -65,8 +65,8 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 }
 
 // addRenewals links each certificate to the certificate that renewed it. All the certificates have the same signer and names, but
-// they may belong to different hosts. Each one therefore renews at most one other, so that one host's renewal cannot hide another
-// host's expiry.
+// they may belong to different hosts. A certificate is therefore counted as the renewal of at most one older certificate.
+// Otherwise, when one host renews, the expiring certificates of the other hosts would also be reported as renewed.
 func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	slices.SortFunc(issued, func(a, b issuance) int {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
@@ -83,7 +83,7 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 		lastOfKey[current.key] = i
 	}
 	for _, i := range newKeys {
-		for previous := i - 1; previous >= max(0, i-maxHolders); previous-- {
+		for previous := i - 1; previous >= max(0, i-maxLookback); previous-- {
 			if _, taken := next[previous]; !taken && issued[i].mayReplace(issued[previous]) {
 				next[previous] = i
 				break
@@ -103,8 +103,8 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	}
 }
 
-// maxHolders is the maximum number of earlier certificates to search for the predecessor of a certificate that has a new key.
-const maxHolders = 1000
+// maxLookback is the maximum number of earlier certificates to search for the predecessor of a certificate that has a new key.
+const maxLookback = 1000
 
 // renewalSuffix matches the suffix that "certificate renew" appends to its NAME argument to form the CSR name.
 var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)

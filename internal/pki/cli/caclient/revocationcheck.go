@@ -63,7 +63,7 @@ func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certif
 	case noRevocation:
 		return nil
 	}
-	// An IssuedCertificate can be stale, because it is updated only after the revocation is stored. Check the CRL too.
+	// The IssuedCertificate shows no revocation, but its status is updated only after a revocation is stored. Check the CRL too.
 	if err := g.checkCRL(ctx, chain); !errors.Is(err, ErrRevocationUnknown) {
 		return err
 	}

@@ -69,7 +69,7 @@ func TestSwapInterruptedAtEachStep(t *testing.T) {
 		require.NoError(t, s.Prepare(t.Context()))
 		recovered, err := userfile.ReadKeyPair(s.Certificate(), s.Key())
 		if err != nil || !recovered.Leaf.Equal(interrupted.Leaf) {
-			t.Fatalf("after %d steps, recovery changed the pair: %v", done, err)
+			t.Fatalf("after %d steps, recovery changed the key pair: %v", done, err)
 		}
 		want := map[string]os.FileMode{"web.key": 0o640, "web.crt": 0o664}
 		if !recovered.Leaf.Equal(chainOf(t, after)[0]) {
@@ -90,12 +90,12 @@ func TestWriteCertificate(t *testing.T) {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
 	if err := s.WriteCertificate(t.Context(), chainOf(t, newPair(t))); err == nil {
-		t.Error("wrote a certificate for another key")
+		t.Error("WriteCertificate accepted a certificate that does not match the key")
 	}
 	key, err := ReadKey(s.Key())
 	require.NoError(t, err)
 	if err := s.CreateKey(t.Context(), s.Key(), key); err == nil {
-		t.Error("overwrote a key")
+		t.Error("CreateKey overwrote an existing key")
 	}
 }
 

@@ -42,7 +42,7 @@ func TestFilesKeepTheirEncoding(t *testing.T) {
 		_, err := s.WriteRoots(chainOf(t, after), nil)
 		require.NoError(t, errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after))))
 		if want := encode(after.Certificate.Raw); read(t, s.Certificate()) != want || read(t, s.Roots()) != want {
-			t.Errorf("%s: the files have another encoding", name)
+			t.Errorf("%s: the rewritten files did not keep their encoding", name)
 		}
 	}
 }
@@ -60,7 +60,7 @@ func TestNewKeyKeepsItsEncoding(t *testing.T) {
 		write(t, s.Key(), want, 0o600)
 		write(t, s.NextKey(), pkcs8, 0o600)
 		if err := s.WriteCertificate(t.Context(), chainOf(t, pair)); err != nil || read(t, s.Key()) != string(want) {
-			t.Errorf("%s: the key has another encoding: %v", name, err)
+			t.Errorf("%s: the new key file did not keep the old encoding: %v", name, err)
 		}
 	}
 	write(t, s.Key(), pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: der}), 0o600)

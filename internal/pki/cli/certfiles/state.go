@@ -15,7 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
-// State holds information about a certificate that later runs of the command cannot get from the server. Unknown fields are zero.
+// State holds information about a certificate that later runs of the command cannot get from the server. A field has its zero
+// value if the information is not known.
 type State struct {
 	SignerName string `json:"signerName,omitempty"`
 	// Request is a hash of the request that the certificate was issued for.

@@ -86,8 +86,8 @@ func (s Set) swapSteps(certificate []byte) []func() error {
 		s.CanSwap,
 		func() error { return s.stage(certificate) },
 		func() error { return s.link("old", filepath.Join(s.swapDir(), "current")) },
-		func() error { return s.link(s.throughCurrent(s.Key()), s.Key()) },
-		func() error { return s.link(s.throughCurrent(s.Certificate()), s.Certificate()) },
+		func() error { return s.link(s.linkTarget(s.Key()), s.Key()) },
+		func() error { return s.link(s.linkTarget(s.Certificate()), s.Certificate()) },
 		func() error { return s.link("new", filepath.Join(s.swapDir(), "current")) },
 		func() error { return s.unlink(s.Key()) },
 		func() error { return s.unlink(s.Certificate()) },
@@ -140,9 +140,9 @@ func (s Set) stageOld(path string) error {
 	return os.Link(path, old)
 }
 
-// throughCurrent returns the path of a file in .NAME.swap/current, for use as a symbolic link target. The path is relative, so
+// linkTarget returns the path of a file in .NAME.swap/current, for use as a symbolic link target. The path is relative, so
 // the link also works inside a container.
-func (s Set) throughCurrent(path string) string {
+func (s Set) linkTarget(path string) string {
 	return filepath.Join(filepath.Base(s.swapDir()), "current", filepath.Base(path))
 }
 
@@ -160,7 +160,7 @@ func (s Set) unlink(path string) error {
 		return nil
 	}
 	if datadir.Exists(s.inSwap("keep", path)) {
-		return s.putBack(path)
+		return s.restoreOriginal(path)
 	}
 	err := rename(s.inSwap("current", path), path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -169,8 +169,8 @@ func (s Set) unlink(path string) error {
 	return err
 }
 
-// putBack restores an original symbolic link or bind-mounted file, with the current content.
-func (s Set) putBack(path string) error {
+// restoreOriginal restores an original symbolic link or bind-mounted file, with the current content.
+func (s Set) restoreOriginal(path string) error {
 	if s.isSwitched() {
 		content, err := os.ReadFile(path)
 		if err != nil {

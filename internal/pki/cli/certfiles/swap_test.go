@@ -36,11 +36,11 @@ func TestSwapOfLinksInterruptedAtEachStep(t *testing.T) {
 		}
 		recovered, err := userfile.ReadKeyPair(targets.Certificate(), targets.Key())
 		if err != nil || !recovered.Leaf.Equal(interrupted.Leaf) {
-			t.Fatalf("after %d steps and recovery, the targets have another pair: %v", done, err)
+			t.Fatalf("after %d steps and recovery, the link targets hold a different key pair than before recovery: %v", done, err)
 		}
 		for path, want := range links {
 			if got, err := os.Readlink(path); got != want {
-				t.Errorf("after %d steps and recovery, %s leads to %q, want %q: %v", done, path, got, want, err)
+				t.Errorf("after %d steps and recovery, %s links to %q, want %q: %v", done, path, got, want, err)
 			}
 		}
 		if got := listing(t, targets)["target.key"]; got != 0o640 {

@@ -49,6 +49,7 @@ type Options struct {
 	Report  caclient.Reporter
 }
 
+// order holds the inputs for requesting one certificate.
 type order struct {
 	// name is the file name or user name from which the CSR's name is derived.
 	name    string
@@ -99,7 +100,8 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	if err != nil || got.chain != nil {
 		return got, err
 	}
-	// Ask the server to keep the CSR longer, unless a later run can get the certificate from its IssuedCertificate record.
+	// If someone else must approve the CSR, this run may exit before the certificate is issued. Set AwaitedAnnotation so that the
+	// server keeps the CSR longer, unless a later run can get the certificate from its IssuedCertificate instead.
 	awaited := !o.Approve && (got.fromEarlierRun || order.previousCert == nil || !group.MayListRecords(ctx))
 	csr, resumed, err := o.submit(ctx, group, order, awaited)
 	if err != nil {
@@ -159,7 +161,7 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order,
 			// Prefer the plain CSR name, without a hash, because it is easier for the approver to type. The hashed name was
 			// looked up first, because an earlier run may have used it while the plain name was taken.
 			plain, plainErr := group.CSRs().Get(ctx, objectName(order.name), metav1.GetOptions{})
-			if plainErr != nil || sameOrder(plain, want, order.request) {
+			if plainErr != nil || matchesCSR(plain, want, order.request) {
 				name, csr, err = objectName(order.name), plain, plainErr
 			}
 		}
@@ -176,7 +178,7 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order,
 		if err != nil {
 			return nil, false, err
 		}
-		if sameOrder(csr, want, order.request) {
+		if matchesCSR(csr, want, order.request) {
 			if refusal = caclient.Refusal(csr); refusal == nil && !isOutdated(csr, order.roots) {
 				o.Report("Resuming CSR %s", csr.Name)
 				return csr, true, nil
@@ -208,9 +210,9 @@ func objectName(name string) string {
 	return name
 }
 
-// sameOrder reports whether a stored CSR has the wanted content. This keeps --approve from approving a different CSR that someone
-// created under the expected name.
-func sameOrder(csr, want *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
+// matchesCSR reports whether a stored CSR has the wanted content. This keeps --approve from approving a different CSR that
+// someone created under the expected name.
+func matchesCSR(csr, want *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
 	stored, err := userfile.CertificateRequest(csr.Spec.Request)
 	return err == nil && bytes.Equal(stored.RawTBSCertificateRequest, request.RawTBSCertificateRequest) &&
 		csr.Spec.SignerName == want.Spec.SignerName && slices.Equal(csr.Spec.Usages, want.Spec.Usages) &&
@@ -220,9 +222,9 @@ func sameOrder(csr, want *certificatesv1.CertificateSigningRequest, request *x50
 // isOutdated reports whether a CSR has a certificate that has expired or is no longer trusted.
 func isOutdated(csr *certificatesv1.CertificateSigningRequest, roots []*x509.Certificate) bool {
 	chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
-	return err == nil && (time.Now().After(chain[0].NotAfter) || isDistrusted(chain, roots))
+	return err == nil && (time.Now().After(chain[0].NotAfter) || isUntrusted(chain, roots))
 }
 
-func isDistrusted(chain, roots []*x509.Certificate) bool {
+func isUntrusted(chain, roots []*x509.Certificate) bool {
 	return len(roots) > 0 && caclient.RootOf(chain, roots) == nil
 }

@@ -53,7 +53,7 @@ func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order or
 		got.chain = append(got.chain, order.intermediates...)
 	}
 	mayLackIssuer := len(order.roots) == 0 && len(order.intermediates) > 0 && len(got.chain) == 1
-	if mayLackIssuer || isDistrusted(got.chain, order.roots) || time.Now().After(leaf.NotAfter) {
+	if mayLackIssuer || isUntrusted(got.chain, order.roots) || time.Now().After(leaf.NotAfter) {
 		o.Report("The certificate of the deleted CSR %s has expired, or does not chain to the signer's roots", pending.Name)
 		return issuedCSR{fromEarlierRun: true}, nil
 	}

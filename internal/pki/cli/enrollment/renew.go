@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// Kubernetes signers set NotBefore to 5 minutes in the past. If the requested lifetime is below shortLifetime, these 5
-	// minutes are added to the certificate's validity period.
+	// Kubernetes signers backdate NotBefore by 5 minutes. If the requested lifetime is below shortLifetime, they do not move
+	// NotAfter back as well, so the validity period is 5 minutes longer than requested.
 	backdate      = 5 * time.Minute
 	shortLifetime = 8 * time.Hour
 	// MinDuration is the shortest lifetime that a CSR can ask for.
@@ -125,7 +125,7 @@ func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (r
 	defer func() { r.warnAboutLogin(state, result) }()
 	result.SignerName = r.Signer
 	roots := state.bundles.Roots(r.Signer)
-	// When switching signers, write the new signer's roots only together with its certificate.
+	// Update the roots now only if the signer stays the same. A new signer's roots are written later, with its certificate.
 	if state.sameSigner {
 		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots, r.markReload); err != nil {
 			return result, err
@@ -205,7 +205,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 		return r.Key.advise(ctx, r.Key.abandonIfRevoked(ctx, err, r.Files), r.Files)
 	}
 	if !r.Key.New || !r.Force {
-		if err := r.refuseRevokedMeanwhile(ctx, state.group, r.Files, state.chain, chain, roots); isRevoked(err) {
+		if err := r.recheckRevocation(ctx, state.group, r.Files, state.chain, chain, roots); isRevoked(err) {
 			return r.revokedAdvice(err)
 		} else if err != nil {
 			return err
@@ -226,7 +226,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	}
 	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
 	result.describe(r.Files, r.Key, chain[0], r.renewBefore(chain[0]))
-	result.distrusted = isDistrusted(chain, roots)
+	result.untrusted = isUntrusted(chain, roots)
 	r.saveIssued(ctx, r.Files, chain[0], request)
 	return nil
 }

@@ -30,7 +30,7 @@ func TestRequestedLifetime(t *testing.T) {
 	} {
 		chain := []*x509.Certificate{{NotBefore: start, NotAfter: start.Add(lifetime)}}
 		if got := requestedLifetime(chain, []*x509.Certificate{root}); got != want {
-			t.Errorf("a certificate of %s is renewed for %s, want %s", lifetime, got, want)
+			t.Errorf("requestedLifetime for a certificate valid for %s = %s, want %s", lifetime, got, want)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestRenewal(t *testing.T) {
 		}
 		s.wantMessage("--renew-before is not shorter than the lifetime")
 	})
-	withServer(t, "follows a rotation and keeps the user's roots", func(t *testing.T, s *fakeServer) {
+	withServer(t, "picks up a CA rotation and keeps the user's roots", func(t *testing.T, s *fakeServer) {
 		s.succeeds(s.request())
 		require.NoError(t, os.WriteFile(s.files.Roots(), userfile.EncodeCertificates(s.ca.Root(), newCA(t, "corporate").Root()), 0o600))
 		s.ca = newCA(t, "web-ca-2")

@@ -194,7 +194,7 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 		return Result{}, r.Key.abandonIfRevoked(ctx, err, r.Files)
 	}
 	if previous != nil && !r.Key.New {
-		if err := r.refuseRevokedMeanwhile(ctx, group, r.Files, previous, chain, roots); err != nil {
+		if err := r.recheckRevocation(ctx, group, r.Files, previous, chain, roots); err != nil {
 			return Result{}, err
 		}
 	}

@@ -77,7 +77,7 @@ func TestRequest(t *testing.T) {
 		other := &certificatesv1.CertificateSigningRequest{}
 		s.csrs["web"] = other
 		if name := s.succeeds(s.request()).CSR; name == "web" || len(other.Status.Conditions) > 0 {
-			t.Errorf("used CSR %s, and the other CSR has the conditions %v", name, other.Status.Conditions)
+			t.Errorf("used CSR %s, and the existing CSR has conditions %v; want a new CSR, and no conditions on the existing one", name, other.Status.Conditions)
 		}
 	})
 	withServer(t, "replaces a denied CSR", func(t *testing.T, s *fakeServer) {

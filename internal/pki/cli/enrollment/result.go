@@ -29,8 +29,8 @@ type Result struct {
 	CertificateFile string `json:"certificateFile"`
 	CAFile          string `json:"caFile,omitempty"`
 
-	// distrusted is set if a renewed certificate cannot be verified with its signer's root certificates.
-	distrusted bool
+	// untrusted is set if a renewed certificate cannot be verified with its signer's root certificates.
+	untrusted bool
 }
 
 func (r *Result) describe(files certfiles.Set, key KeySource, certificate *x509.Certificate, renewBefore time.Duration) {

@@ -27,8 +27,8 @@ func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, file
 	return err
 }
 
-// refuseRevokedMeanwhile fails if the installed certificate was revoked during the wait for approval, which can take days.
-func (o Options) refuseRevokedMeanwhile(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
+// recheckRevocation fails if the installed certificate was revoked during the wait for approval, which can take days.
+func (o Options) recheckRevocation(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
 	switch err := o.checkInstalled(ctx, group, files, installed, roots); {
 	case isRevoked(err):
 		return fmt.Errorf("%w\nthe new certificate %s is not installed: revoke it too", err, certid.Serial(issued[0].SerialNumber))

@@ -75,7 +75,7 @@ func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roo
 func (o Options) currentRoots(ctx context.Context, group *caclient.Group, chain []*x509.Certificate) ([]*x509.Certificate, error) {
 	bundles, err := group.Bundles(ctx)
 	roots := bundles.Roots(o.Signer)
-	if isDistrusted(chain, roots) {
+	if isUntrusted(chain, roots) {
 		o.Report("Warning: the certificate does not chain to the trust bundle of signer %s", o.Signer)
 	}
 	return roots, err

@@ -18,7 +18,7 @@ func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
 		return false
 	case r.Force, !now.Before(dueAt(chain[0], r.renewBefore(chain[0]))):
 		return true
-	case isDistrusted(chain, roots):
+	case isUntrusted(chain, roots):
 		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.Files.Certificate(), r.Signer)
 		return true
 	}

@@ -21,7 +21,8 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 	if saved := files.State(chain[0]).SignerName; saved != "" {
 		return saved, nil
 	}
-	// The certificate's root may have been retired. NAME-ca.crt may then also hold the new root, which can identify the signer.
+	// After a CA rotation, the certificate's root may no longer be in any trust bundle. Read NAME-ca.crt, which may hold both
+	// that root and its successor. The successor can then be matched to a signer's trust bundle.
 	stored, _ := certfiles.ReadCertificates(files.Roots())
 	former := caclient.RootOf(chain, stored)
 	var signers []string

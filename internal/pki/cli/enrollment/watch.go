@@ -107,7 +107,7 @@ func (r *Renewal) runIteration(ctx context.Context, connect Connector, done func
 		r.holdUntil = time.Now().Add(recheckPeriod)
 	case errors.Is(err, context.Canceled) && unchanged.Err() != nil:
 		return nil
-	case result.Issued && (time.Now().After(result.RenewAfter) || result.distrusted):
+	case result.Issued && (time.Now().After(result.RenewAfter) || result.untrusted):
 		r.Report("Warning: the new certificate is already due; next renewal in %s", recheckPeriod)
 		r.holdUntil = time.Now().Add(recheckPeriod)
 	}
