@@ -98,7 +98,7 @@ func TestMissingNamespace(t *testing.T) {
 			Code: http.StatusBadRequest, Reason: "BadRequest", Message: "the namespace of the provided object does not match the namespace sent on the request",
 		})
 	})
-	t.Run("list and DeleteCollection are empty", func(t *testing.T) {
+	t.Run("list and DeleteCollection return no items", func(t *testing.T) {
 		t.Parallel()
 		for _, method := range []string{http.MethodGet, http.MethodDelete} {
 			ts.WantField(t, ts.MustSend(t, ts.Request{Method: method, Path: sets}, http.StatusOK), "items", "[]")
@@ -145,7 +145,7 @@ func TestTerminatingNamespace(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: old}, http.StatusOK)
 
 	ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: ts.NamespacePath(namespace) + "/finalize", Body: ts.Namespace(t, namespace, ts.SpecFinalizers("[]"))}, http.StatusOK)
-	// As in kube-apiserver, the admission plugin's cache sees the deletion slightly later.
+	// Poll, because the admission plugin's cache sees the namespace deletion after a short delay, as in kube-apiserver.
 	var refused ts.Response
 	require.Poll(t, func() string {
 		refused = ts.Send(t, ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "new")})
@@ -207,7 +207,7 @@ func TestSubjectRestriction(t *testing.T) {
 		body := ts.CSR(t, name, gen.WithSigner(clientSigner), gen.WithRequest(requestOf(t, "system:masters")))
 		ts.WantStatus(t, ts.Send(t, ts.Patch(ts.ApplyPatch, ts.CSRPath(name)+"?fieldManager=a", body)), name, mastersForbidden)
 	})
-	t.Run("validation comes first", func(t *testing.T) {
+	t.Run("validation runs before the subject restriction", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		body := ts.CSR(t, name, gen.WithSigner(clientSigner), gen.WithRequest(requestOf(t, "system:masters")), gen.WithUsages())

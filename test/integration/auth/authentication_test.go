@@ -154,7 +154,7 @@ func eventOf(t *testing.T, log string, a ts.Response) auditv1.Event {
 	t.Helper()
 	events := eventsOf(t, log, a)
 	if len(events) == 0 {
-		t.Fatalf("nothing was recorded: %d %s", a.Code, a.Raw)
+		t.Fatalf("no audit event for the request with the response %d %s", a.Code, a.Raw)
 	}
 	return events[len(events)-1]
 }

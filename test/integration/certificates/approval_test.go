@@ -60,7 +60,7 @@ func TestApprovalByRule(t *testing.T) {
 	if _, err := s.client.RbacV1().ClusterRoleBindings().Create(t.Context(), requester, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	// The authorizer sees a new binding after a short delay.
+	// Poll, because the authorizer sees a new binding only after a short delay.
 	require.Poll(t, func() string {
 		review, err := s.client.AuthorizationV1().SubjectAccessReviews().Create(t.Context(), &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 			Groups:             []string{"system:authenticated"},

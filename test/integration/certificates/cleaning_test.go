@@ -38,11 +38,11 @@ func TestCleaning(t *testing.T) {
 		name, signer string
 		verdict      certificatesv1.RequestConditionType
 		ago          time.Duration
-		// The end field is the certificate's remaining lifetime. Zero means that the CSR has no certificate.
-		end time.Duration
-		// The late field is the delay between approval and issuance.
-		late  time.Duration
-		stays bool
+		// expiresIn is the certificate's remaining lifetime. Zero means that the CSR has no certificate.
+		expiresIn time.Duration
+		// issueDelay is the delay between approval and issuance.
+		issueDelay time.Duration
+		stays      bool
 	}{
 		{name: "pending", signer: "example.com/unknown"},
 		{name: "denied", verdict: denied, ago: 61 * time.Minute},
@@ -50,11 +50,11 @@ func TestCleaning(t *testing.T) {
 		{name: "denied-by-the-signer-with-short-times", signer: "example.com/short", verdict: denied, ago: 30 * time.Minute},
 		{name: "unissued", verdict: approved, ago: 25 * time.Hour},
 		{name: "unissued-a-while-ago", verdict: approved, ago: 23 * time.Hour, stays: true},
-		{name: "issued", verdict: approved, ago: 61 * time.Minute, end: time.Hour},
-		{name: "issued-late", verdict: approved, ago: 61 * time.Minute, late: time.Hour, end: time.Hour, stays: true},
-		{name: "issued-a-while-ago", verdict: approved, ago: 30 * time.Minute, end: time.Hour, stays: true},
-		{name: "expired", verdict: approved, ago: 30 * time.Minute, end: -time.Second},
-		{name: "expiring", verdict: approved, ago: 30 * time.Minute, end: 10 * time.Second},
+		{name: "issued", verdict: approved, ago: 61 * time.Minute, expiresIn: time.Hour},
+		{name: "issued-late", verdict: approved, ago: 61 * time.Minute, issueDelay: time.Hour, expiresIn: time.Hour, stays: true},
+		{name: "issued-a-while-ago", verdict: approved, ago: 30 * time.Minute, expiresIn: time.Hour, stays: true},
+		{name: "expired", verdict: approved, ago: 30 * time.Minute, expiresIn: -time.Second},
+		{name: "expiring", verdict: approved, ago: 30 * time.Minute, expiresIn: 10 * time.Second},
 	} {
 		request := newRequest(t, test.name, pkix.Name{CommonName: "alice"})
 		if test.signer != "" {
@@ -65,10 +65,10 @@ func TestCleaning(t *testing.T) {
 		if test.verdict != "" {
 			csr = s.decide(t, csr, test.verdict, time.Now().Add(-test.ago))
 		}
-		if test.end != 0 {
+		if test.expiresIn != 0 {
 			// Like a signer, backdate the certificate by five minutes.
-			begin := time.Now().Add(test.late - test.ago - 5*time.Minute)
-			csr.Status.Certificate = gen.CertificateBetween(t, begin, time.Now().Add(test.end))
+			begin := time.Now().Add(test.issueDelay - test.ago - 5*time.Minute)
+			csr.Status.Certificate = gen.CertificateBetween(t, begin, time.Now().Add(test.expiresIn))
 			if _, err := s.requests.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); err != nil {
 				t.Fatal(err)
 			}

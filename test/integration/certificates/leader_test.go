@@ -97,7 +97,7 @@ func TestLeaders(t *testing.T) {
 	var asked atomic.Int64
 	stopping := make(chan struct{})
 	template := newRequest(t, "", pkix.Name{CommonName: "robot"})
-	servers := &addresses{}
+	servers := &replicaClients{}
 	servers.set(replicas)
 	for worker := range 4 {
 		asking.Go(func() {

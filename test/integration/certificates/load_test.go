@@ -54,7 +54,7 @@ func BenchmarkCleaning(b *testing.B) {
 		config, err := server.Start(b.Context())
 		require.NoError(b, err)
 		begin := time.Now()
-		leak(b, config)
+		createPendingCSRs(b, config)
 		b.ReportMetric(abandonedCSRs/time.Since(begin).Seconds(), "created/s")
 		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // wait until the oldest CSRs exceed the one-minute retention
 
@@ -109,8 +109,8 @@ func (p *pausableClient) Delete(ctx context.Context, name string, o metav1.Delet
 	return err
 }
 
-// leak creates CSRs that stay pending.
-func leak(b *testing.B, config *rest.Config) {
+// createPendingCSRs creates CSRs that stay pending.
+func createPendingCSRs(b *testing.B, config *rest.Config) {
 	b.Helper()
 	client := connect(b, config)
 	var number atomic.Int64

@@ -16,8 +16,8 @@ import (
 
 type query struct {
 	selectors []selector
-	// The grouped field lists the labels that the query aggregates by. The made field lists the labels that the query creates.
-	grouped, made []string
+	// groupingLabels are the labels that the query aggregates by. addedLabels are those that it adds with label_replace.
+	groupingLabels, addedLabels []string
 }
 
 type selector struct {
@@ -47,9 +47,9 @@ func parseQuery(text string) (query, error) {
 		q.selectors = append(q.selectors, s)
 	})
 	take(`\b(?:by|on)\s*\(([^)]*)\)`, func(match []string) {
-		q.grouped = append(q.grouped, regexp.MustCompile(`\w+`).FindAllString(match[1], -1)...)
+		q.groupingLabels = append(q.groupingLabels, regexp.MustCompile(`\w+`).FindAllString(match[1], -1)...)
 	})
-	take(`,\s*"(\w+)",\s*"[^"]*",\s*"[^"]*",\s*"[^"]*"`, func(match []string) { q.made = append(q.made, match[1]) }) // the arguments of label_replace
+	take(`,\s*"(\w+)",\s*"[^"]*",\s*"[^"]*",\s*"[^"]*"`, func(match []string) { q.addedLabels = append(q.addedLabels, match[1]) }) // the arguments of label_replace
 	take(`\[[^\]]*\]`, func([]string) {})
 	take(`\b(?:\w+\s*\(|and|or|unless|[\d.]+)`, func([]string) {}) // discard functions, operators and numbers
 	if rest := regexp.MustCompile(`[^\s()+*/<>=,-]+`).FindString(text); rest != "" {
@@ -60,7 +60,7 @@ func parseQuery(text string) (query, error) {
 
 // labels returns all labels of the query's metrics, given the samples that the server exports.
 func (q query) labels(exported testutil.Metrics) []string {
-	labels := append([]string{"job", "instance"}, q.made...) // Prometheus adds "job" and "instance" when it scrapes
+	labels := append([]string{"job", "instance"}, q.addedLabels...) // Prometheus adds "job" and "instance" when it scrapes
 	for _, s := range q.selectors {
 		for _, sample := range exported[s.metric] {
 			for label := range maps.Keys(sample.Metric) {
@@ -72,8 +72,8 @@ func (q query) labels(exported testutil.Metrics) []string {
 }
 
 func (q query) resultLabels(exported testutil.Metrics) []string {
-	if len(q.grouped) > 0 {
-		return q.grouped
+	if len(q.groupingLabels) > 0 {
+		return q.groupingLabels
 	}
 	return q.labels(exported)
 }
@@ -87,7 +87,7 @@ func (q query) check(exported testutil.Metrics) []string {
 		}
 	}
 	labels := q.labels(exported)
-	for _, label := range q.grouped {
+	for _, label := range q.groupingLabels {
 		if !slices.Contains(labels, label) {
 			missing = append(missing, "the label "+label)
 		}

@@ -90,13 +90,13 @@ func without(replicas []*replica, one *replica) []*replica {
 	return slices.DeleteFunc(slices.Clone(replicas), func(r *replica) bool { return r == one })
 }
 
-// addresses holds the clients of the running replicas.
-type addresses struct {
+// replicaClients holds the clients of the running replicas.
+type replicaClients struct {
 	lock    sync.Mutex
 	clients []kubernetes.Interface
 }
 
-func (a *addresses) set(replicas []*replica) {
+func (a *replicaClients) set(replicas []*replica) {
 	a.lock.Lock()
 	defer a.lock.Unlock()
 	a.clients = nil
@@ -105,7 +105,7 @@ func (a *addresses) set(replicas []*replica) {
 	}
 }
 
-func (a *addresses) any(i int) kubernetes.Interface {
+func (a *replicaClients) any(i int) kubernetes.Interface {
 	a.lock.Lock()
 	defer a.lock.Unlock()
 	return a.clients[i%len(a.clients)]

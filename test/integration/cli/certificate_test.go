@@ -80,7 +80,7 @@ func testRequest(t *testing.T, s session) {
 		t.Errorf("certificate is %s, want %s", got, want)
 	}
 	if info, err := os.Stat(s.path("web.key")); err != nil || info.Mode() != 0o600 {
-		t.Errorf("the key is not private: %v, %v", info, err)
+		t.Errorf("the key file does not have mode 0600: %v, %v", info, err)
 	}
 
 	seen := map[string]bool{certid.Serial(first.SerialNumber): true}
@@ -195,7 +195,7 @@ func testRenew(t *testing.T, s session) {
 		return fmt.Sprint(string(c.RawSubject), c.DNSNames, c.KeyUsage, c.ExtKeyUsage, c.NotAfter.Sub(c.NotBefore).Round(time.Minute))
 	}
 	if diff := cmp.Diff(describe(first), describe(s.verify("app"))); diff != "" || s.read("app.key") == key {
-		t.Errorf("want an equal certificate for a new key (-first +renewed):\n%s", diff)
+		t.Errorf("want a new key and otherwise the same certificate fields (-first +renewed):\n%s", diff)
 	}
 
 	// The certificate is due for renewal two seconds after it is issued.
@@ -244,7 +244,7 @@ func testUser(t *testing.T, s session) {
 	s.ok("certificate approve "+name, "approved")
 	ts.WriteFile(t, s.path("ada.kubeconfig"), s.ok(create+" -o json", "^Resuming CSR ada-1\n"))
 	if _, err := os.Stat(keyFile); err == nil {
-		t.Errorf("%s is left behind", keyFile)
+		t.Errorf("the key file %s was not removed", keyFile)
 	}
 	config, err := clientcmd.LoadFromFile(s.path("ada.kubeconfig"))
 	if err != nil || len(config.AuthInfos) != 1 {

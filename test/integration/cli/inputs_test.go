@@ -66,7 +66,7 @@ func testKubeconfigMerging(t *testing.T, s session) {
 	s.ok("ca list --context=pinnace", "NAME")
 	s.ok("ca list --cluster=pinnace --user=kubernetes-admin", "NAME")
 	if context := merged.Contexts["max@pinnace"]; context == nil || merged.Clusters[context.Cluster].Server != merged.Clusters["pinnace"].Server {
-		t.Errorf("the context max@pinnace does not lead to the first server: %v", context)
+		t.Errorf("the context max@pinnace does not point to the first server: %v", context)
 	}
 	other.ok("certificate revoke "+other.kubeconfig, "Revoked certificate")
 }

@@ -81,7 +81,7 @@ func testUnavailableCRL(t *testing.T, s session) {
 		}
 	}
 	if !s.verify("unchecked").Equal(old) {
-		t.Error("the certificate was replaced without a check")
+		t.Error("the certificate was replaced without a revocation check")
 	}
 	status.Store(0)
 	requester.ok("certificate renew @unchecked --force", "Resuming.*Renewed")
@@ -107,7 +107,7 @@ func testLateApproval(t *testing.T, s session) {
 	requester := s.newUser("dana", "--group=requesters")
 	name := requester.abandon(renew)
 	if csr, err := s.csrClient().Get(t.Context(), name, metav1.GetOptions{}); err != nil || csr.Annotations["pinnace.dev/awaited"] != "true" {
-		t.Errorf("the CSR is not marked as awaited: %v, %v", csr, err)
+		t.Errorf("the CSR lacks the annotation pinnace.dev/awaited: %v, %v", csr, err)
 	}
 
 	// Simulate the cleaner deleting a pending CSR just after the command has resumed waiting for it.
@@ -181,7 +181,7 @@ func testFileForms(t *testing.T, s session) {
 			t.Fatalf("the key is no longer DER: %v", err)
 		}
 		if certificate.Equal(old) || !certfiles.SameKey(key.Public(), certificate.PublicKey) {
-			t.Errorf("%q: the links' targets do not have a new, matching pair", flag)
+			t.Errorf("%q: the symlink targets do not contain a new certificate and its key", flag)
 		}
 		old = certificate
 	}

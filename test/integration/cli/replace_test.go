@@ -102,7 +102,7 @@ func (s session) wantNewLeafKeys() func() {
 	return func() {
 		s.t.Helper()
 		if s.read("pki/serving.key") == serving || s.read("pki/admin.key") == admin {
-			s.t.Error("serving.key or admin.key is certified again")
+			s.t.Error("serving.key or admin.key was not replaced")
 		}
 	}
 }
@@ -141,7 +141,7 @@ func TestReplaceAllOnTwoReplicas(t *testing.T) {
 		}
 	}
 	if _, stderr := ts.RunFailing(t, "standalone", "--secure-port=0", "--data-dir="+leaked, etcd); !strings.Contains(stderr, "does not have the new keys") {
-		t.Errorf("the leaked copy fails for another reason: %s", stderr)
+		t.Errorf("a server with the leaked PKI directory failed with an unexpected error: %s", stderr)
 	}
 	_ = process.Stop(t, syscall.SIGKILL) // ignore the error, which only says that the process was killed
 	ts.StartProcess(t, follower.dir, etcd)
@@ -180,7 +180,7 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 	}
 	s.ok("ca bundle example.com/unused", "BEGIN")
 
-	t.Run("a provided root with a generated name stays", func(t *testing.T) {
+	t.Run("a user-provided root that is named like a generated one is not replaced", func(t *testing.T) {
 		s := adminOf(t, s.dir)
 		s.fails("ca rotate devices --publish-for=0s", "cannot rotate")
 		s.fails("ca replace devices", "devices was not replaced, because you provided it")
@@ -195,14 +195,14 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 		configure("{name: corp, "+second+"}, {name: corp-old, "+first+"}", "")
 		awaitMessage(t, false)
 	})
-	t.Run("the old root outlasts certificates without a record", func(t *testing.T) {
+	t.Run("the old root stays trusted for certificates that have no IssuedCertificate", func(t *testing.T) {
 		s := adminOf(t, s.dir)
 		s.ok("ca rotate web --publish-for=0s", "signs now")
 		if old := s.ring("pki/authorities/web").Keys[0]; time.Until(old.RetireAt) < 364*24*time.Hour {
 			t.Errorf("the %s key retires at %s, want the signer's maxDuration of a year", old.Phase, old.RetireAt)
 		}
 	})
-	t.Run("retire names a bundle that keeps the key", func(t *testing.T) {
+	t.Run("retire reports a ClusterTrustBundle that still contains the root", func(t *testing.T) {
 		s := adminOf(t, s.dir)
 		// Simulate the ClusterTrustBundle that a pod signer leaves behind when it switches to another CA.
 		bundles := kubernetes.NewForConfigOrDie(config).CertificatesV1().ClusterTrustBundles()
@@ -228,7 +228,7 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 			t.Error("the retired key is accepted")
 		}
 	})
-	t.Run("replace names what it leaves", func(t *testing.T) {
+	t.Run("replace reports the CAs that it does not replace", func(t *testing.T) {
 		s := adminOf(t, s.dir)
 		own, web := s.ring("pki").Active(), s.ring("pki/authorities/web").Active()
 		s.fails("ca replace web typo", `CA "typo" not found`)

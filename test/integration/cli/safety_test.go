@@ -110,7 +110,7 @@ func testForeignRoots(t *testing.T, s session) {
 	ts.WriteFile(t, s.path("mine-ca.crt"), shared)
 	s.ok("certificate renew @mine --force --approve", "^Keeping CN=pinnace.*Renewed")
 	if s.read("shared.pem") != shared || strings.Count(s.read("mine-ca.crt"), "BEGIN") != 2 {
-		t.Error("a root that the user added is lost")
+		t.Error("renewal did not preserve the root certificates that the user added")
 	}
 }
 

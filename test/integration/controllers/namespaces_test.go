@@ -16,16 +16,17 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// report holds the expected conditions of a terminating namespace, by type. Omitted conditions must match emptyNamespaceConditions.
-type report map[string]string
+// namespaceConditions holds the expected conditions of a terminating namespace, by type. Omitted conditions must match
+// emptyNamespaceConditions.
+type namespaceConditions map[string]string
 
 const (
 	contentRemains   = "NamespaceContentRemaining"
 	finalizersRemain = "NamespaceFinalizersRemaining"
 )
 
-func emptyNamespaceConditions() report {
-	return report{
+func emptyNamespaceConditions() namespaceConditions {
+	return namespaceConditions{
 		"NamespaceDeletionDiscoveryFailure":           "False ResourcesDiscovered: All resources successfully discovered",
 		"NamespaceDeletionGroupVersionParsingFailure": "False ParsedGroupVersions: All legacy kube types successfully parsed",
 		"NamespaceDeletionContentFailure":             "False ContentDeleted: All content successfully deleted, may be waiting on finalization",
@@ -41,7 +42,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 		prepare action
 		// wantConditions holds the expected conditions while the deletion is blocked, or nil if nothing blocks it. removeFinalizers
 		// runs after the conditions are checked.
-		wantConditions   report
+		wantConditions   namespaceConditions
 		removeFinalizers action
 	}{
 		"an empty namespace is deleted": {},
@@ -50,7 +51,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 		},
 		"objects with finalizers are counted and block the deletion": {
 			members: []member{{name: "a", kind: daemonSet, finalizers: blockingFinalizer()}, {name: "b", finalizers: append(blockingFinalizer(), "example.com/another")}, {name: "c"}},
-			wantConditions: report{
+			wantConditions: namespaceConditions{
 				contentRemains:   "True SomeResourcesRemain: Some resources are remaining: controllerrevisions.apps has 1 resource instances, daemonsets.apps has 1 resource instances",
 				finalizersRemain: "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/another in 1 resource instances, example.com/held in 2 resource instances",
 			},
@@ -59,7 +60,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 		"a foreground deletion in the namespace completes": {
 			members: []member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: blockingFinalizer()}},
 			prepare: func(f *graph) { f.settle(); remove("a", foreground)(f) },
-			wantConditions: report{
+			wantConditions: namespaceConditions{
 				contentRemains:   "True SomeResourcesRemain: Some resources are remaining: controllerrevisions.apps has 1 resource instances",
 				finalizersRemain: "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/held in 1 resource instances",
 			},
@@ -68,7 +69,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 		"a namespace with a third-party finalizer is emptied but remains": {
 			members:          []member{{name: "a"}},
 			prepare:          finalize("kubernetes", "example.com/mine"),
-			wantConditions:   report{"finalizers": "example.com/mine"},
+			wantConditions:   namespaceConditions{"finalizers": "example.com/mine"},
 			removeFinalizers: finalize(),
 		},
 	} {
@@ -80,7 +81,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 				}
 				require.NoError(t, namespaces(f.client).Delete(t.Context(), f.here, metav1.DeleteOptions{}))
 				if test.wantConditions != nil {
-					f.wantReport(test.wantConditions)
+					f.wantNamespaceConditions(test.wantConditions)
 					f.wantClosed()
 					test.removeFinalizers(f)
 				}
@@ -135,7 +136,7 @@ func (g *graph) namespace() *unstructured.Unstructured {
 	return namespace
 }
 
-func (g *graph) wantReport(wantConditions report) {
+func (g *graph) wantNamespaceConditions(wantConditions namespaceConditions) {
 	g.Helper()
 	want := emptyNamespaceConditions()
 	want["finalizers"] = "kubernetes"
@@ -143,7 +144,7 @@ func (g *graph) wantReport(wantConditions report) {
 		want[condition] = text
 	}
 	require.Poll(g.T, func() string {
-		namespace, got := g.namespace(), report{}
+		namespace, got := g.namespace(), namespaceConditions{}
 		finalizers, _, _ := unstructured.NestedStringSlice(namespace.Object, "spec", "finalizers")
 		got["finalizers"] = strings.Join(finalizers, " ")
 		conditions, _, _ := unstructured.NestedSlice(namespace.Object, "status", "conditions")

@@ -48,7 +48,7 @@ func TestRestart(t *testing.T) {
 	graph.connect(config)
 	graph.want(map[string]string{"a": "gone", "of-a": "gone", "b": "gone", "of-b": "gone", "c": "gone", "of-c": "present"})
 	emptied.connect(config)
-	emptied.wantReport(report{
+	emptied.wantNamespaceConditions(namespaceConditions{
 		contentRemains:   "True SomeResourcesRemain: Some resources are remaining: controllerrevisions.apps has 1 resource instances",
 		finalizersRemain: "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/held in 1 resource instances",
 	})

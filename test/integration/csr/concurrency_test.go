@@ -50,7 +50,7 @@ func TestCSRTwoApprovers(t *testing.T) {
 		}
 		return ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "approval"), ContentType: ts.MergePatch, Body: body}
 	}
-	t.Run("one after the other, both with the first version", func(t *testing.T) {
+	t.Run("sequential, both with the original resourceVersion", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		version := before.Text("metadata.resourceVersion")
@@ -60,14 +60,14 @@ func TestCSRTwoApprovers(t *testing.T) {
 			t.Errorf("conditions (-want +got):\n%s", diff)
 		}
 	})
-	t.Run("one after the other, without a version", func(t *testing.T) {
+	t.Run("sequential, without a resourceVersion", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		ts.MustSend(t, decide(name, "Denied", ""), http.StatusOK)
 		ts.WantCSRInvalid(t, ts.Send(t, decide(name, "Approved", "")), name, `status.conditions: Forbidden: updates may not remove a condition of type "Denied"`)
 	})
 	for about, loser := range map[string]int{"with a version": http.StatusConflict, "without a version": http.StatusUnprocessableEntity} {
-		t.Run("at the same time, "+about, func(t *testing.T) {
+		t.Run("concurrent, "+about, func(t *testing.T) {
 			t.Parallel()
 			for range 10 {
 				name, before := ts.CreateCSR(t)
@@ -104,7 +104,7 @@ func TestCSRTwoApprovers(t *testing.T) {
 
 func TestCSRConcurrentWrites(t *testing.T) {
 	t.Parallel()
-	t.Run("one of many creates wins", func(t *testing.T) {
+	t.Run("only one of many concurrent creates succeeds", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		calls := []ts.Request{}
@@ -145,7 +145,7 @@ func TestCSRConcurrentWrites(t *testing.T) {
 			t.Errorf("got status %v, want one condition and a certificate", after.Field("status"))
 		}
 	})
-	t.Run("one of two signers wins", func(t *testing.T) {
+	t.Run("only one of two concurrent signers succeeds", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		sign := func(pem []byte) ts.Request {

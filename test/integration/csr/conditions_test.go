@@ -257,7 +257,7 @@ func TestCSRConditionFields(t *testing.T) {
 	const long, longer = "2001-02-03T04:05:06Z", "2002-02-03T04:05:06Z"
 	first := func(fields map[string]any) []any { return []any{fields} }
 
-	t.Run("times that the client gives are kept, to the second and in UTC", func(t *testing.T) {
+	t.Run("client-supplied timestamps are stored in UTC and in whole seconds", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		write(t, name, "approval", ts.Condition("Approved", "lastUpdateTime", "2001-02-03T05:05:06.789+01:00", "lastTransitionTime", longer))
@@ -303,7 +303,7 @@ func TestCSRConditionFields(t *testing.T) {
 			checkRecent(t, a, "status.conditions.0.lastUpdateTime", since)
 			checkField(t, a, "status.conditions.0.lastTransitionTime", long)
 		})
-		t.Run("another status has a new transition time, through "+endpoint, func(t *testing.T) {
+		t.Run("a changed status gets a new transition time, through "+endpoint, func(t *testing.T) {
 			t.Parallel()
 			since := time.Now()
 			name, _ := ts.CreateCSR(t)
@@ -341,7 +341,7 @@ func TestCSRConditionFields(t *testing.T) {
 			"lastUpdateTime": a.Field("status.conditions.0.lastUpdateTime"), "lastTransitionTime": long,
 		}))
 	})
-	t.Run("the signer's changes of an approval are dropped", func(t *testing.T) {
+	t.Run("changes to the Approved condition through /status are dropped", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		approved := write(t, name, "approval", ts.Condition("Approved", "reason", "old", "lastUpdateTime", long, "lastTransitionTime", long))

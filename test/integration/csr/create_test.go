@@ -423,12 +423,12 @@ func TestCSRGenerateName(t *testing.T) {
 			checkField(t, a, "metadata.generateName", test.prefix)
 		})
 	}
-	t.Run("a name wins", func(t *testing.T) {
+	t.Run("name takes precedence over generateName", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		checkField(t, generated(t, "node-csr-", name), "metadata.name", name)
 	})
-	t.Run("concurrent creates get distinct names", func(t *testing.T) {
+	t.Run("repeated creates get distinct names", func(t *testing.T) {
 		t.Parallel()
 		seen := map[string]bool{}
 		for range 20 {

@@ -34,7 +34,7 @@ func TestCSRDryRun(t *testing.T) {
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath + "?dryRun=All", Body: body}, http.StatusCreated)
 		ts.WantCSRNotFound(t, a.Text("metadata.name"))
 	})
-	t.Run("create what exists", func(t *testing.T) {
+	t.Run("create an existing object", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		a := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath + "?dryRun=All", Body: ts.CSR(t, name)})
@@ -50,7 +50,7 @@ func TestCSRDryRun(t *testing.T) {
 		}, http.StatusCreated)
 		ts.WantCSRNotFound(t, name)
 	})
-	t.Run("create something invalid", func(t *testing.T) {
+	t.Run("create an invalid object", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		a := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath + "?dryRun=All", Body: ts.CSR(t, name, gen.WithExpirationSeconds(1))})
@@ -117,7 +117,7 @@ func TestCSRDryRun(t *testing.T) {
 		})
 	}
 
-	t.Run("an unknown value", func(t *testing.T) {
+	t.Run("an unknown dryRun value", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		want := func(kind string) ts.StatusSummary {

@@ -153,7 +153,7 @@ func TestCSRList(t *testing.T) {
 			}
 		})
 	}
-	t.Run("pages of a signer", func(t *testing.T) {
+	t.Run("pagination with a signerName selector", func(t *testing.T) {
 		t.Parallel()
 		path := ts.CSRsPath + f.query("", "spec.signerName=$ONE") + "&limit=1"
 		first := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path}, http.StatusOK)

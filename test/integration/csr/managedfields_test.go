@@ -161,7 +161,7 @@ func TestCSROwnershipByEndpoint(t *testing.T) {
 	}
 }
 
-// newTrackedCSR creates a CertificateSigningRequest with an annotation, so that it has an owner, and returns its name.
+// newTrackedCSR creates a CSR and returns its name. It sets an annotation so that the CSR has a managedFields entry.
 func newTrackedCSR(t *testing.T) string {
 	t.Helper()
 	name := ts.UniqueName("csr")

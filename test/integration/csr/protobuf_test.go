@@ -69,14 +69,14 @@ func TestCSRProtobuf(t *testing.T) {
 		}
 	}
 
-	t.Run("the same bytes change nothing", func(t *testing.T) {
+	t.Run("a PUT of the GET response is a no-op", func(t *testing.T) {
 		before := ts.GetCSR(t, name)
 		for _, subresource := range endpoints {
 			path := ts.CSRPath(name, subresource...)
 			read := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Accept: ts.ContentProtobuf}, http.StatusOK)
 			put := ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: path, ContentType: ts.ContentProtobuf, Accept: ts.ContentProtobuf, Body: read.Raw}, http.StatusOK)
 			if !bytes.Equal(read.Raw, put.Raw) {
-				t.Errorf("%s: other bytes came back", path)
+				t.Errorf("%s: the PUT response differs from the GET response", path)
 			}
 		}
 		ts.WantCSRUnchanged(t, name, before)

@@ -158,7 +158,7 @@ func TestCSRRatcheting(t *testing.T) {
 				if test.label != nil {
 					ts.WantCSRInvalid(t, a, csr.Name, test.label...)
 				} else if a.Code != http.StatusOK {
-					t.Errorf("a label through %s: got %d: %s", endpoint, a.Code, a.Raw)
+					t.Errorf("updating a label through %s: got %d: %s", endpoint, a.Code, a.Raw)
 				}
 			}
 			if test.change == nil {
@@ -170,14 +170,14 @@ func TestCSRRatcheting(t *testing.T) {
 			if test.refused != nil {
 				ts.WantCSRInvalid(t, a, csr.Name, test.refused...)
 			} else if a.Code != http.StatusOK {
-				t.Errorf("a change through %s: got %d: %s", test.endpoint, a.Code, a.Raw)
+				t.Errorf("changing the invalid field through %s: got %d: %s", test.endpoint, a.Code, a.Raw)
 			}
 		})
 	}
 
 	// /status fills in missing timestamps, which counts as modifying the approval. Writes to /status therefore fail until a write to
 	// /approval has set the timestamps.
-	t.Run("an approval without times", func(t *testing.T) {
+	t.Run("an approval without timestamps", func(t *testing.T) {
 		t.Parallel()
 		csr := gen.CSR(ts.UniqueName("csr"), gen.Approved())
 		storeCSR(t, etcd, csr)
@@ -187,7 +187,7 @@ func TestCSRRatcheting(t *testing.T) {
 			})
 		}
 		if a := label("1"); a.Code != http.StatusOK {
-			t.Errorf("a label: got %d: %s", a.Code, a.Raw)
+			t.Errorf("updating a label: got %d: %s", a.Code, a.Raw)
 		}
 		a := label("2", "status")
 		a.Object["message"] = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`).ReplaceAllString(a.Message(), "TIME")
@@ -198,10 +198,10 @@ func TestCSRRatcheting(t *testing.T) {
 				"-  \"LastUpdateTime\": null,\n-  \"LastTransitionTime\": null\n+  \"LastUpdateTime\": \"TIME\",\n+  \"LastTransitionTime\": \"TIME\"\n  }\n ]\n",
 		})
 		if a := label("3", "approval"); a.Code != http.StatusOK {
-			t.Errorf("a label through approval: got %d: %s", a.Code, a.Raw)
+			t.Errorf("updating a label through /approval: got %d: %s", a.Code, a.Raw)
 		}
 		if a := label("4", "status"); a.Code != http.StatusOK || a.Text("metadata.labels.a") != "4" {
-			t.Errorf("a label through status after approval: got %d: %s", a.Code, a.Raw)
+			t.Errorf("updating a label through /status after a write to /approval: got %d: %s", a.Code, a.Raw)
 		}
 	})
 }

@@ -157,7 +157,7 @@ func TestCSRTableFormats(t *testing.T) {
 		checkField(t, a, "kind", "Table")
 		checkField(t, a, "rows.0.cells.5", "Pending,Failed")
 	})
-	t.Run("approval has no tables", func(t *testing.T) {
+	t.Run("/approval does not support the Table format", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		want := ts.StatusSummary{

@@ -379,7 +379,7 @@ func TestCSRPatchBodies(t *testing.T) {
 	}
 
 	for endpoint, subresource := range endpoints {
-		t.Run("merge patch: a field of another type, "+endpoint, func(t *testing.T) {
+		t.Run("merge patch: a field with the wrong type, "+endpoint, func(t *testing.T) {
 			t.Parallel()
 			name, before := ts.CreateCSR(t)
 			a := ts.Send(t, ts.Request{

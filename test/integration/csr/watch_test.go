@@ -176,10 +176,10 @@ func TestCSRWatchSelectorTransitions(t *testing.T) {
 			removed := mark(f.a, nil)
 			event := expectEvents(t, stream, "DELETED "+f.a)
 			if got, want := event.Text("metadata.resourceVersion"), removed.Text("metadata.resourceVersion"); got != want {
-				t.Errorf("resource version %s, want %s, that of the change", got, want)
+				t.Errorf("the DELETED event has resourceVersion %s, want %s from the label removal", got, want)
 			}
 			if event.Text("metadata.labels.mark") != "yes" {
-				t.Errorf("the event does not show the object as it was when it matched: %v", event.Object)
+				t.Errorf("the event does not show the object as it was when it last matched the selector: %v", event.Object)
 			}
 			mark(f.b, "yes")
 			expectEvents(t, stream, "ADDED "+f.b)
@@ -223,7 +223,7 @@ func TestCSRWatchFormats(t *testing.T) {
 			ts.WantStatus(t, a, "", badRequest("fieldSelector metadata.name doesn't match requested name"))
 		}
 	})
-	t.Run("the deprecated URL takes initial events only with watch=true", func(t *testing.T) {
+	t.Run("the deprecated watch URL rejects sendInitialEvents without watch=true", func(t *testing.T) {
 		t.Parallel()
 		a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.CSRsWatchPath + "?sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"})
 		ts.WantStatus(t, a, "", ts.StatusSummary{

@@ -79,7 +79,7 @@ func TestCSRLifecycle(t *testing.T) {
 	}
 	certificate, err := <-waited, <-failed
 	if err != nil || !bytes.Equal(certificate, object.Status.Certificate) {
-		t.Fatalf("waited for the certificate: %v, %q", err, certificate)
+		t.Fatalf("waiting for the certificate: got error %v and certificate %q", err, certificate)
 	}
 	block, _ := pem.Decode(certificate)
 	parsed, err := x509.ParseCertificate(block.Bytes)
@@ -168,7 +168,7 @@ func TestCSRInformer(t *testing.T) {
 							return
 						}
 					case <-ctx.Done():
-						t.Fatalf("%q was not seen", want)
+						t.Fatalf("the informer did not report %q", want)
 					}
 				}
 			}

@@ -135,7 +135,7 @@ func TestControllerRevisionCollections(t *testing.T) {
 		t.Errorf("the deleted objects differ (-want +got):\n%s", diff)
 	}
 	if left := ts.ItemNames(ts.MustSend(t, ts.Get(list))); left != nil {
-		t.Errorf("%v are left", left)
+		t.Errorf("ControllerRevisions %v were not deleted", left)
 	}
 	for name, w := range watches {
 		got := []string{w.Next(t).Summary(), w.Next(t).Summary(), w.Next(t).Summary(), w.Next(t).Summary()}

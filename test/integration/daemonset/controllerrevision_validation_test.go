@@ -138,7 +138,7 @@ func TestControllerRevisionUpdateRejected(t *testing.T) {
 			ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(path)))
 		})
 	}
-	t.Run("strategic: data has no schema", func(t *testing.T) {
+	t.Run("a strategic merge patch fails because data has no schema", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("r")
 		createRevision(t, ns, name)
@@ -148,8 +148,8 @@ func TestControllerRevisionUpdateRejected(t *testing.T) {
 	})
 }
 
-// The data field is compared byte by byte. A patch removes whitespace, so an object whose data contains whitespace cannot be
-// patched. kube-apiserver behaves the same way.
+// The data field is immutable and is compared byte by byte. Patching re-encodes it without whitespace, which counts as a change.
+// An object whose data contains whitespace therefore cannot be patched. kube-apiserver behaves the same way.
 func TestControllerRevisionDataIsBytes(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -253,7 +253,7 @@ func TestDaemonSetApplyFieldValidation(t *testing.T) {
 			})
 		})
 	}
-	t.Run("a field twice, Strict", func(t *testing.T) {
+	t.Run("a duplicate field, Strict", func(t *testing.T) {
 		t.Parallel()
 		got := ts.Send(t, ts.Patch(ts.ApplyPatch, ts.DaemonSetPath(ns, "d")+"?fieldManager=m&fieldValidation=Strict",
 			"{apiVersion: apps/v1, kind: DaemonSet, spec: {minReadySeconds: 1, minReadySeconds: 2}}"))
@@ -264,7 +264,8 @@ func TestDaemonSetApplyFieldValidation(t *testing.T) {
 	})
 }
 
-// Each case lists the expected differences between the patched DaemonSet and the minimal one.
+// TestDaemonSetPatchAccepted sends valid patches. Each response must equal minimalDaemonSet with the case's "want" mutations
+// applied.
 func TestDaemonSetPatchAccepted(t *testing.T) {
 	t.Parallel()
 	generations := func(object, template string) ts.Mutation {

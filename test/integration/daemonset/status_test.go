@@ -55,7 +55,8 @@ func TestDaemonSetStatusRejected(t *testing.T) {
 	}
 }
 
-// Each case lists the expected differences between the patched DaemonSet and the minimal one.
+// TestDaemonSetStatusAccepted sends valid patches to /status. Each response must equal minimalDaemonSet with the case's "want"
+// mutations applied.
 func TestDaemonSetStatusAccepted(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {

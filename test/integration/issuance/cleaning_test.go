@@ -79,11 +79,11 @@ func TestCleaning(t *testing.T) {
 			})
 			for name, test := range tests {
 				if !test.wantDeleted && !slices.Contains(left, name) {
-					t.Errorf("%s: it's gone", name)
+					t.Errorf("%s: the CSR was deleted", name)
 				}
 			}
 		}
-		t.Run("by Pinnace, in a copy", func(t *testing.T) { check(t, s.startCopy(t, "--controllers=csrcleaner")) })
+		t.Run("by Pinnace, on a copy of the data", func(t *testing.T) { check(t, s.startCopy(t, "--controllers=csrcleaner")) })
 		t.Run("by kube-controller-manager", func(t *testing.T) {
 			require.NoError(t, s.clean(t.Context()))
 			check(t, s.config)

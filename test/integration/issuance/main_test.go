@@ -176,7 +176,7 @@ func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.
 		return nil, err
 	}
 	clean := func(ctx context.Context) error {
-		// Delay the cleaner's start so that its cache has the CSRs. It runs once at startup, and then only every hour.
+		// Delay the cleaner's start so that its informer has synced before the first cleanup. The next cleanup is an hour later.
 		return cluster.StartControllerManager(ctx, append(args[:len(args):len(args)], "--controllers=csrcleaner", "--controller-start-interval=1s")...)
 	}
 	signing := append(args[:len(args):len(args)], "--controllers=csrsigning,csrapproving", "--leader-elect", "--cluster-signing-cert-file=", "--cluster-signing-key-file=",

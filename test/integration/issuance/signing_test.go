@@ -95,7 +95,7 @@ func clientSignings() map[string]signing {
 		"more than a year":           {request{template: ann, usages: auth, seconds: 1 << 30}, lasts("8760h0m0s")},
 		"a day":                      {request{template: ann, usages: auth, seconds: 86400}, lasts("24h0m0s")},
 		"eight hours":                {request{template: ann, usages: auth, seconds: 28800}, lasts("8h0m0s")},
-		"a second under eight hours": {request{template: ann, usages: auth, seconds: 28799}, lasts("8h4m59s")}, // backdating does not shorten a short-lived certificate
+		"a second under eight hours": {request{template: ann, usages: auth, seconds: 28799}, lasts("8h4m59s")}, // under eight hours, the five minutes of backdating are added to the lifetime
 		"ten minutes":                {request{template: ann, usages: auth, seconds: 600}, lasts("15m0s")},
 		"an RSA key":                 {request{template: ann, usages: auth, key: newRSA}, lasts("8760h0m0s")},
 		"a weak RSA key":             {request{template: ann, usages: auth, key: newWeak}, lasts("8760h0m0s")},

@@ -168,7 +168,7 @@ func TestScheduledBackupWithExternalEtcd(t *testing.T) {
 	})
 	for _, args := range [][]string{{"backup", "-"}, {"restore", "--dry-run", files[0]}} {
 		if _, got := runOnDataDir(t, p.DataDir, nil, args...); !strings.Contains(got, "database  NOT INCLUDED") || !strings.Contains(got, "including private keys") {
-			t.Errorf("pinnace %v does not say what it covers:\n%s", args, got)
+			t.Errorf("pinnace %v does not report what the backup includes:\n%s", args, got)
 		}
 	}
 	_ = p.Stop(t, syscall.SIGKILL)

@@ -85,10 +85,10 @@ func (ms *monitoredServer) checkHealthy(t *testing.T) {
 	require.Poll(t, func() string {
 		grown := ms.resident(t) - ms.memory
 		if grown <= maxGrowth {
-			t.Logf("the server has grown by %d MiB", grown>>20)
+			t.Logf("the server's memory use has grown by %d MiB", grown>>20)
 			return ""
 		}
-		return fmt.Sprintf("the server has grown by %d MiB", grown>>20)
+		return fmt.Sprintf("the server's memory use has grown by %d MiB", grown>>20)
 	})
 }
 
@@ -143,14 +143,14 @@ func TestHostileInput(t *testing.T) {
 		b.checkReady(t)
 	})
 	t.Run("idle connections", func(t *testing.T) {
-		b := startMonitored(t) // Memory left over from the other cases must not count.
+		b := startMonitored(t) // use a new server, to exclude memory that the other cases allocated
 		idleConnections(t, b.config)
 		b.checkHealthy(t)
 	})
 	t.Run("slow headers", func(t *testing.T) {
 		for _, connection := range slow {
 			if err := waitForClose(connection); err != nil {
-				t.Fatalf("the server still waits for a request: %v", err)
+				t.Fatalf("the server did not close the slow connection: %v", err)
 			}
 		}
 		b.checkHealthy(t)
@@ -424,12 +424,12 @@ func highCardinality(t *testing.T, config *rest.Config) {
 	after := metrics(t, config)
 	for series := range after {
 		if strings.Contains(strings.ToLower(series), mark) {
-			t.Errorf("a client chose the name of the series %s", series)
+			t.Errorf("the metric series %s contains client-supplied text", series)
 		}
 	}
 	// Allow a few new series for the first request of each kind.
 	if len(after) > before+each {
-		t.Errorf("%d series became %d", before, len(after))
+		t.Errorf("the number of metric series grew from %d to %d", before, len(after))
 	}
 }
 

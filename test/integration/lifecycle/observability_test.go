@@ -477,16 +477,16 @@ rules:
 		t.Errorf("event of the creation (-want +got):\n%s", diff)
 	}
 	if event.User.Username != "kubernetes-admin" || !slices.Contains(event.User.Groups, "system:masters") || event.ResponseStatus == nil || event.ResponseStatus.Code != 201 {
-		t.Errorf("event of the creation has user %v and status %v", event.User, event.ResponseStatus)
+		t.Errorf("the audit event for the create has user %v and status %v", event.User, event.ResponseStatus)
 	}
 	if event.RequestObject == nil || event.ResponseObject == nil || !bytes.Contains(event.ResponseObject.Raw, []byte(created.Text("metadata.uid"))) {
-		t.Errorf("event of the creation has no objects: %+v", event)
+		t.Errorf("the audit event for the create lacks the request or response object: %+v", event)
 	}
 	if event := events[read.Header.Get("Audit-Id")]; event.Level != auditv1.LevelMetadata || event.Verb != "get" || event.ResponseObject != nil {
-		t.Errorf("event of the read is %+v, want only metadata", event)
+		t.Errorf("the audit event for the read is %+v, want only metadata", event)
 	}
 	if event, ok := events[listed.Header.Get("Audit-Id")]; ok {
-		t.Errorf("an event was written against the policy: %+v", event)
+		t.Errorf("got an audit event for a request that the policy excludes: %+v", event)
 	}
 }
 

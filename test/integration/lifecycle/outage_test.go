@@ -108,7 +108,7 @@ func TestRequestsWithBlockedAuditSink(t *testing.T) {
 	require.NoError(t, err)
 	defer reader.Close()
 	if line, err := bufio.NewReader(reader).ReadString('\n'); !strings.Contains(line, "/version") {
-		t.Errorf("the pending event is lost: read %q, %v", line, err)
+		t.Errorf("the pending audit event was not written: read %q, %v", line, err)
 	}
 	require.Eventually(t, func() error { return ts.DiffError(http.StatusOK, get("/readyz").Code) })
 }

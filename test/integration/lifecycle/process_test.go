@@ -101,7 +101,7 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	}
 	for i := range count {
 		if !names[fmt.Sprintf("n%d", i)] {
-			t.Errorf("n%d of %d was acknowledged and is gone", i, count)
+			t.Errorf("namespace n%d, one of %d acknowledged creates, was lost", i, count)
 		}
 	}
 }

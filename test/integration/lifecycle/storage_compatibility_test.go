@@ -41,8 +41,8 @@ const (
 	holdFinalizer        = "example.com/hold"
 )
 
-// side is one of the two servers that share an etcd.
-type side struct {
+// comparedServer is one of the two servers that share an etcd.
+type comparedServer struct {
 	name   string
 	client dynamic.Interface
 }
@@ -127,7 +127,7 @@ func interchangeKinds(t *testing.T) map[string]interchangeKind {
 	}
 }
 
-func (k interchangeKind) on(s side) dynamic.ResourceInterface {
+func (k interchangeKind) on(s comparedServer) dynamic.ResourceInterface {
 	if k.namespaced {
 		return s.client.Resource(k.resource).Namespace(interchangeNamespace)
 	}
@@ -153,7 +153,7 @@ func (k interchangeKind) named(t *testing.T, name string) *unstructured.Unstruct
 }
 
 // interchangeServers starts kube-apiserver and Pinnace over one etcd.
-func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client) {
+func interchangeServers(t *testing.T) (theirs, ours comparedServer, etcd *clientv3.Client) {
 	t.Helper()
 	ts.SkipIfExternal(t, "the test starts both servers itself")
 	assets, err := kube.Assets()
@@ -170,15 +170,15 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 	// Disable Pinnace's controllers. They would finalize a namespace that still has objects of kinds that Pinnace does not serve.
 	environment := &envtest.Environment{Args: []string{"--controllers=", "--etcd-servers=" + cluster.EtcdEndpoint()}}
 	ts.StartEnvironment(t, environment)
-	newSide := func(name string, user func(string, ...string) (*rest.Config, error)) side {
+	newComparedServer := func(name string, user func(string, ...string) (*rest.Config, error)) comparedServer {
 		config, err := user("interchange", "system:masters")
 		require.NoError(t, err)
 		config.UserAgent = "interchange"
 		client, err := dynamic.NewForConfig(config)
 		require.NoError(t, err)
-		return side{name, client}
+		return comparedServer{name, client}
 	}
-	theirs, ours = newSide("kube-apiserver", cluster.User), newSide("Pinnace", environment.AddUser)
+	theirs, ours = newComparedServer("kube-apiserver", cluster.User), newComparedServer("Pinnace", environment.AddUser)
 	namespaces := interchangeKinds(t)["Namespace"]
 	namespace := namespaces.named(t, interchangeNamespace)
 	namespace.SetFinalizers(nil)
@@ -195,16 +195,16 @@ func TestStorageCompatibility(t *testing.T) {
 	theirs, ours, etcd := interchangeServers(t)
 	awaitNamespace(t, ours)
 	for name, kind := range interchangeKinds(t) {
-		for _, direction := range [][2]side{{theirs, ours}, {ours, theirs}} {
+		for _, direction := range [][2]comparedServer{{theirs, ours}, {ours, theirs}} {
 			t.Run(fmt.Sprintf("%s from %s to %s", name, direction[0].name, direction[1].name), func(t *testing.T) {
 				testInterchange(t, kind, direction[0], direction[1])
 			})
 		}
-		t.Run(name+" in the same bytes", func(t *testing.T) {
+		t.Run(name+" is stored as the same bytes", func(t *testing.T) {
 			want, got := storedLifecycle(t, kind, theirs, etcd), storedLifecycle(t, kind, ours, etcd)
 			for i, stage := range want {
 				if diff := cmp.Diff(stage, got[i]); diff != "" {
-					t.Errorf("what is stored differs when it %s (-kube-apiserver +Pinnace):\n%s", stage.When, diff)
+					t.Errorf("the value in etcd differs when the object %s (-kube-apiserver +Pinnace):\n%s", stage.When, diff)
 				}
 			}
 		})
@@ -212,7 +212,7 @@ func TestStorageCompatibility(t *testing.T) {
 }
 
 // awaitNamespace waits until the namespace cache of server s has the test namespace, which the other server created.
-func awaitNamespace(t *testing.T, s side) {
+func awaitNamespace(t *testing.T, s comparedServer) {
 	t.Helper()
 	revisions := interchangeKinds(t)["ControllerRevision"]
 	require.Eventually(t, func() error {
@@ -222,13 +222,13 @@ func awaitNamespace(t *testing.T, s side) {
 }
 
 // testInterchange creates an object through creatingServer, and sends all other requests to otherServer.
-func testInterchange(t *testing.T, kind interchangeKind, creatingServer, otherServer side) {
+func testInterchange(t *testing.T, kind interchangeKind, creatingServer, otherServer comparedServer) {
 	ctx, name := t.Context(), strings.ToLower("from-"+creatingServer.name)
 	created, err := kind.on(creatingServer).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
 	require.NoError(t, err)
 	sameOnBoth(t, kind, created, creatingServer, otherServer)
 	watches := map[string]apiwatch.Interface{}
-	for _, s := range []side{creatingServer, otherServer} {
+	for _, s := range []comparedServer{creatingServer, otherServer} {
 		options := metav1.ListOptions{ResourceVersion: created.GetResourceVersion(), FieldSelector: "metadata.name=" + name}
 		w, err := kind.on(s).Watch(ctx, options)
 		require.NoError(t, err)
@@ -264,7 +264,7 @@ func testInterchange(t *testing.T, kind interchangeKind, creatingServer, otherSe
 	back, err = kind.on(creatingServer).Update(ctx, back, metav1.UpdateOptions{})
 	write("update back", back, err)
 	writes = append(writes, deleteWithFinalizer(t, kind, otherServer, name)...)
-	for _, s := range []side{creatingServer, otherServer} {
+	for _, s := range []comparedServer{creatingServer, otherServer} {
 		if _, err := kind.on(s).Get(ctx, name, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 			t.Errorf("%s still has the object after the deletion: %v", s.name, err)
 		}
@@ -273,9 +273,9 @@ func testInterchange(t *testing.T, kind interchangeKind, creatingServer, otherSe
 }
 
 // sameOnBoth checks that a get request on each server returns the wanted object, which is the result of the last write.
-func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructured, sides ...side) {
+func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructured, servers ...comparedServer) {
 	t.Helper()
-	for _, s := range sides {
+	for _, s := range servers {
 		got, err := kind.on(s).Get(t.Context(), want.GetName(), metav1.GetOptions{})
 		if err != nil {
 			t.Fatalf("%s: %v", s.name, err)
@@ -286,7 +286,7 @@ func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructu
 	}
 }
 
-func writeStatus(t *testing.T, kind interchangeKind, by side, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func writeStatus(t *testing.T, kind interchangeKind, by comparedServer, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	t.Helper()
 	object = object.DeepCopy()
 	ts.MergeInto(object.Object, ts.FromYAML(t, kind.status))
@@ -294,7 +294,7 @@ func writeStatus(t *testing.T, kind interchangeKind, by side, object *unstructur
 }
 
 // deleteWithFinalizer deletes the object, removes its finalizers, and returns the states that a watch should report.
-func deleteWithFinalizer(t *testing.T, kind interchangeKind, by side, name string) []*unstructured.Unstructured {
+func deleteWithFinalizer(t *testing.T, kind interchangeKind, by comparedServer, name string) []*unstructured.Unstructured {
 	t.Helper()
 	require.NoError(t, kind.on(by).Delete(t.Context(), name, metav1.DeleteOptions{}))
 	held, err := kind.on(by).Get(t.Context(), name, metav1.GetOptions{})
@@ -356,7 +356,7 @@ type storedStage struct {
 }
 
 // storedLifecycle creates, updates and deletes an object, and returns its value in etcd at each stage.
-func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3.Client) []storedStage {
+func storedLifecycle(t *testing.T, kind interchangeKind, by comparedServer, etcd *clientv3.Client) []storedStage {
 	t.Helper()
 	const name = "bytes"
 	ctx := t.Context()

@@ -182,7 +182,7 @@ func TestChartUsesNamespaceAndSuffix(t *testing.T) {
 	t.Parallel()
 	out := renderChart(t, demoValues, "--namespace=other", "--set=apiGroupSuffix=example.org,serviceMonitor.enabled=true")
 	if lines := regexp.MustCompile(`.*(pinnace-system|[.=]pinnace\.dev).*`).FindAll(out, -1); lines != nil {
-		t.Errorf("defaults remain in %q", lines)
+		t.Errorf("the default namespace or group suffix remains in %q", lines)
 	}
 	if !bytes.Contains(out, []byte("--service=other/pinnace")) {
 		t.Error("--service does not name the release's namespace")

@@ -161,10 +161,10 @@ func TestCluster(t *testing.T) {
 		}
 		t.Run("accepts "+filepath.Base(dir), func(t *testing.T) { checkAccepted(t, k, dir) })
 	}
-	for overlay, apiServices := range apiServiceRights() {
+	for overlay, apiServices := range apiServicePermissions() {
 		t.Run("grants only the expected permissions in "+overlay, func(t *testing.T) { checkPermissions(t, k, overlay, apiServices) })
 	}
-	t.Run("grants the programs all they need", func(t *testing.T) { checkPermissionsSuffice(t, k) })
+	t.Run("grants all the permissions that Pinnace needs", func(t *testing.T) { checkPermissionsSuffice(t, k) })
 	t.Run("accepts renamed-demo", func(t *testing.T) {
 		k.apply(t, []byte(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "demo"}}`))
 		checkAccepted(t, k, demo)

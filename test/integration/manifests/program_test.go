@@ -154,7 +154,7 @@ func ports(t *testing.T, n int) []int {
 // arguments. Pinnace gets only the service account's token and the certificates from the etcd certificate script.
 func checkPermissionsSuffice(t *testing.T, k tools) {
 	overlays := map[string][]byte{}
-	for overlay := range apiServiceRights() {
+	for overlay := range apiServicePermissions() {
 		overlays[overlay] = k.render(t, filepath.Join(artifacts, "overlays", overlay))
 	}
 	secrets := etcdSecrets(t, k)

@@ -19,8 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// clusterWideRights lists Pinnace's cluster-wide permissions, except those on APIServices.
-const clusterWideRights = `
+// clusterWidePermissions lists Pinnace's cluster-wide permissions, except those on APIServices.
+const clusterWidePermissions = `
 create tokenreviews.authentication.k8s.io
 create subjectaccessreviews.authorization.k8s.io
 get,list,watch namespaces
@@ -28,7 +28,7 @@ list,watch mutatingadmissionpolicies,mutatingadmissionpolicybindings,mutatingweb
 list,watch flowschemas,prioritylevelconfigurations.flowcontrol.apiserver.k8s.io
 patch flowschemas/status.flowcontrol.apiserver.k8s.io`
 
-func apiServiceRights() map[string]string {
+func apiServicePermissions() map[string]string {
 	return map[string]string{
 		"renamed":  "\nget,patch,watch apiservices.apiregistration.k8s.io v1.apps.pinnace.dev,v1.certificates.pinnace.dev,v1alpha1.pki.pinnace.dev",
 		"takeover": "\nget,patch,watch apiservices.apiregistration.k8s.io v1.certificates.k8s.io,v1alpha1.pki.pinnace.dev\nget apiservices.apiregistration.k8s.io v1.apps",
@@ -45,16 +45,16 @@ func checkPermissions(t *testing.T, k tools, overlay, apiServices string) {
 		"kube-system":    "\nget,list,watch configmaps extension-apiserver-authentication",
 		"pinnace-system": "\ncreate,get,patch,update,watch secrets pinnace-serving",
 	} {
-		want := strings.Split(strings.TrimSpace(clusterWideRights+apiServices+further), "\n")
+		want := strings.Split(strings.TrimSpace(clusterWidePermissions+apiServices+further), "\n")
 		slices.Sort(want)
-		if diff := cmp.Diff(want, rights(t, k, pinnace, namespace)); diff != "" {
+		if diff := cmp.Diff(want, permissionsIn(t, k, pinnace, namespace)); diff != "" {
 			t.Errorf("in namespace %s (-want +got):\n%s", namespace, diff)
 		}
 	}
 }
 
-// rights returns a service account's permissions in a namespace, without those that all service accounts have.
-func rights(t *testing.T, k tools, config *rest.Config, namespace string) []string {
+// permissionsIn returns a service account's permissions in a namespace, without those that all service accounts have.
+func permissionsIn(t *testing.T, k tools, config *rest.Config, namespace string) []string {
 	t.Helper()
 	nobody, err := k.cluster.User("nobody", "system:serviceaccounts")
 	require.NoError(t, err)

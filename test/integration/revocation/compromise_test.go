@@ -63,7 +63,7 @@ func (s server) wantRecord(t *testing.T, c credential, want pkiv1alpha1.Revocati
 	record, err := s.pki.IssuedCertificates().Get(t.Context(), c.serial(), metav1.GetOptions{})
 	require.NoError(t, err)
 	if record.Status.RevocationReason != want {
-		t.Errorf("the record of %s has the reason %q, want %q", c.Subject, record.Status.RevocationReason, want)
+		t.Errorf("the IssuedCertificate for %s has the reason %q, want %q", c.Subject, record.Status.RevocationReason, want)
 	}
 }
 
@@ -73,7 +73,7 @@ func (s server) wantKeyRefused(t *testing.T, c credential) {
 	require.Eventually(t, func() error {
 		csr, err := s.kube.CertificatesV1().CertificateSigningRequests().Get(t.Context(), name, metav1.GetOptions{})
 		if require.NoError(t, err); len(csr.Status.Certificate) > 0 {
-			t.Fatal("the compromised key was certified again")
+			t.Fatal("a new certificate was issued for the compromised key")
 		}
 		return ts.DiffError("KeyCompromised", csr.Status.Conditions[len(csr.Status.Conditions)-1].Reason)
 	})
@@ -94,7 +94,7 @@ func testCompromisedKey(t *testing.T, s server) {
 		s.wantRecord(t, c, pkiv1alpha1.ReasonKeyCompromise)
 	}
 	if !onCRL(t, s.crls(t, "pinnace"), earlier) || !onCRL(t, s.crls(t, "pinnace-serving"), serving) {
-		t.Error("a CRL lacks a certificate of the key")
+		t.Error("a CRL does not list a certificate that has the compromised key")
 	}
 	s.wantKeyRefused(t, earlier)
 }
@@ -104,7 +104,7 @@ func testKeyOfAnotherSigner(t *testing.T, s server) {
 	serving := s.issueForKeyOf(t, servingSigner, login)
 	compromise := spec{Certificate: string(serving.certPEM), Reason: pkiv1alpha1.ReasonKeyCompromise}
 	if _, err := s.revoker(t, servingSigner).revoke(t, compromise); !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), login.serial()) {
-		t.Errorf("got %v, want Forbidden with the serial number that stays valid", err)
+		t.Errorf("got %v, want Forbidden with the serial number of the certificate that was not revoked", err)
 	}
 	s.wantRecord(t, serving, pkiv1alpha1.ReasonKeyCompromise)
 	require.NoError(t, s.withCredential(login).login(t.Context()))

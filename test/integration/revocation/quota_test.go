@@ -84,7 +84,7 @@ func TestFullDatabase(t *testing.T) {
 			record, err := s.pki.IssuedCertificates().Get(ctx, alice.serial(), metav1.GetOptions{})
 			require.NoError(t, err)
 			if record.Status.RevocationTime == nil {
-				t.Error("the record is not marked as revoked")
+				t.Error("the IssuedCertificate is not marked as revoked")
 			}
 			keys := s.awaitKeys(t, "pinnace-serving", active)
 			s.patchAuthority(t, "pinnace-serving", rotateLater, keys[0].ID)

@@ -26,33 +26,33 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// site is a server process that is backed up and restored.
-type site struct {
+// restorableServer is a server process that is backed up and restored.
+type restorableServer struct {
 	server
 	process *ts.Process
 	dir     string
 	args    []string
 }
 
-func startSite(t *testing.T, args ...string) *site {
+func startRestorableServer(t *testing.T, args ...string) *restorableServer {
 	t.Helper()
-	s := &site{dir: t.TempDir(), args: args}
+	s := &restorableServer{dir: t.TempDir(), args: args}
 	s.start(t)
 	return s
 }
 
-func (s *site) start(t *testing.T) {
+func (s *restorableServer) start(t *testing.T) {
 	t.Helper()
 	s.process = ts.StartProcess(t, s.dir, s.args...)
 	s.server = connect(s.process.Config)
 }
 
-func (s *site) kill(t *testing.T) {
+func (s *restorableServer) kill(t *testing.T) {
 	t.Helper()
 	_ = s.process.Stop(t, syscall.SIGKILL) // the error only reports the signal
 }
 
-func (s *site) run(t *testing.T, args ...string) string {
+func (s *restorableServer) run(t *testing.T, args ...string) string {
 	t.Helper()
 	output, err := exec.CommandContext(t.Context(), ts.Binary(t), append(args, "--data-dir="+s.dir)...).CombinedOutput()
 	if err != nil {
@@ -61,14 +61,14 @@ func (s *site) run(t *testing.T, args ...string) string {
 	return string(output)
 }
 
-func (s *site) backUp(t *testing.T) string {
+func (s *restorableServer) backUp(t *testing.T) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "backup.tar.gz")
 	s.run(t, "backup", file)
 	return file
 }
 
-func (s *site) replaceKey(t *testing.T, authority string) {
+func (s *restorableServer) replaceKey(t *testing.T, authority string) {
 	t.Helper()
 	old := s.awaitKeys(t, authority, active)[0].ID
 	s.patchAuthority(t, authority, `{"rotateKeyID":%q,"publishFor":"0s","retireKeyIDs":[%[1]q]}`, old)
@@ -108,7 +108,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			if variant == "on restart with encryption" {
 				args = []string{encryptionFlag(t, `"*.*"`), "--etcd-prefix=/other"}
 			}
-			s := startSite(t, args...)
+			s := startRestorableServer(t, args...)
 			ada, bob, retired := s.issue(t, loginSigner, "ada"), s.issue(t, loginSigner, "bob"), s.issue(t, servingSigner, "old.test")
 			admin := awaitAdmin(t, s.dir, "pinnace-ca")
 			archive := s.backUp(t)
@@ -137,7 +137,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			case "from the database file":
 				s.run(t, "restore", "--from-db", db, "--overwrite")
 			case "after another server's backup":
-				other := startSite(t)
+				other := startRestorableServer(t)
 				wantMessages(t, s.run(t, "restore", other.backUp(t), "--overwrite"), "no key in common", "may be valid again")
 				if !bytes.Equal(readFile(t, s.dir, "pki/ca.crt"), readFile(t, other.dir, "pki/ca.crt")) {
 					t.Error("the other server's CA was not restored")
@@ -169,7 +169,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 
 func TestRestoreSaysWhatMayComeBack(t *testing.T) {
 	t.Parallel()
-	s := startSite(t, signersFlag(t, "authorities: [{name: devices}]"))
+	s := startRestorableServer(t, signersFlag(t, "authorities: [{name: devices}]"))
 	archive := s.backUp(t)
 	s.kill(t)
 	const revoked, retired = "certificates that were revoked after the backup", "CA keys that were retired"
@@ -214,7 +214,7 @@ func TestBackupHasNoPlaintextOfEncryptedSecrets(t *testing.T) {
 	secret := func(n int) *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("secret-", n)}, StringData: map[string]string{"password": strings.Repeat(plaintext, n*n)}}
 	}
-	s := startSite(t)
+	s := startRestorableServer(t)
 	for n := range count {
 		_, err := s.kube.CoreV1().Secrets("default").Create(t.Context(), secret(n), metav1.CreateOptions{})
 		require.NoError(t, err)

@@ -180,7 +180,7 @@ func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
 	revocation, err := loginOnly.revoke(t, spec{Certificate: string(ada.certPEM) + string(ada.keyPEM)})
 	require.NoError(t, err)
 	if revocation.Spec.Certificate != string(ada.certPEM) || revocation.Status.RevokedBy != loginOnly.config.Impersonate.UserName {
-		t.Errorf("got %+v, want only the certificate, and the user", revocation)
+		t.Errorf("got %+v, want spec.certificate without the private key, and status.revokedBy set to the user", revocation)
 	}
 	allKubernetes := s.revoker(t, "kubernetes.io/*")
 	allKubernetes.mustRevoke(t, copied)
@@ -210,7 +210,7 @@ func TestRevokeAdministrator(t *testing.T) {
 
 	current := newCredential(t, s.config.CertData, s.config.KeyData)
 	if until := s.mustRevoke(t, earlier).Status.NotAfter; !until.After(current.NotAfter) {
-		t.Errorf("the revocation ends at %s, while the key has a certificate until %s", until, current.NotAfter)
+		t.Errorf("the revocation expires at %s, but a certificate with the same key is valid until %s", until, current.NotAfter)
 	}
 	s.awaitUnauthorized(t)
 	require.Eventually(t, func() error {

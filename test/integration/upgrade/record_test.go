@@ -114,7 +114,7 @@ func recordDataDir(t *testing.T) {
 	r.rotate(t)
 	r.run(t, "certificate", "request", "revoked", "--signer=kubernetes.io/kube-apiserver-client", "--common-name=revoked", "--usage=client-auth", "--approve")
 	r.run(t, "certificate", "revoke", "revoked.crt", "--reason=keyCompromise")
-	if r.command(t, *recordWith, "certificate", "renew", filepath.Join(r.dir, "revoked")).Run() == nil { // saves the time of the revocation
+	if r.command(t, *recordWith, "certificate", "renew", filepath.Join(r.dir, "revoked")).Run() == nil { // the failed renewal saves the revocation time in the state file
 		t.Fatal("a revoked certificate was renewed")
 	}
 	csrs := kubernetes.NewForConfigOrDie(env.Config).CertificatesV1().CertificateSigningRequests()

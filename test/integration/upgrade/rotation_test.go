@@ -148,7 +148,7 @@ func TestReleasedRenewalState(t *testing.T) {
 				t.Errorf("state of %s = %+v", name, state)
 			}
 			if !files.IsManaged(parseCertificate(t, readFile(t, files.Roots()))) {
-				t.Errorf("the root of %s is no longer known to be from a trust bundle", name)
+				t.Errorf("the root of %s is no longer recognized as downloaded from a trust bundle", name)
 			}
 		}
 	})

@@ -17,7 +17,7 @@ import (
 	"sync"
 )
 
-// peerNetwork carries the HTTP requests between etcd members. A member is known by the URL of its proxy.
+// peerNetwork carries the HTTP requests between etcd members. A member is identified by the URL of its proxy.
 type peerNetwork struct {
 	mu       sync.Mutex
 	isolated string

@@ -18,7 +18,7 @@ import (
 const namespacesPath = "/api/v1/namespaces"
 
 // ownerDeleter returns a step that deletes owners and namespaces, to exercise the garbage collector and the namespace controller.
-// A failed request ends the step, and the objects that it has already created must not disappear.
+// A failed request ends the step. Objects that the step created but did not try to delete must remain.
 func (c *client) ownerDeleter() step {
 	var steps []step
 	add := func(name string, run step) {

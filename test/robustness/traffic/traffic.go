@@ -56,7 +56,7 @@ type activity struct {
 	name     string
 }
 
-// anyEndpoint is the endpoint index of clients that switch endpoints. They must make progress only when all endpoints are up.
+// anyEndpoint is the endpoint index of clients that switch endpoints. Progress checks them only when it checks all endpoints.
 const anyEndpoint = -1
 
 type step func(context.Context) error

@@ -102,7 +102,7 @@ func (r *run) signWithArchived(ca authority, files map[string][]byte, dir string
 		r.check(json.Unmarshal(state, &ring))
 	}
 	for _, key := range ring.Keys {
-		// The private key of the Active certificate is in its own file.
+		// The Active key's private key is in ca.key instead of rotation.json.
 		issuer, err := tls.X509KeyPair([]byte(key.Certificate), []byte(cmp.Or(key.PrivateKey, string(files[dir+"ca.key"]))))
 		r.check(err)
 		id := keyIDOf(issuer.Leaf)

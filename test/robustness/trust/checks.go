@@ -131,7 +131,7 @@ func checkLogins(r *run, v *view) {
 			v.open[c] = r.newClient(v.replica, &c.Certificate)
 		}
 		for _, err := range []error{r.login(v.replica, &c.Certificate), v.open[c].login()} {
-			switch reason := r.distrust(c); {
+			switch reason := r.rejectionReason(c); {
 			case err == nil && reason != "":
 				v.fail(r.rejectBy(c, v.replica), "accepts %s, which %s, while %s", c.name, reason, v.state())
 			case err == nil && !v.connected():
@@ -249,9 +249,9 @@ func checkOpenSSL(r *run, v *view) {
 		for _, c := range certificates {
 			switch accepted := slices.Contains(lines, c.name+".crt: OK"); {
 			case accepted && r.retired[issuerOf(c.Leaf)]:
-				v.never("lets OpenSSL accept %s, which %s", c.name, r.distrust(c))
+				v.never("lets OpenSSL accept %s, which %s", c.name, r.rejectionReason(c))
 			case accepted && c.revoked:
-				v.never("lets OpenSSL accept %s, which %s", c.name, r.distrust(c))
+				v.never("lets OpenSSL accept %s, which %s", c.name, r.rejectionReason(c))
 			case !accepted && r.valid(c):
 				v.eventually("lets OpenSSL reject %s, which is valid", c.name)
 			}

@@ -82,9 +82,9 @@ func partition(r *run) error {
 	return err
 }
 
-// elect kills the etcd leader and checks that logins keep working on each replica. It repeats logins for as long as a replica may
-// use cached revocations, because a replica that had lost its etcd connection would reject logins only after that time.
-func elect(r *run) error {
+// killEtcdLeader kills the etcd leader and checks that logins keep working on each replica. It repeats logins for the whole
+// staleness period, because a replica that loses its etcd connection starts to reject logins only after that period.
+func killEtcdLeader(r *run) error {
 	c, err := r.anyValid(loginCA())
 	if err != nil {
 		return err

@@ -73,8 +73,8 @@ func issuerOf(c *x509.Certificate) string    { return string(c.AuthorityKeyId) }
 func keyIDOf(root *x509.Certificate) string  { return string(root.SubjectKeyId) }
 func publicKeyOf(c *x509.Certificate) string { return string(c.RawSubjectPublicKeyInfo) }
 
-// distrust returns the reason why a certificate must be rejected, or "" if there is none.
-func (m *model) distrust(c *certificate) string {
+// rejectionReason returns the reason why a certificate must be rejected, or "" if there is none.
+func (m *model) rejectionReason(c *certificate) string {
 	switch {
 	case m.retired[issuerOf(c.Leaf)]:
 		return "is from a retired key"
@@ -87,7 +87,7 @@ func (m *model) distrust(c *certificate) string {
 }
 
 // valid reports whether a certificate must be accepted. It ignores expiry, because no certificate expires during a test.
-func (m *model) valid(c *certificate) bool { return c.issued && m.distrust(c) == "" }
+func (m *model) valid(c *certificate) bool { return c.issued && m.rejectionReason(c) == "" }
 
 // rejectBy returns the deadline for a replica to start rejecting a distrusted certificate. The zero time means immediately.
 func (m *model) rejectBy(c *certificate, replica *replica) time.Time {
@@ -100,7 +100,7 @@ func (m *model) rejectBy(c *certificate, replica *replica) time.Time {
 // settle marks every distrusted certificate as rejected by all replicas. It is called after all checks have passed.
 func (m *model) settle() {
 	for _, c := range m.certificates {
-		c.rejected = m.distrust(c) != ""
+		c.rejected = m.rejectionReason(c) != ""
 	}
 }
 

@@ -39,7 +39,7 @@ func steps() []step {
 		{name: "kill", run: kill},
 		{name: "fill the database", run: fillDatabase},
 		{name: "partition", run: partition, external: true},
-		{name: "elect an etcd leader", run: elect, external: true},
+		{name: "elect an etcd leader", run: killEtcdLeader, external: true},
 		{name: "store an unreadable revocation", run: storeUnreadable, external: true},
 	}
 }
