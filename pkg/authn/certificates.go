@@ -26,8 +26,8 @@ const (
 )
 
 // certificateCache skips signature verification for client certificates that it has already verified against the current CAs.
-// k8s.io/apiserver verifies the chain on every request, which is a fifth of the cost of a GET. Expiry and key usage are still checked
-// on every request, by k8s.io/apiserver.
+// Without the cache, k8s.io/apiserver verifies the chain on every request, which accounts for a fifth of the cost of a GET. With
+// the cache, it still checks expiry and key usage on every request.
 type certificateCache struct {
 	// The delegate handles every request that the cache cannot authenticate.
 	delegate authenticator.Request

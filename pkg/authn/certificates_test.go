@@ -181,7 +181,7 @@ func TestCertificateCacheMemory(t *testing.T) {
 	}
 	// A parsed certificate takes about 2 kB. Fail if the heap grew by more than a tenth of the size of all certificates sent.
 	if grown := int64(held() - before); grown > connections*certificates*2000/10 {
-		t.Errorf("%d kB are held for one client", grown>>10)
+		t.Errorf("the heap grew by %d kB for one client, want its extra certificates to be freed", grown>>10)
 	}
 	goruntime.KeepAlive(cached)
 }

@@ -23,14 +23,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// roles is a fake RBAC authorizer that allows only "get" requests from the user "ada".
-type roles struct {
+// fakeRBAC is a fake RBAC authorizer that allows only "get" requests from the user "ada".
+type fakeRBAC struct {
 	authorizer.AuthorizerFunc
 	authorizer.RuleResolver
 }
 
-func newRoles() roles {
-	return roles{AuthorizerFunc: func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
+func newFakeRBAC() fakeRBAC {
+	return fakeRBAC{AuthorizerFunc: func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 		if a.GetUser().GetName() == "ada" && a.GetVerb() == "get" {
 			return authorizer.DecisionAllow, "roles", nil
 		}
@@ -86,7 +86,7 @@ func configuration(kubeconfig string, first bool) string {
 	return "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers:\n" + all
 }
 
-func ask(t *testing.T, chain *authz.Chain, name, verb string, groups ...string) (authorizer.Decision, string) {
+func authorizeUser(t *testing.T, chain *authz.Chain, name, verb string, groups ...string) (authorizer.Decision, string) {
 	t.Helper()
 	asked := authorizer.AttributesRecord{
 		User: &user.DefaultInfo{Name: name, Groups: groups}, Verb: verb, ResourceRequest: true,
@@ -104,21 +104,21 @@ func TestWebhookWithRBAC(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "authorization.yaml")
 	write(t, path, configuration(webhook(t), true))
-	chain, err := authz.New(authz.Config{RBAC: newRoles(), File: path, ServerID: t.Name()})
+	chain, err := authz.New(authz.Config{RBAC: newFakeRBAC(), File: path, ServerID: t.Name()})
 	require.NoError(t, err)
 	for name, c := range map[string]struct {
 		user, verb string
 		groups     []string
 		want       authorizer.Decision
 	}{
-		"roles decide where the webhook has no opinion": {user: "ada", verb: "get", want: authorizer.DecisionAllow},
-		"the webhook receives selectors and allows":     {user: "bob", verb: "list", want: authorizer.DecisionAllow},
-		"no authorizer allows":                          {user: "bob", verb: "get", want: authorizer.DecisionNoOpinion},
-		"the webhook refuses":                           {user: "eve", verb: "get", want: authorizer.DecisionDeny},
-		"the webhook isn't asked about updates":         {user: "eve", verb: "update", want: authorizer.DecisionNoOpinion},
-		"system:masters bypasses the webhook":           {user: "eve", verb: "get", groups: []string{user.SystemPrivilegedGroup}, want: authorizer.DecisionAllow},
+		"RBAC decides if the webhook has no opinion": {user: "ada", verb: "get", want: authorizer.DecisionAllow},
+		"the webhook receives selectors and allows":  {user: "bob", verb: "list", want: authorizer.DecisionAllow},
+		"no authorizer allows":                       {user: "bob", verb: "get", want: authorizer.DecisionNoOpinion},
+		"the webhook refuses":                        {user: "eve", verb: "get", want: authorizer.DecisionDeny},
+		"the webhook isn't asked about updates":      {user: "eve", verb: "update", want: authorizer.DecisionNoOpinion},
+		"system:masters bypasses the webhook":        {user: "eve", verb: "get", groups: []string{user.SystemPrivilegedGroup}, want: authorizer.DecisionAllow},
 	} {
-		if got, reason := ask(t, chain, c.user, c.verb, c.groups...); got != c.want {
+		if got, reason := authorizeUser(t, chain, c.user, c.verb, c.groups...); got != c.want {
 			t.Errorf("%s: decision is %d, want %d: %s", name, got, c.want, reason)
 		}
 	}
@@ -129,7 +129,7 @@ func TestConfigurationReload(t *testing.T) {
 	kubeconfig := webhook(t)
 	path := filepath.Join(t.TempDir(), "authorization.yaml")
 	write(t, path, "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers: [{type: RBAC, name: rbac}]\n")
-	chain, err := authz.New(authz.Config{RBAC: newRoles(), File: path, ServerID: t.Name()})
+	chain, err := authz.New(authz.Config{RBAC: newFakeRBAC(), File: path, ServerID: t.Name()})
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan struct{})
@@ -141,7 +141,7 @@ func TestConfigurationReload(t *testing.T) {
 	becomes := func(user, verb string, want authorizer.Decision) {
 		t.Helper()
 		require.Until(t, fmt.Sprintf("decision %d for %s to %s", want, user, verb), func() bool {
-			got, _ := ask(t, chain, user, verb)
+			got, _ := authorizeUser(t, chain, user, verb)
 			return got == want
 		})
 	}

@@ -63,7 +63,7 @@ func certificate(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if apierrors.IsNotFound(err) {
 		return out, nil // the availability check reports the missing Service
 	}
-	if errors.Is(err, errDamaged) {
+	if errors.Is(err, errInvalidSecret) {
 		return append(out, Finding{
 			Status: Problem, Message: "Pinnace cannot restart with its serving certificate: " + err.Error(),
 			Remedy: fmt.Sprintf(`clear it so that Pinnace generates a new one: kubectl patch secret %s -n %s --type=merge --patch='{"data":{"tls.crt":"","tls.key":""}}'`,
@@ -76,7 +76,7 @@ func certificate(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return append(out, insp.verifyChain(chain, from, bundled)), nil
 }
 
-var errDamaged = errors.New("damaged")
+var errInvalidSecret = errors.New("damaged")
 
 const caBundleRemedy = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself"
 
@@ -144,9 +144,9 @@ func (insp *inspection) checkExpiry(verified []*x509.Certificate, now time.Time)
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it tries a TLS
-// handshake before the Secret. For other Services it tries the Secret first, because a cluster IP is reachable only from inside
-// the cluster. An unparsable certificate in the Secret is always an error, because a new replica could not start with it.
+// servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it prefers the
+// chain from a TLS handshake. For other Services it prefers the chain in the Secret, because a cluster IP is reachable only from
+// inside the cluster. An unparsable certificate in the Secret is always an error, because a new replica could not start with it.
 func (insp *inspection) servingChain(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
 	service, err := insp.service(ctx)
 	if err != nil {
@@ -175,7 +175,7 @@ func (insp *inspection) servingChain(ctx context.Context, s *apiService) (chain 
 }
 
 // storedChain returns the certificate chain in the serving Secret. If the Secret is unused, unreadable or empty, absentReason
-// says so. If its certificate cannot be parsed, err wraps errDamaged.
+// says so. If its certificate cannot be parsed, err wraps errInvalidSecret.
 func (insp *inspection) storedChain(ctx context.Context) (chain []*x509.Certificate, absentReason, err error) {
 	// If the pods cannot be listed, assume that they do not set --tls-cert-file.
 	if pods, _ := insp.pods(ctx); hasTLSCertFile(pods) {
@@ -189,7 +189,7 @@ func (insp *inspection) storedChain(ctx context.Context) (chain []*x509.Certific
 		return nil, fmt.Errorf("there is no certificate in Secret %s/%s", insp.Service.Namespace, insp.ServingSecret), nil
 	}
 	if chain, err = cert.ParseCertsPEM(secret.Data[corev1.TLSCertKey]); err != nil {
-		return nil, nil, fmt.Errorf("%w: tls.crt in Secret %s/%s: %w", errDamaged, insp.Service.Namespace, insp.ServingSecret, err)
+		return nil, nil, fmt.Errorf("%w: tls.crt in Secret %s/%s: %w", errInvalidSecret, insp.Service.Namespace, insp.ServingSecret, err)
 	}
 	return chain, nil, nil
 }

@@ -117,7 +117,7 @@ func (tc *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 	}
 }
 
-// lines returns a pattern that matches a whole report.
+// lines joins one regular expression per line into a pattern that matches a whole report.
 func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 
 func (tc *testCluster) testNone(t *testing.T) {

@@ -171,17 +171,17 @@ func (insp *inspection) service(ctx context.Context) (*corev1.Service, error) {
 	return insp.Kube.CoreV1().Services(insp.Service.Namespace).Get(ctx, insp.Service.Name, metav1.GetOptions{})
 }
 
-// errOutside means that Pinnace runs outside the cluster.
-var errOutside = errors.New("the Service selects no pods")
+// errOutOfCluster means that Pinnace runs outside the cluster.
+var errOutOfCluster = errors.New("the Service selects no pods")
 
-// pods returns the pods that the Service selects, ready or not. It returns errOutside if the Service is not backed by pods.
+// pods returns the pods that the Service selects, ready or not. It returns errOutOfCluster if the Service is not backed by pods.
 func (insp *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
 	service, err := insp.service(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(service.Spec.Selector) == 0 {
-		return nil, errOutside
+		return nil, errOutOfCluster
 	}
 	pods, err := insp.Kube.CoreV1().Pods(insp.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(service.Spec.Selector).String()})
 	if err != nil {
@@ -189,7 +189,7 @@ func (insp *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
 	}
 	// A Service that was changed to type ExternalName keeps its selector, although no pods back it.
 	if len(pods.Items) == 0 && service.Spec.Type == corev1.ServiceTypeExternalName {
-		return nil, errOutside
+		return nil, errOutOfCluster
 	}
 	return pods.Items, nil
 }

@@ -74,8 +74,9 @@ func (insp *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion
 	return out, nil
 }
 
-// shadowedBundles warns if ClusterTrustBundles are served in both v1 and v1beta1. Earlier Pinnace releases did not serve the
-// kind, so clusters had to enable v1beta1 in kube-apiserver.
+// shadowedBundles warns if ClusterTrustBundles are served in both v1 and v1beta1. Restarted kubelets then read Pinnace's v1
+// bundles and ignore kube-apiserver's v1beta1 bundles. A cluster may still have v1beta1 enabled because earlier Pinnace releases
+// did not serve the kind.
 func (insp *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
 	for _, version := range []schema.GroupVersion{certificatesv1beta1.SchemeGroupVersion, gv} {
 		// Ignore the error, because missingKinds has already reported it.

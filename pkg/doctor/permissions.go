@@ -136,7 +136,7 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if apierrors.IsNotFound(err) {
 		return nil, nil // the availability check reports the missing Service
 	}
-	if errors.Is(err, errOutside) {
+	if errors.Is(err, errOutOfCluster) {
 		message := fmt.Sprintf("Service %s selects no pods, so Pinnace's service account is unknown", insp.Service)
 		return []Finding{{Status: Skipped, Message: message}}, nil
 	}

@@ -28,9 +28,9 @@ func readiness(ctx context.Context, insp *inspection) ([]Finding, error) {
 	}
 	pods, err := insp.pods(ctx)
 	switch {
-	case errors.Is(err, errOutside) && services[0].isAvailable():
+	case errors.Is(err, errOutOfCluster) && services[0].isAvailable():
 		return insp.externalReadiness(ctx, &services[0])
-	case errors.Is(err, errOutside), apierrors.IsNotFound(err):
+	case errors.Is(err, errOutOfCluster), apierrors.IsNotFound(err):
 		return nil, nil // the availability check reports this case
 	case err != nil:
 		return nil, err

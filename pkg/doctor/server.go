@@ -26,7 +26,8 @@ func (s *Server) groups() []registry.Group {
 	return s.Groups
 }
 
-// rename adapts a finding to a server that has its own name and manifests.
+// rename replaces "Pinnace" in a finding with the custom server's name, and replaces any remedy that refers to Pinnace's
+// manifests.
 func (s *Server) rename(f *Finding) {
 	if s == nil || s.Name == "" {
 		return

@@ -146,8 +146,8 @@ func groupPriority(group string) int64 {
 	return 1000
 }
 
-// versionPriority returns an APIService's versionPriority, which ranks it above every version of the same group in
-// remainingVersions.
+// versionPriority returns an APIService's versionPriority. The result is higher than for any version of the same group in
+// remainingVersions, so that earlier versions in the list are preferred.
 func versionPriority(group string, remainingVersions []string) int64 {
 	priority := int64(15)
 	for _, gv := range remainingVersions {

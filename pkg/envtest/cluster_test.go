@@ -82,7 +82,7 @@ func TestCluster(t *testing.T) {
 			closeIdleConnections(admin)
 		})
 	}
-	t.Run("two at once", func(t *testing.T) {
+	t.Run("two servers share one cluster", func(t *testing.T) {
 		first, second := &Environment{Args: []string{"--api-group-suffix=first.example"}}, &Environment{Args: []string{"--api-group-suffix=second.example"}}
 		startAggregated(t, admin, first)
 		startAggregated(t, admin, second)

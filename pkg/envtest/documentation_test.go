@@ -27,11 +27,11 @@ func TestDocumentedCode(t *testing.T) {
 	}
 	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(string(page), -1)
 	if len(blocks) == 0 {
-		t.Error("the page has no code")
+		t.Error("docs/reference/envtest.md has no Go code blocks")
 	}
 	for _, block := range blocks {
 		if !strings.Contains(code.String(), block[1]) {
-			t.Errorf("nothing compiles this code of docs/reference/envtest.md:\n%s", block[1])
+			t.Errorf("this code block in docs/reference/envtest.md does not appear in a compiled test file:\n%s", block[1])
 		}
 	}
 }

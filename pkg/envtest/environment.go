@@ -100,7 +100,7 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	}()
 	ctx, cancel := context.WithTimeout(ctx, orDefault(e.StartTimeout, DefaultStartTimeout))
 	defer cancel()
-	start, cluster, err := e.plan()
+	start, cluster, err := e.prepareStart()
 	if err != nil {
 		return nil, err
 	}
@@ -191,9 +191,9 @@ func (e *Environment) awaitExit(ctx context.Context) error {
 	}
 }
 
-// plan builds and validates the server options. It returns a function that starts the server. In aggregated mode, it also returns
-// the cluster options.
-func (e *Environment) plan() (start func(context.Context) (*instance, error), cluster *options.Cluster, err error) {
+// prepareStart builds and validates the server options. It returns a function that starts the server. In aggregated mode, it also
+// returns the cluster options.
+func (e *Environment) prepareStart() (start func(context.Context) (*instance, error), cluster *options.Cluster, err error) {
 	// The last occurrence of a flag wins, so Args can override these defaults.
 	mode, preset, args := "standalone", options.NewStandalone, []string{"--data-dir=" + e.DataDir, "--secure-port=0"}
 	if e.Cluster != nil {

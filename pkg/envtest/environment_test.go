@@ -158,7 +158,7 @@ func TestDataDirIsKept(t *testing.T) {
 			}
 		}
 		if names := namespaces(t, config); !slices.Contains(names, "kept") {
-			t.Errorf("start %d has namespaces %v, want them to include \"kept\"", n+1, names)
+			t.Errorf("after startup %d, got namespaces %v, want them to include \"kept\"", n+1, names)
 		}
 		require.NoError(t, e.Stop(t.Context()))
 	}

@@ -17,14 +17,14 @@ import (
 )
 
 // When run with this argument, the test binary starts a server subprocess, prints its address, and blocks until it is killed.
-const hold = "hold"
+const blockArg = "hold"
 
 // TestMain lets the test binary also act as the pinnace command, so the tests do not need to build one.
 func TestMain(m *testing.M) {
 	if len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-test.") {
 		os.Exit(m.Run())
 	}
-	if os.Args[1] != hold {
+	if os.Args[1] != blockArg {
 		os.Exit(app.Execute(genericapiserver.SetupSignalContext(), os.Args[1:], os.Stdout, os.Stderr))
 	}
 	e := &Environment{Program: os.Args[0], StartTimeout: testTimeout}

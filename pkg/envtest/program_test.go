@@ -121,7 +121,7 @@ func TestProgramDiesWithTheTest(t *testing.T) {
 		t.Skip("not applicable: only Linux has Pdeathsig")
 	}
 	t.Parallel()
-	test := exec.CommandContext(t.Context(), self(t), hold)
+	test := exec.CommandContext(t.Context(), self(t), blockArg)
 	test.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
 	test.Stderr = os.Stderr
 	stdout, err := test.StdoutPipe()

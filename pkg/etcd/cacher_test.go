@@ -113,11 +113,11 @@ func TestProgressIsPerWatch(t *testing.T) {
 				}
 				next := begin(put.Header.Revision)
 				if event := <-next.ResultChan(); event.Type != watch.Added {
-					t.Errorf("before it has seen %s, a watch received: %s %+v", pod.Name, event.Type, event.Object)
+					t.Errorf("want an Added event for %s first, got %s %+v", pod.Name, event.Type, event.Object)
 				}
 				require.NoError(t, s.RequestWatchProgress(t.Context()))
 				if event := <-next.ResultChan(); event.Type != watch.Bookmark {
-					t.Errorf("response to the progress request: %s %+v", event.Type, event.Object)
+					t.Errorf("after the progress request, got %s %+v, want a bookmark", event.Type, event.Object)
 				}
 				last.Stop()
 				next.Stop()

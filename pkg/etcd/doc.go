@@ -27,8 +27,8 @@
 // This package logs the cause and the directory, then calls [EmbeddedConfig.Exit] with status 1. A Go panic inside etcd still
 // terminates the process with a stack trace and status 2.
 //
-// During Start, a fatal error is returned instead. If etcd itself raised it, etcd's files stay open, and only a new
-// process can use the directory.
+// If a fatal error occurs during Start, Start returns it instead of exiting. If the error came from inside etcd, etcd's files
+// stay open, and only a new process can use the directory.
 //
 // # Differences from a networked etcd
 //

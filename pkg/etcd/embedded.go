@@ -157,7 +157,7 @@ const (
 	memberName = "pinnace"
 	peerHost   = "127.0.0.1:2380"
 
-	// Startup time is dominated by the election timeout, which can be short because there are no peers.
+	// Use a short election timeout, because it dominates startup time. That is safe because there are no peers.
 	tickMilliseconds     = 20
 	electionMilliseconds = 100
 
@@ -294,12 +294,12 @@ func (e *Embedded) start(ctx context.Context) error {
 	e.background.Go(e.watchServer)
 	e.background.Go(e.runSpaceRecovery)
 	close(e.ready)
-	e.logger.V(verbosityStart).Info("etcd is ready", "dataDir", e.config.DataDir, "version", version.Version, "took", time.Since(begin).Round(time.Millisecond))
+	e.logger.V(readyVerbosity).Info("etcd is ready", "dataDir", e.config.DataDir, "version", version.Version, "took", time.Since(begin).Round(time.Millisecond))
 	return nil
 }
 
-// verbosityStart is the log verbosity of "etcd is ready", which is hidden by default because the server prints its own message.
-const verbosityStart = 2
+// readyVerbosity is the log verbosity of "etcd is ready", which is hidden by default because the server prints its own message.
+const readyVerbosity = 2
 
 // launch runs embed.StartEtcd in a separate goroutine, because on a fatal etcd error logging.FatalHook terminates the calling
 // goroutine.

@@ -224,7 +224,7 @@ func (x *External) awaitCluster(ctx context.Context) {
 		x.mu.Unlock()
 		if err == nil {
 			close(x.ready)
-			x.logger.V(verbosityStart).Info("etcd is ready", "endpoints", x.config.Endpoints, "version", x.Version())
+			x.logger.V(readyVerbosity).Info("etcd is ready", "endpoints", x.config.Endpoints, "version", x.Version())
 			x.warnAboutOldMembers(ctx)
 			return
 		}
@@ -253,7 +253,8 @@ func (x *External) probe(ctx context.Context) error {
 	read := func() {
 		for {
 			err := checkRead(ctx, x.client, x.config.Prefix)
-			// Retry after an etcd leader change. It fails all pending reads, which would make every replica unready at once.
+			// Retry after an etcd leader change. A leader change fails all pending reads, so without a retry every replica would
+			// become unready at once.
 			if !errors.Is(err, rpctypes.ErrLeaderChanged) || ctx.Err() != nil {
 				results <- err
 				return

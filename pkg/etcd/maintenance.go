@@ -66,8 +66,8 @@ func (e *Embedded) runSpaceRecovery() {
 	}
 }
 
-// recoverSpace tries to clear a NOSPACE alarm. While more than 90% of the quota is in use, it compacts but does not defragment,
-// because defragmentation blocks all requests.
+// recoverSpace tries to clear a NOSPACE alarm. While more than 90% of the quota is in use, it only compacts, because
+// defragmentation would block all requests and free little space.
 func (e *Embedded) recoverSpace() {
 	if len(e.etcd.Server.Alarms()) == 0 || e.gate.Enter() != nil {
 		return

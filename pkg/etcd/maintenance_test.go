@@ -243,7 +243,7 @@ func TestDefragmentAtStart(t *testing.T) {
 			got, err := os.Stat(etcddatadir.ToBackendFileName(dir))
 			require.NoError(t, err)
 			if shrunk := got.Size() < closed.Size()/2; shrunk != tt.shrinks {
-				t.Errorf("the file has %d bytes and had %d, want it halved only if the case expects defragmentation", got.Size(), closed.Size())
+				t.Errorf("got file size %d, was %d; want it halved only if defragmentation is expected", got.Size(), closed.Size())
 			}
 		})
 	}
@@ -265,7 +265,7 @@ func TestSnapshotErrors(t *testing.T) {
 	require.NoError(t, err)
 	wantError(t, e.Snapshot(t.Context(), &failingWriter{}), "%s: snapshot: meta 0 copy: the disk is full", e)
 	if err := e.Snapshot(t.Context(), &failingWriter{after: int(status.DatabaseBytes)}); err == nil {
-		t.Error("the checksum was written to a full disk")
+		t.Error("Snapshot succeeded although writing the checksum failed")
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(errors.New("never mind"))

@@ -37,14 +37,14 @@ func TestMemoryLimit(t *testing.T) {
 			t.Errorf("49 writes created %d revisions, want 49", got)
 		}
 	})
-	t.Run("a range ends early, and can be continued", func(t *testing.T) {
+	t.Run("a large range is split into pages", func(t *testing.T) {
 		for _, limit := range []int64{0, 3, 11, 1000} {
 			var got []string
 			for key, more := "/list/", true; more; key = got[len(got)-1] + "\x00" {
 				page, err := e.client.Get(t.Context(), key, clientv3.WithRange("/list0"), clientv3.WithLimit(limit))
 				require.NoError(t, err)
 				if n := int64(len(page.Kvs)); n > 24 || limit > 0 && n > limit || page.Count != int64(len(want)-len(got)) {
-					t.Fatalf("limit %d: got %d of %d keys after %d", limit, n, page.Count, len(got))
+					t.Fatalf("limit %d: got %d of %d remaining keys, after reading %d", limit, n, page.Count, len(got))
 				}
 				for _, kv := range page.Kvs {
 					got = append(got, string(kv.Key))
@@ -56,7 +56,7 @@ func TestMemoryLimit(t *testing.T) {
 			}
 		}
 	})
-	t.Run("defragmentation must fit", func(t *testing.T) {
+	t.Run("defragmentation fails if it needs too much memory", func(t *testing.T) {
 		require.NoError(t, e.Defragment(t.Context()))
 		for range 3 {
 			_, err := e.client.Put(t.Context(), "/large", strings.Repeat("v", 1<<20))

@@ -367,7 +367,7 @@ func TestTornLog(t *testing.T) {
 			}
 			copied, err := os.Stat(segment + ".broken")
 			if err != nil || copied.Mode().Perm() != 0o600 {
-				t.Errorf("got copy %v and error %v, want a file with mode 0600", copied, err)
+				t.Errorf("got WAL backup %v and error %v, want a file with mode 0600", copied, err)
 			}
 			got, err := e.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 			require.NoError(t, err)

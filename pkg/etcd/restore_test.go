@@ -41,7 +41,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	restored := start(t, inDir(dir))
 	got, err := restored.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil || got.Count != 100 || got.Header.Revision != before.Revision {
-		t.Errorf("restored: %v %v, want 100 keys of revision %d", got, err, before.Revision)
+		t.Errorf("after the restore, got %v and error %v, want 100 keys at revision %d", got, err, before.Revision)
 	}
 	if _, err := restored.client.Put(t.Context(), "/key/new", "value"); err != nil {
 		t.Error(err)
@@ -49,7 +49,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 
 	var held *InUseError
 	if err := Restore(shortContext(t), dir, file); err == nil || errors.As(err, &held) {
-		t.Errorf("restoring into a directory in use: %v", err) // want a context error, which precedes the lock timeout
+		t.Errorf("restoring into a directory in use returned %v, want the context to expire before the lock timeout", err)
 	}
 	closeBackend(t, restored)
 	wantError(t, Restore(t.Context(), dir, file), "data directory %s already contains data: move %s/member away first", dir, dir)
@@ -118,7 +118,7 @@ func TestRenumber(t *testing.T) {
 	}
 	closeBackend(t, e)
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
-		t.Errorf("in the directory after a kill: %v %v", entries, err)
+		t.Errorf("after a kill, got directory entries %v and error %v, want 2 entries", entries, err)
 	}
 }
 

@@ -83,7 +83,7 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 			t.Errorf("got %d pods, want 3", len(got.Items))
 		}
 		if revision, err := (storage.APIObjectVersioner{}).ParseResourceVersion(got.ResourceVersion); err != nil || int64(revision) < put.Header.Revision {
-			t.Errorf("the list is of revision %d, after a write of revision %d", revision, put.Header.Revision)
+			t.Errorf("the list is at revision %d, want at least %d, the revision of the last write", revision, put.Header.Revision)
 		}
 		if took := time.Since(begin); took > 2*time.Second {
 			t.Errorf("the list took %s, want at most 2s", took)
@@ -136,7 +136,7 @@ func TestWatchList(t *testing.T) {
 				ended = pod.Annotations[metav1.InitialEventsAnnotationKey] == "true"
 			}
 		case <-deadline:
-			t.Fatal("no end of the initial events")
+			t.Fatal("timed out waiting for the initial-events-end bookmark")
 		}
 	}
 	if got := strings.Join(names, " "); got != "pod-00000 pod-00001 pod-00002" {
@@ -165,7 +165,7 @@ func TestPaginatedLists(t *testing.T) {
 	last := createPods(t, raw, count)
 	for name, s := range map[string]storage.Interface{"the store": raw, "the watch cache": decorated(t, e, "pods", true)} {
 		if got := list(t, s, storage.ListOptions{Predicate: everything(0, "")}); len(got.Items) != count || got.ResourceVersion != last.ResourceVersion {
-			t.Errorf("%s: %d pods of revision %s, want %d of %s", name, len(got.Items), got.ResourceVersion, count, last.ResourceVersion)
+			t.Errorf("%s: got %d pods at revision %s, want %d at revision %s", name, len(got.Items), got.ResourceVersion, count, last.ResourceVersion)
 		}
 		var pages, total int
 		for continuation := ""; pages == 0 || continuation != ""; pages++ {
@@ -180,7 +180,7 @@ func TestPaginatedLists(t *testing.T) {
 		}
 	}
 	if feature.DefaultFeatureSupportChecker.Supports(storage.RangeStream) {
-		t.Error("RangeStream works: the package comment says that it does not")
+		t.Error("RangeStream is now supported; update the package comment, which says that it is not")
 	}
 }
 
@@ -219,7 +219,7 @@ func TestDecoratorErrors(t *testing.T) {
 		t.Errorf("got error %v, want a codec mismatch", err)
 	}
 	if n := e.gate.OpenClients(); n != 1 {
-		t.Errorf("%d clients are open, want the backend's own", n)
+		t.Errorf("%d clients are open, want only the backend's own client", n)
 	}
 	closeBackend(t, e)
 	wantError(t, build(podsPrefix, codec), "%s: storage of pods: etcdserver: server stopped", e)
@@ -236,7 +236,7 @@ func TestDestroyedTwice(t *testing.T) {
 	destroy()
 	destroy()
 	if n := e.gate.OpenClients(); n != 1 {
-		t.Errorf("%d clients are open, want the backend's own", n)
+		t.Errorf("%d clients are open, want only the backend's own client", n)
 	}
 }
 
@@ -266,7 +266,7 @@ func TestRequestsAreCanceled(t *testing.T) {
 		t.Error("a write with a canceled context succeeded")
 	}
 	if err := s.Get(ctx, podsPrefix+"ns/a", storage.GetOptions{}, &example.Pod{}); err == nil || storage.IsNotFound(err) {
-		t.Errorf("a read with a canceled context: %v", err)
+		t.Errorf("a read with a canceled context returned %v, want a cancellation error", err)
 	}
 }
 
@@ -280,7 +280,7 @@ func TestCompaction(t *testing.T) {
 	require.NoError(t, err)
 	require.Until(t, "compaction", func() bool { return e.compactor.CompactRevision() > first.Header.Revision })
 	if _, err := e.client.Get(t.Context(), "/key", clientv3.WithRev(first.Header.Revision)); err == nil || !strings.Contains(err.Error(), "compacted") {
-		t.Errorf("a read of an old revision: %v", err)
+		t.Errorf("a read of an old revision returned %v, want a compaction error", err)
 	}
 	if got, err := e.client.Get(t.Context(), "compact_rev_key"); err != nil || len(got.Kvs) != 1 {
 		t.Errorf("got %v and error %v, want kube-apiserver's compaction key to exist", got, err)

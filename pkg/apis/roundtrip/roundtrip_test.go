@@ -71,7 +71,7 @@ func TestCheckFillsNestedTypeMeta(t *testing.T) {
 		return errors.Join(scheme.AddConversionFunc(a, b, drop), scheme.AddConversionFunc(b, a, drop))
 	}
 	if err := roundtrip.Check(group, 0); err == nil || !strings.Contains(err.Error(), "the object changed") {
-		t.Errorf("got %v, want a report of the lost target", err)
+		t.Errorf("got %v, want an error because the conversion drops the Target field", err)
 	}
 }
 

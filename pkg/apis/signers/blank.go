@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// rawFields is an undecoded YAML mapping. Unlike a decoded struct, it distinguishes a blank field from an omitted one.
-// A field is blank if a template variable was unset, or if all items of a list are commented out.
+// rawFields is an undecoded YAML mapping. Unlike a decoded struct, it distinguishes a blank field from an omitted one. A blank
+// field is null, "" or 0, for example because a template variable was unset or all items of a list are commented out.
 type rawFields map[string]json.RawMessage
 
 func (f rawFields) isBlank(name string) bool {
@@ -26,9 +26,9 @@ func (f rawFields) list(name string) []rawFields {
 	return items
 }
 
-// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. In an approval rule
-// for kubelet CSRs, a blank expression or subresource is an error instead. The blank field's check would be skipped, so the rule
-// would approve any CSR that passes the other check.
+// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. It returns an error
+// for a blank expression or subresource in an approval rule for kubelet CSRs. Such a rule would silently skip one of its two
+// checks, and approve any CSR that passes the other.
 func checkBlankFields(document []byte) (warnings []string, err error) {
 	var root rawFields
 	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types

@@ -30,7 +30,7 @@ func TestGuardNeedsAllEndpoints(t *testing.T) {
 	t.Parallel()
 	err := rbac.Guard(map[string]rest.Storage{}, nil)
 	if err == nil || !strings.Contains(err.Error(), "cannot add escalation checks to roles") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got %v, want an error about the missing roles endpoint", err)
 	}
 }
 
@@ -173,7 +173,7 @@ func TestGuardChecksEveryWrite(t *testing.T) {
 				_, _, err = endpoint.Update(ctx, test.obj.GetName(), rest.DefaultUpdatedObjectInfo(obj), nil, nil, false, &metav1.UpdateOptions{})
 			}
 			if allowed := test.allowed || groups != nil; allowed && err != nil || !allowed && !apierrors.IsForbidden(err) {
-				t.Errorf("%s, in groups %v: the error is %v", name, groups, err)
+				t.Errorf("%s, with user groups %v: got %v, want nil if allowed, else Forbidden", name, groups, err)
 			}
 		}
 	}

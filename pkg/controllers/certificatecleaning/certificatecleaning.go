@@ -3,8 +3,8 @@
 
 // Package certificatecleaning deletes CertificateSigningRequests by state and age, like kube-controller-manager's cleaner
 // (k8s.io/kubernetes/pkg/controller/certificates/cleaner). Unlike that cleaner, which runs hourly, it deletes each CSR as soon as
-// it is due. It also limits the number of CSRs, so that a runaway client cannot exhaust memory. The informer cache may be stale,
-// so every delete has UID and resourceVersion preconditions.
+// its retention period ends. It also limits the number of CSRs, so that a runaway client cannot exhaust memory. The informer
+// cache may be stale, so every delete has UID and resourceVersion preconditions.
 //
 // # Rate limiting
 //
@@ -97,7 +97,8 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 
 const reasonExpired = "expired"
 
-// maxRequeueDelay bounds the time between checks, because the clock may be changed or the machine suspended.
+// maxRequeueDelay bounds the time between checks, because a longer timer could fire too late after the system clock is changed or
+// the machine is suspended.
 const maxRequeueDelay = time.Hour
 
 const (

@@ -47,8 +47,8 @@ var globalMetrics = sync.OnceValue(func() *Metrics {
 	m := NewMetrics()
 	legacyregistry.MustRegister(m.registerables()...)
 	legacyregistry.CustomMustRegister(m.stateCollector)
-	// Component-base also adds the collector to Prometheus's default registry. Remove it there, because etcd.Metrics reads that
-	// registry.
+	// CustomMustRegister also adds the collector to Prometheus's default registry. Remove it there, because etcd.Metrics gathers
+	// that registry, so each scrape would run the collector twice.
 	prometheus.Unregister(m.stateCollector)
 	return m
 })

@@ -6,11 +6,12 @@
 //
 // Metadata watches maintain a graph of owner references. The invariants are:
 //
-//   - The graph only selects what to examine. Deletes and finalizer removals are decided from live reads.
+//   - The graph only selects candidates. The collector rereads from the API server before it deletes an object or a finalizer.
 //   - Every write is conditional on a UID or resourceVersion, so no leader election is needed.
 //   - A change to the graph enqueues every object that it may affect.
 //   - Workers start only after every kind has been listed.
-//   - Before an owner's finalizer is removed, kinds whose watch lags behind the owner are listed to find its dependents.
+//   - Before an owner's finalizer is removed, each kind whose watch has not reached the owner's resourceVersion is listed, so
+//     that no dependent is missed.
 //   - Cycles of blocking owner references are broken.
 //   - An owner is assumed to exist if its kind is not served, or is namespaced while the dependent is cluster-scoped.
 package garbagecollection

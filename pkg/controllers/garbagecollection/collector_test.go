@@ -76,8 +76,8 @@ func (s server) create(name string, owners ...metav1.OwnerReference) *appsv1.Con
 	return made
 }
 
-// garbage creates a ControllerRevision whose owner does not exist.
-func (s server) garbage(name string) {
+// createGarbage creates a ControllerRevision whose owner does not exist.
+func (s server) createGarbage(name string) {
 	s.Helper()
 	s.create(name, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "nobody", UID: "nobody"})
 }
@@ -131,7 +131,7 @@ func TestNothingIsCollectedBeforeAllKindsAreListed(t *testing.T) {
 			return next.RoundTrip(r)
 		})
 	})
-	s.garbage("garbage")
+	s.createGarbage("garbage")
 	<-tried
 	s.gone("garbage")
 }
@@ -147,7 +147,7 @@ func TestFailuresAreRetried(t *testing.T) {
 			return next.RoundTrip(r)
 		})
 	})
-	s.garbage("garbage")
+	s.createGarbage("garbage")
 	s.gone("garbage")
 	if refused.Load() <= 3 {
 		t.Errorf("got %d write requests, want more than 3", refused.Load())
@@ -177,7 +177,7 @@ func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 			return next.RoundTrip(r)
 		})
 	})
-	s.garbage("garbage")
+	s.createGarbage("garbage")
 	s.gone("garbage")
 }
 
@@ -245,7 +245,7 @@ func TestUnobservedDependentIsOrphaned(t *testing.T) {
 			return response, err
 		})
 	})
-	s.garbage("before")
+	s.createGarbage("before")
 	s.gone("before")
 
 	watchPause.Lock()
@@ -265,7 +265,7 @@ func TestUnobservedDependentIsOrphaned(t *testing.T) {
 	})
 	resume()
 
-	s.garbage("after")
+	s.createGarbage("after")
 	s.gone("after")
 	dependent, err := s.apps.ControllerRevisions("default").Get(t.Context(), "dependent", metav1.GetOptions{})
 	if err != nil || len(dependent.OwnerReferences) > 0 {

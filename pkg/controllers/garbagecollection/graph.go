@@ -316,8 +316,8 @@ func (s *source) Replace(items []any, _ string) error {
 			s.graph.remove(uid)
 		}
 	}
-	// An owner may have been created and deleted while the watch was down, so recheck the dependents of every unknown
-	// owner.
+	// An owner may have been created and deleted while the watch was down, so recheck the dependents of every owner that is not
+	// in the graph.
 	for owner := range s.graph.dependents {
 		if s.graph.objects[owner] == nil {
 			s.graph.enqueueDependents(owner)

@@ -32,8 +32,8 @@ func thing(name string, finalizer string, owners ...string) *metav1.PartialObjec
 	return out
 }
 
-// fill returns a source whose initial list contained the given objects, and the resulting graph.
-func fill(t *testing.T, enqueue func(types.UID), things ...any) (*source, *graph) {
+// newListedSource returns a reflector store whose initial list contained the given objects, and the resulting graph.
+func newListedSource(t *testing.T, enqueue func(types.UID), things ...any) (*source, *graph) {
 	t.Helper()
 	version := schema.GroupVersion{Group: "example.com", Version: "v1"}
 	s := &source{graph: newGraph(enqueue), kind: &kind{GroupVersionKind: version.WithKind("Thing"), namespaced: true}, listed: make(chan struct{})}
@@ -88,7 +88,7 @@ func TestWhatIsEnqueued(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var got []types.UID
-			s, _ := fill(t, func(uid types.UID) { got = append(got, uid) }, test.before...)
+			s, _ := newListedSource(t, func(uid types.UID) { got = append(got, uid) }, test.before...)
 			got = nil
 			require.NoError(t, test.change(s))
 			slices.Sort(got)
@@ -103,7 +103,7 @@ func TestOwned(t *testing.T) {
 	t.Parallel()
 	elsewhere := thing("elsewhere", "")
 	elsewhere.Namespace = "there"
-	_, graph := fill(t, func(types.UID) {}, thing("owner", ""), thing("waits", metav1.FinalizerDeleteDependents), thing("leaves", "example.com/other"), elsewhere,
+	_, graph := newListedSource(t, func(types.UID) {}, thing("owner", ""), thing("waits", metav1.FinalizerDeleteDependents), thing("leaves", "example.com/other"), elsewhere,
 		thing("no owners", ""), thing("live owner", "", "owner"), thing("terminating owner", "", "leaves"),
 		thing("owner in foreground deletion", "", "owner", "waits"), thing("unknown owner", "", "owner", "stranger"), thing("owner with a different name", "", "!owner"),
 		thing("owner in another namespace", "", "elsewhere"))

@@ -40,7 +40,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 	}
 	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
 		k.watched = k.resource.Resource != "events" && // Events are numerous and expire on their own
-			k.Group != pkiv1alpha1.GroupName && // the server deletes these objects itself, and there is one per certificate
+			k.Group != pkiv1alpha1.GroupName && // IssuedCertificates are numerous, and the server deletes them itself
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k
 	})

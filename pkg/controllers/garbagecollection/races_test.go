@@ -144,7 +144,7 @@ func TestForegroundWaitsForUnobservedDependent(t *testing.T) {
 		f.observe(f.store("Owner", "owner", metav1.FinalizerDeleteDependents))
 		f.sync("owner")
 		if len(f.stored("Owner", "owner").Finalizers) == 0 {
-			t.Fatal("the owner was released before its blocking dependent was gone")
+			t.Fatal("the owner's finalizer was removed before its blocking dependent was gone")
 		}
 		require.NoError(t, f.client.Tracker().Delete(resourceOf("Dependent"), "here", "dependent"))
 		f.sync("owner")

@@ -121,7 +121,8 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			}
 		}
 	}
-	// Read the graph after calling hasSyncedTo. An earlier read could miss changes that hasSyncedTo reports as present.
+	// Read the graph only after the loop. Otherwise a watch could catch up between the read and hasSyncedTo: its kind would not
+	// be listed, and its new dependents would be missed.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {
 			dependents[dependent.uid] = dependent

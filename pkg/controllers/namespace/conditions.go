@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/discovery"
 )
 
-// updateStatus writes the result into the status of a terminating namespace, and reports whether that changed it.
+// updateStatus sets a terminating namespace's phase and deletion conditions, and reports whether the status changed.
 func (r *deletionResult) updateStatus(status *corev1.NamespaceStatus) (changed bool) {
 	if status.Phase != corev1.NamespaceTerminating {
 		status.Phase, changed = corev1.NamespaceTerminating, true

@@ -132,7 +132,8 @@ func (c *Controller) deleteObject(ctx context.Context, namespace instance, clien
 	return nil // the name now belongs to a different object
 }
 
-// deleteOptions uses background propagation: nothing outlives its namespace, so there is nothing to orphan or wait for.
+// deleteOptions uses background propagation. Every object in the namespace is deleted anyway, so there is no need to orphan
+// dependents or wait for them.
 func deleteOptions(preconditions *metav1.Preconditions) metav1.DeleteOptions {
 	return metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground), Preconditions: preconditions}
 }

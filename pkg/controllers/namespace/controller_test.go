@@ -122,7 +122,7 @@ func TestFaultsMatchUpstream(t *testing.T) {
 				in := createAndDeleteNamespace(t, config)
 				again := run(t, faulty, injected, in)
 				if test.problem != "" {
-					reports[i] = strings.ReplaceAll(report(t, config, in, test.problem, again), in, "NAMESPACE")
+					reports[i] = strings.ReplaceAll(awaitConditions(t, config, in, test.problem, again), in, "NAMESPACE")
 				}
 				injected.cleared.Store(true)
 				gone(t, config, in, again)
@@ -231,8 +231,8 @@ func runUpstream(t *testing.T, config *rest.Config, injected *faults, name strin
 	}
 }
 
-// report waits until the given condition type is True on the namespace, and returns all of the namespace's conditions.
-func report(t *testing.T, config *rest.Config, name string, problem corev1.NamespaceConditionType, again func()) string {
+// awaitConditions waits until the given condition type is True on the namespace, and returns all of the namespace's conditions.
+func awaitConditions(t *testing.T, config *rest.Config, name string, problem corev1.NamespaceConditionType, again func()) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()
 	var conditions []corev1.NamespaceCondition

@@ -9,8 +9,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
 
-// describeChanges returns a log message for each change. It does not log the rotation.Change values directly, because those
-// strings are part of the public API, so they cannot be reworded for readability.
+// describeChanges returns a log message for each change. The messages are separate from the rotation.Change strings, which are
+// part of the public API and cannot be reworded.
 func describeChanges(changes []rotation.Change) []string {
 	texts := map[rotation.Change]string{
 		rotation.CAMade:          "generated a CA",

@@ -16,8 +16,8 @@ import (
 const clockTolerance = time.Minute
 
 // ClusterClock stays within a minute of kube-apiserver's clock, because kube-apiserver is the client that validates the
-// certificates. With local clocks, replicas that disagree by months would replace each other's certificates forever. ClusterClock
-// reports the local time until the first response from kube-apiserver arrives.
+// certificates. If replicas used local clocks that differ by months, each would keep replacing the certificates that the others
+// issue. ClusterClock reports the local time until the first response from kube-apiserver arrives.
 type ClusterClock struct {
 	clock.Clock
 	// offset is kube-apiserver's time minus this machine's time, in nanoseconds.

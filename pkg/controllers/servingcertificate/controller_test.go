@@ -67,7 +67,7 @@ func testConcurrentStartup(t *testing.T, i *installation) {
 		t.Errorf("caBundle (-want +got):\n%s", diff)
 	}
 	if len(state.FormerCAs) > 0 || state.NextCA.Certificate != nil || i.secret(t).Type != corev1.SecretTypeTLS {
-		t.Errorf("there is more than one CA: %v", state)
+		t.Errorf("got state %v, want a single CA in a Secret of type kubernetes.io/tls", state)
 	}
 }
 
@@ -113,10 +113,10 @@ func testEdited(t *testing.T, i *installation) {
 		t.Errorf("error: %v, want %s", err, want)
 	}
 	if _, err := New(t.Context(), i.config); err == nil || !strings.HasPrefix(err.Error(), want) {
-		t.Errorf("error of a new replica: %v, want %s", err, want)
+		t.Errorf("starting a new replica returned %v, want %s", err, want)
 	}
 	if got, _ := replica.CurrentCertKeyContent(); !bytes.Equal(got, served) || string(i.secret(t).Data["tls.crt"]) != "rubbish" {
-		t.Error("the certificate has changed")
+		t.Error("the served certificate changed, or the invalid Secret was overwritten")
 	}
 
 	// A deleted Secret is recreated with the same CA and serving certificate, and a CA rotation starts.
@@ -138,7 +138,7 @@ func testEdited(t *testing.T, i *installation) {
 	}
 	i.clock.Step(30 * day)
 	if _, err := New(t.Context(), i.config); err == nil || !strings.Contains(err.Error(), "writing the Secret edited/pinnace-serving: ") {
-		t.Errorf("error of a new replica with an expired certificate: %v", err)
+		t.Errorf("starting a replica with an expired certificate returned %v, want an error about writing the Secret", err)
 	}
 }
 
