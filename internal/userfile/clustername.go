@@ -17,8 +17,9 @@ var (
 )
 
 // ClusterName returns a kubeconfig cluster name, such as pinnace-127-0-0-1-7443-3b9f6c. Kubeconfigs are merged by name, so the
-// name must be unique. It includes the server's address and a digest of its CA, because servers can share a loopback address.
-// If previousName already has a digest, that digest is kept, so that a CA rotation does not change the name.
+// name must be unique. The server's address is not enough, because different servers can use the same loopback address, so the
+// name also includes a digest of the CA. If previousName already has a digest, that digest is kept, so that a CA rotation does
+// not change the name.
 func ClusterName(server string, ca []byte, previousName string) string {
 	if u, err := url.Parse(server); err == nil && u.Host != "" {
 		server = u.Host + u.Path

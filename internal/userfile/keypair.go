@@ -44,7 +44,8 @@ func ParseKeyPair(certName string, cert []byte, keyName string, key []byte) (Key
 	for _, warning := range keyWarnings {
 		warnings = append(warnings, keyName+": "+warning)
 	}
-	// If the first certificate matches the key, keep the chain as written, because it may offer clients several paths to a root.
+	// Reorder the certificates only if the first one does not match the key. Otherwise keep the order of the file, because it may
+	// offer clients several paths to a root.
 	if !matches(signer, certificates[0].PublicKey) {
 		chain, others, err := OrderChain(certificates, signer)
 		if err != nil {

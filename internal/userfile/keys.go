@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// ecParameters is the label of the PEM block that "openssl ecparam" writes before a key. The key contains the same parameters.
+// ecParameters is the label of the PEM block that "openssl ecparam" writes before a key. The parsers skip this block without a
+// warning, because the key contains the same parameters.
 const ecParameters = "EC PARAMETERS"
 
 // PrivateKey returns the first private key in a PEM file, as OpenSSL and crypto/tls do. It accepts PKCS #8, PKCS #1 and SEC 1

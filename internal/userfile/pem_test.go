@@ -52,14 +52,14 @@ func TestNoBlockIsSkippedSilently(t *testing.T) {
 	for cut := len("-----B"); cut < len(root)-1; cut++ {
 		for _, content := range []string{root[:cut] + leaf, root[:cut] + "\n" + leaf, leaf + root[:cut]} {
 			if _, _, err := Certificates([]byte(content)); err == nil || !strings.HasPrefix(err.Error(), "line ") {
-				t.Fatalf("block cut at byte %d: got %v, want an error with a line", cut, err)
+				t.Fatalf("block cut at byte %d: got %v, want an error with a line number", cut, err)
 			}
 		}
 	}
 	lines := strings.SplitAfter(strings.TrimSpace(root), "\n")
 	for i, line := range lines {
 		if _, _, err := Certificates([]byte(leaf + strings.Replace(root, line, "", 1))); err == nil {
-			t.Errorf("no error without line %d", i+1)
+			t.Errorf("got no error after removing line %d of a PEM block", i+1)
 		}
 	}
 	if _, _, err := Certificates([]byte(leaf + "> " + strings.Join(lines, "> "))); err == nil {
@@ -87,7 +87,7 @@ func TestTrustBundleSkipsUnsupportedRoot(t *testing.T) {
 		t.Errorf("got %d certificates, warnings %q, error %v; want the second one and a warning", len(got), warnings, err)
 	}
 	if _, _, err := Certificates(content); err == nil {
-		t.Error("a chain loaded without one of its certificates")
+		t.Error("Certificates skipped the unsupported certificate, want an error")
 	}
 }
 

@@ -23,7 +23,7 @@ var (
 	standardTag = regexp.MustCompile(`^!!(str|int|float|bool|null|binary|timestamp|map|seq|merge)$`)
 	octalNumber = regexp.MustCompile(`^[-+]?0+[1-7][0-7]+$`)
 	curlyQuoted = regexp.MustCompile(`^[“”„‘’][^“”„‘’]*[“”‘’]$`)
-	// openLiteral matches an expression that ends inside a string literal.
+	// openLiteral matches a value, such as a CEL expression, that ends inside an unclosed string literal.
 	openLiteral = regexp.MustCompile(`^(?:[^'"]|'[^']*'|"[^"]*")*[\s(\[=,](['"])[^'"]*$`)
 	hashWord    = regexp.MustCompile(`^ #[^\s#]+$`)
 )
@@ -122,7 +122,8 @@ func (l *yamlLinter) checkKeys(mapping *yaml.Node) {
 		key, value := mapping.Content[i], mapping.Content[i+1]
 		switch previous := seen[key.Value]; {
 		case key.Tag == mergeTag:
-			// Contrary to the YAML specification, the Kubernetes decoder lets a "<<" merge key override the keys that precede it.
+			// Report a key that precedes a "<<" merge key and also occurs in the merged mapping. Contrary to the YAML
+			// specification, the Kubernetes decoder would let the merged value override it.
 			for _, name := range mergedKeys(value, map[*yaml.Node]bool{}) {
 				if seen[name] != nil {
 					l.report(key.Line, fmt.Sprintf(`"<<" overrides key %q; move "<<" to the top of the mapping`, name))

@@ -61,8 +61,8 @@ func TestAttestMatchesUpstream(t *testing.T) {
 	for _, allowed := range [][]string{nil, {"attest a.io/b"}, {"attest a.io/*"}, {"sign a.io/b", "attest */*"}} {
 		theirs, ours := ctbattest.NewPlugin(), clustertrustbundleattest.New()
 		theirs.InspectFeatureGates(utilfeature.DefaultFeatureGate)
-		theirs.SetUnconditionalAuthorizer(signers(allowed))
-		ours.SetUnconditionalAuthorizer(signers(allowed))
+		theirs.SetUnconditionalAuthorizer(fakeSignerAuthorizer(allowed))
+		ours.SetUnconditionalAuthorizer(fakeSignerAuthorizer(allowed))
 		for name, change := range changes {
 			old := &trustBundle{Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: "a.io/b"}}
 			bundle := old.DeepCopy()
@@ -70,7 +70,7 @@ func TestAttestMatchesUpstream(t *testing.T) {
 			for operation, before := range map[string]struct{ theirs, ours runtime.Object }{"create": {}, "update": {toInternal(old), old}} {
 				want := admitBundle(t, theirs, certificatesv1.GroupName, toInternal(bundle), before.theirs)
 				if got := admitBundle(t, ours, certificatesv1.GroupName, bundle, before.ours); fmt.Sprint(got) != fmt.Sprint(want) {
-					t.Errorf("%s that changes %s, allowed to %q: got %v, want %v", operation, name, allowed, got, want)
+					t.Errorf("%s that changes %s, with permissions %q: got %v, want %v", operation, name, allowed, got, want)
 				}
 				if want != nil {
 					refused++
@@ -86,7 +86,7 @@ func TestAttestMatchesUpstream(t *testing.T) {
 func TestAttestIsAuthorizedInTheRenamedGroup(t *testing.T) {
 	t.Parallel()
 	plugin := clustertrustbundleattest.New()
-	plugin.SetUnconditionalAuthorizer(signers([]string{"attest a.io/b"})) // grants the permission only in certificates.k8s.io
+	plugin.SetUnconditionalAuthorizer(fakeSignerAuthorizer([]string{"attest a.io/b"})) // grants the permission only in certificates.k8s.io
 	bundle := &trustBundle{Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: "a.io/b"}}
 	const want = `clustertrustbundles.certificates.pinnace.dev "b" is forbidden: user not permitted to attest for signerName "a.io/b"`
 	if err := admitBundle(t, plugin, "certificates.pinnace.dev", bundle, nil); fmt.Sprint(err) != want {

@@ -102,7 +102,7 @@ func targets() []target {
 func (to target) admit(t *testing.T, plugin admission.ValidationInterface, object, old runtime.Object) string {
 	t.Helper()
 	if wants, ok := plugin.(initializer.WantsUnconditionalAuthorizer); ok {
-		wants.SetUnconditionalAuthorizer(signers(to.allowed))
+		wants.SetUnconditionalAuthorizer(fakeSignerAuthorizer(to.allowed))
 	}
 	if !plugin.Handles(to.operation) {
 		return "not handled"

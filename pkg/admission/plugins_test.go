@@ -38,9 +38,9 @@ func TestOrderNamesEveryPlugin(t *testing.T) {
 	}
 }
 
-// signers returns a fake authorizer. Both arguments list "verb signerName" pairs. The authorizer allows the pairs in the first
-// list, and returns an error for those in the second.
-func signers(allowed []string, broken ...string) authorizer.UnconditionalAuthorizer {
+// fakeSignerAuthorizer returns an authorizer that allows the requests in allowed and returns an error for those in broken. Both
+// arguments list "verb signerName" pairs.
+func fakeSignerAuthorizer(allowed []string, broken ...string) authorizer.UnconditionalAuthorizer {
 	return authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 		asked := a.GetVerb() + " " + a.GetName()
 		if a.GetResource() != "signers" || a.GetAPIGroup() != "certificates.k8s.io" || !a.IsResourceRequest() {
@@ -85,7 +85,7 @@ type attempt struct {
 func (a attempt) run(t *testing.T) {
 	t.Helper()
 	if wants, ok := a.plugin.(initializer.WantsUnconditionalAuthorizer); ok {
-		wants.SetUnconditionalAuthorizer(signers(a.allowed, a.bad...))
+		wants.SetUnconditionalAuthorizer(fakeSignerAuthorizer(a.allowed, a.bad...))
 	}
 	if validates, ok := a.plugin.(admission.InitializationValidator); ok {
 		require.NoError(t, validates.ValidateInitialization())

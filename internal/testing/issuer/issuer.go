@@ -40,9 +40,11 @@ func Start(t testing.TB) *Issuer {
 	i := &Issuer{key: key}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/.well-known/openid-configuration", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, map[string]any{"issuer": i.URL, "jwks_uri": i.URL + "/keys", "id_token_signing_alg_values_supported": []string{"ES256"}})
+		writeJSON(w, map[string]any{"issuer": i.URL, "jwks_uri": i.URL + "/keys", "id_token_signing_alg_values_supported": []string{"ES256"}})
 	})
-	mux.HandleFunc("/keys", func(w http.ResponseWriter, _ *http.Request) { answer(w, map[string]any{"keys": []any{i.webKey()}}) })
+	mux.HandleFunc("/keys", func(w http.ResponseWriter, _ *http.Request) {
+		writeJSON(w, map[string]any{"keys": []any{i.publicJWK()}})
+	})
 	server := httptest.NewTLSServer(mux)
 	t.Cleanup(server.Close)
 	i.URL = server.URL
@@ -50,12 +52,12 @@ func Start(t testing.TB) *Issuer {
 	return i
 }
 
-func answer(w http.ResponseWriter, body any) {
+func writeJSON(w http.ResponseWriter, body any) {
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(body)
 }
 
-func (i *Issuer) webKey() map[string]any {
+func (i *Issuer) publicJWK() map[string]any {
 	point, err := i.key.PublicKey.Bytes()
 	if err != nil {
 		return nil

@@ -52,7 +52,7 @@ func TestAssets(t *testing.T) {
 	}
 	t.Setenv(assetsVariable, incomplete)
 	if _, err := Assets(); err == nil || !strings.Contains(err.Error(), `run "make kube-binaries"`) {
-		t.Errorf("the error for an incomplete directory is %v", err)
+		t.Errorf("got error %v for a directory with missing binaries, want one that suggests make kube-binaries", err)
 	}
 }
 

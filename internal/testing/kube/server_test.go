@@ -111,7 +111,7 @@ func checkServiceAccountToken(t *testing.T, cluster *Cluster, client kubernetes.
 		t.Errorf("the token authenticates as %q, want %q", got, want)
 	}
 	if _, err := robot.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{}); !apierrors.IsForbidden(err) {
-		t.Errorf("a service account without roles lists namespaces: %v", err)
+		t.Errorf("listing namespaces as a service account without roles: got %v, want Forbidden", err)
 	}
 }
 
@@ -146,7 +146,7 @@ func signsCertificates(t *testing.T, cluster *Cluster, client kubernetes.Interfa
 	certificate, err := x509.ParseCertificate(block.Bytes)
 	require.NoError(t, err)
 	if err := certificate.CheckSignatureFrom(cluster.bundle.CA.Certificate); err != nil {
-		t.Errorf("the cluster's CA has not signed it: %v", err)
+		t.Errorf("the certificate is not signed by the cluster's CA: %v", err)
 	}
 }
 
@@ -158,7 +158,7 @@ func checkRestart(t *testing.T, cluster *Cluster, client kubernetes.Interface) {
 	}
 	require.NoError(t, cluster.StopServer(t.Context()))
 	if _, err := client.CoreV1().Namespaces().Get(t.Context(), "elsewhere", metav1.GetOptions{}); !errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("the address doesn't refuse connections: %v", err)
+		t.Errorf("got %v after StopServer, want connection refused", err)
 	}
 	if err := cluster.StopServer(t.Context()); err == nil {
 		t.Error("StopServer succeeded on a stopped server")

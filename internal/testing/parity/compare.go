@@ -58,7 +58,8 @@ func (c *Corpus) loadExplained() error {
 		if e.ID == "" || e.Reason == "" || e.Better == "" || len(e.Paths) == 0 {
 			problems = append(problems, fmt.Errorf("explained.yaml: %q needs id, paths, reason and better", e.ID))
 		}
-		// Require a constraint on both servers' values. Otherwise the entry would hide future changes to the unconstrained value.
+		// Without a rewrite, require a pattern for each server's value. An empty pattern matches anything, so the explanation
+		// would hide future changes to that value.
 		if e.Rewrite == nil && (e.Theirs == "" || e.Ours == "") {
 			problems = append(problems, fmt.Errorf("explained.yaml: %s needs theirs and ours, or rewrite", e.ID))
 		}

@@ -242,12 +242,12 @@ const longestPrefix = 58
 var versionTexts = regexp.MustCompile(
 	`(current: |ResourceVersion in object meta: |ResourceVersion in record \(|ResourceVersion in the precondition \(|revision=|too old resource version: \S+ \(|resourceVersion: "|resourceVersion\\*": ?\\*")\d+`)
 
-// versionOfList is the placeholder for a resource version that reflects the current etcd revision, such as a list's. That
-// revision differs between the servers, because kube-apiserver makes writes of its own.
-const versionOfList = "<rv of list>"
+// listVersionPlaceholder replaces a resource version that reflects the current etcd revision, such as a list's. That revision
+// differs between the servers, because kube-apiserver also writes to etcd in the background.
+const listVersionPlaceholder = "<rv of list>"
 
-// resourceVersions replaces each object's resource version with its position in sorted order. The resource versions of lists and
-// bookmarks are masked.
+// resourceVersions replaces each object's resource version with its rank among all object versions in the scenario: <rv 1>, <rv
+// 2> and so on. The resource versions of lists and bookmarks are masked.
 func (n *normalizer) resourceVersions() {
 	var versions []uint64
 	n.documents(func(document *Value) {
@@ -265,7 +265,7 @@ func (n *normalizer) resourceVersions() {
 		for _, document := range e.Response.Documents {
 			before := newest[watch]
 			document.eachVersion(func(owner *Value, version uint64, list bool) {
-				text := versionOfList
+				text := listVersionPlaceholder
 				switch at, _ := slices.BinarySearch(versions, version); {
 				case !list:
 					text = fmt.Sprintf("<rv %d>", at+1)
@@ -334,8 +334,9 @@ func (v *Value) setField(key string, value *Value) {
 	}
 }
 
-// lateBookmarks drops the periodic and final bookmarks of watches that requested bookmarks. It keeps a bookmark that is older
-// than a preceding event, so that the comparison detects this bug: a client that resumed from it would see the event twice.
+// lateBookmarks drops the periodic and final bookmarks of watches that requested bookmarks. It keeps a bookmark whose resource
+// version is lower than a preceding event's, so that the comparison reports it. Such a bookmark is a bug, because a client that
+// resumed from it would see the event twice.
 func (n *normalizer) lateBookmarks() {
 	for i := range n.exchanges {
 		if !n.exchanges[i].bookmarks {
@@ -343,7 +344,7 @@ func (n *normalizer) lateBookmarks() {
 		}
 		a := &n.exchanges[i].Response
 		a.Documents = slices.DeleteFunc(a.Documents, func(document *Value) bool {
-			return isLateBookmark(document) && document.bookmarkObject().At("metadata", "resourceVersion").orEmpty() == versionOfList
+			return isLateBookmark(document) && document.bookmarkObject().At("metadata", "resourceVersion").orEmpty() == listVersionPlaceholder
 		})
 	}
 }

@@ -145,7 +145,7 @@ func TestBookmarksAreComparedWithEventsOfTheirWatch(t *testing.T) {
 	(&Scenario{}).Normalize(exchanges)
 	for i, want := range map[int]string{1: "<rv of list>", 2: "<rv of bookmark, older than an event before it>"} {
 		if got := exchanges[i].Response.Documents[0].At("object", "metadata", "resourceVersion").plain(); got != want {
-			t.Errorf("%s: the version is %s, want %s", exchanges[i].watch, got, want)
+			t.Errorf("watch %s: got bookmark resource version %s, want %s", exchanges[i].watch, got, want)
 		}
 	}
 }
@@ -373,7 +373,7 @@ func TestRecordingRoundTrip(t *testing.T) {
 		}
 	}
 	if err := Record(dir, "v1", s, []Exchange{{Response: Response{Failure: "x"}}}); err == nil {
-		t.Error("a failure was recorded")
+		t.Error("Record accepted an exchange whose request failed, want an error")
 	}
 }
 
@@ -403,7 +403,7 @@ func TestLoadReportsScenarioErrors(t *testing.T) {
 				"corpus/x/y/correct.yaml": {Data: []byte("shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}]")},
 			})
 			if err == nil || !strings.Contains(err.Error(), test.want) || !strings.Contains(err.Error(), "z.yaml") {
-				t.Errorf("the error is %v, want one with %s", err, test.want)
+				t.Errorf("got error %v, want one that names the scenario file and contains %s", err, test.want)
 			}
 		})
 	}

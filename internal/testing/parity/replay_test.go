@@ -209,7 +209,7 @@ func TestDocumentListsEveryExplanation(t *testing.T) {
 		want = append(want, e.ID)
 		for _, sentence := range []string{e.Reason, e.Better} {
 			if !strings.Contains(string(text), sentence) {
-				t.Errorf("docs/development/parity.md lacks this sentence of %s: %s", e.ID, sentence)
+				t.Errorf("docs/development/parity.md lacks this sentence from explanation %s in explained.yaml: %s", e.ID, sentence)
 			}
 		}
 	}

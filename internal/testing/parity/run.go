@@ -26,7 +26,7 @@ type Servers interface {
 // Requirements describes the server that a scenario needs. Scenarios with equal requirements share a server.
 type Requirements struct {
 	Profile string
-	// Etcd requests direct access to the server's etcd.
+	// Etcd is true if the scenario needs direct access to the server's etcd.
 	Etcd bool
 	// Alone is true if the server must run only one scenario at a time.
 	Alone bool

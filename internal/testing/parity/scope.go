@@ -294,7 +294,7 @@ func (s *scope) cases(step *Step) ([]map[string]*Value, error) {
 	if table.Kind == Object {
 		out = []map[string]*Value{{}}
 		for _, axis := range table.Members {
-			out = multiply(out, axis)
+			out = crossProduct(out, axis)
 		}
 	}
 	for _, item := range table.Items {
@@ -317,11 +317,11 @@ func (s *scope) cases(step *Step) ([]map[string]*Value, error) {
 	return number(out), nil
 }
 
-func multiply(rows []map[string]*Value, axis Member) []map[string]*Value {
+func crossProduct(rows []map[string]*Value, axis Member) []map[string]*Value {
 	var out []map[string]*Value
 	for _, row := range rows {
 		for _, value := range axis.Value.Items {
-			// An object item sets several variables at once.
+			// If the list item is an object, each of its fields sets a variable.
 			next := maps.Clone(row)
 			if value.Kind == Object {
 				for _, m := range value.Members {

@@ -81,7 +81,7 @@ func TestUnconsumedEventsAreReported(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { exchanges, err = corpus.Play(t.Context(), scenario, target) })
 			require.NoError(t, err)
 			if want := corpus.Count(scenario); len(exchanges) != want {
-				t.Errorf("%d exchanges, the corpus counts %d", len(exchanges), want)
+				t.Errorf("Play returned %d exchanges, but Corpus.Count returned %d", len(exchanges), want)
 			}
 			var failures []string
 			for _, e := range exchanges {
@@ -137,7 +137,7 @@ func TestClearWaitsForTheCache(t *testing.T) {
 					t.Errorf("got error %v, want failure: %t", err, test.fails)
 				}
 				if server.failures > 0 && !test.fails {
-					t.Errorf("the cache was not waited for: %d", server.failures)
+					t.Errorf("Clear returned before the watch cache was ready, with %d 429 responses left", server.failures)
 				}
 			})
 		})

@@ -51,7 +51,7 @@ func NestedMap(t *testing.T, object map[string]any, path ...string) map[string]a
 	for _, key := range path {
 		inner, ok := object[key].(map[string]any)
 		if !ok {
-			t.Fatalf("the object has no map at %s of %v", key, path)
+			t.Fatalf("the object has no map at key %s of path %v", key, path)
 		}
 		object = inner
 	}

@@ -56,7 +56,8 @@ func run(ctx context.Context, m *testing.M) (int, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	shared.binary = buildOnce(ctx, dir)
-	// The expected responses come from a kube-apiserver that ran without kube-controller-manager.
+	// Disable the controllers, because the expected responses come from a kube-apiserver that ran without
+	// kube-controller-manager.
 	environment := &envtest.Environment{Args: []string{"--controllers="}}
 	if shared.config, err = environment.Start(ctx); err != nil {
 		return 0, fmt.Errorf("starting the shared server: %w", err)

@@ -42,7 +42,7 @@ func WantTable(t *testing.T, table map[string]any, columns []any, ageAt int, row
 	for _, row := range gotRows {
 		cells := row.(map[string]any)["cells"].([]any)
 		if age, _ := cells[ageAt].(string); len(age) < 2 || age[len(age)-1] != 's' {
-			t.Errorf("the age is %v", cells[ageAt])
+			t.Errorf("the age cell is %v, want an age in seconds", cells[ageAt])
 		}
 		cells[ageAt] = "AGE"
 	}

@@ -103,8 +103,9 @@ func WatchAs(t *testing.T, path, accept string) *Watcher {
 	return StartWatch(t, Request{Path: path, Accept: accept})
 }
 
-// PrimeSharedWatch opens a watch and ignores its events. The server shares a watch between clients only after it has seen an
-// identical request. Call this first, so that the test's own watch is shared, as most watches in production are.
+// PrimeSharedWatch opens a watch and ignores its events. The server serves identical watch requests from one shared watch, but
+// only from the second request on. Call PrimeSharedWatch before opening the watch under test, so that the test covers the shared
+// code path, which most watches use in production.
 func PrimeSharedWatch(t *testing.T, req Request) {
 	t.Helper()
 	first := Open(t, req)
@@ -146,7 +147,7 @@ func (w *Watcher) Drain(t *testing.T) []WatchEvent {
 		case e, ok := <-w.Events:
 			if !ok {
 				if !errors.Is(w.Err, io.EOF) {
-					t.Fatalf("the watch did not end by itself: %v", w.Err)
+					t.Fatalf("the watch ended with error %v, want EOF", w.Err)
 				}
 				return out
 			}

@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// globalMetrics registers the metrics for /metrics on first use.
+// globalMetrics returns the process-wide metrics recorder. The first call registers its metrics with the /metrics registry.
 //
 //nolint:gochecknoglobals // the metrics registry is global and rejects duplicate names
 var globalMetrics = sync.OnceValue(func() metrics.Recorder {

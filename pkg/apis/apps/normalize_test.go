@@ -63,7 +63,7 @@ func TestNormalizeDaemonSet(t *testing.T) {
 			got, before := *input, input.DeepCopy() // got is a shallow copy of input
 			err := apps.NormalizeDaemonSet(&got)
 			if !reflect.DeepEqual(before, input) {
-				t.Errorf("shared memory was modified:\n%s", cmp.Diff(before, input))
+				t.Errorf("normalizing a shallow copy modified the original:\n%s", cmp.Diff(before, input))
 			}
 			want, upstreamErr := roundTrip(before)
 			if test.wantErr != "" {
@@ -85,7 +85,7 @@ func TestNormalizeDaemonSet(t *testing.T) {
 				t.Errorf("update strategy (-want +got):\n%s", diff)
 			}
 			if !reflect.DeepEqual(want, &got) {
-				t.Errorf("not upstream's round trip (-upstream +got):\n%s", cmp.Diff(want, &got))
+				t.Errorf("the result differs from upstream's round-trip conversion (-upstream +got):\n%s", cmp.Diff(want, &got))
 			}
 			again := got
 			if err := apps.NormalizeDaemonSet(&again); err != nil || !reflect.DeepEqual(&got, &again) {

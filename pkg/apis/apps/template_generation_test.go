@@ -94,10 +94,10 @@ func TestWithoutTemplateGeneration(t *testing.T) {
 	before := ds.DeepCopy()
 	got := apps.WithoutTemplateGeneration(ds)
 	if diff := cmp.Diff(toInternal(t, ds).ObjectMeta, got.ObjectMeta); diff != "" {
-		t.Errorf("not the metadata of upstream's internal type (-upstream +got):\n%s", diff)
+		t.Errorf("the metadata differs from that of upstream's internal type (-upstream +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(before.Spec, got.Spec); diff != "" {
-		t.Errorf("the spec isn't that of the object:\n%s", diff)
+		t.Errorf("the returned spec differs from the input's:\n%s", diff)
 	}
 	if diff := cmp.Diff(before, ds); diff != "" {
 		t.Errorf("the object was changed (-before +after):\n%s", diff)

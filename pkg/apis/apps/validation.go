@@ -174,7 +174,7 @@ func validateCountOrPercent(value intstr.IntOrString, path *field.Path) field.Er
 			errs = append(errs, field.Invalid(path, value, reason))
 		}
 		return errs
-	default: // a protobuf request can contain any Type; the doubled percent sign matches upstream's message
+	default: // a protobuf request can set value.Type to any number; the doubled percent sign matches upstream's message
 		return field.ErrorList{field.Invalid(path, value, "must be an integer or percentage (e.g '5%%')")}
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions registers the alpha and beta review types. Requests in those versions are always rejected, so
-// the conversions copy nothing.
+// RegisterConversions registers the alpha and beta review types, so that request bodies in those versions decode as they do in
+// kube-apiserver. Such requests are then always rejected, so the conversions copy no fields.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	alpha, beta := schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}, schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	return errors.Join(

@@ -14,8 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions registers the v1beta1 review types. Requests in that version are always rejected, so the
-// conversions copy nothing.
+// RegisterConversions registers the v1beta1 review types, so that request bodies in that version decode as they do in
+// kube-apiserver. Such requests are then always rejected, so the conversions copy no fields.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	return errors.Join(

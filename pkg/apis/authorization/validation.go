@@ -90,19 +90,19 @@ func validateAction(resource *authorizationv1.ResourceAttributes, path *authoriz
 	at := field.NewPath("spec.resourceAttributes")
 	if selector := resource.FieldSelector; selector != nil {
 		at := at.Child("fieldSelector")
-		errs = append(errs, validateForms(selector.RawSelector, len(selector.Requirements), at)...)
+		errs = append(errs, validateRawSelectorOrRequirements(selector.RawSelector, len(selector.Requirements), at)...)
 		for i, requirement := range selector.Requirements {
 			if len(errs) >= maxErrors {
 				break
 			}
-			// A newer client may use operators that this server does not know.
+			// Allow unknown operators, because a newer client may use some that this server does not know.
 			options := metav1validation.FieldSelectorValidationOptions{AllowUnknownOperatorInRequirement: true}
 			errs = append(errs, metav1validation.ValidateFieldSelectorRequirement(requirement, options, at.Child("requirements").Index(i))...)
 		}
 	}
 	if selector := resource.LabelSelector; selector != nil {
 		at := at.Child("labelSelector")
-		errs = append(errs, validateForms(selector.RawSelector, len(selector.Requirements), at)...)
+		errs = append(errs, validateRawSelectorOrRequirements(selector.RawSelector, len(selector.Requirements), at)...)
 		for i, requirement := range selector.Requirements {
 			if len(errs) >= maxErrors {
 				break
@@ -114,7 +114,7 @@ func validateAction(resource *authorizationv1.ResourceAttributes, path *authoriz
 	return errs
 }
 
-func validateForms(raw string, requirements int, at *field.Path) field.ErrorList {
+func validateRawSelectorOrRequirements(raw string, requirements int, at *field.Path) field.ErrorList {
 	switch {
 	case raw != "" && requirements > 0:
 		return field.ErrorList{field.Invalid(at.Child("rawSelector"), raw, "may not specified at the same time as requirements")}

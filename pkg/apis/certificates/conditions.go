@@ -58,11 +58,11 @@ func validateConditionStatus(condition certificatesv1.CertificateSigningRequestC
 
 // permanentTypes returns the condition types that cannot be removed.
 func permanentTypes() []certificatesv1.RequestConditionType {
-	return append(approvals(), certificatesv1.CertificateFailed)
+	return append(approvalTypes(), certificatesv1.CertificateFailed)
 }
 
-// approvals returns the condition types that only /approval may add or change.
-func approvals() []certificatesv1.RequestConditionType {
+// approvalTypes returns the condition types that only /approval may add or change.
+func approvalTypes() []certificatesv1.RequestConditionType {
 	return []certificatesv1.RequestConditionType{certificatesv1.CertificateApproved, certificatesv1.CertificateDenied}
 }
 
@@ -77,8 +77,8 @@ func conflictingType(conditionType certificatesv1.RequestConditionType) (certifi
 	return "", false
 }
 
-// validatePermanentKept forbids removing an Approved, Denied or Failed condition.
-func validatePermanentKept(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
+// validateConditionRemoval forbids removing an Approved, Denied or Failed condition.
+func validateConditionRemoval(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for _, conditionType := range permanentTypes() {
 		if len(conditionsOfType(newConditions, conditionType)) < len(conditionsOfType(oldConditions, conditionType)) {
@@ -88,11 +88,11 @@ func validatePermanentKept(newConditions, oldConditions []certificatesv1.Certifi
 	return errs
 }
 
-// validateApprovalsKept forbids adding or changing an Approved or Denied condition. Removal of these conditions is checked by
-// validatePermanentKept.
-func validateApprovalsKept(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
+// validateApprovalChange forbids adding or changing an Approved or Denied condition. Removal of these conditions is checked by
+// validateConditionRemoval.
+func validateApprovalChange(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	for _, approval := range approvals() {
+	for _, approval := range approvalTypes() {
 		before, after := conditionsOfType(oldConditions, approval), conditionsOfType(newConditions, approval)
 		switch {
 		case len(after) < len(before):

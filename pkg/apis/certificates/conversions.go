@@ -49,7 +49,7 @@ func fromV1beta1(old *certificatesv1beta1.CertificateSigningRequest, csr *certif
 	if old.Spec.SignerName != nil {
 		csr.Spec.SignerName = *old.Spec.SignerName
 	} else {
-		csr.Spec.SignerName = guessedSigner(&csr.Spec)
+		csr.Spec.SignerName = defaultSignerName(&csr.Spec)
 	}
 	if old.Spec.Extra != nil {
 		csr.Spec.Extra = make(map[string]certificatesv1.ExtraValue, len(old.Spec.Extra))
@@ -77,9 +77,9 @@ func conditionFromV1beta1(old certificatesv1beta1.CertificateSigningRequestCondi
 	}
 }
 
-// guessedSigner returns the default v1beta1 signerName, which clients older than Kubernetes 1.18 rely on. The result is a kubelet
-// signer if the CSR looks like a kubelet's, and kubernetes.io/legacy-unknown otherwise.
-func guessedSigner(spec *certificatesv1.CertificateSigningRequestSpec) string {
+// defaultSignerName returns the default v1beta1 signerName, which clients older than Kubernetes 1.18 rely on. The result is a
+// kubelet signer if the CSR looks like a kubelet's, and kubernetes.io/legacy-unknown otherwise.
+func defaultSignerName(spec *certificatesv1.CertificateSigningRequestSpec) string {
 	request, err := ParseRequest(spec.Request)
 	if err != nil ||
 		!slices.Equal(request.Subject.Organization, []string{"system:nodes"}) ||

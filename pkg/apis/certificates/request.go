@@ -18,8 +18,9 @@ import (
 // CERTIFICATE REQUEST".
 const requestBlockType = "CERTIFICATE REQUEST"
 
-// maxRSABits limits the size of RSA keys, as OpenSSL does. Verifying a signature takes quadratic time and cannot be
-// canceled, so the largest key that fits in a request would take hours. kube-apiserver has no such limit.
+// maxRSABits limits the size of RSA keys, as OpenSSL does. The time to verify a signature is quadratic in the key size, and
+// verification cannot be canceled. For the largest key that fits in a request, it would take hours. kube-apiserver has no such
+// limit.
 const maxRSABits = 16384
 
 // ParseRequest parses the PKCS #10 request (RFC 2986) in the first PEM block of data, such as a CSR's spec.request. It

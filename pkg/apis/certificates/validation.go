@@ -97,15 +97,15 @@ func (v Validation) validateUpdate(newCSR, oldCSR *certificatesv1.CertificateSig
 	newConditions, oldConditions := newCSR.Status.Conditions, oldCSR.Status.Conditions
 
 	errs := validate(newCSR, tolerancesFor(oldCSR), v.checkRequestCached)
-	errs = append(errs, validatePermanentKept(newConditions, oldConditions, status.Child("conditions"))...)
+	errs = append(errs, validateConditionRemoval(newConditions, oldConditions, status.Child("conditions"))...)
 	if !permitted.setApprovals {
-		errs = append(errs, validateApprovalsKept(newConditions, oldConditions, status.Child("conditions"))...)
+		errs = append(errs, validateApprovalChange(newConditions, oldConditions, status.Child("conditions"))...)
 	}
-	errs = append(errs, validateCertificateKept(newCSR, oldCSR, permitted, status.Child("certificate"))...)
+	errs = append(errs, validateCertificateChange(newCSR, oldCSR, permitted, status.Child("certificate"))...)
 	return append(errs, objectmeta.ValidateUpdate(&newCSR.ObjectMeta, &oldCSR.ObjectMeta, field.NewPath("metadata"))...)
 }
 
-func validateCertificateKept(newCSR, oldCSR *certificatesv1.CertificateSigningRequest, permitted permissions, path *field.Path) field.ErrorList {
+func validateCertificateChange(newCSR, oldCSR *certificatesv1.CertificateSigningRequest, permitted permissions, path *field.Path) field.ErrorList {
 	switch {
 	case bytes.Equal(newCSR.Status.Certificate, oldCSR.Status.Certificate):
 		return nil

@@ -73,7 +73,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 			"changed, declarative": {legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, lease, old), scheme.ValidateUpdate(t.Context(), nil, lease, old)},
 		} {
 			if diff := cmp.Diff(texts(c.want), texts(c.got)); diff != "" {
-				t.Fatalf("%s: %+v in place of %+v (-upstream +got):\n%s", name, lease, old, diff)
+				t.Fatalf("%s: errors differ for object %+v and old object %+v (-upstream +got):\n%s", name, lease, old, diff)
 			}
 			if len(c.got) == 0 {
 				validCases++
@@ -83,6 +83,6 @@ func TestValidationMatchesUpstream(t *testing.T) {
 		}
 	}
 	if min(validCases, invalidCases) < 200 {
-		t.Errorf("%d valid and %d invalid cases, want more of the rarer kind", validCases, invalidCases)
+		t.Errorf("%d valid and %d invalid cases, want at least 200 of each", validCases, invalidCases)
 	}
 }

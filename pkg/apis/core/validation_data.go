@@ -111,7 +111,7 @@ func requireJSONObject(secret *corev1.Secret, key string) field.ErrorList {
 	if missing := requireKeys(secret, key); len(missing) > 0 {
 		return missing
 	}
-	var object map[string]any // keep this type, because clients see its name in the error message
+	var object map[string]any // do not change this type, because its name appears in the error that clients see
 	if err := json.Unmarshal(secret.Data[key], &object); err != nil {
 		return field.ErrorList{field.Invalid(field.NewPath("data").Key(key), "<secret contents redacted>", err.Error())}
 	}

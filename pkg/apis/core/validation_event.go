@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// maxEventWord is the maximum length in bytes of an Event's machine-readable fields, such as reason. maxEventMessage is the
+	// maxEventField is the maximum length in bytes of an Event's machine-readable fields, such as reason. maxEventMessage is the
 	// maximum length in bytes of its message.
-	maxEventWord    = 128
+	maxEventField   = 128
 	maxEventMessage = 1024
 )
 
@@ -49,7 +49,7 @@ func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList 
 		if word.value == "" {
 			errs = append(errs, field.Required(field.NewPath(word.name), ""))
 		}
-		errs = append(errs, limit(word.name, word.value, maxEventWord)...)
+		errs = append(errs, limit(word.name, word.value, maxEventField)...)
 	}
 	return append(errs, limit("message", event.Message, maxEventMessage)...)
 }

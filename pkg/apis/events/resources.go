@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Event is stored as a core/v1 Event.
+// Event is the events.k8s.io Event. It is an alias of the core/v1 type, because both groups store Events in that form.
 //
 // +pinnace:resource=events
 // +pinnace:scope=Namespaced

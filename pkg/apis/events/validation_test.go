@@ -134,7 +134,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 			},
 		} {
 			if diff := cmp.Diff(render(c.want), render(c.got)); diff != "" {
-				t.Fatalf("%s: %+v in place of %+v (-upstream +got):\n%s", name, event, old, diff)
+				t.Fatalf("%s: errors differ for object %+v and old object %+v (-upstream +got):\n%s", name, event, old, diff)
 			}
 			if len(c.got) == 0 {
 				validCases++
@@ -144,7 +144,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 		}
 	}
 	if min(validCases, invalidCases) < 1000 {
-		t.Errorf("%d valid and %d invalid cases, want more of the rarer kind", validCases, invalidCases)
+		t.Errorf("%d valid and %d invalid cases, want at least 1000 of each", validCases, invalidCases)
 	}
 }
 

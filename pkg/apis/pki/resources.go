@@ -18,8 +18,8 @@ import "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 // +pinnace:columns
 type IssuedCertificate = v1alpha1.IssuedCertificate
 
-// CertificateRevocation revokes a certificate. Only its metadata can be updated. The patch verb is served because
-// kubectl create checks it to detect server-side field validation.
+// CertificateRevocation revokes a certificate. Only its metadata can be updated. The patch verb is served because kubectl create
+// inspects the OpenAPI patch operation to find out whether the server supports field validation.
 //
 // +pinnace:resource=certificaterevocations
 // +pinnace:scope=Cluster

@@ -56,10 +56,10 @@ func TestEqual(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if got := Equal(&test.a, &test.b); got != test.want {
-				t.Errorf("equal: %t, want %t", got, test.want)
+				t.Errorf("Equal(a, b) = %t, want %t", got, test.want)
 			}
 			if got := Equal(&test.b, &test.a); got != test.want {
-				t.Errorf("equal the other way round: %t, want %t", got, test.want)
+				t.Errorf("Equal(b, a) = %t, want %t", got, test.want)
 			}
 			if got := sameEncoding(&test.a, &test.b); got != test.wantSameEncoding {
 				t.Errorf("same encoding: %t, want %t", got, test.wantSameEncoding)

@@ -54,7 +54,7 @@ func valid(change func(*corev1.PodTemplateSpec)) *corev1.PodTemplateSpec {
 // because upstream reports map errors in random order.
 func templates(t *testing.T) map[string]*corev1.PodTemplateSpec {
 	t.Helper()
-	all := byHand()
+	all := fixedTemplates()
 	source := rand.NewSource(20260117)
 	filler := fuzzer.FuzzerFor(fuzzer.MergeFuzzerFuncs(metafuzzer.Funcs, corefuzzer.Funcs), source, legacyscheme.Codecs)
 	for i := range randomTemplates {
@@ -67,7 +67,7 @@ func templates(t *testing.T) map[string]*corev1.PodTemplateSpec {
 	return all
 }
 
-func byHand() map[string]*corev1.PodTemplateSpec {
+func fixedTemplates() map[string]*corev1.PodTemplateSpec {
 	all := map[string]*corev1.PodTemplateSpec{
 		"empty":          {},
 		"minimal":        valid(nil),
@@ -122,13 +122,13 @@ func byHand() map[string]*corev1.PodTemplateSpec {
 			t.Spec.Tolerations = []corev1.Toleration{{Key: "-", Operator: "Maybe", Effect: "NoWhere"}}
 		}),
 	}
-	for name, t := range byHandDefaulted(all) {
+	for name, t := range defaultedTemplates(all) {
 		all[name] = t
 	}
 	return all
 }
 
-func byHandDefaulted(all map[string]*corev1.PodTemplateSpec) map[string]*corev1.PodTemplateSpec {
+func defaultedTemplates(all map[string]*corev1.PodTemplateSpec) map[string]*corev1.PodTemplateSpec {
 	defaulted := map[string]*corev1.PodTemplateSpec{}
 	for name, t := range all {
 		t = t.DeepCopy()
@@ -178,7 +178,7 @@ func TestNormalize(t *testing.T) {
 			t.Errorf("%s: not upstream's round trip (-want +got):\n%s", name, cmp.Diff(want, got))
 		}
 		if !reflect.DeepEqual(before, &shared) {
-			t.Errorf("%s: shared memory was modified:\n%s", name, cmp.Diff(before, &shared))
+			t.Errorf("%s: normalizing a shallow copy modified the original:\n%s", name, cmp.Diff(before, &shared))
 		}
 		again := got.DeepCopy()
 		if err := podtemplate.Normalize(again); err != nil || !reflect.DeepEqual(got, again) {
@@ -191,7 +191,7 @@ func TestNormalize(t *testing.T) {
 // from several other templates.
 func pairs(t *testing.T, check func(name string, template, old *corev1.PodTemplateSpec)) {
 	t.Helper()
-	all, olds := templates(t), slices.Sorted(maps.Keys(byHand()))
+	all, olds := templates(t), slices.Sorted(maps.Keys(fixedTemplates()))
 	olds = append(olds, "random template 0", "random template 1")
 	for i, name := range slices.Sorted(maps.Keys(all)) {
 		check(name, all[name], nil)
@@ -259,7 +259,7 @@ func TestDropDisabledFieldsOfOneTemplate(t *testing.T) {
 			got := with(map[string]string{"pod.alpha.kubernetes.io/init-containers": "[]", "kept": "yes"})
 			podtemplate.Of(got).DropDisabledFields(wrapOrNil(test.old))
 			if has := got.Spec.SchedulingGroup != nil; has != test.wantGroup {
-				t.Errorf("schedulingGroup is there: %t, want %t", has, test.wantGroup)
+				t.Errorf("schedulingGroup is set: %t, want %t", has, test.wantGroup)
 			}
 			if diff := cmp.Diff(map[string]string{"kept": "yes"}, got.Annotations); diff != "" {
 				t.Errorf("annotations (-want +got):\n%s", diff)
@@ -302,7 +302,7 @@ func TestValidate(t *testing.T) {
 // TestValidate compares errors with upstream's. This test compares them with hard-coded messages instead.
 func TestValidateOneTemplate(t *testing.T) {
 	t.Parallel()
-	all := byHand()
+	all := fixedTemplates()
 	for name, test := range map[string]struct {
 		template string
 		old      string
@@ -409,7 +409,7 @@ func TestEqualOfRandomTemplates(t *testing.T) {
 		}
 	})
 	if equal < randomTemplates {
-		t.Errorf("only %d templates were equal", equal)
+		t.Errorf("only %d template pairs were equal, too few to cover that case", equal)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestTemplateWithoutInternalForm(t *testing.T) {
 	}
 	errs := view.Validate(field.NewPath("spec", "template"), view.Options(nil))
 	if len(errs) != 1 || errs[0].Error() != "spec.template: Internal error: cannot convert" {
-		t.Errorf("got %v, want one internal error that says why", errs)
+		t.Errorf("got %v, want one internal error that includes the conversion error", errs)
 	}
 }
 
@@ -38,7 +38,7 @@ func TestConversionSharesMemory(t *testing.T) {
 	view := Of(v1)
 	view.internal.Spec.Containers[0].Name = "b"
 	if got := v1.Spec.Containers[0].Name; got != "b" {
-		t.Errorf("container of the v1 template is called %q, want b: the forms no longer share memory", got)
+		t.Errorf("the v1 container name is %q, want b: the v1 and internal templates no longer share memory", got)
 	}
 	if got, want := reflect.TypeFor[core.PodTemplateSpec]().Size(), reflect.TypeFor[corev1.PodTemplateSpec]().Size(); got != want {
 		t.Errorf("internal template has %d bytes, v1 template %d", got, want)

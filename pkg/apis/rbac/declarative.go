@@ -79,13 +79,13 @@ func validateDeclaratively(ctx context.Context, op operation.Operation, obj, old
 		}
 	}
 	if obj.role != nil && changed(obj.role, old.role) {
-		errs = append(errs, validateRoleDeclaratively(ctx, op, obj.role, old.role)...)
+		errs = append(errs, validateRoleRefDeclaratively(ctx, op, obj.role, old.role)...)
 	}
 	return errs
 }
 
-// validateRoleDeclaratively validates roleRef. If an update changes roleRef, only the immutability error is returned.
-func validateRoleDeclaratively(ctx context.Context, op operation.Operation, role, old *rbacv1.RoleRef) field.ErrorList {
+// validateRoleRefDeclaratively validates roleRef. If an update changes roleRef, only the immutability error is returned.
+func validateRoleRefDeclaratively(ctx context.Context, op operation.Operation, role, old *rbacv1.RoleRef) field.ErrorList {
 	path := field.NewPath("roleRef")
 	if errs := declarative.Immutable(ctx, op, path, role, old).MarkAlpha().MarkShortCircuit(); len(errs) > 0 {
 		return errs

@@ -112,7 +112,7 @@ func forRandomObjects(t *testing.T, body func(t *testing.T, obj, old runtime.Obj
 				}
 				obj := gen.RandomRBACUpdate(source, kind, old)
 				if body(t, obj, old); t.Failed() {
-					t.Fatalf("with object %d, %+v, in place of %+v", i, obj, old)
+					t.Fatalf("iteration %d failed for object %+v and old object %+v", i, obj, old)
 				}
 			}
 		})

@@ -111,7 +111,7 @@ func ValidateRoleBinding(binding *rbacv1.RoleBinding) field.ErrorList {
 func ValidateRoleBindingUpdate(binding, old *rbacv1.RoleBinding) field.ErrorList {
 	errs := ValidateRoleBinding(binding)
 	errs = append(errs, objectmeta.ValidateUpdate(&binding.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
-	return append(errs, validateSameRole(binding.RoleRef, old.RoleRef).MarkAlpha()...)
+	return append(errs, validateRoleRefUnchanged(binding.RoleRef, old.RoleRef).MarkAlpha()...)
 }
 
 // ValidateClusterRoleBinding validates a ClusterRoleBinding.
@@ -125,7 +125,7 @@ func ValidateClusterRoleBinding(binding *rbacv1.ClusterRoleBinding) field.ErrorL
 func ValidateClusterRoleBindingUpdate(binding, old *rbacv1.ClusterRoleBinding) field.ErrorList {
 	errs := ValidateClusterRoleBinding(binding)
 	errs = append(errs, objectmeta.ValidateUpdate(&binding.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
-	return append(errs, validateSameRole(binding.RoleRef, old.RoleRef)...)
+	return append(errs, validateRoleRefUnchanged(binding.RoleRef, old.RoleRef)...)
 }
 
 func validateRoleRef(role rbacv1.RoleRef, kinds ...string) field.ErrorList {
@@ -147,7 +147,7 @@ func validateRoleRef(role rbacv1.RoleRef, kinds ...string) field.ErrorList {
 // same JSON.
 type internalRoleRef struct{ APIGroup, Kind, Name string }
 
-func validateSameRole(role, old rbacv1.RoleRef) field.ErrorList {
+func validateRoleRefUnchanged(role, old rbacv1.RoleRef) field.ErrorList {
 	errs := apivalidation.ValidateImmutableField(internalRoleRef(role), internalRoleRef(old), field.NewPath("roleRef"))
 	return errs.WithOrigin("immutable").MarkCoveredByDeclarative()
 }

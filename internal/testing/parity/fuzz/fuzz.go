@@ -21,8 +21,8 @@ const (
 	progressEvery     = 5 * time.Second
 	shrinkTries       = 1500
 	maxShrinksPerKind = 2
-	// maxResends is how many times an object is resent before its responses count as different. Resending is needed because servers
-	// report validation errors for map keys in random order.
+	// maxResends is how many times an object is resent before the two responses count as different. Servers report validation
+	// errors for map keys in random order, so a single mismatch can be due to chance.
 	maxResends = 8
 )
 

@@ -95,7 +95,7 @@ func TestServersThatAgreeGiveNoFindings(t *testing.T) {
 		Log: func(format string, args ...any) { logged = append(logged, fmt.Sprintf(format, args...)) }}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
-		t.Fatalf("%v, %v, want no findings", findings, err)
+		t.Fatalf("got findings %v and error %v, want neither", findings, err)
 	}
 	if len(logged) < 2 || logged[0] != "seed 7" || !strings.Contains(logged[len(logged)-1], "0% rejected, 0 with different responses") {
 		t.Errorf("logged %q, want the seed first and the statistics last", logged)
@@ -114,7 +114,7 @@ func TestResponseOrderIsIgnored(t *testing.T) {
 	c := Config{Ours: fakeServer(t, anyOrder), Theirs: fakeServer(t, anyOrder), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond, Log: t.Logf}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
-		t.Fatalf("%v, %v, want no findings", findings, err)
+		t.Fatalf("got findings %v and error %v, want neither", findings, err)
 	}
 }
 

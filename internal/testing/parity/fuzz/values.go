@@ -294,10 +294,10 @@ true
 {"type":"Localhost","localhostProfile":" a"}
 {"type":"Unconfined","localhostProfile":"a"}
 `)
-	v.moreStructs()
+	v.addMoreStructs()
 }
 
-func (v *values) moreStructs() {
+func (v *values) addMoreStructs() {
 	v.addJSON("ResourceRequirements", `{}
 {"requests":{"cpu":"100m"}}
 {"limits":{"cpu":1,"memory":"1Gi"}}

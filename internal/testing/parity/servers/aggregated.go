@@ -38,8 +38,9 @@ func (a *Aggregated) Target(ctx context.Context, requirements parity.Requirement
 		theirs, ours := parity.FeatureGates(requirements.Profile)
 		clusterArgs, args := kube.HostArgs("--feature-gates="+theirs), []string{}
 		if !a.Renamed {
-			// Do not use kube.TakeoverArgs. Its feature gate makes kube-apiserver drop podCertificate volumes from DaemonSets,
-			// but the recorded responses contain those volumes. test/integration/aggregated tests kube.TakeoverArgs.
+			// Do not use kube.TakeoverArgs, which disables the PodCertificateRequest feature gate. kube-apiserver would then drop
+			// podCertificate volumes from DaemonSets, but the recorded responses contain those volumes. kube.TakeoverArgs is
+			// tested in test/integration/aggregated.
 			clusterArgs = []string{"--feature-gates=" + theirs, "--runtime-config=certificates.k8s.io/v1=false"}
 			args = append(args, "--api-group-suffix=")
 		}

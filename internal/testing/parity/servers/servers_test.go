@@ -17,7 +17,7 @@ func TestAnotherVersionIsRefused(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/version" {
-			t.Errorf("asked for %s", r.URL)
+			t.Errorf("got a request for %s, want /version", r.URL)
 		}
 		fmt.Fprint(w, `{"major":"1","minor":"37","gitVersion":"v1.37.1"}`)
 	}))
@@ -27,6 +27,6 @@ func TestAnotherVersionIsRefused(t *testing.T) {
 		t.Error(err)
 	}
 	if err := checkVersion(t.Context(), config, "v1.37.2"); err == nil || !strings.Contains(err.Error(), "kube-apiserver is v1.37.1") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got error %v, want one that names the server's actual version", err)
 	}
 }

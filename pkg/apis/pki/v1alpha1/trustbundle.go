@@ -3,9 +3,10 @@
 
 package v1alpha1
 
-// WildcardSignerPath replaces the asterisk of a signer such as example.com/* in its ClusterTrustBundles. A wildcard is
-// not a valid spec.signerName, and a bundle without a signer could be written by users who may not attest for it.
+// WildcardSignerPath replaces the asterisk in the spec.signerName of a ClusterTrustBundle for a wildcard signer such as
+// example.com/*, because an asterisk is not valid there. Leaving spec.signerName empty would be unsafe, because users can write a
+// bundle without a signer even if they lack the "attest" permission.
 const WildcardSignerPath = "pinnace-wildcard"
 
-// AuthorityLabel is the label of a ClusterTrustBundle that names the CA whose roots it has.
+// AuthorityLabel is a ClusterTrustBundle label. Its value is the name of the CA whose root certificates are in the bundle.
 const AuthorityLabel = "pki.pinnace.dev/authority"
