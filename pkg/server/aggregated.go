@@ -139,7 +139,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	name := service + "." + namespace
 	var apiServices, optional []string
 	for _, group := range m.Served {
-		// The PKI APIService is optional, because the RBAC manifests of earlier releases do not let this server access it.
+		// Tolerate a forbidden read of the PKI APIService, because the RBAC manifests of earlier releases do not allow that read.
 		if group.Name == pkiv1alpha1.GroupName {
 			optional = append(optional, apiServiceName(group.As))
 		}
@@ -189,7 +189,7 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 
 	if !o.SecureServing.DisableHTTP2Serving {
 		m.serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
-		config.GoawayChance = 0 // disable the GOAWAY filter of k8s.io/apiserver
+		config.GoawayChance = 0 // package goaway sends the GOAWAY frames instead of the k8s.io/apiserver filter
 		if frontProxy := config.Authentication.RequestHeaderConfig; frontProxy != nil {
 			m.serving.GoAway.FrontProxyCA = frontProxy.CAContentProvider
 		}

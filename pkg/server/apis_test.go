@@ -86,7 +86,7 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 			t.Errorf("the full list lacks %s or the label: %s", want, got)
 		}
 		if got := list("?labelSelector=!guest"); strings.Contains(got, "port-") || strings.Contains(got, `"tea"`) {
-			t.Errorf("the guest's list has hidden fields: %s", got)
+			t.Errorf("the list with the selector !guest includes fields that should be hidden: %s", got)
 		}
 		port.Add(1)
 	}
@@ -109,12 +109,12 @@ func TestHasBuiltinStorage(t *testing.T) {
 	t.Parallel()
 	for _, group := range newOptions(t, t.TempDir(), nil).Extension().AllGroups() {
 		if !hasBuiltinStorage(group) {
-			t.Errorf("group %q is not recognized, so it has no list cache and no shared watches", group.Name)
+			t.Errorf("hasBuiltinStorage(%q) = false, want true; the group would get no list cache and no shared watches", group.Name)
 		}
 		wrapped := group
 		wrapped.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) { return group.Storage(deps) }
 		if hasBuiltinStorage(wrapped) {
-			t.Errorf("group %q counts as built-in with wrapped storage", group.Name)
+			t.Errorf("hasBuiltinStorage(%q) = true for wrapped storage, want false", group.Name)
 		}
 	}
 }

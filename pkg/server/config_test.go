@@ -111,7 +111,7 @@ func TestNewConfigCanceled(t *testing.T) {
 	cancel(cause)
 	_, err := NewConfig(ctx, newOptions(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
 	if !errors.Is(err, cause) && !errors.Is(err, context.Canceled) {
-		t.Errorf("error is %v, want the context's", err)
+		t.Errorf("error is %v, want the context's error", err)
 	}
 	checkReleased(t, dir, port)
 }
@@ -177,7 +177,7 @@ func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 		t.Fatalf("got %d Groups and %d Served entries", len(c.Groups), len(c.Served))
 	}
 	if !c.Scheme.Recognizes(others.GroupVersion().WithKind("Ship")) {
-		t.Error("out-of-tree kinds are unknown")
+		t.Error("the scheme does not recognize the out-of-tree kind Ship")
 	}
 	if definitions := c.Generic.OpenAPIV3Config.Definitions; definitions[Ship{}.OpenAPIModelName()].Schema.Type == nil {
 		t.Error("out-of-tree kinds have no OpenAPI definition")

@@ -39,7 +39,7 @@ func (c *Config) loopbackConfig() *rest.Config {
 }
 
 // attachLoopback sends in-process requests directly to authorizedHandler, the part of the chain that runs after authorization.
-// Such requests produce no trace spans, so they go over the network instead if tracing is enabled.
+// It does nothing if tracing is enabled, because in-process requests produce no trace spans. Requests then use the network.
 func (c *Config) attachLoopback(authorizedHandler http.Handler, config *genericapiserver.Config) {
 	if c.options.Tracing == nil || c.options.Tracing.ConfigFile == "" {
 		c.inProcess.Attach(authorizedHandler, config)

@@ -144,7 +144,7 @@ func TestRunStopsInOrder(t *testing.T) {
 	stop := run(t, s)
 	ready(t, s)
 	if events := j.all(); len(events) > 0 {
-		t.Errorf("a ready server has released %q", events)
+		t.Errorf("the server released resources before shutdown: %q", events)
 	}
 	if err := stop(); err != nil {
 		t.Errorf("Run: %v", err)
@@ -165,7 +165,7 @@ func TestRunStopsInOrder(t *testing.T) {
 	}
 	for _, wrong := range []string{"still listening", "context already canceled", "close etcd"} {
 		if slices.Contains(destroyed, wrong) {
-			t.Errorf("%s when etcd closed: %q", wrong, events)
+			t.Errorf("unexpected event %q before the final etcd close: %q", wrong, events)
 		}
 	}
 }
@@ -243,9 +243,9 @@ func TestRunReturnsContextCause(t *testing.T) {
 		"a cancellation cause": {
 			end: func(ctx context.Context) (context.Context, context.CancelFunc) {
 				ctx, cancel := context.WithCancelCause(ctx)
-				return ctx, func() { cancel(errUnwanted) }
+				return ctx, func() { cancel(errAbnormalStop) }
 			},
-			want: errUnwanted,
+			want: errAbnormalStop,
 		},
 		"a deadline": {
 			end: func(ctx context.Context) (context.Context, context.CancelFunc) {
@@ -270,8 +270,8 @@ func TestRunReturnsContextCause(t *testing.T) {
 	}
 }
 
-// errUnwanted is a cancellation cause other than a graceful shutdown.
-var errUnwanted = errors.New("unwanted")
+// errAbnormalStop is a cancellation cause other than a graceful shutdown.
+var errAbnormalStop = errors.New("unwanted")
 
 // waitReadyUntilDeadline returns the error of WaitReady. It retries with a longer deadline until the server has responded.
 func waitReadyUntilDeadline(t *testing.T, s *Server) error {
@@ -395,14 +395,14 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	for range 5 {
 		ready(t, s)
 	}
-	// Up to eight loopback connections remain: five informers and some in-flight requests.
+	// Allow eight open connections for the server's own loopback clients: five informers and some in-flight requests.
 	started := time.Now()
 	require.Until(t, "the connections of WaitReady to close", func() bool { return listener.open.Load() <= 8 })
 	if time.Since(started) > time.Minute {
 		t.Error("the connections stayed open until the server's idle timeout of 90 seconds")
 	}
 	if listener.accepted.Load() == 0 {
-		t.Error("there was no connection")
+		t.Error("the listener accepted no connections")
 	}
 }
 
@@ -433,7 +433,7 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 		cancel()
 	}()
 	if err := s.WaitReady(ctx); !errors.Is(err, context.Canceled) {
-		t.Errorf("got the error %v while a check hangs", err)
+		t.Errorf("WaitReady returned %v while a readiness check hangs, want context.Canceled", err)
 	}
 	// Wait for less than the request timeout. That timeout also closes the connection, which would hide a leak.
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {

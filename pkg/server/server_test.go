@@ -138,7 +138,7 @@ func TestNewDestroysStorageOnError(t *testing.T) {
 	}
 	for _, want := range []string{"destroy daemonsets.apps", "destroy namespaces", "destroy certificatesigningrequests.certificates.k8s.io"} {
 		if !slices.Contains(j.all(), want) {
-			t.Errorf("%s did not happen: %q", want, j.all())
+			t.Errorf("event %q is missing from %q", want, j.all())
 		}
 	}
 }
@@ -204,19 +204,20 @@ func TestURL(t *testing.T) {
 	}
 }
 
-// k8s.io/apiserver detects optional interfaces by type assertion, so the wrapper must keep every method.
+// k8s.io/apiserver detects optional interfaces by type assertion, so the wrapper around the CSR status endpoint must keep all of
+// that endpoint's methods.
 func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
 	t.Parallel()
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
 	require.NoError(t, new(services.Services).ExtendEndpoints(storage, nil))
-	counting := reflect.TypeOf(storage[status])
-	if counting == reflect.TypeOf(generated) {
+	wrapper := reflect.TypeOf(storage[status])
+	if wrapper == reflect.TypeOf(generated) {
 		t.Fatal("the status endpoint was not wrapped")
 	}
 	for i := range reflect.TypeOf(generated).NumMethod() {
-		if name := reflect.TypeOf(generated).Method(i).Name; !hasMethod(counting, name) {
+		if name := reflect.TypeOf(generated).Method(i).Name; !hasMethod(wrapper, name) {
 			t.Errorf("the wrapper lacks method %s", name)
 		}
 	}
@@ -260,7 +261,7 @@ func TestMaxInFlight(t *testing.T) {
 	select {
 	case <-entered:
 	case <-time.After(time.Minute):
-		t.Fatal("no request reached the check")
+		t.Fatal("no request reached the blocking readiness check")
 	}
 	for user, test := range map[string]struct {
 		*Server
@@ -313,8 +314,8 @@ func TestStorageName(t *testing.T) {
 	}
 }
 
-// Built-in resources use kube-apiserver's etcd keys. Other keys include the API group, so resources with the same name do not
-// collide.
+// Kubernetes resources use the same etcd keys as in kube-apiserver. The keys of all other resources include the API group, so
+// that resources with the same name do not collide.
 func TestKeysOfResources(t *testing.T) {
 	t.Parallel()
 	navy := fleet() // a second group with the same Go types
@@ -348,9 +349,9 @@ func TestRESTOptionsOfTheBackend(t *testing.T) {
 		t.Errorf("options are %+v, want a decorator and the key prefix /registry/daemonsets", options)
 	}
 	if got := options.StorageConfig.Transport.TracerProvider; got == nil || got != c.Generic.TracerProvider {
-		t.Errorf("the storage's spans go to %v, want the server's %v", got, c.Generic.TracerProvider)
+		t.Errorf("the storage's TracerProvider is %v, want the server's %v", got, c.Generic.TracerProvider)
 	}
 	if _, err := c.Generic.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: "unknown", Resource: "toys"}, &metav1.Status{}); err == nil {
-		t.Error("an unknown resource has options")
+		t.Error("GetRESTOptions succeeded for an unknown resource, want an error")
 	}
 }

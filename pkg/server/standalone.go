@@ -251,7 +251,8 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		config.WaitForWrites = m.writes.Wait
 	} else {
 		election.CAFingerprint = m.pki.Ring().Origin
-		if m.certificates != nil { // a replica that missed a key replacement must not sign with the old key
+		// Make the leader step down while it may have missed the retirement of a CA key, so that it does not sign with that key.
+		if m.certificates != nil {
 			election.StorageChecks = []healthz.HealthChecker{m.certificates.ReadyCheck()}
 		}
 	}

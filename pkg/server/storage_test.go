@@ -67,7 +67,7 @@ func TestEncryptionIsChecked(t *testing.T) {
 			}
 			_, listed := get(t, s, "/readyz?verbose")
 			if got := slices.Contains(strings.Fields(listed), "[+]poststarthook/"+hook); got != reload {
-				t.Errorf("the file is reloaded: %t, want %t", got, reload)
+				t.Errorf("the hook that reloads the encryption configuration is registered: %t, want %t", got, reload)
 			}
 		})
 	}

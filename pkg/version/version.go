@@ -94,8 +94,8 @@ func replacementOrSelf(dep *debug.Module) *debug.Module {
 	return dep
 }
 
-// releaseVersion returns the first of these that is a release (v1.0.0 or later): the version of dep's replacement, or the version
-// that go.mod requires. A directory or an untagged commit is not a release. If neither is a release, it returns fallback.
+// releaseVersion returns the release version (v1.0.0 or later) of dep. It tries the target of dep's replace directive, then the
+// version that go.mod requires, and otherwise returns fallback. A local directory or an untagged commit is not a release.
 func releaseVersion(dep *debug.Module, fallback string) string {
 	for _, version := range []string{replacementOrSelf(dep).Version, dep.Version} {
 		if parsed, err := utilversion.ParseSemantic(version); err == nil && parsed.Major() > 0 {

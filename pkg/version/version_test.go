@@ -161,7 +161,7 @@ func TestFallbackVersionsMatchGoMod(t *testing.T) {
 	require.NoError(t, err)
 	for name, version := range map[string]string{kubernetesModule: kubernetesVersion, etcdModule: etcdVersion} {
 		if !regexp.MustCompile(`(?m)^\s*(require )?` + regexp.QuoteMeta(name+" "+version) + `$`).Match(file) {
-			t.Errorf("go.mod does not require %s %s: change the constant of this package", name, version)
+			t.Errorf("go.mod does not require %s %s: update the fallback version in version.go", name, version)
 		}
 	}
 }

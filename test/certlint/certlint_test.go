@@ -54,7 +54,7 @@ func TestIssuedCertificates(t *testing.T) {
 		}
 	}
 
-	// Check the share of issued certificates: a signer that refuses all CSRs, or all unusual CSRs, would pass the checks above.
+	// Check how many CSRs got a certificate: a signer that refuses all CSRs, or all unusual CSRs, would pass the checks above.
 	t.Logf("seed %d: issued %d of %d, with %v", *seed, issued, total, features)
 	if issued < total/3 || issued > total*4/5 {
 		t.Errorf("issued %d of %d, want between one third and four fifths", issued, total)
@@ -62,7 +62,7 @@ func TestIssuedCertificates(t *testing.T) {
 	others := []string{"RSA", "ECDSA", "Ed25519", "CA", "constrained CA", "three CAs", "multi-valued RDN", "empty subject", "dropped names"}
 	for _, feature := range slices.Concat(standardAttributes, extraAttributes, standardSANs, extraSANs, others) {
 		if features[feature] == 0 {
-			t.Errorf("no certificate was issued with: %s", feature)
+			t.Errorf("no issued certificate covers the feature %s", feature)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func issueAndCheck(t *testing.T, signer *signing.Signer, c chain, policy signers
 		}
 	}()
 	if err != nil {
-		t.Fatalf("neither issued nor refused: %v", err)
+		t.Fatalf("the signer failed instead of issuing a certificate or refusing the CSR: %v", err)
 	}
 	issued, err := cert.ParseCertsPEM(result.Chain)
 	if err != nil {

@@ -43,12 +43,13 @@ func suites() []suite {
 		controllers:   kube.TakeoverControllers + ",-node-lifecycle-controller",
 		ginkgoArgs:    []string{"-ginkgo.focus=Certificates API"},
 	}, {
-		// A takeover of apps/v1 is for tests only: it removes Deployments, which other controllers and the scheduler need.
+		// Serve apps/v1 from Pinnace only in tests. Disabling that group in kube-apiserver also removes kinds that Pinnace does not
+		// serve, such as Deployments, which other controllers and the scheduler need.
 		name:          "apps",
 		apiServerArgs: kube.HostArgs("--runtime-config=apps/v1=false"),
 		controllers: "--controllers=daemonset-controller,garbage-collector-controller,namespace-controller," +
 			"serviceaccount-controller,root-ca-certificate-publisher-controller",
-		// The surge test needs running containers.
+		// Skip the surge test, because it needs running containers and the nodes are simulated.
 		ginkgoArgs: []string{`-ginkgo.focus=\[sig-apps\] (Daemon set|ControllerRevision) `, "-ginkgo.skip=should surge pods"},
 	}}
 }

@@ -12,7 +12,7 @@ const (
 	agent       = " daemonsets.apps.pinnace.dev/agent -n demo "
 	nativeAgent = " daemonsets.apps/agent -n demo "
 	agentPods   = " pods -l app=agent -n demo "
-	// uids prints UIDs and deletion timestamps, so that the output changes if an object is replaced or terminating.
+	// uids makes kubectl print UIDs and deletion timestamps, so that the output changes if an object is replaced or terminating.
 	uids            = ` -o 'jsonpath={..metadata.uid}{..metadata.deletionTimestamp}'`
 	projectedReason = ` -o 'jsonpath={.status.conditions[?(@.type=="Projected")].reason}'`
 )
@@ -21,7 +21,7 @@ const (
 const openPort, closedPort = 8443, 1
 
 // awaitAgent waits until the agent's pods run the given versions, which must be sorted. It also waits for Pinnace to copy their
-// status to the source DaemonSet.
+// status to the apps.pinnace.dev DaemonSet.
 func awaitAgent(sh *shell, versions string, ready, updated int) {
 	sh.Helper()
 	sh.eventually(`kubectl get`+agentPods+`--sort-by=.metadata.labels.version -o 'jsonpath={..metadata.labels.version}'`, versions)

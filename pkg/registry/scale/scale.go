@@ -51,7 +51,7 @@ func FormatSelector(selector *metav1.LabelSelector) (string, error) {
 // REST serves autoscaling/v1 Scales.
 type REST[T strategy.Object] struct{ config Config[T] }
 
-// NewREST returns the endpoint.
+// NewREST returns the REST storage of a resource's scale subresource.
 func NewREST[T strategy.Object](config Config[T]) *REST[T] { return &REST[T]{config} }
 
 // New implements rest.Storage.

@@ -64,8 +64,8 @@ func (s withConditions[T]) ValidateUpdate(ctx context.Context, obj, old T) field
 		return errs
 	}
 	for _, err := range metavalidation.ValidateConditions(s.conditions(obj), field.NewPath("status", "conditions")) {
-		// Declarative validation does not check the fields of a Condition, so keep k8s.io/apiserver from dropping this error as a
-		// duplicate.
+		// Clear CoveredByDeclarative, or k8s.io/apiserver could drop this error as a duplicate. It is not a duplicate, because
+		// declarative validation does not check the fields of a Condition.
 		err.CoveredByDeclarative = false
 		errs = append(errs, err)
 	}

@@ -103,7 +103,7 @@ func TestConvertorMatchesUpstream(t *testing.T) {
 			require.NoError(t, err)
 			for i := range got.Rows {
 				if _, ok := got.Rows[i].Object.Object.(*corev1.Namespace); !ok {
-					t.Errorf("row %d holds a %T", i, got.Rows[i].Object.Object)
+					t.Errorf("row %d has an object of type %T, want *v1.Namespace", i, got.Rows[i].Object.Object)
 				}
 			}
 			if diff := cmp.Diff(asJSON(t, want), asJSON(t, got)); diff != "" {
@@ -120,7 +120,7 @@ func asJSON(t *testing.T, in *metav1.Table) string {
 	for i := range out.Rows {
 		ns, ok := out.Rows[i].Object.Object.(metav1.Object)
 		if !ok {
-			t.Fatalf("row %d holds a %T", i, out.Rows[i].Object.Object)
+			t.Fatalf("row %d has an object of type %T, want a metav1.Object", i, out.Rows[i].Object.Object)
 		}
 		out.Rows[i].Object = runtime.RawExtension{Raw: []byte(`"` + ns.GetName() + `"`)}
 	}
@@ -218,7 +218,7 @@ func TestMetadataView(t *testing.T) {
 					t.Errorf("%T: annotations (-want +got):\n%s", obj, diff)
 				}
 				if row.Name != "one" {
-					t.Errorf("%T: the row holds %q", obj, row.Name)
+					t.Errorf("%T: the row's object is named %q, want one", obj, row.Name)
 				}
 			}
 		})

@@ -22,7 +22,7 @@ func event(t *testing.T, codecs runtime.NegotiatedSerializer, mediaType string, 
 	t.Helper()
 	info, ok := runtime.SerializerInfoForMediaType(codecs.SupportedMediaTypes(), mediaType)
 	if !ok {
-		t.Fatalf("%s is unknown", mediaType)
+		t.Fatalf("no serializer for media type %s", mediaType)
 	}
 	gv := schema.GroupVersion{Group: appsv1.GroupName, Version: "v1"}
 	if _, ok := object.(*certificatesv1.CertificateSigningRequest); ok {
@@ -56,7 +56,7 @@ func TestEventsMatchUpstream(t *testing.T) {
 		watches := ours.Watches(func(f func()) { encoded++; f() })
 		for _, when := range []string{"before there's a list", "first", "again"} {
 			if when == "first" {
-				encode(t, ours, usual, sets("a"))
+				encode(t, ours, cachedSerializer, daemonSetList("a"))
 			}
 			encoded = 0
 			for i, object := range objects {
@@ -72,11 +72,11 @@ func TestEventsMatchUpstream(t *testing.T) {
 }
 
 func TestEventsAndListsShareCache(t *testing.T) {
-	list := sets("a", "b")
+	list := daemonSetList("a", "b")
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
 		ours := newCodecs(t, DefaultSize)
 		want := event(t, upstreamCodecs(t), mediaType, &list.Items[1])
-		encode(t, ours, usual, list)
+		encode(t, ours, cachedSerializer, list)
 		got := event(t, ours.Watches(func(func()) { t.Errorf("%s: the object of an event was encoded again", mediaType) }), mediaType, &list.Items[1])
 		if !bytes.Equal(want, got) {
 			t.Errorf("%s: %s", mediaType, cmp.Diff(string(want), string(got)))
@@ -86,14 +86,14 @@ func TestEventsAndListsShareCache(t *testing.T) {
 
 // The initial events of a watch must be cached, because informers get their initial list that way and repeat it after a restart.
 func TestInitialEventsFillCache(t *testing.T) {
-	object := &sets("a").Items[0]
+	object := &daemonSetList("a").Items[0]
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
 		encoded := 0
 		watches := newCodecs(t, DefaultSize).Watches(func(f func()) { encoded++; f() })
 		event(t, watches, mediaType, object)
 		event(t, watches, mediaType, object)
 		if encoded != 2 {
-			t.Errorf("%s: before such a watch, upstream encoded %d objects, want 2", mediaType, encoded)
+			t.Errorf("%s: before Begin activated the cache, upstream encoded %d objects, want 2", mediaType, encoded)
 		}
 		watches.Begin(object)
 		event(t, watches, mediaType, object)
@@ -114,12 +114,12 @@ func TestAnObjectCountsOnce(t *testing.T) {
 		c.store(other.key, other.encoded)
 	}
 	if want := 3000; c.size != want {
-		t.Errorf("%d bytes are counted, want %d", c.size, want)
+		t.Errorf("cache size = %d bytes, want %d", c.size, want)
 	}
 	// When an object stops matching a selector, its previous state is sent with the new resource version.
 	first.key.resourceVersion = "2"
 	c.store(first.key, first.encoded[:300])
 	if want := 2500; c.size != want {
-		t.Errorf("with another state of an object, %d bytes are counted, want %d", c.size, want)
+		t.Errorf("after storing an object with a new resource version, cache size = %d bytes, want %d", c.size, want)
 	}
 }

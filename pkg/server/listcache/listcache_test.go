@@ -66,8 +66,8 @@ func encode(t testing.TB, codecs runtime.NegotiatedSerializer, choose func(runti
 	return all.Bytes()
 }
 
-// usual selects the serializers of the cached media types. YAML is not cached, and its output is not deterministic.
-func usual(info runtime.SerializerInfo) runtime.Serializer {
+// cachedSerializer selects the serializers of the cached media types. YAML is not cached, and its output is not deterministic.
+func cachedSerializer(info runtime.SerializerInfo) runtime.Serializer {
 	if info.MediaType == runtime.ContentTypeYAML {
 		return nil
 	}
@@ -100,7 +100,7 @@ func TestListsMatchUpstream(t *testing.T) {
 	for seed := range int64(200) {
 		for _, list := range []runtime.Object{&appsv1.DaemonSetList{}, &certificatesv1.CertificateSigningRequestList{}} {
 			list := random(t, seed, list)
-			for _, format := range []func(runtime.SerializerInfo) runtime.Serializer{usual, pretty} {
+			for _, format := range []func(runtime.SerializerInfo) runtime.Serializer{cachedSerializer, pretty} {
 				want := encode(t, theirs, format, list.DeepCopyObject())
 				for _, when := range []string{"first", "again"} {
 					if got := encode(t, ours, format, list.DeepCopyObject()); !bytes.Equal(got, want) {
@@ -112,8 +112,8 @@ func TestListsMatchUpstream(t *testing.T) {
 	}
 }
 
-// sets returns a list with one DaemonSet per image.
-func sets(images ...string) *appsv1.DaemonSetList {
+// daemonSetList returns a list with one DaemonSet per image.
+func daemonSetList(images ...string) *appsv1.DaemonSetList {
 	list := &appsv1.DaemonSetList{ListMeta: metav1.ListMeta{ResourceVersion: "9"}, Items: []appsv1.DaemonSet{}}
 	for i, image := range images {
 		set := appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i), UID: types.UID(fmt.Sprint("uid-", i)), ResourceVersion: "1"}}
@@ -142,17 +142,17 @@ func TestCacheKey(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			ours, theirs := newCodecs(t, DefaultSize), upstreamCodecs(t)
-			first := sets("a", "b")
-			before := encode(t, theirs, usual, first)
-			encode(t, ours, usual, first)
+			first := daemonSetList("a", "b")
+			before := encode(t, theirs, cachedSerializer, first)
+			encode(t, ours, cachedSerializer, first)
 			second := first.DeepCopy()
 			test.change(&second.Items[1])
 			second.Items[1].Labels = map[string]string{"image": "changed"}
-			want := encode(t, theirs, usual, second)
+			want := encode(t, theirs, cachedSerializer, second)
 			if test.cached {
 				want = before
 			}
-			if diff := cmp.Diff(string(want), string(encode(t, ours, usual, second))); diff != "" {
+			if diff := cmp.Diff(string(want), string(encode(t, ours, cachedSerializer, second))); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -160,9 +160,9 @@ func TestCacheKey(t *testing.T) {
 }
 
 func TestListsWithoutItems(t *testing.T) {
-	for name, list := range map[string]runtime.Object{"empty": sets(), "null": &appsv1.DaemonSetList{}, "of another kind": &appsv1.DeploymentList{}} {
+	for name, list := range map[string]runtime.Object{"empty": daemonSetList(), "null": &appsv1.DaemonSetList{}, "of another kind": &appsv1.DeploymentList{}} {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(string(encode(t, upstreamCodecs(t), usual, list)), string(encode(t, newCodecs(t, DefaultSize), usual, list))); diff != "" {
+			if diff := cmp.Diff(string(encode(t, upstreamCodecs(t), cachedSerializer, list)), string(encode(t, newCodecs(t, DefaultSize), cachedSerializer, list))); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -203,7 +203,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 			t.Fatalf("a frequently used entry was evicted after %d insertions", i)
 		}
 		if held() > limit {
-			t.Fatalf("after %d objects, %d bytes are held", i, held())
+			t.Fatalf("after %d insertions, the cache holds %d bytes, which exceeds its limit", i, held())
 		}
 	}
 	if c.get(first.key) != nil {
@@ -220,16 +220,16 @@ func TestTheCacheHasALimit(t *testing.T) {
 	}
 }
 
-// Listing more objects than the cache can hold evicts nothing, and some of those objects are still cached.
+// A list that is larger than the cache must not evict existing entries. The items that fit in the free space are cached.
 func TestScanResistance(t *testing.T) {
-	small, large := sets("a", "b"), sets(make([]string, 100)...)
+	small, large := daemonSetList("a", "b"), daemonSetList(make([]string, 100)...)
 	for name, read := range map[string]func(*testing.T, Codecs){
-		"in one list": func(t *testing.T, ours Codecs) { encode(t, ours, usual, large) },
+		"in one list": func(t *testing.T, ours Codecs) { encode(t, ours, cachedSerializer, large) },
 		"in pages": func(t *testing.T, ours Codecs) {
 			for i := range 20 {
 				page := *large
 				page.Items = large.Items[5*i : 5*i+5]
-				encode(t, ours, usual, &page)
+				encode(t, ours, cachedSerializer, &page)
 			}
 		},
 		"in a watch": func(t *testing.T, ours Codecs) {
@@ -242,7 +242,7 @@ func TestScanResistance(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			ours := newCodecs(t, 50_000)
-			encode(t, ours, usual, small)
+			encode(t, ours, cachedSerializer, small)
 			for range 3 {
 				read(t, ours)
 			}
@@ -256,7 +256,7 @@ func TestScanResistance(t *testing.T) {
 					return n
 				}
 				if n := count(small); n != 2 {
-					t.Errorf("%d objects are left of a list of 2", n)
+					t.Errorf("%d objects of the small list are still cached, want 2", n)
 				}
 				if n := count(large); n < 10 || n > 90 {
 					t.Errorf("%d of 100 objects are cached, want those that fit", n)
@@ -268,14 +268,14 @@ func TestScanResistance(t *testing.T) {
 
 // A client that stalls in the middle of a list does not keep cached bytes from being freed, and other clients get cache hits.
 func TestStalledReader(t *testing.T) {
-	list := sets(make([]string, 1000)...)
+	list := daemonSetList(make([]string, 1000)...)
 	for i := range list.Items {
 		list.Items[i].Labels["image"] = strings.Repeat("x", 500)
 	}
 	for _, when := range []string{"first", "again"} {
 		ours := newCodecs(t, DefaultSize)
 		if when == "again" {
-			encode(t, ours, usual, list)
+			encode(t, ours, cachedSerializer, list)
 		}
 		for _, info := range ours.SupportedMediaTypes() {
 			if info.MediaType == runtime.ContentTypeYAML {
@@ -337,7 +337,7 @@ func (w *blockingWriter) Write(data []byte) (int, error) {
 // Before the response is written, the audit log encodes a copy of the object that may lack managedFields. The copy and the
 // original must have separate cache entries.
 func TestRedactedCopies(t *testing.T) {
-	ours, list := newCodecs(t, DefaultSize), sets("a", "b")
+	ours, list := newCodecs(t, DefaultSize), daemonSetList("a", "b")
 	for i := range list.Items {
 		list.Items[i].ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "x"}}
 	}
@@ -347,14 +347,14 @@ func TestRedactedCopies(t *testing.T) {
 	}
 	for range 2 {
 		for name, list := range map[string]*appsv1.DaemonSetList{"audited": audited, "response": list} {
-			if want, got := encode(t, upstreamCodecs(t), usual, list), encode(t, ours, usual, list); !bytes.Equal(want, got) {
+			if want, got := encode(t, upstreamCodecs(t), cachedSerializer, list), encode(t, ours, cachedSerializer, list); !bytes.Equal(want, got) {
 				t.Errorf("%s: %s", name, cmp.Diff(string(want), string(got)))
 			}
 		}
 	}
 	for _, c := range ours.caches {
 		if len(c.young) != 4 {
-			t.Errorf("%d objects are cached, want 2 and the copies of both", len(c.young))
+			t.Errorf("%d objects are cached, want 4: two originals and two redacted copies", len(c.young))
 		}
 	}
 }
@@ -364,8 +364,8 @@ func TestConcurrentLists(t *testing.T) {
 	var lists []*appsv1.DaemonSetList
 	var responses [][]byte
 	for i := range 20 {
-		lists = append(lists, sets(strings.Repeat("x", 500), fmt.Sprint(i)))
-		responses = append(responses, encode(t, upstreamCodecs(t), usual, lists[i]))
+		lists = append(lists, daemonSetList(strings.Repeat("x", 500), fmt.Sprint(i)))
+		responses = append(responses, encode(t, upstreamCodecs(t), cachedSerializer, lists[i]))
 	}
 	var group sync.WaitGroup
 	for i := range 16 {
@@ -373,7 +373,7 @@ func TestConcurrentLists(t *testing.T) {
 			for j := range 50 {
 				// k8s.io/apiserver sets a list's kind while encoding it, so each request needs its own shallow copy.
 				list, want := *lists[i*j%len(lists)], responses[i*j%len(lists)]
-				if got := encode(t, ours, usual, &list); !bytes.Equal(got, want) {
+				if got := encode(t, ours, cachedSerializer, &list); !bytes.Equal(got, want) {
 					t.Error(cmp.Diff(string(want), string(got)))
 				}
 			}
@@ -388,14 +388,14 @@ func TestCompression(t *testing.T) {
 		list *appsv1.DaemonSetList
 		want string
 	}{
-		"a long list is compressed": {sets(strings.Repeat("x", 100_000), strings.Repeat("x", 100_000)), "gzip"},
-		"a short one isn't":         {sets("a"), ""},
+		"a long list is compressed": {daemonSetList(strings.Repeat("x", 100_000), strings.Repeat("x", 100_000)), "gzip"},
+		"a short one isn't":         {daemonSetList("a"), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, accept := range []string{"application/json", "application/vnd.kubernetes.protobuf"} {
 				responses := map[string]string{}
 				for who, codecs := range map[string]runtime.NegotiatedSerializer{"ours": newCodecs(t, DefaultSize), "theirs": upstreamCodecs(t)} {
-					encode(t, codecs, usual, test.list) // fill the cache for the next request
+					encode(t, codecs, cachedSerializer, test.list) // fill the cache for the next request
 					r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 					r.Header.Set("Accept", accept)
 					r.Header.Set("Accept-Encoding", "gzip")
@@ -403,7 +403,7 @@ func TestCompression(t *testing.T) {
 					responsewriters.WriteObjectNegotiated(codecs, negotiation.DefaultEndpointRestrictions, appsv1.SchemeGroupVersion, w, r, http.StatusOK, test.list, false)
 					response := w.Result()
 					if got := response.Header.Get("Content-Encoding"); got != test.want {
-						t.Errorf("%s: %s has the encoding %q, want %q", accept, who, got, test.want)
+						t.Errorf("%s, %s: Content-Encoding = %q, want %q", accept, who, got, test.want)
 					}
 					body, err := io.ReadAll(response.Body)
 					require.NoError(t, err)
@@ -418,7 +418,7 @@ func TestCompression(t *testing.T) {
 }
 
 func BenchmarkList(b *testing.B) {
-	list := sets(make([]string, 1000)...)
+	list := daemonSetList(make([]string, 1000)...)
 	for i := range list.Items {
 		spec := &list.Items[i].Spec.Template.Spec
 		for range 2 {

@@ -55,12 +55,12 @@ func TestAggregatedFlags(t *testing.T) {
 		t.Errorf("sections are %v, want Cluster first", sets.Order)
 	}
 	standalone.VisitAll(func(flag *pflag.Flag) {
-		// The cluster provides authentication, authorization and controllers. Only --allow-any-proxy-name applies in both
-		// modes.
+		// Aggregated mode omits the flags for authentication, authorization, controllers and Events, because the host cluster
+		// provides those. The exception is --allow-any-proxy-name, which applies in both modes.
 		standaloneOnly := slices.Contains([]string{"authorization-config", "controllers", "event-ttl"}, flag.Name) ||
 			standaloneSets.FlagSet("Authentication").Lookup(flag.Name) != nil && flag.Name != "allow-any-proxy-name"
 		if missing := all.Lookup(flag.Name) == nil; missing != standaloneOnly {
-			t.Errorf("--%s is missing: %t", flag.Name, missing)
+			t.Errorf("--%s is absent in aggregated mode: %t; want only standalone-only flags to be absent", flag.Name, missing)
 		}
 	})
 }
@@ -146,7 +146,7 @@ func TestCompleteCluster(t *testing.T) {
 	}
 	o.Cluster = &Cluster{}
 	if _, err := o.Complete(); err == nil {
-		t.Error("a Cluster that doesn't come from NewAggregated is accepted")
+		t.Error("Complete accepted a Cluster that NewAggregated did not create, want an error")
 	}
 }
 

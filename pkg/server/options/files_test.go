@@ -51,7 +51,7 @@ func TestOpenFiles(t *testing.T) {
 			}
 			_, _, err := withPipe("kind: Config\n---\nkind: Config").OpenFiles(t.Context())
 			if err == nil || !strings.HasPrefix(err.Error(), flag) || !strings.Contains(err.Error(), "line 2: ") {
-				t.Errorf("second document: got %v, want the flag and line 2", err)
+				t.Errorf("file with two YAML documents: got %v, want an error that names the flag and line 2", err)
 			}
 
 			original := withPipe("\ufeff---\n---\ncurrent-context: here\n")
@@ -59,7 +59,7 @@ func TestOpenFiles(t *testing.T) {
 			require.NoError(t, err)
 			defer files.Close()
 			if field(original) == field(opened) {
-				t.Error("the original options were modified, or the pipe was passed on")
+				t.Error("both options have the same path: OpenFiles modified the original options or did not replace the pipe")
 			}
 			for range 2 {
 				if config, err := clientcmd.LoadFromFile(field(opened)); err != nil || config.CurrentContext != "here" {

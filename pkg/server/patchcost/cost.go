@@ -18,12 +18,12 @@ import (
 )
 
 const (
-	// maxSteps is the maximum estimated cost of a patch. All costs are in steps, and one step takes about a nanosecond.
+	// maxSteps is the highest estimated cost that a patch may have. All costs are in steps, and one step takes about a nanosecond.
 	maxSteps = 1_500_000_000
 
 	// comparisonCost is the cost of comparing two items of a merged list.
 	comparisonCost = 50
-	// maxReorderFactor bounds how much more a merge costs when it also reorders the list.
+	// maxReorderFactor is the largest factor by which reordering a list can multiply the cost of merging it.
 	maxReorderFactor = 20
 	// shiftCost is the cost of shifting one list item for an insertion or a removal.
 	shiftCost = 15

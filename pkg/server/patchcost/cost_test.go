@@ -214,7 +214,7 @@ func TestCheck(t *testing.T) {
 				t.Errorf("got %v, want a 413 error", err)
 			}
 			if after, err := json.Marshal(test.object); err != nil || string(after) != string(before) {
-				t.Errorf("the object has changed, or there is an error: %v", err)
+				t.Errorf("Check modified the object, or the object could not be encoded (error: %v)", err)
 			}
 		})
 	}
@@ -251,7 +251,7 @@ func TestKeyed(t *testing.T) {
 			items, err := newEstimator(t).Keyed(test.object)
 			require.NoError(t, err)
 			if tooLong := items > patchcost.MaxKeyed; tooLong != test.tooLong {
-				t.Errorf("got %d items, want over the limit: %t", items, test.tooLong)
+				t.Errorf("Keyed = %d; should exceed MaxKeyed: %t", items, test.tooLong)
 			}
 		})
 	}

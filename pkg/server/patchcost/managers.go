@@ -8,8 +8,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 const (
 	// minFieldSize is the minimum length of a field in managedFields, in bytes.
 	minFieldSize = 8
-	// managerMergeCost is a cost factor per byte and per manager, in units of one list item shift. It covers the work that the field
-	// manager does when it merges the oldest managedFields entries to limit their number.
+	// managerMergeCost estimates the field manager's work when it merges the oldest managedFields entries to limit their number.
+	// It is multiplied by the number of entries and by their total size in bytes. The unit is the cost of shifting one list item.
 	managerMergeCost = 2
 )
 

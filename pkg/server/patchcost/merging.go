@@ -50,7 +50,7 @@ type change struct {
 	patches int64
 	// maps holds the patches if the field is a map. items holds the patches to its elements if the field is a list of maps.
 	maps, items []map[string]any
-	// These fields count the ordinary list items, the $patch directives and the $setElementOrder entries, respectively.
+	// written counts ordinary list items, deleted counts $patch directives, and ordered counts $setElementOrder entries.
 	written, deleted, ordered int
 	// orders holds the lists that determine the order of the merged items.
 	orders [][]any

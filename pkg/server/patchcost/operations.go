@@ -44,7 +44,7 @@ func jsonPatchCost(patch []byte, object runtime.Object) (int64, error) {
 		o.add(operation)
 	}
 	all := int64(len(patch) + len(stored))
-	// json-patch limits the total size of copies.
+	// Assume that each copy operation copies the whole object and patch, up to json-patch's limit on the total copied size.
 	copied := min(o.copies*all, atomic.LoadInt64(&jsonpatch.AccumulatedCopySizeLimit))
 	o.scannedBytes += measure(stored, o.accessDepth).scannedBytes + copied*int64(o.accessDepth)
 	var written int64

@@ -18,8 +18,8 @@ import (
 const (
 	// These limit the past events that a group retains for subscribers that join with an older resource version.
 	historyEvents, historyBytes = 100, 1 << 20
-	// These limit how far a group reads ahead of its fastest subscriber. They matter when the watch cache replays its whole
-	// history.
+	// These limit how far a group reads ahead of its fastest subscriber. That bounds the buffer when the watch cache replays its
+	// whole history.
 	maxPendingEvents, maxPendingBytes = 1000, 16 << 20
 	// These limit how far a subscriber may fall behind before its watch is terminated.
 	maxLagEvents, maxLagBytes = 10 * maxPendingEvents, maxPendingBytes

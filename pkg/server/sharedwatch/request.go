@@ -99,7 +99,7 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 	w = responsewriter.GetOriginal(w)
 	flusher, ok := w.(http.Flusher)
 	if !ok {
-		return 0 // the handler has already rejected the request
+		return 0 // the k8s.io/apiserver watch handler also needs a Flusher, and has already sent an error
 	}
 	ctx, s := req.Context(), r.subscriber
 	var done, due atomic.Bool

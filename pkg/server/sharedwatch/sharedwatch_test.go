@@ -36,8 +36,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// source is a storage that only implements Watch.
-type source struct {
+// fakeStorage is a storage.Interface that implements only Watch.
+type fakeStorage struct {
 	storage.Interface
 	lock sync.Mutex
 	// startedWatches records every watch. If the field named "first" is set, every watch starts with that event.
@@ -45,7 +45,7 @@ type source struct {
 	first          *watch.Event
 }
 
-func (s *source) Watch(context.Context, string, storage.ListOptions) (watch.Interface, error) {
+func (s *fakeStorage) Watch(context.Context, string, storage.ListOptions) (watch.Interface, error) {
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	w := watch.NewRaceFreeFake()
@@ -56,13 +56,13 @@ func (s *source) Watch(context.Context, string, storage.ListOptions) (watch.Inte
 	return w, nil
 }
 
-func (s *source) watches() []*watch.RaceFreeFakeWatcher {
+func (s *fakeStorage) watches() []*watch.RaceFreeFakeWatcher {
 	s.lock.Lock()
 	defer s.lock.Unlock()
 	return slices.Clone(s.startedWatches)
 }
 
-func newStorage(s *source) *Storage {
+func newStorage(s *fakeStorage) *Storage {
 	return NewStorage(s, schema.GroupResource{Resource: "pods"}, func() runtime.Object { return &examplev1.Pod{} })
 }
 
@@ -128,9 +128,9 @@ func TestSharingConditions(t *testing.T) {
 		"of another namespace":          {func(a *watchParams) { a.namespace = "" }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, format := newStorage(&source{}), newFormat(t)
+			s, format := newStorage(&fakeStorage{}), newFormat(t)
 			if _, shared := startWatch(t, s, format, first); shared {
-				t.Fatal("the first watch is shared")
+				t.Fatal("the first watch is shared, want it unshared")
 			}
 			second := first
 			test.change(&second)
@@ -138,7 +138,7 @@ func TestSharingConditions(t *testing.T) {
 				t.Errorf("shared: %v, want %v", shared, test.want)
 			}
 			if _, shared := startWatch(t, s, nil, second); shared {
-				t.Error("a watch without a format is shared")
+				t.Error("a watch with a nil Format is shared, want it unshared")
 			}
 		})
 	}
@@ -146,24 +146,24 @@ func TestSharingConditions(t *testing.T) {
 
 // An error such as "too old resource version" must not reach requests with a newer resource version.
 func TestErrorsAreNotShared(t *testing.T) {
-	from := &source{first: &watch.Event{Type: watch.Error, Object: &metav1.Status{Code: http.StatusGone}}}
+	from := &fakeStorage{first: &watch.Event{Type: watch.Error, Object: &metav1.Status{Code: http.StatusGone}}}
 	s, format := newStorage(from), newFormat(t)
 	for n := range 3 {
 		if _, shared := startWatch(t, s, format, watchParams{after: 7}); shared {
-			t.Errorf("watch %d is shared", n)
+			t.Errorf("watch %d is shared although it starts with an error", n)
 		}
 	}
 }
 
 func TestLastSubscriberStopsWatch(t *testing.T) {
-	from := &source{}
+	from := &fakeStorage{}
 	s, format := newStorage(from), newFormat(t)
 	startWatch(t, s, format, watchParams{after: 7})
 	second, _ := startWatch(t, s, format, watchParams{after: 7})
 	third, _ := startWatch(t, s, format, watchParams{after: 7})
 	shared := from.watches()[1]
 	if second.Close(); shared.IsStopped() {
-		t.Fatal("the watch stopped with a subscriber left")
+		t.Fatal("the storage watch stopped although it still has a subscriber")
 	}
 	third.Close()
 	third.Close() // Close is idempotent
@@ -171,7 +171,7 @@ func TestLastSubscriberStopsWatch(t *testing.T) {
 		t.Error("the watch is still open without subscribers")
 	}
 	if _, shares := startWatch(t, s, format, watchParams{after: 7}); !shares || len(from.watches()) != 3 {
-		t.Errorf("the next watch is shared: %v, and there were %d watches, want 3", shares, len(from.watches()))
+		t.Errorf("new request: shared = %v, storage watches started = %d; want true and 3", shares, len(from.watches()))
 	}
 }
 
@@ -185,7 +185,7 @@ func (f filter) Watch(ctx context.Context, _ *metainternalversion.ListOptions) (
 
 // Priority and Fairness counts a watch as an executing request until it signals initialization.
 func TestWatchSignalsInitialization(t *testing.T) {
-	s, format := newStorage(&source{}), newFormat(t)
+	s, format := newStorage(&fakeStorage{}), newFormat(t)
 	startWatch(t, s, format, watchParams{after: 7})
 	r := NewRequest(schema.GroupVersionResource{})
 	defer r.Close()
@@ -199,7 +199,7 @@ func TestWatchSignalsInitialization(t *testing.T) {
 }
 
 func TestFiltersAreNotBypassed(t *testing.T) {
-	s, format := newStorage(&source{}), newFormat(t)
+	s, format := newStorage(&fakeStorage{}), newFormat(t)
 	startWatch(t, s, format, watchParams{after: 7})
 	r := NewRequest(schema.GroupVersionResource{})
 	defer r.Close()
@@ -233,7 +233,7 @@ type testServer struct {
 // serve starts a server whose shared watch begins at resource version 1 and stays open until the test ends.
 func serve(t *testing.T) *testServer {
 	t.Helper()
-	from, format := &source{}, newFormat(t)
+	from, format := &fakeStorage{}, newFormat(t)
 	s, stop, started := newStorage(from), make(shutdown), &atomic.Int32{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
@@ -348,7 +348,7 @@ func TestNothingIsMissed(t *testing.T) {
 	const last = 3000
 	server := serve(t)
 	var watching sync.WaitGroup
-	var testServer atomic.Int32
+	var joined atomic.Int32
 	for version := 2; version <= last; version++ {
 		kind := watch.Added
 		if version%10 == 0 {
@@ -364,7 +364,7 @@ func TestNothingIsMissed(t *testing.T) {
 			if slices.Equal(got, []string{"404 Not Found"}) {
 				return // the group dropped the requested events before this subscriber joined
 			}
-			testServer.Add(1)
+			joined.Add(1)
 			seen := after
 			for _, event := range got {
 				kind, text, _ := strings.Cut(event, " ")
@@ -384,8 +384,8 @@ func TestNothingIsMissed(t *testing.T) {
 	require.Until(t, "all watches to start", func() bool { return server.started.Load() >= last/50 })
 	server.upstream.Stop()
 	watching.Wait()
-	if got := testServer.Load(); got < last/50/2 {
-		t.Errorf("%d were served", got)
+	if got := joined.Load(); got < last/50/2 {
+		t.Errorf("only %d watches joined the group, want at least half of them", got)
 	}
 }
 
@@ -441,7 +441,7 @@ func TestResourceVersionOlderThanHistory(t *testing.T) {
 }
 
 func TestSlowSubscriberIsTerminated(t *testing.T) {
-	group := &group{storage: newStorage(&source{}), upstream: watch.NewRaceFreeFake(), eventsAdded: make(chan struct{}, 1), eventsConsumed: make(chan struct{}, 1)}
+	group := &group{storage: newStorage(&fakeStorage{}), upstream: watch.NewRaceFreeFake(), eventsAdded: make(chan struct{}, 1), eventsConsumed: make(chan struct{}, 1)}
 	group.startOnce.Do(func() {}) // keep join from starting collect
 	slow := group.join(nil, 1, time.Now().Add(time.Minute), false)
 	group.join(nil, 1, time.Now().Add(time.Minute), false).next.Store(maxLagEvents + 1)
@@ -472,7 +472,7 @@ func TestLongHistory(t *testing.T) {
 	go func() { history <- received(t, server, "after=1&timeout=1m") }()
 	require.Until(t, "the watch to start", func() bool { return server.started.Load() > 0 })
 	server.holder.Close()
-	// The group stops reading while it is backlogged, so wait for space in the source's channel.
+	// The group stops reading while it is backlogged, so wait for space in the storage watch's channel.
 	for version := 2; version <= last; version++ {
 		for len(server.upstream.ResultChan()) == cap(server.upstream.ResultChan()) {
 			time.Sleep(10 * time.Microsecond)
@@ -482,7 +482,7 @@ func TestLongHistory(t *testing.T) {
 	server.upstream.Stop()
 	got := <-history
 	if len(got) != last-1 || got[last-2] != fmt.Sprint("ADDED ", last) {
-		t.Errorf("%d events came, want %d", len(got), last-1)
+		t.Errorf("received %d events, want %d", len(got), last-1)
 	}
 }
 

@@ -216,7 +216,7 @@ func TestWebhooks(t *testing.T) {
 	got := mustSend(t, config, ours)
 	wantSame(t, native, got)
 	if got.text("metadata.labels.changed") != "yes" || got.header.Get("Warning") != native.header.Get("Warning") || got.header.Get("Warning") == "" {
-		t.Errorf("got the object %s with the warning %q", got.raw, got.header.Get("Warning"))
+		t.Errorf("got the object %s with the warning %q, want the label changed=yes and kube-apiserver's warning", got.raw, got.header.Get("Warning"))
 	}
 	reviewed := server.take()
 	if len(reviewed) != 2 {
@@ -227,7 +227,7 @@ func TestWebhooks(t *testing.T) {
 	server.Close()
 	create.body = nativeDaemonSet("b", label)
 	if a := sendToBoth(t, config, create); a.code != http.StatusInternalServerError || !strings.Contains(a.text("message"), "failed calling webhook") {
-		t.Errorf("without the webhook: got %d, want 500 with the expected message: %s", a.code, a.raw)
+		t.Errorf("with the webhook unreachable: got %d, want 500 with the expected message: %s", a.code, a.raw)
 	}
 	if a := sendToBoth(t, config, call{method: http.MethodPost, path: nativeDaemonSetsPath(in), body: nativeDaemonSet("c", "")}); a.code != http.StatusCreated {
 		t.Errorf("object that the webhook does not match: got %d, want 201: %s", a.code, a.raw)
@@ -306,7 +306,8 @@ func startCreate(t *testing.T, config *rest.Config, header http.Header) (end fun
 	}, nil
 }
 
-// The host's RBAC decides who may approve, sign, and request each subject.
+// Pinnace applies the host's RBAC rules to approving and signing CSRs. Like kube-apiserver, it rejects a CSR for a system:masters
+// client certificate.
 func TestSignerPermissions(t *testing.T) {
 	name := randomName(t)
 	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [get, create, update, patch], "+
@@ -346,16 +347,16 @@ func TestSignerPermissions(t *testing.T) {
 		})
 	}
 	t.Run("permissions apply to one API group", func(t *testing.T) {
-		for human, group := range map[string]string{"erin": "certificates.k8s.io", "frank": renamedCertificates} {
+		for username, group := range map[string]string{"erin": "certificates.k8s.io", "frank": renamedCertificates} {
 			grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [patch], resources: [certificatesigningrequests/approval]}, "+
-				"{apiGroups: ["+group+"], resources: [signers], verbs: [approve], resourceNames: [other.io/x]}", human)
+				"{apiGroups: ["+group+"], resources: [signers], verbs: [approve], resourceNames: [other.io/x]}", username)
 			for _, path := range []string{nativeCSRsPath, renamed(nativeCSRsPath)} {
 				want := http.StatusForbidden
 				if strings.Contains(path, group) {
 					want = http.StatusOK
 				}
-				if a := send(t, user(t, human), call{method: http.MethodPatch, contentType: mergePatch, path: path + "/" + name + "-else/approval", body: approve}); a.code != want {
-					t.Errorf("%s, who may approve in %s, approving in %s: got %d, want %d: %s", human, group, path, a.code, want, a.raw)
+				if a := send(t, user(t, username), call{method: http.MethodPatch, contentType: mergePatch, path: path + "/" + name + "-else/approval", body: approve}); a.code != want {
+					t.Errorf("%s, who may approve in %s, approving in %s: got %d, want %d: %s", username, group, path, a.code, want, a.raw)
 				}
 			}
 		}

@@ -43,8 +43,8 @@ type host struct {
 	config *rest.Config
 }
 
-// ownHost is started by the first test that needs it and stopped by TestMain.
-var ownHost struct {
+// disruptibleHost is the host that tests share. The first test that needs it starts it, and TestMain stops it.
+var disruptibleHost struct {
 	host
 	once sync.Once
 	err  error
@@ -53,11 +53,11 @@ var ownHost struct {
 func needHost(t *testing.T) *host {
 	t.Helper()
 	needCluster(t)
-	ownHost.once.Do(func() { ownHost.err = ownHost.start(t.Context()) })
-	if ownHost.err != nil {
-		t.Fatal(ownHost.err)
+	disruptibleHost.once.Do(func() { disruptibleHost.err = disruptibleHost.start(t.Context()) })
+	if disruptibleHost.err != nil {
+		t.Fatal(disruptibleHost.err)
 	}
-	return &ownHost.host
+	return &disruptibleHost.host
 }
 
 func hostArgs() []string {

@@ -41,7 +41,7 @@ func run(m *testing.M) (code int) {
 		return 1
 	}
 	code = m.Run()
-	if err := errors.Join(ownHost.stop(ctx), stop(ctx, shared.cluster, shared.server)); err != nil {
+	if err := errors.Join(disruptibleHost.stop(ctx), stop(ctx, shared.cluster, shared.server)); err != nil {
 		fmt.Fprintln(os.Stderr, "teardown failed:", err)
 		return 1
 	}

@@ -50,14 +50,14 @@ const (
 	namespaces   = "/api/v1/namespaces"
 )
 
-// daemonSetRest is the part of a DaemonSet manifest that follows the metadata.
-const daemonSetRest = ", spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}"
+// daemonSetSpecSuffix is the part of a DaemonSet manifest that follows the metadata.
+const daemonSetSpecSuffix = ", spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}"
 
 func (h *host) create(t *testing.T, collection, metadata string) reply {
 	t.Helper()
 	body := "{metadata: {" + metadata + "}"
 	if strings.HasSuffix(collection, "/daemonsets") {
-		body += daemonSetRest
+		body += daemonSetSpecSuffix
 	} else {
 		body += "}"
 	}
@@ -178,7 +178,7 @@ func (h *host) testSharedStorage(t *testing.T) {
 		call
 		event string
 	}{
-		{call{method: http.MethodPost, path: fmt.Sprintf(daemonSetsIn, in), body: "{metadata: {name: a}" + daemonSetRest}, "ADDED"},
+		{call{method: http.MethodPost, path: fmt.Sprintf(daemonSetsIn, in), body: "{metadata: {name: a}" + daemonSetSpecSuffix}, "ADDED"},
 		{call{method: http.MethodPatch, path: fmt.Sprintf(daemonSetsIn, in) + "/a", contentType: mergePatch, body: "{metadata: {labels: {a: b}}}"}, "MODIFIED"},
 		{call{method: http.MethodDelete, path: fmt.Sprintf(daemonSetsIn, in) + "/a"}, "DELETED"},
 	} {
@@ -188,7 +188,7 @@ func (h *host) testSharedStorage(t *testing.T) {
 		}
 		var event struct{ Type string }
 		if err := json.Unmarshal(events.Bytes(), &event); err != nil || event.Type != step.event {
-			t.Errorf("the other replica sends %s, want %s", events.Bytes(), step.event)
+			t.Errorf("the watch on the other replica sent %s, want %s", events.Bytes(), step.event)
 		}
 	}
 }
@@ -233,7 +233,7 @@ func (h *host) testRollingRestart(t *testing.T) {
 	for worker := range 2 {
 		clients.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
-				body, err := yaml.YAMLToJSON(fmt.Appendf(nil, "{metadata: {name: a-%d-%d}%s", worker, i, daemonSetRest))
+				body, err := yaml.YAMLToJSON(fmt.Appendf(nil, "{metadata: {name: a-%d-%d}%s", worker, i, daemonSetSpecSuffix))
 				if err != nil {
 					t.Error(err)
 					return
@@ -274,7 +274,7 @@ func (h *host) testEtcdOutage(t *testing.T) {
 	t.Run("meanwhile", func(t *testing.T) {
 		for name, c := range map[string]call{
 			"read": {path: fmt.Sprintf(daemonSetsIn, in) + "/a"}, "list": {path: fmt.Sprintf(daemonSetsIn, in)},
-			"write":  {method: http.MethodPost, path: fmt.Sprintf(daemonSetsIn, in), body: "{metadata: {name: b}" + daemonSetRest},
+			"write":  {method: http.MethodPost, path: fmt.Sprintf(daemonSetsIn, in), body: "{metadata: {name: b}" + daemonSetSpecSuffix},
 			"delete": {method: http.MethodDelete, path: fmt.Sprintf(daemonSetsIn, in) + "/a"},
 		} {
 			t.Run(name, func(t *testing.T) {

@@ -56,7 +56,7 @@ func TestOlderHost(t *testing.T) {
 		})
 	})
 
-	t.Run("doctor finds the out-of-cluster server ready", func(t *testing.T) {
+	t.Run("doctor reports that a server outside the cluster is ready", func(t *testing.T) {
 		clients, err := doctor.NewClients(config)
 		require.NoError(t, err)
 		report := doctor.Examine(t.Context(), clients, doctor.Config{

@@ -164,8 +164,8 @@ func (c *projectionCluster) deleteNamespace(t *testing.T, name string) {
 	c.awaitGone(t, "/api/v1/namespaces/"+name)
 }
 
-// runAll runs subtests concurrently, and passes each a Pinnace DaemonSet named after it. The subtests mostly wait, so they are
-// not limited by -parallel.
+// runAll runs subtests concurrently, and passes each a Pinnace DaemonSet with the subtest's name. The subtests mostly wait, so it
+// uses goroutines instead of t.Parallel, which -parallel would limit.
 func (c *projectionCluster) runAll(t *testing.T, tests map[string]func(*testing.T, daemonSetRef)) {
 	var wg sync.WaitGroup
 	for name, test := range tests {
@@ -302,7 +302,8 @@ func (d daemonSetRef) awaitProblem(reason, message string) *appsv1.DaemonSet {
 	})
 }
 
-// resync clears the status conditions so that the controller sets them again. Once it does, it has seen all earlier writes.
+// resync clears the status conditions so that the projection controller sets them again. When the conditions reappear, the
+// controller has seen all earlier writes.
 func (d daemonSetRef) resync() {
 	d.t.Helper()
 	d.do(d.patchCall("/status", "{status: {conditions: null}}"))

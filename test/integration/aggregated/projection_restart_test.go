@@ -72,7 +72,7 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 	untouched.awaitProblem("NamespaceNotEnabled", "")
 	untouched.native().expect("agent:1", 1)
 	if diff := cmp.Diff(created, stored.get()); diff != "" || len(created.Finalizers) > 0 || len(created.Annotations) != 1 {
-		t.Errorf("without the flag, a new DaemonSet was modified: %v\n%s", created.ObjectMeta, diff)
+		t.Errorf("without --daemonset-namespaces, a new DaemonSet was modified: %v\n%s", created.ObjectMeta, diff)
 	}
 	// Delete this DaemonSet last, so that it still has its finalizer when the next server starts.
 	mustSend(t, unprivileged, call{method: http.MethodDelete, path: c.source(t, "deleted-unchecked").path()})
@@ -120,8 +120,8 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:1", 1)
 		},
 		"outdated": func(_ *testing.T, source daemonSetRef) {
-			// The source DaemonSet was restored from a backup. It must stay SourceOutdated even after edits raise its generation
-			// above the one recorded on the native DaemonSet.
+			// The source DaemonSet was restored from a backup. It must keep reporting SourceOutdated even after edits raise its
+			// generation above the one recorded on the native DaemonSet.
 			for limit := range 3 {
 				source.resync()
 				source.awaitProblem("SourceOutdated", "restore")

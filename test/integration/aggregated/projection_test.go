@@ -71,7 +71,7 @@ func TestProjection(t *testing.T) {
 		log, err := os.ReadFile(c.auditLog)
 		require.NoError(t, err)
 		if writes, strict := strings.Count(string(log), "\n"), strings.Count(string(log), "fieldValidation=Strict"); writes == 0 || strict != writes {
-			t.Errorf("%d of %d writes to copies were strict, want all", strict, writes)
+			t.Errorf("%d of %d writes to native DaemonSets used fieldValidation=Strict, want all", strict, writes)
 		}
 	})
 }
@@ -117,7 +117,7 @@ func testProjectedMetadata(t *testing.T, source daemonSetRef) {
 		t.Errorf("annotations (-want +got):\n%s", diff)
 	}
 	if len(native.Finalizers)+len(native.OwnerReferences) > 0 {
-		t.Errorf("the copy has finalizers %v and owners %v, want none", native.Finalizers, native.OwnerReferences)
+		t.Errorf("the native DaemonSet has finalizers %v and owners %v, want none", native.Finalizers, native.OwnerReferences)
 	}
 
 	source.patch("{metadata: {labels: {team: null}, annotations: {kubernetes.io/change-cause: second}}}")
@@ -132,7 +132,7 @@ func testReplacingSource(t *testing.T, source daemonSetRef) {
 	source.do(applyCall)
 	before := source.awaitRollout()
 	if after := source.decode(source.do(applyCall)); after.ResourceVersion != before.ResourceVersion {
-		t.Errorf("an unchanged apply wrote the source:\n%s", cmp.Diff(before, after))
+		t.Errorf("a no-op apply modified the source DaemonSet:\n%s", cmp.Diff(before, after))
 	}
 	put := func(annotations string) call {
 		return call{method: http.MethodPut, path: source.path(), body: source.manifest("annotations: {" + annotations + "}")}
@@ -140,7 +140,7 @@ func testReplacingSource(t *testing.T, source daemonSetRef) {
 	for _, annotations := range []string{"", projectionPrefix + "record: forged"} {
 		after := source.decode(source.do(put(annotations)))
 		if !cmp.Equal(before.Annotations, after.Annotations) || !slices.Equal(after.Finalizers, []string{projectionPrefix + "native-daemonset"}) {
-			t.Errorf("a PUT with annotations {%s} changed the record or the finalizer:\n%s", annotations, cmp.Diff(before, after))
+			t.Errorf("a PUT with annotations {%s} changed the stored annotations or finalizers:\n%s", annotations, cmp.Diff(before, after))
 		}
 	}
 	source.expectError(source.cluster.admin, put("big: "+strings.Repeat("x", 256<<10-100)), http.StatusUnprocessableEntity, "metadata.annotations")
@@ -259,7 +259,7 @@ func testAdoptingOwnedDaemonSet(t *testing.T, source daemonSetRef) {
 	source.patch(adoptPatch)
 	source.awaitRollout()
 	if got := native.get().OwnerReferences; len(got) > 0 {
-		t.Fatalf("the adopted copy has the owners %v", got)
+		t.Fatalf("the adopted native DaemonSet has the owner references %v, want none", got)
 	}
 	// An earlier release may have left owner references on the native DaemonSet. Pinnace must remove them.
 	native.patch("{metadata: {" + owners + "}}")
@@ -326,7 +326,8 @@ func testProjectionPermissions(t *testing.T, source daemonSetRef) {
 		}
 	}
 
-	// A status update needs no write access to native DaemonSets, and cannot change the spec or the "record" annotation.
+	// A status update needs no write access to native DaemonSets, and cannot change the spec or the annotation
+	// projection.pinnace.dev/record, which holds Pinnace's signature of the last authorized write.
 	mustSend(t, c.user(t, "get"), source.patchCall("/status",
 		"{metadata: {annotations: {"+projectionPrefix+"record: forged}}, spec: {minReadySeconds: 1}, status: {conditions: null}}"))
 	source.awaitRollout()
@@ -377,7 +378,7 @@ func testOrphanSourceDeletion(t *testing.T, source daemonSetRef) {
 	source.cluster.awaitGone(t, source.path())
 	source.native().expect("agent:1", 1)
 	if native := source.native().get(); strings.Contains(fmt.Sprint(native.Labels, native.Annotations), projectionPrefix) {
-		t.Errorf("the orphan still has markers: %v %v", native.Labels, native.Annotations)
+		t.Errorf("the orphaned native DaemonSet still has projection labels or annotations: %v %v", native.Labels, native.Annotations)
 	}
 }
 

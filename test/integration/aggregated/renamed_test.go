@@ -169,7 +169,7 @@ func TestRenamedDiscovery(t *testing.T) {
 					return reply{object: item.(map[string]any)}.text("metadata.name") != name
 				})
 				if len(items) != 1 {
-					t.Fatalf("%s is discovered %d times", name, len(items))
+					t.Fatalf("%s appears %d times in aggregated discovery, want once", name, len(items))
 				}
 				return encoded(t, items[0])
 			}
@@ -268,7 +268,7 @@ func TestRenamedOpenAPIV3(t *testing.T) {
 		list := mustSend(t, config, call{path: "/openapi/v3"})
 		entry, _ := list.field("paths").(map[string]any)["apis/"+group+"/v1"].(map[string]any)
 		if entry == nil {
-			t.Fatalf("there is no document of %s: %s", group, list.raw)
+			t.Fatalf("there is no OpenAPI v3 document for %s: %s", group, list.raw)
 		}
 		return mustSend(t, config, call{path: entry["serverRelativeURL"].(string)})
 	}
@@ -278,7 +278,7 @@ func TestRenamedOpenAPIV3(t *testing.T) {
 			for _, part := range []string{"paths", "components.schemas"} {
 				wanted, described := want.field(part).(map[string]any), got.field(part).(map[string]any)
 				if len(described) == 0 {
-					t.Errorf("there are no %s", part)
+					t.Errorf("the renamed group's OpenAPI document has no %s", part)
 				}
 				for name, value := range described {
 					if diff := cmp.Diff(wanted[name], value); diff != "" {

@@ -18,8 +18,8 @@ import (
 
 const renamedPKI = "/apis/pki.pinnace.dev/v1alpha1"
 
-// wantRevocation revokes a certificate of the CA "devices" by serial number, and checks that the CRL lists it.
-func (s signingServer) wantRevocation(t *testing.T) {
+// testRevocation revokes a certificate of the CA "devices" by serial number, and checks that the CRL lists it.
+func (s signingServer) testRevocation(t *testing.T) {
 	t.Helper()
 	path := s.request(t, "example.com/device")
 	issued := decodeBase64(t, awaitText(t, s.server, path, "status.certificate", "").text("status.certificate"))
@@ -45,8 +45,8 @@ func (s signingServer) wantRevocation(t *testing.T) {
 	}
 }
 
-// wantRotation rotates the CAs "devices" and "pods", whose keys are in Secrets.
-func (s signingServer) wantRotation(t *testing.T) {
+// testCARotation rotates the CAs "devices" and "pods", whose keys are in Secrets.
+func (s signingServer) testCARotation(t *testing.T) {
 	t.Helper()
 	for _, authority := range []string{"devices", "pods"} {
 		path := renamedPKI + "/certificateauthorities/" + authority

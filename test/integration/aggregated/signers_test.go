@@ -180,12 +180,12 @@ podSigners:
 	}}.as(admin(t))
 
 	t.Run("approves and signs", func(t *testing.T) { s.wantIssued(t, s.request(t, "example.com/device")) })
-	t.Run("explains an unknown signer", func(t *testing.T) {
+	t.Run("reports an unknown signer in Events", func(t *testing.T) {
 		path := s.request(t, "example.com/typo")
 		awaitText(t, s.host, s.events(path)+",reason=WaitingForApproval", "items.0.message", "example.com/typo is not configured")
 		awaitText(t, s.host, s.events(s.approve(t, path))+",reason=WaitingForSigner", "items.0.message", "example.com/typo is not configured")
 	})
-	t.Run("cleans", func(t *testing.T) {
+	t.Run("deletes a CSR whose certificate has expired", func(t *testing.T) {
 		path := s.approve(t, s.request(t, "example.com/external"))
 		mustSend(t, s.server, merge(path+"/status", "{status: {certificate: "+base64.StdEncoding.EncodeToString(expired(t))+"}}"))
 		awaitText(t, s.server, path, "reason", "NotFound")
@@ -199,7 +199,7 @@ podSigners:
 		s.wantIssued(t, request(renamedCertificates))
 		awaitText(t, s.host, s.events(request(certificatesv1.GroupName)), "items.0.message", "may not create certificatesigningrequests/nodeclient")
 	})
-	t.Run("guards a CA that the host trusts", func(t *testing.T) {
+	t.Run("restricts signing with a CA that the host trusts", func(t *testing.T) {
 		path := s.approve(t, s.request(t, "example.com/proxy", "system:masters"))
 		awaitText(t, s.server, path, "status.conditions.1.message", `trusts CA "proxy" for client authentication`)
 		if a := send(t, s.server, s.creation(t, certificatesv1.KubeAPIServerClientSignerName, "system:masters")); a.code != http.StatusForbidden {
@@ -211,8 +211,8 @@ podSigners:
 			t.Errorf("got %v, want %q", err, want)
 		}
 	})
-	t.Run("records and revokes", s.wantRevocation)
-	t.Run("denies a pod", func(t *testing.T) {
+	t.Run("revokes a certificate", s.testRevocation)
+	t.Run("denies a PodCertificateRequest", func(t *testing.T) {
 		a := awaitText(t, s.host, requestPodCertificate(t, ns, "other"), "status.conditions.0.type", "Denied")
 		if a.text("status.conditions.0.message") != `rule "web": only for web` || a.text("status.certificateChain") != "" {
 			t.Errorf("unexpected status: %s", a.raw)
@@ -228,7 +228,7 @@ podSigners:
 			t.Errorf("got URIs %s, want %s", got, want)
 		}
 	})
-	t.Run("rotates its CAs", s.wantRotation)
+	t.Run("rotates its CAs", s.testCARotation)
 }
 
 // requestPodCertificate creates a node and a pod, requests a minimum-lifetime certificate as the kubelet, and returns its path.
@@ -294,7 +294,7 @@ func TestCASecretRace(t *testing.T) {
 			return signing.StoredCA{Certificate: generated.CertPEM, Key: generated.KeyPEM}, nil
 		}, func(ca signing.StoredCA) error {
 			if !bytes.Equal(ca.Certificate, fast.CertPEM) || !bytes.Equal(ca.Key, fast.KeyPEM) {
-				t.Errorf("the %s replica uses %s, want the CA of the fast one", replica, ca)
+				t.Errorf("the %s replica uses %s, want the CA of the replica that created the Secret first", replica, ca)
 			}
 			return nil
 		})

@@ -44,12 +44,12 @@ const (
 // TestTakeover checks that CSR clients, approvers and signers work with Pinnace as they do with kube-apiserver, both before and
 // after kube-apiserver restarts.
 func TestTakeover(t *testing.T) {
-	t.Parallel() // this test restarts ownHost, so the other tests that use ownHost must not be parallel
+	t.Parallel() // this test restarts disruptibleHost, so the other tests that use disruptibleHost must not be parallel
 	h := needHost(t)
 	// These bindings enable kubelet TLS bootstrapping.
-	const asks, isApproved = "system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
+	const createRole, autoApproveRole = "system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
 	for name, grant := range map[string]struct{ group, role string }{
-		"nodes-ask": {bootstrap, asks}, "nodes-are-approved": {bootstrap, isApproved}, "strangers-ask": {strangers, asks},
+		"nodes-ask": {bootstrap, createRole}, "nodes-are-approved": {bootstrap, autoApproveRole}, "strangers-ask": {strangers, createRole},
 	} {
 		mustSend(t, h.config, call{method: http.MethodPost, path: "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", body: fmt.Sprintf(
 			"{metadata: {name: %s}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: %q}, "+

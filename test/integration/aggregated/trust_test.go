@@ -237,7 +237,7 @@ func TestTrust(t *testing.T) {
 	t.Run("front proxy CA changes", c.testFrontProxyCAChange)
 	t.Run("selectors are forwarded", func(t *testing.T) { c.selectors(t, authorizer) })
 	t.Run("the host is unavailable", c.testHostUnavailable)
-	t.Run("no front proxy", c.noFrontProxy)
+	t.Run("no front proxy", c.testNoFrontProxy)
 }
 
 type trustSteps struct {
@@ -286,7 +286,7 @@ func (s *trustSteps) testNoAllowedNames(t *testing.T) {
 	kubeconfig := "--kubeconfig=" + s.cluster.Kubeconfig()
 	_, err := startServer(t, kubeconfig)
 	if err == nil || !strings.Contains(err.Error(), allowedNames) || !strings.Contains(err.Error(), "--allow-any-proxy-name") {
-		t.Errorf("got the error %v, want one that names what to change", err)
+		t.Errorf("got the error %v, want one that names requestheader-allowed-names and --allow-any-proxy-name", err)
 	}
 	permissive, err := startServer(t, kubeconfig, "--allow-any-proxy-name")
 	require.NoError(t, err)
@@ -382,7 +382,7 @@ func (s *trustSteps) testHostUnavailable(t *testing.T) {
 
 // If kube-apiserver has no front proxy CA, it cannot proxy requests to Pinnace. Pinnace stays up, and the APIService reports the
 // reason.
-func (s *trustSteps) noFrontProxy(t *testing.T) {
+func (s *trustSteps) testNoFrontProxy(t *testing.T) {
 	s.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
 	require.NoError(t, s.cluster.StartServer(t.Context()))
 	config, client := s.client(t)

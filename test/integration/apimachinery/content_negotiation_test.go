@@ -207,7 +207,7 @@ func TestProtobufRoundTrip(t *testing.T) {
 		}
 		list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: protobufType}, http.StatusOK)
 		if got := decodeEnvelope(t, list.Raw); got.Kind != s.kind+"List" || got.APIVersion != s.apiVersion {
-			t.Errorf("the list's envelope has the type %+v", got.TypeMeta)
+			t.Errorf("the list's protobuf envelope has the unexpected type %+v", got.TypeMeta)
 		}
 		missing := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path("missing"), Accept: protobufType})
 		if missing.Code != http.StatusNotFound || missing.Header.Get("Content-Type") != protobufType {
@@ -409,7 +409,7 @@ func TestPartialObjectMetadata(t *testing.T) {
 		listInProtobuf := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: protobufType + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}, http.StatusOK)
 		var partials metav1.PartialObjectMetadataList
 		if err := partials.Unmarshal(decodeEnvelope(t, listInProtobuf.Raw).Raw); err != nil || len(partials.Items) != 1 || partials.Items[0].Name != name {
-			t.Errorf("list in protobuf: %v, %+v", err, partials)
+			t.Errorf("protobuf PartialObjectMetadataList: got error %v and %+v, want only the created object", err, partials)
 		}
 	})
 }
@@ -540,7 +540,7 @@ func TestTableForOtherRequests(t *testing.T) {
 			for accept := range map[string]bool{acceptAs("Table", version): true, acceptAs("PartialObjectMetadata", version): true} {
 				missing := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path("missing"), Accept: accept})
 				if got := missing.Status(); got != (ts.StatusSummary{Code: 404, Reason: "NotFound", Message: s.qualified() + ` "missing" not found`}) {
-					t.Errorf("%s of a missing object: %+v", accept, got)
+					t.Errorf("GET of a missing object with Accept %s: got %+v, want 404", accept, got)
 				}
 			}
 		}
@@ -573,7 +573,7 @@ func TestGzip(t *testing.T) {
 	} {
 		plain := ts.Send(t, ts.Request{Method: http.MethodGet, Path: path})
 		if compressed && len(plain.Raw) < 128<<10 && strings.HasPrefix(path, "/apis") && !strings.Contains(path, "resourceVersion=0") {
-			t.Fatalf("%s has only %d bytes", path, len(plain.Raw))
+			t.Fatalf("the response from %s has only %d bytes, too few to trigger compression", path, len(plain.Raw))
 		}
 		for _, encoding := range []string{"gzip", "br, gzip", "gzip;q=0", "deflate", ""} {
 			a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: path, Header: http.Header{"Accept-Encoding": {encoding}}})
@@ -635,7 +635,7 @@ func TestRequestBodies(t *testing.T) {
 			"JSON sent as protobuf":          {protobufType, `{}`, bad(noProtobuf + `({})`)},
 			"only the protobuf prefix":       {protobufType, "k8s\x00", bad(unrecognized + `empty body (6b387300)`)},
 		}
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			for what, c := range map[string]ts.Request{
 				"create":         {Method: http.MethodPost, Path: ts.WithQuery(s.root, "dryRun=All")},
 				"replace":        {Method: http.MethodPut, Path: ts.WithQuery(s.path(name), "dryRun=All")},
@@ -643,16 +643,16 @@ func TestRequestBodies(t *testing.T) {
 			} {
 				c.Body, c.ContentType = tc.body, tc.contentType
 				if diff := cmp.Diff(tc.want, ts.Send(t, c).Status()); diff != "" {
-					t.Errorf("%s, %s (-want +got):\n%s", what, sentence, diff)
+					t.Errorf("%s, %s (-want +got):\n%s", what, caseName, diff)
 				}
 			}
 		}
-		s.checkNamelessBodies(t, name)
+		s.checkBodiesWithoutTypeMeta(t, name)
 	})
 }
 
-// checkNamelessBodies sends objects that have no apiVersion or kind. The server infers both from the path.
-func (s fixture) checkNamelessBodies(t *testing.T, name string) {
+// checkBodiesWithoutTypeMeta sends objects that have no apiVersion or kind. The server infers both from the path.
+func (s fixture) checkBodiesWithoutTypeMeta(t *testing.T, name string) {
 	t.Helper()
 	for _, drop := range [][]string{{"kind"}, {"apiVersion"}, {"kind", "apiVersion"}} {
 		for _, contentType := range []string{ts.ContentJSON, ts.ContentYAML} {
@@ -683,7 +683,8 @@ func TestBodyOfAnotherKind(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		name := s.new(t).Text("metadata.name")
-		// kube-apiserver also knows these versions of the kinds, but does not accept them at this path.
+		// These beta versions are not served, but are registered in the scheme, as in kube-apiserver. Sending one to the v1
+		// endpoint must therefore fail with a version mismatch, not with "no kind is registered".
 		older := s.group + map[string]string{"DaemonSet": "/v1beta2", "CertificateSigningRequest": "/v1beta1"}[s.kind]
 		cases := map[string]struct {
 			apiVersion, kind, message string
@@ -697,7 +698,7 @@ func TestBodyOfAnotherKind(t *testing.T) {
 			"a kind of the core group": {"v1", "Namespace", `Namespace in version "v1" cannot be handled as a ` + s.kind + `: converting (v1.Namespace) to (` + s.goType("")[1:] + `): unknown conversion`},
 			"its list":                 {s.apiVersion, s.kind + "List", s.kind + `List in version "v1" cannot be handled as a ` + s.kind + `: converting (v1.` + s.kind + `List) to (` + s.goType("")[1:] + `): unknown conversion`},
 		}
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			for what, c := range map[string]ts.Request{
 				"create":  {Method: http.MethodPost, Path: ts.WithQuery(s.root, "dryRun=All")},
 				"replace": {Method: http.MethodPut, Path: ts.WithQuery(s.path(name), "dryRun=All")},
@@ -714,7 +715,7 @@ func TestBodyOfAnotherKind(t *testing.T) {
 					got.Message = before + " in scheme "
 				}
 				if diff := cmp.Diff(ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: tc.message}, got); diff != "" {
-					t.Errorf("%s, %s (-want +got):\n%s", what, sentence, diff)
+					t.Errorf("%s, %s (-want +got):\n%s", what, caseName, diff)
 				}
 			}
 		}

@@ -70,7 +70,7 @@ func TestDiscoveryGroups(t *testing.T) {
 		}
 	}
 	if !ts.External() && len(groups) != len(servedGroups) {
-		t.Errorf("there are groups that are not served: %v", found)
+		t.Errorf("/apis does not list exactly the served groups: %v", found)
 	}
 }
 
@@ -283,7 +283,7 @@ func TestDiscoveryETag(t *testing.T) {
 		}
 		plain := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Header: http.Header{"If-None-Match": {tag}}}, http.StatusOK)
 		if len(plain.Raw) == 0 || plain.Header.Get("ETag") != "" {
-			t.Errorf("%s: the plain response has ETag %s", path, plain.Header.Get("ETag"))
+			t.Errorf("%s: the legacy discovery response has ETag %q, want a body and no ETag", path, plain.Header.Get("ETag"))
 		}
 	}
 }
@@ -344,7 +344,7 @@ func TestDiscoveryClient(t *testing.T) {
 		} {
 			got, ok := found[resource]
 			if !ok || !slices.Equal(got, shortNames) {
-				t.Errorf("legacy = %t: %s is found = %t, short names %v", legacy, resource, ok, got)
+				t.Errorf("legacy = %t: %s is missing or has the wrong short names: found = %t, short names = %v", legacy, resource, ok, got)
 			}
 		}
 		preferred, err := client.ServerPreferredResources()

@@ -15,8 +15,8 @@ const (
 	newEventCollection = "/apis/events.k8s.io/v1/namespaces/default/events"
 )
 
-// oldEvent returns a core/v1 Event body.
-func oldEvent(name string) map[string]any {
+// coreEvent returns a core/v1 Event body.
+func coreEvent(name string) map[string]any {
 	return map[string]any{
 		"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"name": name},
 		"involvedObject": map[string]any{"kind": "Pod", "namespace": "default", "name": "x"}, "message": "m",
@@ -28,7 +28,7 @@ func oldEvent(name string) map[string]any {
 func TestEventManagersPerGroup(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("event")
-	a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: eventCollection + "?fieldManager=old", Body: oldEvent(name)})
+	a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: eventCollection + "?fieldManager=old", Body: coreEvent(name)})
 	ts.WantOwnership(t, a, map[string][]string{"old Update": {"f:involvedObject", "f:message"}})
 	for _, write := range []struct {
 		collection, manager string
@@ -49,7 +49,7 @@ func TestEventManagersPerGroup(t *testing.T) {
 // use it.
 func TestEventOfAnOldVersion(t *testing.T) {
 	t.Parallel()
-	body := oldEvent(ts.UniqueName("event"))
+	body := coreEvent(ts.UniqueName("event"))
 	body["apiVersion"] = "events.k8s.io/v1beta1"
 	a := ts.Send(t, ts.Request{Method: http.MethodPost, Path: newEventCollection, Body: body})
 	const want = "the API version in the data (events.k8s.io/v1beta1) does not match the expected API version (events.k8s.io/v1)"

@@ -34,7 +34,7 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 	if ts.External() {
 		path := ts.WithQuery("/apis/apps/v1/daemonsets", "limit=1&resourceVersionMatch=Exact&resourceVersion=1")
 		if a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: path}); a.Code != http.StatusGone {
-			t.Skipf("the first resourceVersion has not expired: %d", a.Code)
+			t.Skipf("the external server has not compacted resourceVersion 1: got status %d, want 410", a.Code)
 		}
 		return ts.Config(), 1
 	}

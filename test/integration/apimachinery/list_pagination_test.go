@@ -79,11 +79,11 @@ func TestListPagination(t *testing.T) {
 
 				for page.Text("metadata.continue") != "" {
 					if got := len(page.Names()); got != limit {
-						t.Errorf("a page of %d items", got)
+						t.Errorf("a page before the last one has %d items, want a full page", got)
 					}
 					page = ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(size, parameter("continue", page.Text("metadata.continue")))}, http.StatusOK)
 					if got := page.Text("metadata.resourceVersion"); got != version {
-						t.Errorf("a page at version %s, the first was at %s", got, version)
+						t.Errorf("a page has resourceVersion %s, want the first page's %s", got, version)
 					}
 					more, _ := page.Field("items").([]any)
 					items = append(items, more...)
@@ -127,15 +127,15 @@ func TestListPaginationToken(t *testing.T) {
 	}
 	page = list("limit=2", "labelSelector=test%3D"+s.label, parameter("continue", token{"meta.k8s.io/v1", version, names[2] + "\x00"}.String()))
 	if page.Field("metadata.remainingItemCount") != nil || page.Field("metadata.continue") != nil || !cmp.Equal(page.Names(), names[3:]) {
-		t.Errorf("the last page of a selection: %s", page.Raw)
+		t.Errorf("unexpected last page with a label selector: %s", page.Raw)
 	}
 	page = list(parameter("continue", next.String()))
 	if page.Field("metadata.continue") != nil || !cmp.Equal(page.Names(), names[2:]) {
-		t.Errorf("the rest without a limit: %s", page.Raw)
+		t.Errorf("continuing without a limit must return all remaining items, got %s", page.Raw)
 	}
 	page = list("limit=1", parameter("continue", next.String()), "fieldSelector=metadata.name%3D"+names[3])
 	if !cmp.Equal(page.Names(), names[3:4]) {
-		t.Errorf("selector that differs from the first page: %s", page.Raw)
+		t.Errorf("continuing with a new selector must apply that selector, got %s", page.Raw)
 	}
 }
 
@@ -151,7 +151,7 @@ func TestListPaginationOfSharedCollection(t *testing.T) {
 		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(root, "limit=1")}, http.StatusOK)
 		rest := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(root, parameter("continue", page.Text("metadata.continue")))}, http.StatusOK)
 		if got, want := page.Field("metadata.remainingItemCount"), float64(len(rest.Names())); got != want || want < 2 {
-			t.Errorf("%s: remainingItemCount = %v, but there were %v more", root, got, want)
+			t.Errorf("%s: remainingItemCount = %v, but %v items remained", root, got, want)
 		}
 		if rest.Text("metadata.resourceVersion") != page.Text("metadata.resourceVersion") {
 			t.Errorf("%s: the remaining pages have another resourceVersion", root)
@@ -184,7 +184,7 @@ func TestListLimit(t *testing.T) {
 			"a version":                      {query: "limit=3&resourceVersion=" + live, items: 3, more: true},
 			"with a selector for one object": {query: "limit=1&fieldSelector=metadata.name%3D" + names[2], items: 1},
 		}
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query)}, http.StatusOK)
 			more := a.Text("metadata.continue") != ""
 			if s.namespace == "" && tc.items == 4 {
@@ -192,7 +192,7 @@ func TestListLimit(t *testing.T) {
 				more = false
 			}
 			if len(a.Names()) != tc.items || more != tc.more {
-				t.Errorf("%s: got %d items, continue %q; want %d, more = %t", sentence, len(a.Names()), a.Text("metadata.continue"), tc.items, tc.more)
+				t.Errorf("%s: got %d items, continue %q; want %d, more = %t", caseName, len(a.Names()), a.Text("metadata.continue"), tc.items, tc.more)
 			}
 		}
 		for value, message := range map[string]string{
@@ -229,11 +229,11 @@ func TestListContinueErrors(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		s.new(t)
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			for _, limit := range []string{"", "limit=1"} {
 				got := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query, limit)}).Status()
 				if diff := cmp.Diff(ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: tc.message}, got); diff != "" {
-					t.Errorf("%s, %s (-want +got):\n%s", sentence, limit, diff)
+					t.Errorf("%s, %s (-want +got):\n%s", caseName, limit, diff)
 				}
 			}
 		}
@@ -243,7 +243,7 @@ func TestListContinueErrors(t *testing.T) {
 		require.NoError(t, err)
 		rest := token{"meta.k8s.io/v1", version, "zzz"}.String()
 		if got := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersion=0", parameter("continue", rest))}, http.StatusOK).Names(); len(got) != 0 {
-			t.Errorf("got %v after the last key", got)
+			t.Errorf("continuing after the last key returned %v, want no items", got)
 		}
 		match := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersionMatch=Exact", parameter("continue", rest))})
 		want := ts.StatusSummary{Code: 422, Reason: "Invalid", Message: `ListOptions.meta.k8s.io "" is invalid: [resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden unless resourceVersion is provided, ` +
@@ -267,7 +267,7 @@ func TestListContinueWithoutConsistency(t *testing.T) {
 	}
 	next := parseToken(t, a.Text("metadata.continue"))
 	if strconv.FormatInt(next.ResourceVersion, 10) != a.Text("metadata.resourceVersion") {
-		t.Errorf("the next token is for version %d, the page is of %s", next.ResourceVersion, a.Text("metadata.resourceVersion"))
+		t.Errorf("the next continue token has resourceVersion %d, want the page's %s", next.ResourceVersion, a.Text("metadata.resourceVersion"))
 	}
 }
 
@@ -279,7 +279,7 @@ func TestListPaginationInOtherFormats(t *testing.T) {
 		accept := "application/json;as=" + form + ";g=meta.k8s.io;v=v1"
 		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, "limit=2"), Accept: accept}, http.StatusOK)
 		if got := page.Field("metadata.remainingItemCount"); got != 1.0 || page.Text("kind") != form {
-			t.Errorf("%s: remainingItemCount = %v of a %s", form, got, page.Text("kind"))
+			t.Errorf("%s: got remainingItemCount %v and kind %s, want 1 and the requested kind", form, got, page.Text("kind"))
 		}
 		rest := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, parameter("continue", page.Text("metadata.continue"))), Accept: accept}, http.StatusOK)
 		path := "items.0.metadata.name"
@@ -287,7 +287,7 @@ func TestListPaginationInOtherFormats(t *testing.T) {
 			path = "rows.0.object.metadata.name"
 		}
 		if got := rest.Text(path); got != names[2] {
-			t.Errorf("%s: the second page begins with %q", form, got)
+			t.Errorf("%s: the second page begins with %q, want the third object", form, got)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func TestListResourceVersion(t *testing.T) {
 			got := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(query)}, http.StatusOK)
 			return got.Text("metadata.resourceVersion"), ts.DiffError(want, got.Names())
 		}
-		for sentence, tc := range map[string]state{
+		for caseName, tc := range map[string]state{
 			"unset":                      {"", now},
 			"empty":                      {"resourceVersion=", now},
 			"empty, with a match":        {"resourceVersion=&resourceVersionMatch=", now},
@@ -48,10 +48,10 @@ func TestListResourceVersion(t *testing.T) {
 		} {
 			version, err := check(tc.query, tc.want)
 			if err != nil || !newer(t, version, first) {
-				t.Errorf("%s: got version %s, want one after %s: %v", sentence, version, first, err)
+				t.Errorf("%s: got version %s, want one after %s: %v", caseName, version, first, err)
 			}
 		}
-		for sentence, tc := range map[string]state{
+		for caseName, tc := range map[string]state{
 			"Exact old version":               {"resourceVersionMatch=Exact&resourceVersion=" + first, []string{a}},
 			"Exact old version, with a limit": {"limit=5&resourceVersionMatch=Exact&resourceVersion=" + first, []string{a}},
 			"old version, with a limit":       {"limit=5&resourceVersion=" + first, []string{a}},
@@ -60,11 +60,11 @@ func TestListResourceVersion(t *testing.T) {
 		} {
 			version, err := check(tc.query, tc.want)
 			if err != nil || version != first {
-				t.Errorf("%s: got version %s, want %s: %v", sentence, version, first, err)
+				t.Errorf("%s: got version %s, want %s: %v", caseName, version, first, err)
 			}
 		}
 		// The watch cache serves the following lists. Its data may lag, but is never older than the requested version.
-		for sentence, tc := range map[string]state{
+		for caseName, tc := range map[string]state{
 			"NotOlderThan an old version":           {"resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
 			"old version":                           {"resourceVersion=" + first, now},
 			"NotOlderThan, with a limit":            {"limit=5&resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
@@ -77,7 +77,7 @@ func TestListResourceVersion(t *testing.T) {
 			require.Eventually(t, func() error {
 				version, err := check(tc.query, tc.want)
 				if err == nil && !newer(t, version, first) {
-					t.Errorf("%s: got version %s, want one after %s", sentence, version, first)
+					t.Errorf("%s: got version %s, want one after %s", caseName, version, first)
 				}
 				return err
 			})
@@ -135,8 +135,8 @@ func TestListResourceVersionErrors(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		s.new(t)
-		for sentence, tc := range cases {
-			t.Run(sentence, func(t *testing.T) {
+		for caseName, tc := range cases {
+			t.Run(caseName, func(t *testing.T) {
 				t.Parallel()
 				if diff := cmp.Diff(tc.want, ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query)}).Status()); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)

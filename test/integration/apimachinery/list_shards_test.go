@@ -85,8 +85,8 @@ func TestListShards(t *testing.T) {
 			"the namespace is below the range": {selector: shardRange(byNamespace, nextHash(t, hashOf(s.namespace)), beyond), want: []string{}},
 			"no namespace":                     {selector: shardRange(byNamespace, nowhere, nextHash(t, nowhere)), want: map[bool][]string{true: names, false: {}}[s.namespace == ""]},
 		}
-		for sentence, tc := range cases {
-			t.Run(sentence, func(t *testing.T) {
+		for caseName, tc := range cases {
+			t.Run(caseName, func(t *testing.T) {
 				echo := ts.OrDefault(tc.echo, tc.selector)
 				selected := parameter("shardSelector", tc.selector)
 				want := sortedLike(names, tc.want)
@@ -205,7 +205,7 @@ func TestListShardErrors(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		s.new(t)
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			want := ts.StatusSummary{Code: http.StatusBadRequest, Reason: "BadRequest", Message: "invalid shard selector: " + tc.message}
 			if ts.External() {
 				want.Code, want.Reason = http.StatusInternalServerError, ""
@@ -217,7 +217,7 @@ func TestListShardErrors(t *testing.T) {
 				"delete collection": {Method: http.MethodDelete, Path: s.listPath(query, "dryRun=All")},
 			} {
 				if diff := cmp.Diff(want, ts.Send(t, c).Status()); diff != "" {
-					t.Errorf("%s, %s (-want +got):\n%s", sentence, what, diff)
+					t.Errorf("%s, %s (-want +got):\n%s", caseName, what, diff)
 				}
 			}
 		}

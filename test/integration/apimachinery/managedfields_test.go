@@ -22,7 +22,7 @@ type managedEntry struct{ Manager, Operation, Subresource, Fields string }
 func managedEntries(t *testing.T, a ts.Response) []managedEntry {
 	t.Helper()
 	var out []managedEntry
-	for _, e := range managerNames(t, a) {
+	for _, e := range rawManagedFields(t, a) {
 		out = append(out, managedEntry{e.Manager, string(e.Operation), e.Subresource, e.FieldsV1.GetRawString()})
 	}
 	return out
@@ -142,7 +142,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 			if diff := cmp.Diff([]managedEntry{{"w", "Update", "", want}}, managedEntries(t, got)); diff != "" {
 				t.Errorf("%s (-want +got):\n%s", what, diff)
 			}
-			if got := managerNames(t, got)[0].Time.UTC().Format(time.RFC3339); got != "2020-01-02T03:04:05Z" {
+			if got := rawManagedFields(t, got)[0].Time.UTC().Format(time.RFC3339); got != "2020-01-02T03:04:05Z" {
 				t.Errorf("%s: time %s", what, got)
 			}
 		}
@@ -183,7 +183,7 @@ func TestManagedFieldsClear(t *testing.T) {
 				// Updates are not tracked until the first apply.
 				a = s.mergeAs(t, "updater", name, `{"metadata":{"labels":{"x":"y"}}}`)
 				if got := a.Field("metadata.managedFields"); got != nil {
-					t.Errorf("after an update: got %v", got)
+					t.Errorf("managedFields after an update = %v, want none", got)
 				}
 				a = s.applyAs(t, "applier", name, map[string]any{"metadata": map[string]any{"labels": map[string]any{"new": "1"}}})
 				if diff := cmp.Diff([]string{"applier Apply", "before-first-apply Update"}, entryOwners(t, a)); diff != "" {
@@ -194,7 +194,7 @@ func TestManagedFieldsClear(t *testing.T) {
 				}
 			})
 		}
-		t.Run("by a replace", func(t *testing.T) {
+		t.Run("with a PUT", func(t *testing.T) {
 			t.Parallel()
 			created := s.new(t)
 			name := created.Text("metadata.name")
@@ -211,7 +211,7 @@ func TestManagedFieldsClear(t *testing.T) {
 				t.Errorf("empty (-want +got):\n%s", diff)
 			}
 		})
-		t.Run("by a creation", func(t *testing.T) {
+		t.Run("with a POST", func(t *testing.T) {
 			t.Parallel()
 			object := s.object(ts.UniqueName("o"))
 			object["metadata"].(map[string]any)["managedFields"] = []any{}
@@ -256,8 +256,8 @@ func TestManagedFieldsMalformed(t *testing.T) {
 			"no version":               {change: func(e map[string]any) { delete(e, "apiVersion") }},
 			"an unknown version":       {change: set("apiVersion", s.group+"/v9"), wantOwners: []string{}},
 		}
-		for sentence, tc := range cases {
-			t.Run(sentence, func(t *testing.T) {
+		for caseName, tc := range cases {
+			t.Run(caseName, func(t *testing.T) {
 				t.Parallel()
 				created := s.new(t)
 				name := created.Text("metadata.name")
@@ -307,7 +307,7 @@ func TestManagedFieldsCap(t *testing.T) {
 		ancient := managedEntries(t, a)[1].Fields
 		for i := 1; i <= 14; i++ {
 			if got := strings.Contains(ancient, fmt.Sprintf(`"f:l%02d":{}`, i)); got != (i <= 5) {
-				t.Errorf("ancient-changes owns l%02d = %t: %s", i, got, ancient)
+				t.Errorf("the manager ancient-changes owns label l%02d: %t, want it to own only l01 to l05: %s", i, got, ancient)
 			}
 		}
 	})
@@ -320,16 +320,16 @@ func TestManagedFieldsTime(t *testing.T) {
 		old := `[{"op":"replace","path":"/metadata/managedFields","value":[{"manager":"w","operation":"Update","apiVersion":"` + s.apiVersion +
 			`","time":"2020-01-01T00:00:00Z","fieldsType":"FieldsV1","fieldsV1":{"f:metadata":{"f:labels":{"f:test":{}}}}}]}]`
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.JSONPatch, Path: ts.WithQuery(s.path(name), "fieldManager=other"), Body: old}, http.StatusOK)
-		if got := managerNames(t, a)[0].Time.UTC().Year(); got != 2020 {
-			t.Fatalf("the time could not be set: %d", got)
+		if got := rawManagedFields(t, a)[0].Time.UTC().Year(); got != 2020 {
+			t.Fatalf("the managedFields entry has the year %d, want the patched year 2020", got)
 		}
 		same := s.mergeAs(t, "w", name, `{"metadata":{"labels":{"test":"`+s.label+`"}}}`)
 		if diff := cmp.Diff(a.Object, same.Object); diff != "" {
 			t.Errorf("no-op write (-before +after):\n%s", diff)
 		}
 		more := s.mergeAs(t, "w", name, `{"metadata":{"labels":{"more":"yes"}}}`)
-		if got := managerNames(t, more); len(got) != 1 || time.Since(got[0].Time.Time) > time.Hour {
-			t.Errorf("write that adds fields: %v", got)
+		if got := rawManagedFields(t, more); len(got) != 1 || time.Since(got[0].Time.Time) > time.Hour {
+			t.Errorf("after a write that adds fields, got %v, want one entry with a current timestamp", got)
 		}
 	})
 }

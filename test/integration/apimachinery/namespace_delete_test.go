@@ -73,8 +73,8 @@ func TestNamespaceDeletionPropagation(t *testing.T) {
 		"orphanDependents=true":   {"?orphanDependents=true", http.StatusOK, "orphan"},
 		"orphanDependents=false":  {"?orphanDependents=false", http.StatusAccepted, "foregroundDeletion"},
 	}
-	for sentence, test := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, test := range tests {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			name := ts.UniqueName("ns")
 			path := ts.NamespacePath(name)
@@ -121,8 +121,8 @@ func TestNamespaceDeletionTwoPhases(t *testing.T) {
 func TestNamespaceDeletionOfFinalizers(t *testing.T) {
 	t.Parallel()
 	none := ts.Merge("spec: {finalizers: null}")
-	for sentence, specFirst := range map[string]bool{"spec first": true, "object first": false} {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, specFirst := range map[string]bool{"spec first": true, "object first": false} {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			name := ts.UniqueName("ns")
 			path := ts.NamespacePath(name)

@@ -56,8 +56,8 @@ func TestNamespaceCreate(t *testing.T) {
 			fields: "{f:metadata: {f:finalizers: {.: {}, 'v:\"example.com/y\"': {}}, f:labels: {.: {}, f:kubernetes.io/metadata.name: {}}}}",
 		},
 	}
-	for sentence, test := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, test := range tests {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			name := ts.UniqueName("ns")
 			created := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.NamespacesPath + "?fieldManager=p", Body: ts.Namespace(t, name, test.sent...)})
@@ -78,7 +78,7 @@ func TestNamespaceGenerateName(t *testing.T) {
 	got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.NamespacesPath + "?fieldManager=p", Body: ts.Namespace(t, "x", ts.Metadata("{name: null, generateName: gn-}"))})
 	name := got.Text("metadata.name")
 	if !ts.GeneratedName("gn-").MatchString(name) {
-		t.Errorf("the name is %q", name)
+		t.Errorf("the name is %q, want gn- and a random suffix", name)
 	}
 	ts.WantNamespace(t, got, http.StatusCreated, name, ts.Metadata("generateName: gn-"))
 	ts.WantManagedFields(t, got, http.StatusCreated, coreEntry(t, "p", "Update", "", "{f:metadata: {f:generateName: {}}}"))
@@ -111,11 +111,11 @@ func TestNamespaceCreateRejected(t *testing.T) {
 			`spec.finalizers: Invalid value: "nodomain": ` + unqualified,
 		}},
 	}
-	for sentence, test := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, test := range tests {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			name := test.name
-			if sentence == "no name" {
+			if caseName == "no name" {
 				name = ""
 			}
 			got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.NamespacesPath, Body: ts.Namespace(t, test.name, test.sent...)})
@@ -257,7 +257,7 @@ func TestNamespaceMethods(t *testing.T) {
 	name := ts.UniqueName("ns")
 	path := ts.NamespacePath(name)
 	ts.CreateNamespace(t, name)
-	for sentence, c := range map[string]ts.Request{
+	for caseName, c := range map[string]ts.Request{
 		"GET on finalize":          ts.Get(path + "/finalize"),
 		"PATCH on finalize":        ts.Patch(ts.MergePatch, path+"/finalize", "{}"),
 		"POST on finalize":         {Method: http.MethodPost, Path: path + "/finalize", Body: ts.Namespace(t, name)},
@@ -267,7 +267,7 @@ func TestNamespaceMethods(t *testing.T) {
 		"deleting the collection":  {Method: http.MethodDelete, Path: ts.NamespacesPath},
 		"replacing the collection": {Method: http.MethodPut, Path: ts.NamespacesPath, Body: ts.Namespace(t, name)},
 	} {
-		t.Run(sentence, func(t *testing.T) {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			ts.WantFailure(t, ts.Send(t, c), ts.MethodNotAllowed())
 		})
@@ -337,10 +337,10 @@ func TestNamespaceListAndWatch(t *testing.T) {
 			Code: http.StatusBadRequest, Reason: "BadRequest", Message: "field label not supported: " + label,
 		})
 	}
-	for sentence, w := range watches {
+	for caseName, w := range watches {
 		got := []string{w.Next(t).Summary(), w.Next(t).Summary(), w.Next(t).Summary()}
 		if diff := cmp.Diff([]string{"ADDED " + active, "ADDED " + terminating, "MODIFIED " + terminating}, got); diff != "" {
-			t.Errorf("the events by %s differ (-want +got):\n%s", sentence, diff)
+			t.Errorf("the events by %s differ (-want +got):\n%s", caseName, diff)
 		}
 	}
 	if diff := cmp.Diff([]string{"ADDED " + terminating, "MODIFIED " + terminating}, []string{byName.Next(t).Summary(), byName.Next(t).Summary()}); diff != "" {

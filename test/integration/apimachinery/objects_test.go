@@ -36,7 +36,7 @@ func TestGenerateName(t *testing.T) {
 				t.Errorf("%s: got %d %s", base, a.Code, a.Raw)
 			}
 			if tail := name[max(0, len(name)-5):]; strings.Trim(tail, "bcdfghjklmnpqrstvwxz2456789") != "" {
-				t.Errorf("%s: the name ends in %s", base, tail)
+				t.Errorf("%s: the name ends in %s, want a random five-character suffix", base, tail)
 			}
 		}
 		name := ts.UniqueName("o")
@@ -58,7 +58,7 @@ func TestGenerateName(t *testing.T) {
 				}
 			}
 		} else if a := create("", "Node CSR_"); a.Code != http.StatusCreated || len(a.Text("metadata.name")) != 14 {
-			t.Errorf("a name that is not a DNS name: %d %s", a.Code, a.Raw)
+			t.Errorf("generateName that is not a DNS name: got %d %s, want 201", a.Code, a.Raw)
 		}
 	})
 }
@@ -129,8 +129,8 @@ func TestReplace(t *testing.T) {
 				"another namespace":           {map[string]any{"namespace": "zz"}, otherNamespace},
 				"no namespace":                {map[string]any{"namespace": nil}, patched},
 			}
-			for sentence, tc := range cases {
-				object := written(t, before)
+			for caseName, tc := range cases {
+				object := labeledCopy(t, before)
 				for key, value := range tc.change {
 					if value == nil {
 						delete(object["metadata"].(map[string]any), key)
@@ -143,10 +143,10 @@ func TestReplace(t *testing.T) {
 				if a.Code != http.StatusOK {
 					got = a.Status()
 				} else if a.Text("metadata.uid") != uid || a.Field("metadata.deletionTimestamp") != nil {
-					t.Errorf("%s at %q: got %s", sentence, subresource, a.Raw)
+					t.Errorf("%s at %q: got %s", caseName, subresource, a.Raw)
 				}
 				if diff := cmp.Diff(tc.want, got); diff != "" {
-					t.Errorf("%s at %q (-want +got):\n%s", sentence, subresource, diff)
+					t.Errorf("%s at %q (-want +got):\n%s", caseName, subresource, diff)
 				}
 			}
 			missing := s.object("missing")
@@ -174,8 +174,8 @@ func TestPatchedVersion(t *testing.T) {
 	})
 }
 
-// written returns a copy of the response's object that the caller may modify.
-func written(t *testing.T, a ts.Response) map[string]any {
+// labeledCopy returns a copy of the response's object with the label written=yes added. The caller may modify the copy.
+func labeledCopy(t *testing.T, a ts.Response) map[string]any {
 	t.Helper()
 	object, ok := labelWritten(fixture{}, a).(map[string]any)
 	if !ok {
@@ -275,8 +275,8 @@ func TestSizeLimits(t *testing.T) {
 		"annotations one byte over the limit": {ts.Request{Method: http.MethodPost, Path: s.root, Body: annotations(256<<10 + 1)},
 			ts.StatusSummary{Code: 422, Reason: "Invalid", Message: `metadata.annotations: Too long: may not be more than 262144 bytes`}},
 	}
-	for sentence, tc := range cases {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, tc := range cases {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			a := ts.Send(t, tc.call)
 			got := a.Status()
@@ -312,7 +312,7 @@ func sendChunked(t *testing.T, path, body string) int {
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, ts.Config().Host+path, io.MultiReader(strings.NewReader(body)))
 	require.NoError(t, err)
 	if request.ContentLength > 0 {
-		t.Fatal("the request has a Content-Length")
+		t.Fatal("the request has a Content-Length, want a body of unknown length")
 	}
 	request.Header.Set("Content-Type", ts.ContentYAML)
 	response, err := client.Do(request)
@@ -404,7 +404,7 @@ func TestConcurrentWrites(t *testing.T) {
 			return count
 		}
 		replaced := sendConcurrently(func(i int) ts.Request {
-			object := written(t, before)
+			object := labeledCopy(t, before)
 			object["metadata"].(map[string]any)["labels"].(map[string]any)["writer"] = fmt.Sprint(i)
 			return ts.Request{Method: http.MethodPut, Path: s.path(name), Body: object}
 		})

@@ -155,7 +155,7 @@ func TestOpenAPIIndex(t *testing.T) {
 	for root, url := range urls {
 		path, hash, ok := strings.Cut(url, "?hash=")
 		if !ok || path != "/openapi/v3/"+root || len(hash) != 128 || hash != strings.ToUpper(hash) {
-			t.Errorf("%s is at %s", root, url)
+			t.Errorf("%s has the URL %s, want its /openapi/v3 path with an uppercase hash", root, url)
 		}
 	}
 	want := []string{"api", "api/v1", "apis", "version"}
@@ -165,7 +165,7 @@ func TestOpenAPIIndex(t *testing.T) {
 	slices.Sort(want)
 	for _, root := range want {
 		if urls[root] == "" {
-			t.Errorf("there is no %s", root)
+			t.Errorf("the OpenAPI v3 index does not list %s", root)
 		}
 	}
 	if got := slices.Sorted(maps.Keys(urls)); !ts.External() && !cmp.Equal(got, want) {
@@ -210,7 +210,7 @@ func TestOpenAPICaching(t *testing.T) {
 	}
 	// kube-aggregator returns 404 here; k8s.io/apiserver alone returns an empty response.
 	if a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v3/apis/nope/v1"}); a.Code != http.StatusNotFound && len(a.Raw) != 0 {
-		t.Errorf("no such document: got %d %s", a.Code, a.Raw)
+		t.Errorf("request for an unknown OpenAPI document: got %d %s", a.Code, a.Raw)
 	}
 	v2 := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK)
 	cached := ts.Send(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2", Header: http.Header{"If-None-Match": {v2.Header.Get("ETag")}}})
@@ -276,7 +276,7 @@ func compareDocuments(t *testing.T, served, upstream document) {
 	t.Helper()
 	paths := served.servedPaths()
 	if len(paths) == 0 {
-		t.Fatal("the document has none of the paths")
+		t.Fatal("the document has no paths for the served resources")
 	}
 	if diff := cmp.Diff(withoutCBOR(upstream.servedPaths()), any(paths)); diff != "" {
 		t.Errorf("paths (-kube-apiserver +served):\n%.8000s", diff)
@@ -306,7 +306,7 @@ func compareDocuments(t *testing.T, served, upstream document) {
 	reachable := served.closure(t, all)
 	for _, name := range slices.Sorted(maps.Keys(served.schemas())) {
 		if _, ok := reachable[name]; !ok && !strings.HasPrefix(name, "io.k8s.apimachinery.pkg.apis.meta.v1.") {
-			t.Errorf("nothing refers to %s", name)
+			t.Errorf("no path refers to the schema %s", name)
 		}
 	}
 }
@@ -388,7 +388,7 @@ func kindsOf(schema map[string]any) []any {
 	return kinds
 }
 
-// isKindOf reports whether a kind has an external version and belongs to the core group or one of the given groups.
+// isKindOf reports whether a kind belongs to the served version of the core group or of one of the given groups.
 func isKindOf(groups []string, kind any) bool {
 	k, _ := kind.(map[string]any)
 	group, ok := k["group"].(string)

@@ -94,7 +94,7 @@ func TestOpenAPIExplain(t *testing.T) {
 			}
 			for _, part := range parts {
 				if !strings.Contains(out, part) {
-					t.Errorf("the text has no %q:\n%s", part, out)
+					t.Errorf("the kubectl output does not contain %q:\n%s", part, out)
 				}
 			}
 		})
@@ -117,7 +117,7 @@ func TestOpenAPIExplainOtherFormats(t *testing.T) {
 		}
 		out, err = kubectl("explain", kind, "--output=plaintext-openapiv2")
 		if err != nil || !strings.HasPrefix(out, "KIND:     ") || !strings.Contains(out, "\nVERSION:  ") || !strings.Contains(out, "\nFIELDS:\n") {
-			t.Errorf("%s by version 2: %v: %s", kind, err, out)
+			t.Errorf("kubectl explain %s with OpenAPI v2: %v: %s", kind, err, out)
 		}
 	}
 }
@@ -166,7 +166,7 @@ func TestOpenAPIClientSide(t *testing.T) {
 	write("      - {name: c, image: \"img:1\", bogus: 1}\n")
 	out, err := kubectl("apply", "-f", file)
 	if err == nil || !strings.Contains(out, `strict decoding error: unknown field "spec.template.spec.containers[0].bogus"`) {
-		t.Errorf("an unknown field: %v: %s", err, out)
+		t.Errorf("kubectl apply with an unknown field: got %v, want a strict decoding error: %s", err, out)
 	}
 	write("      - {name: c, image: \"img:1\"}\n")
 	if out, err = kubectl("apply", "-f", file); err != nil || out != "daemonset.apps/"+name+" created\n" {

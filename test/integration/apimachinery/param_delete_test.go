@@ -48,7 +48,7 @@ func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Respons
 		after, _ := a.Field("metadata.generation").(float64)
 		out.GenerationDelta = after - generation
 	} else if a.Field("metadata.generation") != nil {
-		t.Errorf("the object got a generation")
+		t.Errorf("the delete set metadata.generation on an object that had none")
 	}
 	return out
 }
@@ -99,8 +99,8 @@ func TestParamDelete(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		forEachOperation(t, s.deletes(), func(t *testing.T, o operation) {
-			for sentence, tc := range cases {
-				t.Run(sentence, func(t *testing.T) {
+			for caseName, tc := range cases {
+				t.Run(caseName, func(t *testing.T) {
 					t.Parallel()
 					c, _, before := o.prepare(t, s)
 					c.Path, c.Body = ts.WithQuery(c.Path, tc.query), tc.body
@@ -190,8 +190,8 @@ func TestParamDeleteInvalid(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		forEachOperation(t, s.deletes(), func(t *testing.T, o operation) {
-			for sentence, tc := range cases {
-				t.Run(sentence, func(t *testing.T) {
+			for caseName, tc := range cases {
+				t.Run(caseName, func(t *testing.T) {
 					t.Parallel()
 					c, _, before := o.prepare(t, s)
 					c.Path, c.Body, c.ContentType = ts.WithQuery(c.Path, tc.query), tc.body, tc.contentType
@@ -248,8 +248,8 @@ func TestParamIgnoreStoreReadError(t *testing.T) {
 					`Invalid value: true: is not allowed with DELETECOLLECTION, try again after removing the option`},
 			},
 		}
-		for sentence, tc := range cases {
-			t.Run(sentence, func(t *testing.T) {
+		for caseName, tc := range cases {
+			t.Run(caseName, func(t *testing.T) {
 				tc.call.Method = http.MethodDelete
 				if diff := cmp.Diff(tc.want, ts.Send(t, tc.call).Status()); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
@@ -477,7 +477,7 @@ func TestParamDeleteCollection(t *testing.T) {
 			t.Errorf("left: %v", got)
 		}
 		if got := remove(); len(got.Names()) != 0 || got.Text("kind") != s.kind+"List" {
-			t.Errorf("an empty collection: %s", got.Raw)
+			t.Errorf("deleting an empty collection: got %s, want an empty list", got.Raw)
 		}
 	})
 }

@@ -149,8 +149,8 @@ func TestParamDryRunChecks(t *testing.T) {
 					`). The object might have been deleted and then recreated`},
 			},
 		}
-		for sentence, tc := range cases {
-			t.Run(sentence, func(t *testing.T) {
+		for caseName, tc := range cases {
+			t.Run(caseName, func(t *testing.T) {
 				t.Parallel()
 				tc.call.Path = ts.WithQuery(tc.call.Path, "dryRun=All")
 				if diff := cmp.Diff(tc.want, ts.Send(t, tc.call).Status()); diff != "" {
@@ -212,8 +212,8 @@ func TestParamDryRunInBody(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		forEachOperation(t, s.deletes(), func(t *testing.T, o operation) {
-			for sentence, tc := range cases {
-				t.Run(sentence, func(t *testing.T) {
+			for caseName, tc := range cases {
+				t.Run(caseName, func(t *testing.T) {
 					t.Parallel()
 					c, name, _ := o.prepare(t, s)
 					c.Path, c.Body = ts.WithQuery(c.Path, tc.query), tc.body

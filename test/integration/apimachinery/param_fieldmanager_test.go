@@ -30,7 +30,7 @@ func TestParamFieldManager(t *testing.T) {
 					want.Operation = metav1.ManagedFieldsOperationApply
 				}
 				var got metav1.ManagedFieldsEntry
-				for _, entry := range managerNames(t, s.get(t, name)) {
+				for _, entry := range rawManagedFields(t, s.get(t, name)) {
 					if strings.Contains(entry.FieldsV1.GetRawString(), `"f:written":{}`) {
 						got = entry
 					}
@@ -47,8 +47,8 @@ func TestParamFieldManager(t *testing.T) {
 	})
 }
 
-// managerNames returns the managedFields entries with their fields unparsed.
-func managerNames(t *testing.T, a ts.Response) []metav1.ManagedFieldsEntry {
+// rawManagedFields returns the managedFields entries with their fields unparsed.
+func rawManagedFields(t *testing.T, a ts.Response) []metav1.ManagedFieldsEntry {
 	t.Helper()
 	var object metav1.PartialObjectMetadata
 	require.NoError(t, json.Unmarshal(a.Raw, &object))
@@ -125,12 +125,12 @@ func TestParamFieldManagerFromUserAgent(t *testing.T) {
 		"the first of two values counts":       {userAgent: "tool/v1", query: "fieldManager=m&fieldManager=n", manager: "m"},
 	}
 	s := csrFixture(t)
-	for sentence, tc := range cases {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, tc := range cases {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.WithQuery(s.root, tc.query), Body: s.object(ts.UniqueName("o")),
 				Header: http.Header{"User-Agent": {tc.userAgent}}}, http.StatusCreated)
-			managers := managerNames(t, a)
+			managers := rawManagedFields(t, a)
 			if len(managers) != 1 || managers[0].Manager != tc.manager {
 				t.Errorf("got %v, want one entry of %q", managers, tc.manager)
 			}
@@ -215,7 +215,7 @@ func checkForce(t *testing.T, s fixture, subresource string) {
 			t.Errorf("%s: got %d: %s", force, a.Code, a.Raw)
 		}
 		var owners []string
-		for _, entry := range managerNames(t, a) {
+		for _, entry := range rawManagedFields(t, a) {
 			if strings.Contains(entry.FieldsV1.GetRawString(), `"f:who"`) {
 				owners = append(owners, entry.Manager)
 			}

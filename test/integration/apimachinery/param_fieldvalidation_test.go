@@ -289,7 +289,7 @@ func TestParamFieldValidationApplyUnknown(t *testing.T) {
 			"in the metadata":               {`{"metadata":{"name":"` + name + `","Name":"x"}}`, ".metadata.Name"},
 			"in the metadata, null":         {`{"metadata":{"name":"` + name + `","bogus":null}}`, ".metadata.bogus"},
 		}
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			for _, mode := range []string{"Strict", "Warn", "Ignore"} {
 				body := map[string]any{"apiVersion": s.apiVersion, "kind": s.kind, "metadata": map[string]any{"name": name}}
 				require.NoError(t, json.Unmarshal([]byte(tc.body), &body))
@@ -297,7 +297,7 @@ func TestParamFieldValidationApplyUnknown(t *testing.T) {
 				want := ts.StatusSummary{Code: 500, Reason: "", Message: `failed to create typed patch object (/` + name + `; ` + s.apiVersion + `, Kind=` + s.kind + `): ` +
 					tc.path + `: field not declared in schema`}
 				if diff := cmp.Diff(want, a.Status()); diff != "" {
-					t.Errorf("%s, %s (-want +got):\n%s", sentence, mode, diff)
+					t.Errorf("%s, %s (-want +got):\n%s", caseName, mode, diff)
 				}
 			}
 		}
@@ -358,7 +358,7 @@ func TestParamFieldValidationManyWarnings(t *testing.T) {
 		t.Errorf("101 problems, Strict (-want +got):\n%s", diff)
 	}
 
-	for sentence, tc := range map[string]struct{ fields, padding, warnings, length int }{
+	for caseName, tc := range map[string]struct{ fields, padding, warnings, length int }{
 		// Exactly 4096 characters fit without truncation.
 		"32 of 128 characters": {fields: 32, padding: 128 - 25, warnings: 32, length: 128},
 		// The warning that exceeds the limit is the last one sent.
@@ -376,7 +376,7 @@ func TestParamFieldValidationManyWarnings(t *testing.T) {
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: object}, http.StatusCreated)
 		warnings := a.Warnings()
 		if len(warnings) != tc.warnings || slices.ContainsFunc(warnings, func(w string) bool { return len(w) != tc.length }) {
-			t.Errorf("%s: got %d warnings %q, want %d of %d characters", sentence, len(warnings), warnings, tc.warnings, tc.length)
+			t.Errorf("%s: got %d warnings %q, want %d of %d characters", caseName, len(warnings), warnings, tc.warnings, tc.length)
 		}
 	}
 }

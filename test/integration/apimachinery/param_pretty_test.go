@@ -49,8 +49,8 @@ func TestParamPretty(t *testing.T) {
 	}
 	s := daemonSetFixture(t)
 	name := s.new(t).Text("metadata.name")
-	for sentence, tc := range cases {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, tc := range cases {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			for _, path := range []string{s.path(name), s.path(name, "status"), s.listPath(), s.path("missing"), "/apis", "/apis/apps/v1", "/version"} {
 				a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, tc.query), Accept: tc.accept,
@@ -77,7 +77,7 @@ func TestParamPrettyEverywhere(t *testing.T) {
 			}
 			c.Path = ts.WithQuery(path, dryRunOf(o))
 			if a := ts.MustSend(t, c, o.code()); indented(t, a) {
-				t.Errorf("without the parameter: got %.80q", a.Raw)
+				t.Errorf("without the pretty parameter: got %.80q, want compact JSON", a.Raw)
 			}
 		})
 	})

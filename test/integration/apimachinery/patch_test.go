@@ -48,14 +48,14 @@ func checkPatches(t *testing.T, s fixture, contentType, name string, cases map[s
 	t.Helper()
 	for _, subresource := range append([]string{""}, s.subresources...) {
 		path := ts.WithQuery(strings.TrimSuffix(s.path(name, subresource), "/"), "dryRun=All")
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			a := ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: contentType, Path: path, Body: tc.body})
 			got := ts.StatusSummary{Code: a.Code}
 			if a.Code != http.StatusOK {
 				got = withoutValue(t, a.Status())
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("%s%s, %s (-want +got):\n%s", contentType, strings.TrimSuffix("/"+subresource, "/"), sentence, diff)
+				t.Errorf("%s%s, %s (-want +got):\n%s", contentType, strings.TrimSuffix("/"+subresource, "/"), caseName, diff)
 			}
 		}
 	}
@@ -264,7 +264,7 @@ func TestApplyErrors(t *testing.T) {
 			"the first of two objects": {set("labels", map[string]any{"a": "b"}) + "---\nkind: Frob\n", patched},
 			"comments":                 {"# x\n" + set("labels", map[string]any{}), patched},
 		}
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			for _, subresource := range append([]string{""}, s.subresources...) {
 				a := ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: ts.ApplyPatch, Body: tc.body,
 					Path: ts.WithQuery(strings.TrimSuffix(s.path(existing, subresource), "/"), "fieldManager=m", "dryRun=All")})
@@ -273,7 +273,7 @@ func TestApplyErrors(t *testing.T) {
 					got = a.Status()
 				}
 				if diff := cmp.Diff(tc.want, got); diff != "" {
-					t.Errorf("%s at %q (-want +got):\n%s", sentence, subresource, diff)
+					t.Errorf("%s at %q (-want +got):\n%s", caseName, subresource, diff)
 				}
 			}
 		}
@@ -315,7 +315,7 @@ func TestPatchAppliesToWholeObject(t *testing.T) {
 		managers := `[{"manager":"w","operation":"Update","apiVersion":"` + s.apiVersion + `","time":"2020-01-02T03:04:05Z","fieldsType":"FieldsV1","fieldsV1":{"f:metadata":{"f:labels":{"f:test":{}}}}}]`
 		const itself = "the object without managedFields"
 		labels := `{"op":"copy","from":"/spec/selector/matchLabels","path":"/spec/template/metadata/labels"}`
-		for sentence, tc := range map[string]struct{ contentType, body string }{
+		for caseName, tc := range map[string]struct{ contentType, body string }{
 			"a label, merged":                    {ts.MergePatch, `{"metadata":{"labels":{"a":"merged"}}}`},
 			"a label, merged strategically":      {ts.StrategicPatch, `{"metadata":{"labels":{"a":"strategic"}}}`},
 			"a label by its path":                {ts.JSONPatch, `[{"op":"add","path":"/metadata/labels/a","value":"added"}]`},
@@ -339,7 +339,7 @@ func TestPatchAppliesToWholeObject(t *testing.T) {
 			"a wrong type by its path":           {ts.JSONPatch, `[{"op":"add","path":"/metadata/labels/a","value":1}]`},
 			"an unknown field":                   {ts.MergePatch, `{"spec":{"zz":1}}`},
 		} {
-			t.Run(sentence, func(t *testing.T) {
+			t.Run(caseName, func(t *testing.T) {
 				t.Parallel()
 				object := s.new(t).Object
 				name := object["metadata"].(map[string]any)["name"].(string)

@@ -42,8 +42,8 @@ type example struct {
 	key string
 	// storedAs is the storage version, or "" if it is the served version.
 	storedAs string
-	// The namespaced field is true if the object repeats its namespace, here "default", in another field.
-	namespaced bool
+	// needsDefaultNamespace is true if a field of the stub names the namespace "default", so the object must be created there.
+	needsDefaultNamespace bool
 }
 
 // examples has one row for each served resource; a resource without one fails the tests below.
@@ -138,7 +138,7 @@ func examples() map[string]example {
 				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
 				"reason":   "Changed", "count": 2,
 			},
-			key: "/registry/events/default/x", namespaced: true,
+			key: "/registry/events/default/x", needsDefaultNamespace: true,
 		},
 		"events.events.k8s.io": {
 			stub: map[string]any{
@@ -149,7 +149,7 @@ func examples() map[string]example {
 				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
 				"series":   map[string]any{"count": 2, "lastObservedTime": "2026-01-02T03:04:06.000006Z"},
 			},
-			key: "/registry/events/default/y", storedAs: "v1", namespaced: true,
+			key: "/registry/events/default/y", storedAs: "v1", needsDefaultNamespace: true,
 		},
 		"leases.coordination.k8s.io": {
 			stub: map[string]any{"spec": map[string]any{"holderIdentity": "x"}},
@@ -249,7 +249,7 @@ func (s servedResource) path(namespace string) string {
 }
 
 func (s servedResource) object(name string, body map[string]any) map[string]any {
-	return overlaid(body, map[string]any{
+	return mergePatched(body, map[string]any{
 		"apiVersion": s.group.GroupVersion().String(), "kind": s.Kind, "metadata": map[string]any{"name": name},
 	})
 }
@@ -278,8 +278,8 @@ func everyResource(t *testing.T, body func(*testing.T, servedResource, example))
 	}
 }
 
-// overlaid returns a copy of the base object with the patch applied as a JSON merge patch.
-func overlaid(base, patch map[string]any) map[string]any {
+// mergePatched returns a copy of the base object with the patch applied as a JSON merge patch.
+func mergePatched(base, patch map[string]any) map[string]any {
 	out := map[string]any{}
 	for key, value := range base {
 		out[key] = value
@@ -287,7 +287,7 @@ func overlaid(base, patch map[string]any) map[string]any {
 	for key, value := range patch {
 		inner, ok := value.(map[string]any)
 		if old, was := out[key].(map[string]any); ok && was {
-			out[key] = overlaid(old, inner)
+			out[key] = mergePatched(old, inner)
 			continue
 		}
 		out[key] = value
@@ -420,11 +420,11 @@ type resetCase struct {
 func checkReset(t *testing.T, c resetCase) {
 	t.Helper()
 	name := ts.UniqueName("reset")
-	if c.namespaced {
+	if c.needsDefaultNamespace {
 		c.namespace = "default"
 	}
 	if c.Plural == "certificaterevocations" { // use a unique serial number, because each can be revoked only once
-		c.stub = overlaid(c.stub, map[string]any{"spec": map[string]any{"serialNumber": fmt.Sprintf("%x", name)}})
+		c.stub = mergePatched(c.stub, map[string]any{"spec": map[string]any{"serialNumber": fmt.Sprintf("%x", name)}})
 	}
 	before := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: c.path(c.namespace), Body: c.servedResource.object(name, c.stub)})
 	name = before.Text("metadata.name")
@@ -432,12 +432,12 @@ func checkReset(t *testing.T, c resetCase) {
 	write := ts.Request{
 		Method: http.MethodPatch, ContentType: ts.ApplyPatch,
 		Path: strings.TrimSuffix(object+"/"+c.endpoint.Name, "/") + "?fieldManager=writer&force=true",
-		Body: overlaid(c.servedResource.object(name, c.stub), c.changes),
+		Body: mergePatched(c.servedResource.object(name, c.stub), c.changes),
 	}
 	if !slices.Contains(c.endpoint.Verbs, "patch") {
 		write.Method, write.ContentType = http.MethodPut, ts.ContentJSON
 		write.Path = strings.Replace(write.Path, "&force=true", "", 1)
-		write.Body = overlaid(before.Object, c.changes)
+		write.Body = mergePatched(before.Object, c.changes)
 	}
 	ts.MustSend(t, write)
 	after := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: object})

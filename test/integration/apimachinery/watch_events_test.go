@@ -201,7 +201,7 @@ func TestWatchFormats(t *testing.T) {
 				for _, e := range events {
 					got = append(got, e.Type+" "+e.Text("apiVersion")+" "+e.Text("kind"))
 					if e.Object["spec"] != nil || e.Object["status"] != nil {
-						t.Errorf("more than metadata: %v", e.Object)
+						t.Errorf("the event has a spec or status, want only metadata: %v", e.Object)
 					}
 				}
 				want := []string{"ADDED meta.k8s.io/" + version + " PartialObjectMetadata", "ADDED meta.k8s.io/" + version + " PartialObjectMetadata", "BOOKMARK meta.k8s.io/" + version + " PartialObjectMetadata"}
@@ -261,7 +261,7 @@ func (s fixture) checkTableEvents(t *testing.T, events []ts.WatchEvent, version 
 	}
 	for i, e := range events {
 		if e.Text("kind") != "Table" || e.Text("apiVersion") != "meta.k8s.io/"+version {
-			t.Errorf("event %d is a %s of %s", i, e.Text("kind"), e.Text("apiVersion"))
+			t.Errorf("event %d has kind %s and apiVersion %s, want a Table in the requested version", i, e.Text("kind"), e.Text("apiVersion"))
 		}
 		columns, _ := e.Object["columnDefinitions"].([]any)
 		if (len(columns) > 0) != (i == 0) {

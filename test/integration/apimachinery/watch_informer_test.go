@@ -81,8 +81,8 @@ func TestWatchInformer(t *testing.T) {
 		"cluster-scoped":                {informer: request, subject: csrFixture(t), want: fixed, contains: true},
 		"by a field of the spec":        {informer: request, subject: requests, field: "spec.signerName=" + signer, want: fixed},
 	}
-	for sentence, tc := range cases {
-		t.Run(sentence, func(t *testing.T) {
+	for caseName, tc := range cases {
+		t.Run(caseName, func(t *testing.T) {
 			t.Parallel()
 			informer, log := tc.start(t)
 			if diff := cmp.Diff(tc.want, cachedNames(informer, tc.want, tc.contains)); diff != "" {

@@ -93,7 +93,7 @@ func TestWatchInitialEvents(t *testing.T) {
 					if want.bookmark {
 						version := s.checkInitialEventsEnd(t, watch)
 						if want.newest && newer(t, live, version) {
-							t.Errorf("the bookmark is at %s, before %s", version, live)
+							t.Errorf("the bookmark has resourceVersion %s, want at least %s", version, live)
 						}
 					}
 					// Create an object and expect its event next. This shows that the watch sent no extra events.
@@ -103,7 +103,7 @@ func TestWatchInitialEvents(t *testing.T) {
 						next = watch.NextChange
 					}
 					if got := next(t).Summary(); got != "ADDED "+created.Text("metadata.name") {
-						t.Errorf("got %s, want the next creation", got)
+						t.Errorf("got %s, want an ADDED event for the new object", got)
 					}
 				})
 			}
@@ -228,14 +228,14 @@ func TestWatchErrors(t *testing.T) {
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		old := watchPath(s)
-		for sentence, tc := range cases {
+		for caseName, tc := range cases {
 			paths := map[string]string{"collection": s.root, "old path": old, "deprecated path of one object": old + "/some"}
 			if tc.want.Message == "fieldSelector metadata.name doesn't match requested name" {
 				paths = map[string]string{"deprecated path of one object": old + "/some"}
 			}
 			for what, path := range paths {
 				if diff := cmp.Diff(tc.want, ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, "watch=true", tc.query)}).Status()); diff != "" {
-					t.Errorf("%s, %s (-want +got):\n%s", sentence, what, diff)
+					t.Errorf("%s, %s (-want +got):\n%s", caseName, what, diff)
 				}
 			}
 		}
@@ -283,7 +283,7 @@ func TestWatchLegacyPathInitialEvents(t *testing.T) {
 		created := s.new(t)
 		for query, watch := range watches {
 			if got := watch.NextChange(t).Summary(); got != "ADDED "+created.Text("metadata.name") {
-				t.Errorf("%s: got %s, want the next creation", query, got)
+				t.Errorf("%s: got %s, want an ADDED event for the new object", query, got)
 			}
 		}
 		marked := ts.StartWatch(t, ts.Request{Path: ts.WithQuery(watchPath(s), selected, watchList, "allowWatchBookmarks=true")})
@@ -317,11 +317,11 @@ func TestWatchFutureResourceVersion(t *testing.T) {
 			got.Object, _ = a.Field("object").(map[string]any)
 			if a.Code != http.StatusOK || a.Text("type") != "ERROR" || !message.MatchString(got.Message()) ||
 				got.Text("reason") != "Timeout" || got.Field("code") != 504.0 || got.Field("details.retryAfterSeconds") != 1.0 {
-				t.Errorf("got %d %s, want one error", a.Code, a.Raw)
+				t.Errorf("got %d %s, want a single ERROR event with reason Timeout", a.Code, a.Raw)
 			}
 		}
 		if silent := responses[2]; silent.Code != http.StatusOK || len(silent.Raw) != 0 || silent.Took < 3*time.Second {
-			t.Errorf("without initial events: got %d %s after %s", silent.Code, silent.Raw, silent.Took)
+			t.Errorf("watch without initial events: got %d %s after %s, want 200 and no events until the timeout", silent.Code, silent.Raw, silent.Took)
 		}
 	})
 }
@@ -353,11 +353,11 @@ func TestWatchTimeout(t *testing.T) {
 		}
 		select {
 		case e, ok := <-endless.Events:
-			t.Errorf("without a limit: got %v %t", e, ok)
+			t.Errorf("timeoutSeconds=0: got event %v (open: %t), want an open watch with no events", e, ok)
 		default:
 		}
 		if events := over.Drain(t); slices.ContainsFunc(events, func(e ts.WatchEvent) bool { return e.Type != "ERROR" }) {
-			t.Errorf("with a negative limit: got %v", events)
+			t.Errorf("timeoutSeconds=-1: got %v, want no events other than ERROR", events)
 		}
 	})
 }
@@ -388,7 +388,7 @@ func TestWatchBookmarks(t *testing.T) {
 					t.Errorf("%q: %s (-want +got):\n%s", query, e.Type, diff)
 				}
 				if newer(t, created.Text("metadata.resourceVersion"), version) {
-					t.Errorf("%q: the bookmark is at %s, before the event at %s", query, version, created.Text("metadata.resourceVersion"))
+					t.Errorf("%q: the bookmark has resourceVersion %s, want at least the event's %s", query, version, created.Text("metadata.resourceVersion"))
 				}
 			}
 		}

@@ -166,7 +166,7 @@ func TestStoresMatchUpstream(t *testing.T) {
 					obj := gen.RandomRBACUpdate(random, kind, old)
 					want, got := theirs.handle(t, ctx, obj, old), ours.handle(t, ctx, obj, old)
 					if diff := cmp.Diff(want, got); diff != "" {
-						t.Fatalf("object %d, %+v, in place of %+v (-upstream +ours):\n%s", i, obj, old, diff)
+						t.Fatalf("object %d: new %+v, old %+v (-upstream +ours):\n%s", i, obj, old, diff)
 					}
 					if got.Status == nil {
 						accepted++
