@@ -57,18 +57,18 @@ type run struct {
 	queue workqueue.TypedRateLimitingInterface[string]
 
 	mu sync.Mutex
-	// The noticed map holds the time at which each unfinished CSR was first queued, keyed by CSR name.
-	noticed map[string]time.Time
+	// firstQueued is the time at which each unfinished CSR was first queued, keyed by CSR name.
+	firstQueued map[string]time.Time
 }
 
 // Run handles CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (q *Queue) Run(ctx context.Context) {
-	r := &run{Queue: q, noticed: map[string]time.Time{}, queue: workqueue.NewTypedRateLimitingQueueWithConfig(workqueue.NewTypedMaxOfRateLimiter(
+	r := &run{Queue: q, firstQueued: map[string]time.Time{}, queue: workqueue.NewTypedRateLimitingQueueWithConfig(workqueue.NewTypedMaxOfRateLimiter(
 		workqueue.NewTypedItemExponentialFailureRateLimiter[string](initialRetryDelay, maxRetryDelay),
 		&workqueue.TypedBucketRateLimiter[string]{Limiter: rate.NewLimiter(retryRate, retryBurst)},
 	), workqueue.TypedRateLimitingQueueConfig[string]{Name: q.Name})}
 	registration, err := q.Informer.AddEventHandlerWithResyncPeriod(cache.ResourceEventHandlerFuncs{
-		AddFunc: r.enqueue, UpdateFunc: func(_, now any) { r.enqueue(now) },
+		AddFunc: r.enqueue, UpdateFunc: func(_, updated any) { r.enqueue(updated) },
 	}, 0)
 	if err != nil {
 		// Adding a handler fails only if the informer has stopped. That happens at shutdown, so ctx is about to be canceled.
@@ -76,9 +76,9 @@ func (q *Queue) Run(ctx context.Context) {
 	} else {
 		defer func() { _ = q.Informer.RemoveEventHandler(registration) }()
 	}
-	var working sync.WaitGroup
+	var workers sync.WaitGroup
 	for range q.Workers {
-		working.Go(func() {
+		workers.Go(func() {
 			for r.work(ctx) {
 			}
 		})
@@ -93,7 +93,7 @@ func (q *Queue) Run(ctx context.Context) {
 		}
 	}
 	r.queue.ShutDown()
-	working.Wait()
+	workers.Wait()
 }
 
 func (r *run) enqueue(object any) {
@@ -102,8 +102,8 @@ func (r *run) enqueue(object any) {
 		return
 	}
 	r.mu.Lock()
-	if _, known := r.noticed[csr.Name]; !known {
-		r.noticed[csr.Name] = time.Now()
+	if _, known := r.firstQueued[csr.Name]; !known {
+		r.firstQueued[csr.Name] = time.Now()
 	}
 	r.mu.Unlock()
 	r.queue.Add(csr.Name)
@@ -113,13 +113,13 @@ func (r *run) forget(name string) {
 	r.queue.Forget(name)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.noticed, name)
+	delete(r.firstQueued, name)
 }
 
 // work handles the next CSR. It returns false when the queue has shut down.
 func (r *run) work(ctx context.Context) bool {
-	name, ended := r.queue.Get()
-	if ended {
+	name, shutdown := r.queue.Get()
+	if shutdown {
 		return false
 	}
 	defer r.queue.Done(name)
@@ -133,12 +133,12 @@ func (r *run) work(ctx context.Context) bool {
 		return true
 	}
 	r.mu.Lock()
-	noticed, known := r.noticed[name]
+	firstQueued, known := r.firstQueued[name]
 	r.mu.Unlock()
 	if !known {
-		noticed = time.Now()
+		firstQueued = time.Now()
 	}
-	again, err := r.Handle(ctx, Work{CSR: csr, Noticed: noticed})
+	again, err := r.Handle(ctx, Work{CSR: csr, Noticed: firstQueued})
 	if err == nil || apierrors.IsNotFound(err) {
 		r.forget(name)
 		if again > 0 {

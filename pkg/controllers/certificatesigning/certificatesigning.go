@@ -15,7 +15,9 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/cert"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -28,13 +30,18 @@ const Name = "certificatesigningrequest-signing-controller"
 const workers = 8
 
 // Controller signs CSRs.
-type Controller struct{ config certificaterequests.Config }
+type Controller struct {
+	config certificaterequests.Config
+	// latest overlays the informer's cache with the CSRs that this controller has just updated.
+	latest cache.MutationCache
+}
 
 // New returns a controller. Call Run to start it.
-func New(config certificaterequests.Config) *Controller { return &Controller{config} }
+func New(config certificaterequests.Config) *Controller { return &Controller{config: config} }
 
 // Run processes CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (c *Controller) Run(ctx context.Context) {
+	c.latest = cache.NewIntegerResourceVersionMutationCache(klog.FromContext(ctx), c.config.Informer.GetStore(), nil, time.Minute, false)
 	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: unissued, Handle: c.handle, Workers: workers, Again: c.config.Changed}
 	queue.Run(ctx)
 }
@@ -48,6 +55,11 @@ func unissued(csr *certificatesv1.CertificateSigningRequest) bool {
 // only one certificate is ever published.
 func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) (time.Duration, error) {
 	csr := work.CSR
+	// A CSR can be queued again before the informer shows its certificate. Signing it again could record a second certificate.
+	latest, _, _ := c.latest.GetByKey(csr.Name) // an informer's store never fails
+	if latest, ok := latest.(*certificatesv1.CertificateSigningRequest); !ok || !unissued(latest) {
+		return 0, nil
+	}
 	signer := c.config.Signers().Find(csr.Spec.SignerName)
 	if signer == nil {
 		c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForSigner", "Signer %s is not configured; waiting for an external signer", csr.Spec.SignerName)
@@ -73,9 +85,10 @@ func (c *Controller) issue(ctx context.Context, work certificaterequests.Work, s
 	}
 	issued := work.CSR.DeepCopy()
 	issued.Status.Certificate = result.Chain
-	if _, err := c.config.Requests.UpdateStatus(ctx, issued, metav1.UpdateOptions{}); err != nil {
+	if issued, err = c.config.Requests.UpdateStatus(ctx, issued, metav1.UpdateOptions{}); err != nil {
 		return fmt.Errorf("updating status.certificate: %w", err)
 	}
+	c.latest.Mutation(issued)
 	c.config.Metrics.Issued(signer, leaf, time.Since(work.Noticed))
 	c.config.Events.Eventf(work.CSR, corev1.EventTypeNormal, "Issued", "CA %s issued certificate %x, which expires at %s",
 		signer.Authority(), leaf.SerialNumber, leaf.NotAfter.UTC().Format(time.RFC3339))

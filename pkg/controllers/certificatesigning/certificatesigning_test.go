@@ -6,6 +6,7 @@ package certificatesigning_test
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
@@ -29,11 +31,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
+const robotSigners = `{"apiVersion": "pinnace.dev/v1alpha1", "kind": "SignersConfiguration",
+	"authorities": [{"name": "robots"}], "signers": [{"signerName": "example.com/robot", "authority": "robots"}]}`
+
 // Transient failures are retried: an expired CA, a connection error and a conflict.
 func TestRetries(t *testing.T) {
 	t.Parallel()
-	config, err := signers.Read([]byte(`{"apiVersion": "pinnace.dev/v1alpha1", "kind": "SignersConfiguration",
-		"authorities": [{"name": "robots"}], "signers": [{"signerName": "example.com/robot", "authority": "robots"}]}`))
+	config, err := signers.Read([]byte(robotSigners))
 	require.NoError(t, err)
 	dir := t.TempDir()
 	good, err := signing.New(t.Context(), config, signing.Options{Dir: dir})
@@ -93,5 +97,56 @@ func TestRetries(t *testing.T) {
 	csr, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "robot", metav1.GetOptions{})
 	if err != nil || len(csr.Status.Certificate) == 0 || writes.Load() != 3 {
 		t.Errorf("after %d writes the certificate is %q, %v", writes.Load(), csr.Status.Certificate, err)
+	}
+}
+
+// A resync can queue a CSR again before the informer shows its certificate. Signing it again would record a second certificate.
+func TestStaleInformerCausesNoSecondCertificate(t *testing.T) {
+	t.Parallel()
+	config, err := signers.Read([]byte(robotSigners))
+	require.NoError(t, err)
+	set, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
+	require.NoError(t, err)
+	robot, external := gen.CSR("robot", gen.Approved()), gen.CSR("external", gen.Approved())
+	robot.ResourceVersion, external.Spec.SignerName = "1", "example.com/external"
+	client := fake.NewClientset(robot, external)
+	client.PrependWatchReactor("*", clienttesting.DefaultWatchReactor(watch.NewFake(), nil)) // the informer sees no updates
+	var writes atomic.Int32
+	client.PrependReactor("update", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
+		writes.Add(1)
+		updated := action.(clienttesting.UpdateAction).GetObject().(*certificatesv1.CertificateSigningRequest).DeepCopy()
+		updated.ResourceVersion = "2"
+		return true, updated, nil
+	})
+	factory := informers.NewSharedInformerFactory(client, 0)
+	informer := factory.Certificates().V1().CertificateSigningRequests().Informer()
+	factory.StartWithContext(t.Context())
+	changed := make(chan struct{})
+	var handled atomic.Int32
+	controller := certificatesigning.New(certificaterequests.Config{
+		Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: informer, Changed: changed,
+		Signers: func() *signing.Signers {
+			handled.Add(1)
+			return set
+		},
+		Events: certificaterequests.NewEvents(&record.FakeRecorder{}), Metrics: certificaterequests.NewMetrics(),
+	})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var running sync.WaitGroup
+	running.Go(func() { controller.Run(ctx) })
+
+	// The CSR of the external signer is handled at every resync, so the count keeps growing.
+	require.Eventually(t, func() error {
+		changed <- struct{}{}
+		if writes.Load() == 0 || handled.Load() < 10 {
+			return errors.New("waiting for the certificate and several resyncs")
+		}
+		return nil
+	})
+	cancel()
+	running.Wait()
+	if got := writes.Load(); got != 1 {
+		t.Errorf("the signer wrote %d certificates, want 1", got)
 	}
 }
