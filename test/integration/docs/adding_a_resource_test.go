@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -103,31 +102,9 @@ func sortedLines(text string) []string {
 	return lines
 }
 
-// scratchDir empties dir for the test and removes it afterwards. Go's build cache is keyed by directory, so tests that build
-// modules use the same path in every run. A lock serializes concurrent runs.
-func scratchDir(t *testing.T, dir string) string {
-	t.Helper()
-	dir, err := filepath.Abs(dir)
-	require.NoError(t, err)
-	require.NoError(t, os.MkdirAll(filepath.Dir(dir), 0o755))
-	lock, err := os.Create(dir + ".lock")
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = lock.Close() })
-	require.NoError(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
-	remove := func() {
-		if err := os.RemoveAll(dir); err != nil {
-			t.Error(err)
-		}
-	}
-	remove()
-	t.Cleanup(remove)
-	require.NoError(t, os.Mkdir(dir, 0o700))
-	return dir
-}
-
 func copyModule(t *testing.T, root string) string {
 	t.Helper()
-	dir := scratchDir(t, filepath.Join(root, "bin", "test", "adding-a-resource"))
+	dir := t.TempDir()
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err

@@ -4,7 +4,6 @@
 package docs
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -32,7 +31,9 @@ func TestCustomAPITutorial(t *testing.T) {
 		t.Fatalf("the fourth command of %s is not kubectl get: %v", tutorial, err)
 	}
 
-	dir, bin := scratchDir(t, filepath.Join(os.TempDir(), fmt.Sprintf("pinnace-custom-api-%d", os.Getuid()))), t.TempDir()
+	dir, bin := t.TempDir(), t.TempDir()
+	// registry-gen finds the checkout through the source paths in its binary, which the -trimpath of "make test" would remove.
+	setup[1] = `GOFLAGS="$GOFLAGS -trimpath=false" ` + setup[1]
 	for _, command := range setup[1:] {
 		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
 	}
