@@ -14,8 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Kept reports which revocations, IssuedCertificates and CA keys a restore carried over from the data that it replaced.
-type Kept struct {
+// CarriedOver reports which revocations, IssuedCertificates and CA keys a restore carried over from the data that it replaced.
+type CarriedOver struct {
 	// Notes describe what was carried over. Warnings describe what could not be carried over.
 	Notes, Warnings []string
 }
@@ -24,7 +24,7 @@ type Kept struct {
 // the restored data is moved into place, so that no server starts without them. It is safe to run again after a crash.
 type trustMerger struct {
 	restored string
-	Kept
+	CarriedOver
 }
 
 func (m *trustMerger) notef(format string, args ...any) {
@@ -37,7 +37,7 @@ func (m *trustMerger) warnf(format string, args ...any) {
 
 // keepTrust ensures that a restore does not undo a certificate revocation or a CA key retirement. The caller must have locked
 // dataDir. Unreadable data in dataDir causes only a warning, because damaged data is a common reason to restore.
-func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
+func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, error) {
 	m := &trustMerger{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
 	needKeys, needDatabase := restoresKeys, restoresDatabase
@@ -57,7 +57,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 			needDatabase = !complete
 		}
 		if err != nil {
-			return Kept{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
+			return CarriedOver{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
 		}
 		// Warn now, even though a later iteration may find keys that an earlier restore moved aside. Those keys may be outdated.
 		if source == dataDir && needKeys {
@@ -69,7 +69,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 				`was replaced. Revoke them again`)
 		}
 	}
-	return m.Kept, context.Cause(ctx)
+	return m.CarriedOver, context.Cause(ctx)
 }
 
 // replacedDirs returns the directories into which earlier restores moved the old data, newest first.

@@ -156,14 +156,14 @@ func TestRestoreKeepsOnlyTrustObjects(t *testing.T) {
 	require.NoError(t, ringDir(source, "pinnace").Save(t.Context(), loadRing(t, target, "pinnace")))
 	result := restoreFrom(t, source, target)
 	wantValues(t, target, map[string]string{prefix + "01": "k8s\x00", prefix + "02": "garbage", prefix + "03": encrypted, bundles + "own": "k8s\x00"})
-	if diff := cmp.Diff(Kept{
+	if diff := cmp.Diff(CarriedOver{
 		Notes: []string{
 			"ClusterTrustBundle example.com:web:files stays deleted.",
 			"Kept what is newer than the backup: 2 revocations, 0 certificate records.",
 			"Some kept objects need the encryption key aescbc:v1:second in --encryption-provider-config.",
 		},
 		Warnings: []string{"ClusterTrustBundle example.com:web:own is back; if it was deleted on purpose, delete it again"},
-	}, result.Kept); diff != "" {
+	}, result.CarriedOver); diff != "" {
 		t.Errorf("report (-want +got):\n%s", diff)
 	}
 }

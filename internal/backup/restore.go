@@ -39,7 +39,7 @@ type Result struct {
 	Revision int64
 	// Replaced is the directory that holds the previous data, if any was moved aside.
 	Replaced string
-	Kept
+	CarriedOver
 }
 
 // FromArchive restores the database and the pki directory, or whichever of them the archive contains.
@@ -126,7 +126,7 @@ func (r Restorer) restore(ctx context.Context, fillStagingDir func() (Contents, 
 		}
 	}
 	if !r.OnRestart {
-		result.Kept, result.Replaced, err = commit(ctx, r.DataDir, stagingDir)
+		result.CarriedOver, result.Replaced, err = commit(ctx, r.DataDir, stagingDir)
 		return result, err
 	}
 	if isOtherServer(ctx, r.DataDir, r.staged(".")) {

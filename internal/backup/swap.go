@@ -131,16 +131,16 @@ func checkSwappable(dataDir string, contents Contents) error {
 
 // commit moves the restored data from the named subdirectory of dataDir into place. Revocations are copied from the old data only
 // at this late stage, because the server can create new ones until it stops.
-func commit(ctx context.Context, dataDir, name string) (kept Kept, replaced string, err error) {
+func commit(ctx context.Context, dataDir, name string) (kept CarriedOver, replaced string, err error) {
 	restored := filepath.Join(dataDir, name)
 	if kept, err = keepTrust(ctx, dataDir, restored); err != nil {
-		return Kept{}, "", err
+		return CarriedOver{}, "", err
 	}
 	if err := syncTree(restored); err != nil {
-		return Kept{}, "", err
+		return CarriedOver{}, "", err
 	}
 	if err := rename(restored, filepath.Join(dataDir, swappingDir)); err != nil {
-		return Kept{}, "", fmt.Errorf("completing a restore: %w", err)
+		return CarriedOver{}, "", fmt.Errorf("completing a restore: %w", err)
 	}
 	replaced, err = finishSwap(dataDir)
 	return kept, replaced, err

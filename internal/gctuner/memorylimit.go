@@ -25,9 +25,9 @@ const (
 	cgroupPeriod = 30 * time.Second
 )
 
-// FollowCgroup keeps the Go memory limit in line with the cgroup memory limit until ctx is done, unless GOMEMLIMIT is set. It
+// WatchCgroupLimit keeps the Go memory limit in line with the cgroup memory limit until ctx is done, unless GOMEMLIMIT is set. It
 // also records that the server is not embedded in another program; see EnforcesLimit.
-func FollowCgroup(ctx context.Context) {
+func WatchCgroupLimit(ctx context.Context) {
 	ownsProcess.Store(true)
 	follow(ctx, memlimit.FromCgroup)
 }

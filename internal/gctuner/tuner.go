@@ -3,7 +3,7 @@
 
 // Package gctuner adjusts GOGC so that a server with a small heap collects garbage less often. It also returns memory to the
 // operating system when the server is idle. Both features affect the whole process, and are disabled if the GOGC environment
-// variable is set. The Go memory limit (see FollowCgroup) applies in either case.
+// variable is set. The Go memory limit (see WatchCgroupLimit) applies in either case.
 package gctuner
 
 import (

@@ -307,7 +307,7 @@ func changeAdminSubject(t *testing.T, f *fixture) {
 	require.NoError(t, err)
 	admin, err := store.load("admin")
 	require.NoError(t, err)
-	template := leafTemplate(pkix.Name{CommonName: "somebody"}, x509.ExtKeyUsageClientAuth, start.Add(-time.Minute), start.Add(5000*time.Hour))
+	template := leafTemplate(pkix.Name{CommonName: "other"}, x509.ExtKeyUsageClientAuth, start.Add(-time.Minute), start.Add(5000*time.Hour))
 	_, err = store.issue(admin, ca.certifier(template, nil))
 	require.NoError(t, errors.Join(err, store.close()))
 }
@@ -415,8 +415,8 @@ func TestEnsureErrors(t *testing.T) {
 		"the serving key is a certificate":    {swap("serving.key", "serving.crt"), withRemedy(`DIR/serving.key is invalid: no PEM private key found: the block on line 1 is "CERTIFICATE"`, "serving")},
 		"the serving certificate is a chain":  {duplicateContent("serving.crt"), withRemedy("DIR/serving.crt is invalid: it has more than one certificate", "serving")},
 		"serving.key has two keys":            {duplicateContent("serving.key"), withRemedy(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
-		"serving.crt has an unrelated issuer": {useUnrelatedIssuer("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
-		"admin.crt has an unrelated issuer":   {useUnrelatedIssuer("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
+		"serving.crt has an unrelated issuer": {useUnrelatedIssuer("serving"), `DIR/serving.crt was issued by "CN=other", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
+		"admin.crt has an unrelated issuer":   {useUnrelatedIssuer("admin"), `DIR/admin.crt was issued by "CN=other", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
 		"the lock is a directory": {func(t *testing.T, f *fixture) {
 			removeAll(t, f, "LOCK")
 			require.NoError(t, os.Mkdir(f.path("LOCK"), 0o700))
@@ -480,7 +480,7 @@ func duplicateContent(name string) func(*testing.T, *fixture) {
 // useUnrelatedIssuer replaces a key pair with one from an unrelated issuer.
 func useUnrelatedIssuer(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
-		other, err := NewCA(CertificateConfig{Name: "somebody", NotBefore: start, NotAfter: start.Add(time.Hour)})
+		other, err := NewCA(CertificateConfig{Name: "other", NotBefore: start, NotAfter: start.Add(time.Hour)})
 		require.NoError(t, err)
 		require.NoError(t, errors.Join(os.WriteFile(f.path(name+".crt"), other.CertPEM, 0o600), os.WriteFile(f.path(name+".key"), other.KeyPEM, 0o600)))
 	}

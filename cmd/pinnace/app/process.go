@@ -16,5 +16,5 @@ import (
 func configureProcess(ctx context.Context) {
 	// Catch SIGPIPE, so that the server survives a closed stdout or stderr. signal.Ignore would also affect child processes.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
-	gctuner.FollowCgroup(ctx)
+	gctuner.WatchCgroupLimit(ctx)
 }

@@ -41,7 +41,7 @@ func newCSR(n int) *certificatesv1.CertificateSigningRequest {
 		},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request: []byte("a request"), SignerName: strings.Clone("example.com/agents"), Usages: []certificatesv1.KeyUsage{"digital signature", "client auth"},
-			Username: "somebody", Groups: []string{"system:authenticated"},
+			Username: "alice", Groups: []string{"system:authenticated"},
 			Extra: map[string]certificatesv1.ExtraValue{"authentication.kubernetes.io/credential-id": {"X509SHA256=c87cd87008884abd3424b3548ebc5c52"}},
 		},
 	}

@@ -119,11 +119,11 @@ func signsCertificates(t *testing.T, cluster *Cluster, client kubernetes.Interfa
 	require.NoError(t, cluster.StartControllerManager(t.Context(), "--controllers=certificatesigningrequest-signing-controller"))
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
-	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: pkix.Name{CommonName: "somebody"}}, key)
+	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: pkix.Name{CommonName: "alice"}}, key)
 	require.NoError(t, err)
 	requests := client.CertificatesV1().CertificateSigningRequests()
 	request, err := requests.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "somebody"},
+		ObjectMeta: metav1.ObjectMeta{Name: "alice"},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),
 			SignerName: certificatesv1.KubeAPIServerClientSignerName, Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth},

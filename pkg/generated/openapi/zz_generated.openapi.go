@@ -711,21 +711,21 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationSpec(ref common.Reference
 				Properties: map[string]spec.Schema{
 					"certificate": {
 						SchemaProps: spec.SchemaProps{
-							Description: "certificate is the certificate in PEM form, optionally followed by its chain. It needs no record, but its issuer must be one of the server's CAs or, in standalone mode, chain to a client CA.",
+							Description: "certificate is the certificate in PEM form, optionally followed by its chain. It needs no IssuedCertificate, but its issuer must be one of the server's CAs or, in standalone mode, chain to a client CA.",
 							Type:        []string{"string"},
 							Format:      "",
 						},
 					},
 					"serialNumber": {
 						SchemaProps: spec.SchemaProps{
-							Description: "serialNumber is the serial number in lowercase hexadecimal, with an even number of digits. Unless authority is set, exactly one IssuedCertificate must have it. If there is a record, the server stores its certificate in place of this field.",
+							Description: "serialNumber is the serial number in lowercase hexadecimal, with an even number of digits. Unless authority is set, exactly one IssuedCertificate must have it. If one does, the server stores its certificate in place of this field.",
 							Type:        []string{"string"},
 							Format:      "",
 						},
 					},
 					"authority": {
 						SchemaProps: spec.SchemaProps{
-							Description: "authority is the CertificateAuthority that issued serialNumber. It is needed only for a certificate without a record. The server then cannot check that the certificate exists, and keeps the revocation until the CA expires.",
+							Description: "authority is the CertificateAuthority that issued serialNumber. It is needed only if there is no IssuedCertificate. The server then cannot check that the certificate exists, and keeps the revocation until the CA expires.",
 							Type:        []string{"string"},
 							Format:      "",
 						},
@@ -900,7 +900,7 @@ func schema_pkg_apis_pki_v1alpha1_IssuedCertificateList(ref common.ReferenceCall
 					},
 					"items": {
 						SchemaProps: spec.SchemaProps{
-							Description: "items are the records.",
+							Description: "items is the list of IssuedCertificates.",
 							Type:        []string{"array"},
 							Items: &spec.SchemaOrArray{
 								Schema: &spec.Schema{

@@ -125,7 +125,7 @@ func TestNext(t *testing.T) {
 func TestNextAfterLoss(t *testing.T) {
 	t.Parallel()
 	other := initialState(t, false)
-	foreign, err := pki.NewCA(pki.CertificateConfig{Name: "somebody", NotBefore: start, NotAfter: start.Add(year)})
+	foreign, err := pki.NewCA(pki.CertificateConfig{Name: "other", NotBefore: start, NotAfter: start.Add(year)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -87,7 +87,7 @@ func TestApprovalByRule(t *testing.T) {
 		// The want field is empty if the CSR needs manual approval. In that case, the event field holds the expected Event.
 		want, event string
 	}{
-		{"somebody else's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
+		{"another user's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
 		{"a user requests a robot's name", person("robot-1"), "alice", "people", "", "waiting for manual approval"},
 		{
 			"a node without permission", kubelet("b"), "alice", "people", "",

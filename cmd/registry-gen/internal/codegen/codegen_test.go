@@ -20,9 +20,7 @@ import (
 // newModule extracts the named archive from testdata. The result is a Go module that depends on this checkout.
 func newModule(t *testing.T, name string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds and runs the generators")
-	}
+	require.Long(t)
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	files, err := (&scaffold.Project{Module: "example.com/toys", Pinnace: root}).Files()

@@ -37,9 +37,7 @@ func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, err bytes.Buffer
 	types := func([]string) (*hub.Types, error) {
-		if testing.Short() {
-			t.Skip("loads types")
-		}
+		require.Long(t)
 		return loadOnce()
 	}
 	code = command{stdout: &out, stderr: &err, types: types}.main(args)
@@ -48,9 +46,7 @@ func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 
 // This test uses Main, with the real type loader. It is not parallel, because concurrent calls to hub.Load are a data race.
 func TestGoldenFilesAreUpToDate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("loads types")
-	}
+	require.Long(t)
 	var out, err bytes.Buffer
 	if code := Main([]string{"--verify", toys}, &out, &err); code != 0 {
 		t.Errorf("exit code %d, want 0\n%s%s", code, &out, &err)

@@ -12,8 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// OneHub is a hint that is added to the error when a group declares two hub versions, or is declared in two packages.
-const OneHub = "a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion"
+// SingleHubHint is a hint that is added to the error when a group declares two hub versions, or is declared in two packages.
+const SingleHubHint = "a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion"
 
 // Group is an API group, parsed from its declarations package.
 type Group struct {

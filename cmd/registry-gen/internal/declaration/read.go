@@ -194,7 +194,7 @@ func checkMarker(m marker.Marker, place Place, seenMarkers map[string]marker.Mar
 	if first, ok := seenMarkers[m.Key]; ok && !definition.repeatable {
 		text := "is duplicated; first specified on line %d"
 		if m.Key == "version" {
-			text += "; " + OneHub
+			text += "; " + SingleHubHint
 		}
 		problems.Add(m.Pos, m.String(), text, first.Pos.Line)
 		return definition, false

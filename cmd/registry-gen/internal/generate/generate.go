@@ -100,7 +100,7 @@ func (g *generator) read() error {
 		}
 		m := group.GroupMarker
 		if other, ok := names[group.Name]; ok && m.Key == "group" {
-			g.problems.Add(m.Pos, m.String(), "the group is already declared in %s; %s", other.Dir, declaration.OneHub)
+			g.problems.Add(m.Pos, m.String(), "the group is already declared in %s; %s", other.Dir, declaration.SingleHubHint)
 		}
 		if m.Key == "group" { // skip a package without +pinnace:group, whose empty name would look like the core group
 			names[group.Name] = group

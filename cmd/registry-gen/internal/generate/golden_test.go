@@ -74,9 +74,7 @@ func TestGolden(t *testing.T) {
 }
 
 func TestUpToDate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("loads the types of k8s.io/api")
-	}
+	require.Long(t)
 	t.Parallel()
 	output, err := generate.Run(input(t, "pkg"))
 	require.NoError(t, err)
@@ -97,9 +95,7 @@ func TestUpToDate(t *testing.T) {
 
 // The generated code compiles, including its interface assertions. hack/verify-vet.sh also runs go vet on it.
 func TestGoldenCompiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs go build")
-	}
+	require.Long(t)
 	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "build", "./testdata/minimal/...", "./testdata/full/...").CombinedOutput()
 	if err != nil {

@@ -705,9 +705,7 @@ func TestHandWrittenCodeProblems(t *testing.T) {
 
 // A missing type package must not hide the errors in other packages.
 func TestMissingTypePackage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow: loads Go types two more times")
-	}
+	require.Long(t)
 	t.Parallel()
 	files := sources()
 	files[resourceFile] = declare(resourceMarker, scopeMarker, "+pinnace:selectableField=spec.colour")

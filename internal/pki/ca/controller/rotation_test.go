@@ -151,7 +151,7 @@ func TestReplacementDiscardsEveryKey(t *testing.T) {
 	r.leakedKeyIDs, r.revocationDelay = []string{leakedKeyIDs.Keys[0].ID()}, time.Minute
 	r.wantPhasesAt(t, day, "Active")
 	for _, key := range leakedKeyIDs.Keys {
-		if r.Ring.Has(key.ID()) || !r.Ring.Knows(key.ID()) {
+		if r.Ring.Has(key.ID()) || !r.Ring.HasOrHad(key.ID()) {
 			t.Errorf("the %s key was not moved to Former", key.Phase)
 		}
 	}

@@ -38,8 +38,8 @@ func (r Ring) key(id string) (Key, bool) {
 
 // IsRelated reports whether two rings have ever had a key in common.
 func (r Ring) IsRelated(peer Ring) bool {
-	return r.Origin == peer.Origin || slices.ContainsFunc(peer.Former, r.Knows) ||
-		slices.ContainsFunc(peer.Keys, func(key Key) bool { return r.Knows(key.ID()) })
+	return r.Origin == peer.Origin || slices.ContainsFunc(peer.Former, r.HasOrHad) ||
+		slices.ContainsFunc(peer.Keys, func(key Key) bool { return r.HasOrHad(key.ID()) })
 }
 
 // IsAhead reports whether r is further along in its rotation than a related ring. If so, r's Active key is the one that should
@@ -78,7 +78,7 @@ func (r Ring) Merged(peer Ring) (Ring, error) {
 	outdated := r.SharingEpoch > peer.SharingEpoch ||
 		slices.ContainsFunc(peer.Keys, func(key Key) bool { return slices.Contains(r.Former, key.ID()) })
 	for _, key := range peer.Keys {
-		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
+		if r.HasOrHad(key.ID()) || key.Phase == Pending || outdated {
 			continue
 		}
 		if key.Phase == Active { // the expiry of this key's last certificate is unknown, so trust the key until it expires

@@ -116,12 +116,12 @@ func (r Ring) Has(ids ...string) bool {
 	return slices.ContainsFunc(r.Keys, func(key Key) bool { return slices.Contains(ids, key.ID()) })
 }
 
-// Knows reports whether a key is or was in the ring.
-func (r Ring) Knows(id string) bool { return slices.Contains(r.Former, id) || r.Has(id) }
+// HasOrHad reports whether a key is or was in the ring.
+func (r Ring) HasOrHad(id string) bool { return slices.Contains(r.Former, id) || r.Has(id) }
 
 // Supersedes reports whether r is a later revision of the same CA.
 func (r Ring) Supersedes(other Ring) bool {
-	return r.Revision > other.Revision && r.Knows(other.Active().ID())
+	return r.Revision > other.Revision && r.HasOrHad(other.Active().ID())
 }
 
 // With returns the next revision of the ring. Each given key replaces the key with the same ID, or is added if there is none.

@@ -71,7 +71,7 @@ func TestReplacedSharesNoSecret(t *testing.T) {
 	old := rotate(t)[2]
 	next, err := old.Replaced("test", time.Now())
 	require.NoError(t, err)
-	if len(next.Keys) != 1 || old.Knows(next.Active().ID()) || !slices.Equal(next.Former, []string{old.Keys[0].ID(), old.Keys[1].ID()}) {
+	if len(next.Keys) != 1 || old.HasOrHad(next.Active().ID()) || !slices.Equal(next.Former, []string{old.Keys[0].ID(), old.Keys[1].ID()}) {
 		t.Errorf("got keys %v and former keys %v, want one new key in place of %v", phases(next), next.Former, phases(old))
 	}
 	if next.SharingEpoch != 1 || len(next.SharingKey) != 32 || bytes.Equal(next.SharingKey, old.SharingKey) {

@@ -64,7 +64,7 @@ func (c secretContent) ring() (keyring.Ring, error) {
 func (c secretContent) isSameCA(previous secretContent) bool {
 	ring, err := c.ring()
 	old, oldErr := previous.ring()
-	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.Knows(old.Active().ID())
+	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.HasOrHad(old.Active().ID())
 }
 
 func newContent(ca signing.StoredCA) (secretContent, error) {

@@ -31,15 +31,15 @@ type CertificateRevocation struct {
 
 // CertificateRevocationSpec identifies the certificate to revoke. Set either certificate or serialNumber.
 type CertificateRevocationSpec struct {
-	// certificate is the certificate in PEM form, optionally followed by its chain. It needs no record, but its issuer must
+	// certificate is the certificate in PEM form, optionally followed by its chain. It needs no IssuedCertificate, but its issuer must
 	// be one of the server's CAs or, in standalone mode, chain to a client CA.
 	// +optional
 	Certificate string `json:"certificate,omitempty"`
 	// serialNumber is the serial number in lowercase hexadecimal, with an even number of digits. Unless authority is set,
-	// exactly one IssuedCertificate must have it. If there is a record, the server stores its certificate in place of this field.
+	// exactly one IssuedCertificate must have it. If one does, the server stores its certificate in place of this field.
 	// +optional
 	SerialNumber string `json:"serialNumber,omitempty"`
-	// authority is the CertificateAuthority that issued serialNumber. It is needed only for a certificate without a record.
+	// authority is the CertificateAuthority that issued serialNumber. It is needed only if there is no IssuedCertificate.
 	// The server then cannot check that the certificate exists, and keeps the revocation until the CA expires.
 	// +optional
 	Authority string `json:"authority,omitempty"`

@@ -117,6 +117,6 @@ type IssuedCertificateList struct {
 	// +optional
 	metav1.ListMeta `json:"metadata,omitempty"`
 
-	// items are the records.
+	// items is the list of IssuedCertificates.
 	Items []IssuedCertificate `json:"items"`
 }
