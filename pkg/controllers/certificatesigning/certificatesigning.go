@@ -29,6 +29,9 @@ const Name = "certificatesigningrequest-signing-controller"
 // workers is the number of CSRs that are signed concurrently. Each CSR needs two writes, and concurrent writes share one fsync.
 const workers = 8
 
+// maxRecentUpdates covers several seconds of informer lag at the highest signing rate.
+const maxRecentUpdates = 1000
+
 // Controller signs CSRs.
 type Controller struct {
 	config certificaterequests.Config
@@ -41,7 +44,8 @@ func New(config certificaterequests.Config) *Controller { return &Controller{con
 
 // Run processes CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (c *Controller) Run(ctx context.Context) {
-	c.latest = cache.NewIntegerResourceVersionMutationCache(klog.FromContext(ctx), c.config.Informer.GetStore(), nil, time.Minute, false)
+	c.latest = cache.NewIntegerResourceVersionMutationCacheWithOptions(klog.FromContext(ctx), c.config.Informer.GetStore(),
+		cache.MutationCacheOptions{MaxCacheSize: maxRecentUpdates})
 	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: unissued, Handle: c.handle, Workers: workers, Again: c.config.Changed}
 	queue.Run(ctx)
 }
