@@ -31,8 +31,7 @@ FUZZ_IN ?= cmd pkg internal
 LDFLAGS ?= -s -w
 # gRPC tracing uses templates, which stop the linker from dropping unused methods, another third of the binary.
 TAGS ?= grpcnotrace
-# All targets compile with the same flags as bin/kube, so that they share compiled packages. With -trimpath, copies of the
-# repository share them too.
+# All targets compile with the same flags, so that they share compiled packages. With -trimpath, so do copies of the repository.
 export GOFLAGS := $(filter-out -trimpath -tags=%,$(shell go env GOFLAGS)) -trimpath -tags=$(TAGS)
 IMAGE ?= pinnace:dev
 # Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
@@ -83,11 +82,11 @@ clean: ## Remove build output and the data in ./.pinnace
 ##@ Tests
 
 .PHONY: test
-test: ## Run the quick tests of every package and the README's commands, or all tests of PACKAGES
+test: ## Run the quick unit tests and the README's commands, or all tests of PACKAGES
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh '$(or $(PACKAGES),$(if $(filter true,$(FAIL_ON_SKIP)),all,quick))' $(TEST_FLAGS)
 
 .PHONY: test-all
-test-all: ## Run all tests and the coverage gate, and list skipped tests; TEST_FLAGS=-race detects races
+test-all: ## Run all unit and integration tests and the coverage gate, and list skipped tests; TEST_FLAGS=-race detects races
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh all $(TEST_FLAGS)
 
 .PHONY: test-extended

@@ -25,6 +25,7 @@ jobs:
     - uses: actions/setup-go@v6
       with:
         go-version: "1.26"
+        check-latest: true
         # A release must not use build results from other workflows.
         cache: false
     - name: Log in to the registry

@@ -7,12 +7,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Namespace is a scope for object names. Deletion has two phases. A delete request marks the namespace as terminating.
-// The namespace controller then empties it and removes the last spec finalizer through /finalize, which deletes it.
-// The delete hooks implement these phases. The deletecollection verb is not served, because it would bypass the hooks.
+// Namespace is a scope for object names. Deletion has two phases, which the hooks in the markers below implement. First, a
+// delete request marks the namespace as terminating. Then the namespace controller deletes its objects and removes the last
+// spec finalizer through /finalize. That update deletes the namespace. The deletecollection verb is not served, because it
+// would bypass the hooks.
 //
-// As in kube-apiserver, the storage layer also has the selectable field "name", but clients must use metadata.name instead. Also
-// as in kube-apiserver, /finalize supports neither GET nor table output.
+// As in kube-apiserver, "name" is an internal alias for the field selector metadata.name, and /finalize supports neither GET
+// nor table output.
 //
 // +pinnace:resource=namespaces
 // +pinnace:scope=Cluster

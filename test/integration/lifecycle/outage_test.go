@@ -32,7 +32,8 @@ func TestEtcdQuorumLoss(t *testing.T) {
 	}
 	etcd := &kube.Cluster{Assets: assets, Dir: t.TempDir(), EtcdOnly: true, EtcdMembers: 3}
 	require.NoError(t, etcd.Start(t.Context()))
-	defer func() { _ = etcd.Stop(context.WithoutCancel(t.Context())) }() // the error only reports the killed members
+	// Stop returns an error because this test kills the etcd members, so ignore it.
+	defer func() { _ = etcd.Stop(context.WithoutCancel(t.Context())) }()
 	p := ts.StartProcess(t, t.TempDir(), "--etcd-servers="+etcd.EtcdEndpoint())
 	wantSigning(t, p.Config) // the server now holds the leader Lease
 	members := etcd.Processes()
