@@ -227,7 +227,7 @@ verify-vet: ## Run go vet on all modules
 verify-darwin: ## Compile all code and tests for macOS
 	hack/verify-darwin.sh
 verify-vulnerabilities: ## Check the binaries' reachable code against the Go vulnerability database (VULN_DB)
-	go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 $(if $(VULN_DB),-db=$(VULN_DB)) ./cmd/...
+	hack/verify-vulnerabilities.sh $(if $(VULN_DB),-db=$(VULN_DB))
 
 .PHONY: verify-compat update-compat
 verify-compat: ## Check the Go API, flags and stored data against the last release
