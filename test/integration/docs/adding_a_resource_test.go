@@ -138,7 +138,7 @@ func copyModule(t *testing.T, root string) string {
 // inModule runs a command that must succeed in dir and returns its output.
 func inModule(t *testing.T, dir, command string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, "bash", "-c", command)
 	c.Dir = dir

@@ -5,6 +5,7 @@ package command
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,6 +14,8 @@ import (
 
 // This test covers only failures of the init command. The tutorial test in test/integration/docs covers a successful run.
 func TestInitWritesNothingOnError(t *testing.T) {
+	checkout, err := filepath.Abs("../../../..")
+	require.NoError(t, err)
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("main.go", nil, 0o600))
 	for args, want := range map[string]string{
@@ -30,7 +33,7 @@ func TestInitWritesNothingOnError(t *testing.T) {
 		"example.com/toys --pinnace=none": "must be the directory of a Pinnace checkout",
 		"example.com/toys":                "main.go already exists",
 	} {
-		if _, stderr, code := run(t, strings.Fields("init "+args)...); code == 0 || !strings.Contains(stderr, want) {
+		if _, stderr, code := run(t, append([]string{"init", "--pinnace=" + checkout}, strings.Fields(args)...)...); code == 0 || !strings.Contains(stderr, want) {
 			t.Errorf("init %s: got exit code %d and %q, want %q", args, code, stderr, want)
 		}
 		if entries, err := os.ReadDir("."); err != nil || len(entries) != 1 {
