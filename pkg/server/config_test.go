@@ -22,6 +22,7 @@ import (
 )
 
 func TestNewConfigCleansUpOnError(t *testing.T) {
+	require.Long(t)
 	inUse := usedPort(t)
 	tests := map[string]struct {
 		change func(*options.Options)

@@ -51,6 +51,7 @@ func addGroup(c *Config, group registry.Group) {
 }
 
 func TestNewCleansUpOnError(t *testing.T) {
+	require.Long(t)
 	broken := errors.New("broken")
 	none := func() (map[string]rest.Storage, error) { return nil, nil }
 	tests := map[string]struct {

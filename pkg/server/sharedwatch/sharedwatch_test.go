@@ -358,6 +358,8 @@ func TestNothingIsMissed(t *testing.T) {
 		if version%50 != 0 {
 			continue
 		}
+		// Each watch starts while the next 50 events are sent. Wait for it, so that it cannot fall further behind on a busy machine.
+		require.Until(t, "the previous watch to start", func() bool { return int(server.started.Load()) >= version/50-1 })
 		after := version - version%historyEvents/2
 		watching.Go(func() {
 			got := received(t, server, fmt.Sprintf("bookmarks&timeout=1m&after=%d", after))
@@ -379,7 +381,6 @@ func TestNothingIsMissed(t *testing.T) {
 				t.Errorf("watch from version %d: last version = %d, want %d", after, seen, last)
 			}
 		})
-		time.Sleep(time.Millisecond)
 	}
 	require.Until(t, "all watches to start", func() bool { return server.started.Load() >= last/50 })
 	server.upstream.Stop()

@@ -21,6 +21,7 @@ import (
 
 func TestAuthenticationPage(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	var token string
 	dir := page{
 		path: "docs/reference/authentication.md", tools: []string{"curl", "openssl"}, usesCLI: true,

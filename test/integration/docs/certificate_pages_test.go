@@ -51,6 +51,7 @@ func TestTLSServerPage(t *testing.T) {
 
 func TestTLSClientsPage(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	page{
 		path: "docs/operations/tls-clients.md", tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
 		edit: func(text string) string {

@@ -5,9 +5,12 @@ package docs
 
 import (
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestMonitoringPage(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	page{path: "docs/operations/monitoring.md", tools: []string{"openssl", "curl"}}.run(t)
 }
