@@ -40,10 +40,12 @@ func TestKilledWhileWriting(t *testing.T) {
 	for range 3 {
 		c := startChild(t, "write", dir)
 		c.awaitReady(t)
-		time.AfterFunc(300*time.Millisecond, func() { _ = c.Process.Kill() })
+		killAfter := len(stored) + 40
 		for c.lines.Scan() {
 			if number, ok := strings.CutPrefix(c.lines.Text(), "stored "); ok {
-				stored["/test/"+number] = true
+				if stored["/test/"+number] = true; len(stored) == killAfter {
+					time.AfterFunc(300*time.Millisecond, func() { _ = c.Process.Kill() })
+				}
 			}
 		}
 		if code := c.exitCode(t); code != -1 {

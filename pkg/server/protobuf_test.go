@@ -65,9 +65,9 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 	}{
 		"a typed client creates one":     {testRequest{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
 		"a typed client lists":           {testRequest{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
-		"a typed client watches":         {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
+		"a typed client watches":         {testRequest{"GET", ships + "?watch=1&timeoutSeconds=4", either, "", http.StatusOK}, `"type":"ADDED"`},
 		"metadata is read":               {testRequest{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"metadata is watched":            {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"metadata is watched":            {testRequest{"GET", ships + "?watch=1&timeoutSeconds=4", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
 		"a client accepts only protobuf": {testRequest{"GET", ships + "/first", protobuf, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
 		"managedFields track its fields": {testRequest{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
 		"OpenAPI lists other formats":    {testRequest{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},

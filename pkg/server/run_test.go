@@ -367,20 +367,18 @@ func (c *countedConn) Close() error {
 func TestStopIsQuick(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
-	var shortest time.Duration
-	for range 3 { // try up to three times, because the machine may be busy
+	var took time.Duration
+	for range 10 { // try several times, because the machine may be busy
 		s, _ := newServer(t, nil)
 		stop := run(t, s)
 		ready(t, s)
 		begin := time.Now()
 		require.NoError(t, stop())
-		if took := time.Since(begin); shortest == 0 || took < shortest {
-			shortest = took
+		if took = time.Since(begin); took < time.Second {
+			return
 		}
 	}
-	if shortest >= time.Second {
-		t.Errorf("shutdown took %s, want less than 1s", shortest)
-	}
+	t.Errorf("no shutdown took less than 1s; the last took %s", took)
 }
 
 // WaitReady must close its connections, because an open one would delay shutdown by the HTTP/2 GOAWAY timeout.

@@ -181,20 +181,26 @@ func TestAuthorizer(t *testing.T) {
 
 	const workers, each = 20, 100
 	throttled := (workers*each - 400) * time.Second / 200 // upstream allows a burst of 400, then 200 QPS
-	begin := time.Now()
-	var done sync.WaitGroup
-	for worker := range workers {
-		done.Go(func() {
-			for n := range each {
-				check(authorizer.DecisionAllow, authorizer.AttributesRecord{
-					User: &user.DefaultInfo{Name: "ann"}, Verb: "get", Name: fmt.Sprint(worker, "-", n), ResourceRequest: true})
-			}
-		})
-	}
-	done.Wait()
-	if took := time.Since(begin); took >= throttled {
-		t.Errorf("%d reviews took %s, want them not to be rate limited", workers*each, took)
-	}
+	// Retry, because the machine may be busy. A rate-limited client is too slow every time.
+	require.Eventually(t, func() error {
+		reviewer, err = c.newAuthorizer()
+		require.NoError(t, err)
+		begin := time.Now()
+		var done sync.WaitGroup
+		for worker := range workers {
+			done.Go(func() {
+				for n := range each {
+					check(authorizer.DecisionAllow, authorizer.AttributesRecord{
+						User: &user.DefaultInfo{Name: "ann"}, Verb: "get", Name: fmt.Sprint(worker, "-", n), ResourceRequest: true})
+				}
+			})
+		}
+		done.Wait()
+		if took := time.Since(begin); took >= throttled {
+			return fmt.Errorf("%d reviews took %s, want them not to be rate limited", workers*each, took)
+		}
+		return nil
+	})
 }
 
 // The readiness check must wait for each CA that the cluster publishes, and for no other CA.

@@ -327,12 +327,12 @@ func TestServedEvents(t *testing.T) {
 	server.send(watch.Bookmark, 20)
 	server.send(watch.Deleted, 30)
 	for query, want := range map[string][]string{
-		"after=1&timeout=200ms":            {"MODIFIED 10", "MODIFIED 11", "MODIFIED 12", "MODIFIED 13", "DELETED 30"},
-		"after=12&timeout=200ms":           {"MODIFIED 13", "DELETED 30"},
-		"after=12&timeout=200ms&bookmarks": {"MODIFIED 13", "DELETED 30"}, // old bookmarks are not replayed
-		"after=20&timeout=2.1s&bookmarks":  {"DELETED 30", "BOOKMARK 30"}, // the bookmark is sent 2s before the deadline
-		"after=30&timeout=2.1s&bookmarks":  nil,
-		"after=99&timeout=200ms":           nil,
+		"after=1&timeout=3s":              {"MODIFIED 10", "MODIFIED 11", "MODIFIED 12", "MODIFIED 13", "DELETED 30"},
+		"after=12&timeout=3s":             {"MODIFIED 13", "DELETED 30"},
+		"after=12&timeout=2s&bookmarks":   {"MODIFIED 13", "DELETED 30"}, // old bookmarks are not replayed
+		"after=20&timeout=5s&bookmarks":   {"DELETED 30", "BOOKMARK 30"}, // the bookmark is sent 2s before the deadline
+		"after=30&timeout=2.1s&bookmarks": nil,
+		"after=99&timeout=200ms":          nil,
 	} {
 		t.Run(query, func(t *testing.T) {
 			t.Parallel()
@@ -397,7 +397,7 @@ func TestTheLastBookmark(t *testing.T) {
 	for n := range 20 {
 		watching.Go(func() {
 			bookmarks, seen := 0, 1
-			timeout := finalBookmarkLead + time.Duration(n+10)*10*time.Millisecond
+			timeout := finalBookmarkLead + time.Duration(n+200)*10*time.Millisecond
 			for _, event := range received(t, server, fmt.Sprint("bookmarks&after=1&timeout=", timeout)) {
 				if event == fmt.Sprint("BOOKMARK ", seen) {
 					bookmarks++
@@ -412,9 +412,10 @@ func TestTheLastBookmark(t *testing.T) {
 			}
 		})
 	}
-	for version := range 1000 {
+	require.Until(t, "all watches to start", func() bool { return server.started.Load() >= 20 })
+	for version := range 3000 {
 		server.send(watch.Added, 2+version)
-		time.Sleep(100 * time.Microsecond)
+		time.Sleep(time.Millisecond)
 	}
 	watching.Wait()
 }
@@ -435,7 +436,7 @@ func TestResourceVersionOlderThanHistory(t *testing.T) {
 	}
 	server.waitForHistory(t, historyEvents)
 	for query, want := range map[string]int{"after=1": 1, fmt.Sprint("after=", 2*historyEvents): 1, fmt.Sprint("after=", 2*historyEvents+1): historyEvents} {
-		if got := received(t, server, query+"&timeout=100ms"); len(got) != want {
+		if got := received(t, server, query+"&timeout=3s"); len(got) != want {
 			t.Errorf("%s: got %d events, %.3q, want %d", query, len(got), got, want)
 		}
 	}

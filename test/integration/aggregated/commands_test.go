@@ -69,7 +69,7 @@ func TestCertificateCommands(t *testing.T) {
 	request := "certificate request " + files + " --dns=ada.test"
 	run(1, request, "no trust bundle is published for signer pinnace.dev/serving; these signers have one: example.com/web")
 	request += " --signer=example.com/web"
-	run(1, request+" --timeout=3s", "timed out after 3s while waiting for approval of CSR ada")
+	run(1, request+" --timeout=10s", "timed out after 10s while waiting for approval of CSR ada")
 	run(1, "certificate approve ada", `several groups have a CSR "ada"; choose a group with --api-group`)
 	run(0, "certificate approve ada --api-group=certificates.example.test", "^certificatesigningrequest.certificates.example.test/ada approved")
 	run(0, request, "Resuming CSR ada.*Issued.*ada-ca.crt")

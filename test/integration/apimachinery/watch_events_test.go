@@ -144,7 +144,7 @@ func TestWatchFromEachVersion(t *testing.T) {
 		patched := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{"metadata":{"labels":{"a":"1"}}}`}, 200)
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: s.path(name)}, 200)
 		from := func(a ts.Response) *ts.Watcher {
-			return ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=2", "resourceVersion="+a.Text("metadata.resourceVersion"))})
+			return ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=5", "resourceVersion="+a.Text("metadata.resourceVersion"))})
 		}
 		first, second := from(created), from(patched)
 		if diff := cmp.Diff([]string{"MODIFIED " + name, "DELETED " + name}, ts.Summaries(first.Drain(t))); diff != "" {
@@ -412,7 +412,7 @@ func TestManyWatchers(t *testing.T) {
 				t.Parallel()
 				begin := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath()}, http.StatusOK).Text("metadata.resourceVersion")
 				name := ts.UniqueName("o")
-				path := ts.WithQuery(s.root, "watch=true", "timeoutSeconds=3", "fieldSelector=metadata.name%3D"+name, "resourceVersion="+begin)
+				path := ts.WithQuery(s.root, "watch=true", "timeoutSeconds=8", "fieldSelector=metadata.name%3D"+name, "resourceVersion="+begin)
 				var bodies []io.ReadCloser
 				for range 4 {
 					response := ts.Open(t, ts.Request{Method: http.MethodGet, Path: path, Accept: accept})

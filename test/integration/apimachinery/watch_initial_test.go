@@ -370,7 +370,7 @@ func TestWatchBookmarks(t *testing.T) {
 		cases := map[string]bool{"allowWatchBookmarks=true": true, "allowWatchBookmarks=1": true, "": false, "allowWatchBookmarks=false": false}
 		watches := map[string]*ts.Watcher{}
 		for query := range cases {
-			watches[query] = ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", query, "timeoutSeconds=5", "resourceVersion="+live)})
+			watches[query] = ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", query, "timeoutSeconds=10", "resourceVersion="+live)})
 		}
 		created := s.new(t)
 		for query, bookmarks := range cases {

@@ -171,8 +171,8 @@ func testSignerChoice(t *testing.T, s session) {
 		}
 	}
 	s.fails("ca bundle absent", `CA "absent" not found; the CAs are: domain, pinnace, rotating, serving, urgent`)
-	s.fails("certificate request @external --dns=a.test --signer=example.net/a --approve --timeout=5s",
-		"these signers have one: example.com/rotating, example.org/\\*, .*timed out after 5s while waiting for signer example.net/a")
+	s.fails("certificate request @external --dns=a.test --signer=example.net/a --approve --timeout=10s",
+		"these signers have one: example.com/rotating, example.org/\\*, .*timed out after 10s while waiting for signer example.net/a")
 }
 
 func testRenew(t *testing.T, s session) {

@@ -129,5 +129,5 @@ func testOtherSigner(t *testing.T, s session) {
 func testSlowReload(t *testing.T, s session) {
 	s.ok("certificate request @reloaded --dns=reloaded.test --approve", "^Issued")
 	require.NoError(t, os.Remove(s.path("reloaded-ca.crt")))
-	s.start("certificate renew @reloaded --timeout=5s", "--reload-command=sleep 5.5; echo finished").exits(0, "^finished")
+	s.start("certificate renew @reloaded --timeout=10s", "--reload-command=sleep 10.5; echo finished").exits(0, "^finished")
 }
