@@ -55,15 +55,15 @@ func readWorkloads() []workload {
 				return request{method: http.MethodGet, path: csrs.object(i%1000) + "?resourceVersion=0"}
 			}}.run},
 		{"LIST 1,000 DaemonSets, JSON", "Repeated lists of one namespace.", load{
-			count: 40, workers: 4, rate: 10, prepare: withExactly(sets, 1000, jsonType), request: list(sets, "", jsonType)}.run},
+			count: 40, minAllocsCount: 300, workers: 4, rate: 10, prepare: withExactly(sets, 1000, jsonType), request: list(sets, "", jsonType)}.run},
 		{"LIST 1,000 DaemonSets, protobuf", "As above, in protobuf.", load{
-			count: 40, workers: 4, rate: 10, prepare: withExactly(sets, 1000, protobufType), request: list(sets, "", protobufType)}.run},
+			count: 40, minAllocsCount: 300, workers: 4, rate: 10, prepare: withExactly(sets, 1000, protobufType), request: list(sets, "", protobufType)}.run},
 		{"first LIST of 10,000 CSRs, JSON", "The first list of new objects, with a cold list cache.", firstList(csrs, 10_000, jsonType)},
 		{"first LIST of 10,000 CSRs, protobuf", "As above, in protobuf.", firstList(csrs, 10_000, protobufType)},
 		{"LIST 10,000 CSRs, JSON", "Repeated lists of unchanged objects.", load{
-			count: 16, workers: 2, prepare: withExactly(csrs, 10_000, jsonType), request: list(csrs, "", jsonType)}.run},
+			count: 16, minAllocsCount: 60, workers: 2, prepare: withExactly(csrs, 10_000, jsonType), request: list(csrs, "", jsonType)}.run},
 		{"LIST 10,000 CSRs, protobuf", "As above, in protobuf.", load{
-			count: 16, workers: 2, prepare: withExactly(csrs, 10_000, protobufType), request: list(csrs, "", protobufType)}.run},
+			count: 16, minAllocsCount: 60, workers: 2, prepare: withExactly(csrs, 10_000, protobufType), request: list(csrs, "", protobufType)}.run},
 		{"LIST CSRs of a signer", "100 of the 10,000, by the field spec.signerName.", load{
 			count: 400, minAllocsCount: 2000, workers: 4, rate: 50, prepare: withObjects(csrs, 10_000), request: list(csrs, "?fieldSelector=spec.signerName%3D"+rareSigner, jsonType)}.run},
 
