@@ -236,7 +236,7 @@ verify-compat: ## Check the Go API, flags and stored data against the last relea
 update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
 	hack/update-compat.sh
 
-# Not part of "verify": it runs a benchmark for most of a minute.
+# Not part of "verify": it runs a benchmark for two minutes.
 .PHONY: verify-allocs update-allocs
 verify-allocs: bench-tool ## Fail if a request allocates over 5% more than in hack/bench/allocs.txt
 	bin/bench allocs

@@ -152,7 +152,7 @@ func start(ctx context.Context, f flags, r *parity.Run) error {
 	}
 	program := filepath.Join("bin", "pinnace")
 	log("building %s", program)
-	build := exec.CommandContext(ctx, "go", "build", "-o", program, "./cmd/pinnace")
+	build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", program, "./cmd/pinnace")
 	build.Stdout, build.Stderr = os.Stdout, os.Stderr
 	if err := build.Run(); err != nil {
 		return fmt.Errorf("building pinnace: %w", err)
