@@ -157,6 +157,7 @@ func TestCanceledEtcdStartLeavesNoFiles(t *testing.T) {
 
 func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	corpus := load(t)
 	exchanges := 0
 	reached := map[string]int{}
@@ -182,6 +183,7 @@ func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
 // Every recording must belong to a scenario. Otherwise, no test would use the recording.
 func TestEveryRecordingHasAScenario(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	var want, got []string
 	for _, s := range load(t).Scenarios {
 		want = append(want, filepath.Join(recordings, filepath.FromSlash(s.Name)+".txt"))
@@ -202,6 +204,7 @@ func TestEveryRecordingHasAScenario(t *testing.T) {
 
 func TestDocumentListsEveryExplanation(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	text, err := os.ReadFile("../../../docs/development/parity.md")
 	require.NoError(t, err)
 	var want, got []string

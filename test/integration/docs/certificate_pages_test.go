@@ -77,5 +77,6 @@ func withFreePorts(t *testing.T, text string, ports ...string) string {
 
 func TestNewUserPage(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	checkUserKubeconfig(t, page{path: "docs/tutorials/new-user.md", usesCLI: true}.run(t), "ada")
 }

@@ -56,6 +56,7 @@ func startPinnace(t *testing.T) *rest.Config {
 }
 
 func TestScript(t *testing.T) {
+	require.Long(t)
 	config := startPinnace(t)
 	first, second := play(t, config, "clients-first"), play(t, config, "clients-second")
 	if diff := cmp.Diff(first, second); diff != "" {

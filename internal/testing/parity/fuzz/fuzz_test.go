@@ -215,6 +215,7 @@ func TestGenerateUsesEveryField(t *testing.T) {
 
 // This test checks only that generated objects decode. Checking that they pass validation would require a server.
 func TestMostGeneratedObjectsDecode(t *testing.T) {
+	require.Long(t)
 	fits := 0
 	const all = 2000
 	for n := range uint64(all) {
