@@ -75,9 +75,8 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 						t.Errorf("%s: the newly created %s is missing from %v", reading, pod.Name, names)
 					}
 				}
-				// Waiting for the periodic progress request, every 100 ms, would slow nearly all reads. A busy machine slows only some.
-				if slices.Sort(took); took[count/5] > 50*time.Millisecond {
-					t.Errorf("%s: the 20th percentile of the latency is %s, want at most 50ms", reading, took[count/5])
+				if slices.Sort(took); took[count/2] > 50*time.Millisecond {
+					t.Errorf("%s: the median latency is %s, want at most 50ms", reading, took[count/2])
 				}
 			}
 			if got := consistentReads(t, name+"pods", "true") - before; got != count {
