@@ -19,6 +19,8 @@ imagePullSecrets: []
 
 # The fields of a SignersConfiguration: authorities, signers, podSigners and retention.
 signersConfig: {}
+# Adds the signer pinnace.dev/serving in aggregated mode. With "auto", a new installation has it, and an upgrade changes nothing.
+defaultSigner: auto
 # Existing namespaces in which renamed DaemonSets run pods.
 daemonSetNamespaces: []
 # How long the record of a certificate is kept after it expires, such as 2160h. "" means the server's default.
@@ -76,6 +78,8 @@ extraVolumes: []
 extraVolumeMounts: []
 
 # These also apply to the bundled etcd.
+# Set to true to omit user and group IDs, as OpenShift requires.
+platformAssignsIDs: false
 nodeSelector: {}
 tolerations: []
 affinity: {}

@@ -32,7 +32,7 @@
 - {{ join "," .Values.etcd.external.servers | print "--etcd-servers=" | quote }}
 - {{ print "--etcd-prefix=" .Values.etcd.external.prefix | quote }}
 {{- end }}
-{{- if .Values.signersConfig }}
+{{- if include "pinnace.signersConfig" . }}
 - --signers-config=/etc/pinnace/signers/signers.yaml
 {{- end }}
 {{- with .Values.daemonSetNamespaces }}
@@ -69,7 +69,7 @@
   mountPath: /etc/pinnace/etcd
   readOnly: true
 {{- end }}
-{{- if .Values.signersConfig }}
+{{- if include "pinnace.signersConfig" . }}
 - name: signers
   mountPath: /etc/pinnace/signers
   readOnly: true
@@ -85,7 +85,7 @@
   secret:
     secretName: {{ quote . }}
 {{- end }}
-{{- if .Values.signersConfig }}
+{{- if include "pinnace.signersConfig" . }}
 - name: signers
   configMap:
     name: pinnace-signers
@@ -104,10 +104,7 @@ excludes etcd too, because the cluster's garbage collector needs Pinnace's disco
 {{- $livez := and $standalone (not .Values.etcd.external.servers) | ternary "/livez" "/livez?exclude=etcd" -}}
 containers:
 - name: pinnace
-  image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with .Values.image.digest }}@{{ . }}{{ end }}"
-  {{- with .Values.image.pullPolicy }}
-  imagePullPolicy: {{ . }}
-  {{- end }}
+  {{- include "pinnace.image" . | nindent 2 }}
   args: {{- include "pinnace.args" . | trim | nindent 2 }}
   {{- with include "pinnace.env" . }}
   env: {{- trim . | nindent 2 }}

@@ -81,6 +81,33 @@ priorityClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 
+{{/* The securityContext of a pod that has a writable volume. */}}
+{{- define "pinnace.podSecurityContext" -}}
+{{ include "pinnace.statelessSecurityContext" . }}
+  {{- if not .Values.platformAssignsIDs }}
+  fsGroup: 65532
+  {{- end }}
+  fsGroupChangePolicy: OnRootMismatch
+{{- end }}
+
+{{- define "pinnace.statelessSecurityContext" -}}
+securityContext:
+  runAsNonRoot: true
+  {{- if not .Values.platformAssignsIDs }}
+  runAsUser: 65532
+  runAsGroup: 65532
+  {{- end }}
+  seccompProfile:
+    type: RuntimeDefault
+{{- end }}
+
+{{- define "pinnace.image" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with .Values.image.digest }}@{{ . }}{{ end }}"
+{{- with .Values.image.pullPolicy }}
+imagePullPolicy: {{ . }}
+{{- end }}
+{{- end }}
+
 {{- define "pinnace.volumeClaim" -}}
 - metadata:
     name: data

@@ -29,12 +29,7 @@ spec:
       serviceAccountName: pinnace
       automountServiceAccountToken: true
       terminationGracePeriodSeconds: 80
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "pinnace.statelessSecurityContext" . | nindent 6 }}
       topologySpreadConstraints:
       - topologyKey: kubernetes.io/hostname
         maxSkew: 1

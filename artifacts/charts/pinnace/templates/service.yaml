@@ -8,6 +8,9 @@ kind: Service
 {{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
   annotations:
     pinnace.dev/storage: {{ include "pinnace.storage" . | quote }}
+    {{- if include "pinnace.defaultSigner" . }}
+    pinnace.dev/default-signer: "true"
+    {{- end }}
     {{- with .Values.service.annotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

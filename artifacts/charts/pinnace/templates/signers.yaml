@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- with .Values.signersConfig }}
+{{- with include "pinnace.signersConfig" . | fromYaml }}
 apiVersion: v1
 kind: ConfigMap
 {{ include "pinnace.metadata" (list "pinnace-signers" $.Release.Namespace) }}

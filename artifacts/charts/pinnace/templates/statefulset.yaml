@@ -23,14 +23,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 70
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "pinnace.podSecurityContext" . | nindent 6 }}
       {{- include "pinnace.scheduling" . | trim | nindent 6 }}
       {{- include "pinnace.containers" . | nindent 6 }}
   volumeClaimTemplates: {{- include "pinnace.volumeClaim" . | nindent 2 }}
