@@ -62,12 +62,15 @@ const (
 // Signer defines the CA and the policy for one spec.signerName.
 //
 // The kubernetes.io signers always enforce kube-controller-manager's rules in addition to this policy. For these signers, Usages
-// and Keys have no defaults, and Extensions and CertificateAuthorities are not supported.
+// and Keys have no defaults, and Extensions, CertificateAuthorities and NativeRequests are not supported.
 type Signer struct {
 	// SignerName is a signer name, or "<domain>/*" for every name in a domain that has no entry of its own. Required.
 	SignerName string `json:"signerName"`
 	// Authority is the name of the CA that signs. Required.
 	Authority string `json:"authority"`
+	// NativeRequests makes the signer also serve the host cluster's own CSRs, in certificates.k8s.io. It has no effect on a server
+	// that serves that group itself. Default: false.
+	NativeRequests bool `json:"nativeRequests,omitempty"`
 
 	// MinDuration and MaxDuration clamp spec.expirationSeconds. MaxDuration also applies if a CSR does not set it.
 	// Default: 10m and 8760h (one year).

@@ -141,6 +141,9 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 	case s.Authority == OwnAuthority:
 		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "a subordinate of the server's own CA could authenticate as any user"))
 	}
+	if s.NativeRequests && IsKubernetes(s.SignerName) {
+		errs = append(errs, field.Forbidden(path.Child("nativeRequests"), "kube-controller-manager serves the cluster's kubernetes.io signers; use a domain of your own"))
+	}
 
 	errs = append(errs, validateRules(s.Rules, path.Child("rules"))...)
 	approvals := sets.New[string]()

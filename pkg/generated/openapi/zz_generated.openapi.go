@@ -1076,6 +1076,13 @@ func schema_pkg_apis_pki_v1alpha1_RequestReference(ref common.ReferenceCallback)
 							Format:      "",
 						},
 					},
+					"native": {
+						SchemaProps: spec.SchemaProps{
+							Description: "native is true if the CSR is in the host cluster's certificates.k8s.io API, and not in this server.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
 				},
 				Required: []string{"name"},
 			},

@@ -75,6 +75,9 @@ type RequestReference struct {
 	// uid is the UID of the CSR.
 	// +optional
 	UID types.UID `json:"uid,omitempty"`
+	// native is true if the CSR is in the host cluster's certificates.k8s.io API, and not in this server.
+	// +optional
+	Native bool `json:"native,omitempty"`
 }
 
 // IssuedCertificateStatus mirrors the certificate's CertificateRevocation. Changing it has no effect on the revocation.
