@@ -23,6 +23,8 @@ func scenarios() []scenario {
 			{"uninstall", uninstallStandalone},
 			{"upgrade", upgradeStandalone},
 			{"helm", installStandaloneChart},
+			{"default-signer", keepDefaultSigner},
+			{"platform-ids", installWithPlatformIDs},
 		}},
 		{"takeover", []step{
 			{"cluster", documented(kindPage, "Takeover", 1)},

@@ -147,6 +147,7 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"signersConfig.podSigners[0].signerName=a.example/b": "trustDomain",
 		"mode=takeover,daemonSetNamespaces={demo}":           "requires mode=renamed",
 		"mode=standalone,serviceMonitor.enabled=true":        "requires aggregated mode",
+		"mode=standalone,defaultSigner=false":                "requires aggregated mode",
 		"crl.enabled=true,crl.nodePort=30080":                "crl.nodePort requires",
 		"certificateRecordRetention=30d":                     "certificateRecordRetention",
 		"service.nodePort=30743":                             "requires service.type",
@@ -161,7 +162,7 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 
 func TestChartGrantsNoSecretForCAFiles(t *testing.T) {
 	t.Parallel()
-	out := renderChart(t, "--show-only=templates/rbac/signers.yaml",
+	out := renderChart(t, "--show-only=templates/rbac/signers.yaml", "--set=defaultSigner=false",
 		"--set-json", `signersConfig.authorities=[{"name":"own","certificateFile":"/ca/tls.crt","keyFile":"/ca/tls.key"}]`)
 	if bytes.Contains(out, []byte("secrets")) {
 		t.Errorf("the roles grant access to Secrets:\n%s", out)
@@ -178,9 +179,22 @@ func TestChartOmitsEmptyPriorityClass(t *testing.T) {
 	}
 }
 
+func TestChartLeavesIDsToPlatform(t *testing.T) {
+	t.Parallel()
+	for _, set := range []string{"mode=renamed", "mode=standalone"} {
+		out := renderChart(t, "--set=platformAssignsIDs=true,"+set)
+		if lines := regexp.MustCompile(`(runAsUser|runAsGroup|fsGroup):.*`).FindAll(out, -1); lines != nil {
+			t.Errorf("%s sets %q", set, lines)
+		}
+		if pods, nonRoot := bytes.Count(out, []byte(" containers:")), bytes.Count(out, []byte("runAsNonRoot: true")); nonRoot != pods {
+			t.Errorf("%s: %d of %d pods require a non-root user", set, nonRoot, pods)
+		}
+	}
+}
+
 func TestChartUsesNamespaceAndSuffix(t *testing.T) {
 	t.Parallel()
-	out := renderChart(t, demoValues, "--namespace=other", "--set=apiGroupSuffix=example.org,serviceMonitor.enabled=true")
+	out := renderChart(t, demoValues, "--namespace=other", "--set=defaultSigner=false,apiGroupSuffix=example.org,serviceMonitor.enabled=true")
 	if lines := regexp.MustCompile(`.*(pinnace-system|[.=]pinnace\.dev).*`).FindAll(out, -1); lines != nil {
 		t.Errorf("the default namespace or group suffix remains in %q", lines)
 	}

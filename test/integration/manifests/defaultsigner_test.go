@@ -1,0 +1,70 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manifests
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// signersOf returns the signers in the rendered ConfigMap, if there is one.
+func signersOf(t *testing.T, manifests []byte) []signers.Signer {
+	t.Helper()
+	for _, object := range objects(t, manifests) {
+		if text, found, _ := unstructured.NestedString(object.Object, "data", "signers.yaml"); found {
+			config, err := signers.Read([]byte(text))
+			require.NoError(t, err)
+			return signers.WithDefaults(config).Signers
+		}
+	}
+	return nil
+}
+
+func TestChartDefaultSignerMatchesStandalone(t *testing.T) {
+	t.Parallel()
+	standalone := signers.WithDefaults(signers.Standalone())
+	out := renderChart(t)
+	if diff := cmp.Diff(standalone.Signers[len(standalone.Signers)-1:], signersOf(t, out)); diff != "" {
+		t.Errorf("signers (-standalone +chart):\n%s", diff)
+	}
+	if !bytes.Contains(out, []byte("pinnace-ca-"+signers.ServingAuthority)) {
+		t.Error("no role grants access to the Secret of the signer's CA")
+	}
+}
+
+func TestChartAddsDefaultSigner(t *testing.T) {
+	t.Parallel()
+	const own = `--set-json=signersConfig={"authorities":[{"name":"AUTHORITY"}],"signers":[{"signerName":"SIGNER","authority":"AUTHORITY"}]}`
+	configure := func(signer, authority string) string {
+		return strings.NewReplacer("SIGNER", signer, "AUTHORITY", authority).Replace(own)
+	}
+	for name, test := range map[string]struct{ args, want []string }{
+		"takeover":                   {[]string{"--set=mode=takeover"}, []string{"pinnace.dev/serving"}},
+		"turned off":                 {args: []string{"--set=defaultSigner=false"}},
+		"upgrade":                    {args: []string{"--is-upgrade"}},
+		"upgrade that asks for it":   {[]string{"--is-upgrade", "--set=defaultSigner=true"}, []string{"pinnace.dev/serving"}},
+		"template, maybe an upgrade": {args: []string{"--set=etcd.external.servers={https://etcd.example:2379}"}},
+		"own file":                   {args: []string{"--set=extraArgs={--signers-config=/own.yaml}"}},
+		"other signers":              {[]string{configure("example.com/a", "a")}, []string{"example.com/a", "pinnace.dev/serving"}},
+		"signer name in use":         {[]string{configure("pinnace.dev/*", "a")}, []string{"pinnace.dev/*"}},
+		"authority name in use":      {[]string{configure("example.com/a", "pinnace-serving")}, []string{"example.com/a"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var got []string
+			for _, signer := range signersOf(t, renderChart(t, test.args...)) {
+				got = append(got, signer.SignerName)
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("signers (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
