@@ -223,6 +223,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			`skipped  permissions   you cannot get resource "services" .*`,
 			`skipped  discovery     you cannot list resource "apiservices" .*`,
 			`skipped  storage       you cannot list resource "apiservices" .*`,
+			`skipped  native-csrs   you cannot list resource "apiservices" .*`,
 			`skipped  clock         you cannot list resource "apiservices" .*`,
 			`skipped  namespaces    you cannot list resource "apiservices" .*`,
 			`skipped  kinds         you cannot list resource "apiservices" .*`,
@@ -245,6 +246,7 @@ func (tc *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRu
 func (tc *testCluster) testNative(t *testing.T) {
 	tc.start(t, "--api-group-suffix=")
 	tc.expect(t, target{}, `\n`+strings.Join([]string{
+		`warning  takeover      a takeover ends with Kubernetes 1\.38, .*`,
 		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io and v1alpha1\.pki\.pinnace\.dev`,
 		`ok       availability  .*`,
 		`(?s).*`,

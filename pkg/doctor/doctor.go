@@ -106,6 +106,7 @@ func checks() []check {
 		{"discovery", discovery},
 		{"storage", storage},
 		{"signing", signing},
+		{"native-csrs", nativeCSRs},
 		{"clock", clocks},
 		{"namespaces", namespaces},
 		{"kinds", kinds},

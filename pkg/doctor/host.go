@@ -70,13 +70,17 @@ func takeover(ctx context.Context, insp *inspection) ([]Finding, error) {
 		})
 	}
 	if !takenOver(certificatesv1.GroupName) {
-		return out, nil
+		return append(out, insp.leftoverGates(ctx)...), nil
+	}
+	ends := Finding{
+		Status: Warning, Message: "a takeover ends with Kubernetes 1.38, which does not start with the takeover flags",
+		Remedy: "before you upgrade, move to renamed groups with nativeRequests; see " + moveFromTakeover,
 	}
 	// Read kube-controller-manager's flags from the static pods that kubeadm creates. Other control planes do not expose these
 	// flags through the API.
 	pods, err := insp.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "component=kube-controller-manager"})
 	if err != nil {
-		return out, err
+		return append(out, ends), err
 	}
 	for _, pod := range pods.Items {
 		if runsTrustBundlePublisher(&pod) {
@@ -86,7 +90,32 @@ func takeover(ctx context.Context, insp *inspection) ([]Finding, error) {
 			})
 		}
 	}
-	return out, nil
+	return append(out, ends), nil
+}
+
+const moveFromTakeover = "docs/operations/takeover.md#move-to-renamed-groups"
+
+// leftoverGates warns about kubeadm's static pods that still have the feature gate setting of a former takeover.
+func (insp *inspection) leftoverGates(ctx context.Context) []Finding {
+	pods, err := insp.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "tier=control-plane"})
+	if err != nil {
+		return nil // Pinnace works either way, so this needs no permission of its own
+	}
+	var names []string
+	for _, pod := range pods.Items {
+		if slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+			return strings.Contains(flagValue(c, "--feature-gates"), podCertificate+"=false")
+		}) {
+			names = append(names, pod.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []Finding{{
+		Status: Warning, Message: "the PodCertificateRequest feature gate is off in " + summarizeNames(names) + ", which Kubernetes 1.38 refuses",
+		Remedy: "remove the setting before you upgrade; see " + moveFromTakeover,
+	}}
 }
 
 const trustBundlePublisher = "kube-apiserver-serving-clustertrustbundle-publisher-controller"

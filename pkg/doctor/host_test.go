@@ -64,12 +64,19 @@ func TestTakeover(t *testing.T) {
 	t.Parallel()
 	const exits = "problem takeover manager exits if it starts while Pinnace is unavailable, and then cannot create Pinnace's pods " +
 		"→ add -kube-apiserver-serving-clustertrustbundle-publisher-controller to its --controllers flag"
+	const ends = "warning takeover a takeover ends with Kubernetes 1.38, which does not start with the takeover flags " +
+		"→ before you upgrade, move to renamed groups with nativeRequests; see docs/operations/takeover.md#move-to-renamed-groups"
 	for name, test := range map[string]struct{ group, flags, want string }{
+		"feature gate of a former takeover": {
+			group: "certificates.pinnace.dev", flags: "--feature-gates=A=true,PodCertificateRequest=false",
+			want: "warning takeover the PodCertificateRequest feature gate is off in manager, which Kubernetes 1.38 refuses " +
+				"→ remove the setting before you upgrade; see docs/operations/takeover.md#move-to-renamed-groups",
+		},
 		"renamed groups":        {group: "certificates.pinnace.dev"},
 		"default controllers":   {group: "certificates.k8s.io", want: exits},
 		"kubeadm's controllers": {group: "certificates.k8s.io", flags: "--controllers=*,bootstrapsigner,tokencleaner", want: exits},
-		"publisher disabled":    {group: "certificates.k8s.io", flags: kube.TakeoverControllers},
-		"publisher not listed":  {group: "certificates.k8s.io", flags: "--controllers namespace,deployment"},
+		"publisher disabled":    {group: "certificates.k8s.io", flags: kube.TakeoverControllers, want: ends},
+		"publisher not listed":  {group: "certificates.k8s.io", flags: "--controllers namespace,deployment", want: ends},
 		"apps": {
 			group: "apps",
 			want: "problem takeover Pinnace has taken over apps/v1: the cluster has no Deployments, ReplicaSets or StatefulSets, and kube-scheduler " +
@@ -79,7 +86,7 @@ func TestTakeover(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cluster := newFakeCluster([]any{remoteAPIService(test.group, "False", "MissingEndpoints", "")}, nil, &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "manager", Labels: map[string]string{"component": "kube-controller-manager"}},
+				ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "manager", Labels: map[string]string{"component": "kube-controller-manager", "tier": "control-plane"}},
 				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Command: strings.Fields("kube-controller-manager " + test.flags)}}},
 			})
 			if diff := cmp.Diff(test.want, findingOf(cluster.report(t), "takeover")); diff != "" {

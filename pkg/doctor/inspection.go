@@ -31,6 +31,8 @@ type inspection struct {
 	// clockOffset is how far kube-apiserver's clock is ahead of the local one. It is used to check certificate validity.
 	clockOffset time.Duration
 	all         []apiService
+	// nativeDenied is true if the permissions check found that Pinnace may not serve native CSRs.
+	nativeDenied bool
 }
 
 type apiService struct{ apiregistrationv1.APIService }

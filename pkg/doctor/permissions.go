@@ -26,7 +26,9 @@ type requirement struct {
 	impact string
 	status Status
 	// If minor is true, the requirement is reported only when no other permission is missing.
-	minor           bool
+	minor bool
+	// native is true if the permissions are for serving the host's CSRs.
+	native          bool
 	remedy, command string
 }
 
@@ -151,7 +153,7 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 	serving, servingErr := insp.servingRequirements(ctx, account, hasCertFile)
 	var out []Finding
 	checked := 0
-	for _, d := range slices.Concat(baseRequirements(account), insp.leaderElection(account), serving) {
+	for _, d := range slices.Concat(baseRequirements(account), insp.leaderElection(account), serving, insp.nativeRequirements(ctx)) {
 		missing := missingPermissions{}
 		for _, n := range d.needs {
 			checked += len(n.verbs)
@@ -160,6 +162,7 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 			}
 		}
 		if len(missing.objects) > 0 && (!d.minor || len(out) == 0) {
+			insp.nativeDenied = insp.nativeDenied || d.native
 			out = append(out, Finding{
 				Status: cmp.Or(d.status, Problem), Message: fmt.Sprintf("service account %s may not %s: %s", account, missing, d.impact),
 				Remedy: d.remedy, Command: d.command,
