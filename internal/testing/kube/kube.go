@@ -6,6 +6,7 @@ package kube
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,8 @@ func moduleRoot() (string, error) {
 type Cluster struct {
 	// Assets is the directory of the Kubernetes binaries. It defaults to Assets().
 	Assets string
-	// APIServer is the path of a kube-apiserver binary to use instead of the one in Assets.
+	// APIServer is the path of a kube-apiserver binary to use instead of the one in Assets. It defaults to the value of
+	// APIServerVariable.
 	APIServer string
 	// Dir holds data, certificates and logs. It defaults to a temporary directory, which Stop removes.
 	Dir string
@@ -230,8 +232,8 @@ func (c *Cluster) stopProcess(ctx context.Context, p *process) error {
 // run starts a child process. On Linux, the child is killed when this process exits.
 func (c *Cluster) run(name string, args ...string) (*process, error) {
 	program := filepath.Join(c.Assets, name)
-	if name == "kube-apiserver" && c.APIServer != "" {
-		program = c.APIServer
+	if name == "kube-apiserver" {
+		program = cmp.Or(c.APIServer, os.Getenv(APIServerVariable), program)
 	}
 	p := &process{name: name, cmd: exec.Command(program, args...), log: filepath.Join(c.Dir, name+".log"), done: make(chan struct{})}
 	// A restarted program appends to its existing log.

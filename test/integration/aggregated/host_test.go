@@ -32,7 +32,8 @@ const (
 )
 
 // host is a cluster in which tests may stop components. Its kube-controller-manager has the default permissions. One Pinnace
-// server has taken over certificates.k8s.io/v1. Two more replicas share an etcd and serve the renamed groups.
+// server has taken over certificates.k8s.io/v1, if kube-apiserver allows that. Two more replicas share an etcd and serve the
+// renamed groups.
 type host struct {
 	cluster  *kube.Cluster
 	takeover *envtest.Environment
@@ -60,16 +61,27 @@ func needHost(t *testing.T) *host {
 	return &disruptibleHost.host
 }
 
-func hostArgs() []string {
+func (h *host) startCluster(ctx context.Context) (err error) {
 	// Without this flag, kube-apiserver would wait a minute for proxied watches at shutdown.
-	return kube.TakeoverArgs("--shutdown-send-retry-after=true")
+	const retryAfter = "--shutdown-send-retry-after=true"
+	if shared.allowsTakeover {
+		if h.cluster, h.takeover, err = start(ctx, kube.TakeoverArgs(retryAfter), "--api-group-suffix="); err == nil {
+			h.config = h.takeover.Config
+		}
+		return err
+	}
+	h.cluster = &kube.Cluster{Args: kube.HostArgs(retryAfter)}
+	if err := h.cluster.Start(ctx); err != nil {
+		return err
+	}
+	h.config, err = h.cluster.User("admin", "system:masters")
+	return err
 }
 
 func (h *host) start(ctx context.Context) (err error) {
-	if h.cluster, h.takeover, err = start(ctx, hostArgs(), "--api-group-suffix="); err != nil {
+	if err := h.startCluster(ctx); err != nil {
 		return err
 	}
-	h.config = h.takeover.Config
 	h.etcd = &kube.Cluster{EtcdOnly: true}
 	if err := h.etcd.Start(ctx); err != nil {
 		return err
@@ -191,8 +203,11 @@ func (h *host) stop(ctx context.Context) error {
 	if h.etcd != nil {
 		errs = append(errs, h.etcd.Stop(ctx))
 	}
+	if h.takeover != nil {
+		errs = append(errs, h.takeover.Stop(ctx))
+	}
 	if h.cluster != nil {
-		errs = append(errs, stop(ctx, h.cluster, h.takeover))
+		errs = append(errs, h.cluster.Stop(ctx))
 	}
 	return errors.Join(errs...)
 }

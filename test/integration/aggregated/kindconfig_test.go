@@ -55,12 +55,18 @@ func TestTakeoverHostStartsWithoutPinnace(t *testing.T) {
 	needCluster(t)
 	apiServerFlags, controllerManagerFlags := takeoverFlags(t)
 	cluster := &kube.Cluster{Args: kube.HostArgs(apiServerFlags...)}
-	require.NoError(t, cluster.Start(t.Context()))
+	err := cluster.Start(t.Context())
 	t.Cleanup(func() {
 		if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
+	// Confirm the reason for which this host skips the takeover tests.
+	if want := "cannot set feature gate PodCertificateRequest to false"; !shared.allowsTakeover && (err == nil || !strings.Contains(err.Error(), want)) {
+		t.Fatalf("got %v, want %q", err, want)
+	}
+	needTakeover(t)
+	require.NoError(t, err)
 	config, err := cluster.User("admin", "system:masters")
 	require.NoError(t, err)
 	client := kubernetes.NewForConfigOrDie(config)

@@ -27,6 +27,8 @@ var shared struct {
 	openAPI []byte
 	// missing is the reason why no cluster could be started.
 	missing error
+	// allowsTakeover is false if kube-apiserver refuses the takeover flags.
+	allowsTakeover bool
 }
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -49,6 +51,9 @@ func run(m *testing.M) (code int) {
 }
 
 func startShared(ctx context.Context) (err error) {
+	if shared.allowsTakeover, err = kube.AllowsTakeover(ctx); err != nil {
+		return err
+	}
 	shared.cluster = &kube.Cluster{Args: kube.HostArgs()}
 	if err := shared.cluster.Start(ctx); err != nil {
 		return err
@@ -109,6 +114,14 @@ func needCluster(t *testing.T) {
 	t.Helper()
 	if shared.missing != nil {
 		t.Skip(shared.missing)
+	}
+}
+
+func needTakeover(t *testing.T) {
+	t.Helper()
+	needCluster(t)
+	if !shared.allowsTakeover {
+		t.Skip("kube-apiserver 1.38 and later do not start with the takeover flags")
 	}
 }
 

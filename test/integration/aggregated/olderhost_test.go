@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -26,7 +27,8 @@ func TestOlderHost(t *testing.T) {
 	needCluster(t)
 	cluster := &kube.Cluster{Args: kube.HostArgs(), APIServer: os.Getenv(olderHostEnv)}
 	if cluster.APIServer == "" {
-		cluster.Args = kube.HostArgs("--emulated-version=1.34")
+		// Ignore kube.APIServerVariable, because a newer kube-apiserver cannot emulate this version.
+		cluster.APIServer, cluster.Args = filepath.Join(shared.cluster.Assets, "kube-apiserver"), kube.HostArgs("--emulated-version=1.34")
 	}
 	require.NoError(t, cluster.Start(t.Context()))
 	server, err := startAggregated(t.Context(), cluster)

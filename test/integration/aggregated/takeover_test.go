@@ -61,6 +61,7 @@ func TestTakeover(t *testing.T) {
 }
 
 func (h *host) certificates(t *testing.T) {
+	needTakeover(t)
 	t.Run("approved by kubectl", h.approvedByKubectl)
 	t.Run("denied by kubectl", h.deniedByKubectl)
 	t.Run("certificate manager of a node", h.certificateManager)
