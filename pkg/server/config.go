@@ -179,6 +179,9 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 	if err := c.applyComponents(ctx); err != nil {
 		return nil, err
 	}
+	if err := c.checkTakeover(ctx); err != nil {
+		return nil, err
+	}
 	return c, nil
 }
 
