@@ -23,6 +23,8 @@ type Authority struct {
 	Generated bool
 	// Signers and PodSigners are the CSR and PodCertificateRequest signers that use this CA.
 	Signers, PodSigners []Signer
+	// NativeSigners are the names of the Signers that also serve the host cluster's CSRs.
+	NativeSigners []string
 }
 
 // Signer is a signer that uses a CA.
@@ -69,6 +71,9 @@ func (c *Catalog) All() []Authority {
 		for _, signer := range current.config.Signers {
 			if signer.Authority == all[i].Name {
 				all[i].Signers = append(all[i].Signers, Signer{signer.SignerName, signer.MaxDuration.Duration})
+				if signer.NativeRequests {
+					all[i].NativeSigners = append(all[i].NativeSigners, signer.SignerName)
+				}
 			}
 		}
 		for _, signer := range current.config.PodSigners {

@@ -242,7 +242,7 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 	}
 	status := pkiv1alpha1.CertificateAuthorityStatus{
 		ObservedGeneration: r.object.Generation, Generated: r.Generated, Progressing: !r.removalEffectiveAt().IsZero(), MissingKeys: missing,
-		Message: strings.TrimPrefix(strings.Join(problems, "; "), "; "),
+		Message: strings.TrimPrefix(strings.Join(problems, "; "), "; "), NativeSignerNames: r.NativeSigners,
 	}
 	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
 		status.SignerNames = append(status.SignerNames, signer.Name)

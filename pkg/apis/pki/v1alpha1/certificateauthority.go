@@ -61,6 +61,10 @@ type CertificateAuthorityStatus struct {
 	// +optional
 	// +listType=set
 	SignerNames []string `json:"signerNames,omitempty"`
+	// nativeSignerNames are the entries of signerNames that have nativeRequests, and so serve the CSRs in certificates.k8s.io.
+	// +optional
+	// +listType=set
+	NativeSignerNames []string `json:"nativeSignerNames,omitempty"`
 	// keys are the CA's keys, oldest first. Their roots are in the trust bundles of all its signers.
 	// +optional
 	// +listType=map

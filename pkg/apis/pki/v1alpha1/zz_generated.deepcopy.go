@@ -134,6 +134,11 @@ func (in *CertificateAuthorityStatus) DeepCopyInto(out *CertificateAuthorityStat
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.NativeSignerNames != nil {
+		in, out := &in.NativeSignerNames, &out.NativeSignerNames
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Keys != nil {
 		in, out := &in.Keys, &out.Keys
 		*out = make([]AuthorityKey, len(*in))
