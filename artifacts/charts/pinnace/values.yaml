@@ -6,6 +6,8 @@
 # renamed or takeover (both are aggregated mode), or standalone.
 mode: renamed
 apiGroupSuffix: pinnace.dev
+# Allows an upgrade from mode=takeover to mode=renamed. Follow docs/operations/takeover.md.
+formerTakeover: false
 # Standalone mode always has one replica.
 replicas: 2
 

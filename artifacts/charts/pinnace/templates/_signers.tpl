@@ -34,6 +34,7 @@ records. "helm template" also reports an upgrade as an installation, but only an
 {{- if $add }}
 {{- $usages := list "digital signature" "key encipherment" "server auth" }}
 {{- $signer := dict "signerName" "pinnace.dev/serving" "authority" "pinnace-serving" "maxDuration" "90d" "usages" $usages }}
+{{- if .Values.formerTakeover }}{{ $_ := set $signer "nativeRequests" true }}{{ end }}
 {{- $_ := set $config "authorities" (append $authorities (dict "name" "pinnace-serving")) }}
 {{- $_ = set $config "signers" (append $signers $signer) }}
 {{- end }}
