@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -117,9 +118,10 @@ func (s requestSigner) sync(ctx context.Context, name cache.ObjectName) error {
 	status.NotBefore = &metav1.Time{Time: certificate.NotBefore}
 	status.BeginRefreshAt = &metav1.Time{Time: certificate.BeginRefreshAt}
 	status.NotAfter = &metav1.Time{Time: certificate.NotAfter}
+	names := append([]string{certificate.ID}, certificate.DNSNames...)
 	return s.complete(ctx, request, resultIssued, metav1.Condition{
 		Type: certificatesv1.PodCertificateRequestConditionTypeIssued, Reason: "Issued",
-		Message: fmt.Sprintf("CA %s issued a certificate for %s", s.signer.Authority(), certificate.ID),
+		Message: fmt.Sprintf("CA %s issued a certificate for %s", s.signer.Authority(), strings.Join(names, ", ")),
 	})
 }
 

@@ -30,6 +30,9 @@ type PodSigner struct {
 	Authority string `json:"authority"`
 	// TrustDomain is the host part of spiffe://<trustDomain>/ns/<namespace>/sa/<service account>. Required.
 	TrustDomain string `json:"trustDomain"`
+	// DNSNames is a CEL expression that returns the DNS names of a pod's certificate as a list of strings. It has the same
+	// variable as Rules. Default: no DNS names.
+	DNSNames string `json:"dnsNames,omitempty"`
 	// MaxDuration is the maximum certificate lifetime, even if spec.maxExpirationSeconds is higher. Default: 24h.
 	MaxDuration *Duration `json:"maxDuration,omitempty"`
 	// Keys are the allowed key types. Default: every key type that a kubelet can generate.

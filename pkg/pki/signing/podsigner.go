@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/cel-go/cel"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	apiservercel "k8s.io/apiserver/pkg/cel"
@@ -36,6 +37,7 @@ type PodSigner struct {
 	config    signers.PodSigner
 	authority *authority
 	rules     []rule
+	dnsNames  *compiledExpression // may be nil
 	clientCAs func() []*x509.Certificate
 	clock     clock.PassiveClock
 
@@ -46,8 +48,10 @@ type PodSigner struct {
 type PodCertificate struct {
 	// Chain is the certificate followed by the intermediate CAs, as PEM.
 	Chain []byte
-	// ID is the SPIFFE ID. The certificate contains no other name.
+	// ID is the SPIFFE ID.
 	ID string
+	// DNSNames are the only other names in the certificate.
+	DNSNames []string
 
 	NotBefore, BeginRefreshAt, NotAfter time.Time
 }
@@ -65,7 +69,8 @@ func compilePodSigners(configured []signers.PodSigner) (all []*PodSigner, errs f
 	}
 	for i, config := range configured {
 		rules, problems := compiler.compileRules(config.Rules, path.Index(i).Child("rules"))
-		all, errs = append(all, &PodSigner{config: config, rules: rules}), append(errs, problems...)
+		dnsNames, nameProblems := compiler.compile(config.DNSNames, cel.ListType(cel.StringType), path.Index(i).Child("dnsNames"))
+		all, errs = append(all, &PodSigner{config: config, rules: rules, dnsNames: dnsNames}), slices.Concat(errs, problems, nameProblems)
 	}
 	return all, errs
 }
@@ -109,15 +114,19 @@ func (s *PodSigner) checkCSRSignerRoots(csrSigners []*Signer) error {
 	return nil
 }
 
-// checkPodSignerRoots returns an error if another pod signer has the same trust domain and root CA. Pods choose their signer, so
-// a pod could use the other signer to bypass this signer's rules.
+// checkPodSignerRoots returns an error if another pod signer with the same root CA could issue the same names. Pods choose their
+// signer, so a pod could use the other signer to bypass this signer's policy. A trust domain separates only SPIFFE IDs, and not
+// DNS names.
 func (s *PodSigner) checkPodSignerRoots(podSigners []*PodSigner) error {
 	for _, other := range podSigners {
-		if other == s || other.config.TrustDomain != s.config.TrustDomain {
+		if other == s {
 			continue
 		}
-		if err := s.checkSeparateRoot(other.Name(), other.authority); err != nil {
+		switch err := s.checkSeparateRoot(other.Name(), other.authority); {
+		case err != nil && other.config.TrustDomain == s.config.TrustDomain:
 			return err
+		case err != nil && other.dnsNames != nil && s.dnsNames != nil:
+			return fmt.Errorf("both signers have dnsNames, and %w", err)
 		}
 	}
 	return nil
@@ -145,6 +154,10 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	if err != nil {
 		return PodCertificate{}, err
 	}
+	dnsNames, err := s.deriveDNSNames(request)
+	if err != nil {
+		return PodCertificate{}, err
+	}
 	now := s.clock.Now()
 	if err := cmp.Or(s.authority.checkValidity(now), s.checkNotClientCA()); err != nil {
 		return PodCertificate{}, err
@@ -152,6 +165,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	id := &url.URL{Scheme: "spiffe", Host: s.config.TrustDomain, Path: "/ns/" + request.Namespace + "/sa/" + request.Spec.ServiceAccountName}
 	template := &x509.Certificate{
 		URIs:                  []*url.URL{id},
+		DNSNames:              dnsNames,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 		BasicConstraintsValid: true,
@@ -167,14 +181,25 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	}
 	chain, err := s.authority.issue(template, public, now, true)
 	if err != nil {
-		// Convert the *Refusal to a temporary error, because it is caused by a constraint of the CA and not by the request.
-		return PodCertificate{}, errors.New(err.Error())
+		return PodCertificate{}, s.classifyFailure(err, *template, public, now)
 	}
 	return PodCertificate{
-		Chain: chain, ID: id.String(), NotBefore: template.NotBefore, NotAfter: template.NotAfter,
+		Chain: chain, ID: id.String(), DNSNames: dnsNames, NotBefore: template.NotBefore, NotAfter: template.NotAfter,
 		// Refresh at half of the lifetime, so that the pod can survive a signer outage during the other half.
 		BeginRefreshAt: template.NotBefore.Add(template.NotAfter.Sub(template.NotBefore) / 2),
 	}, nil
+}
+
+// classifyFailure returns a *Refusal if only the pod's DNS names violate the CA's constraints. Retrying would let any pod's author
+// raise the signer's alert. Every other failure is a problem with the CA, and so is temporary.
+func (s *PodSigner) classifyFailure(failure error, template x509.Certificate, public crypto.PublicKey, now time.Time) error {
+	if len(template.DNSNames) > 0 {
+		template.DNSNames = nil
+		if _, err := s.authority.issue(&template, public, now, true); err == nil {
+			return refuse("dnsNames: %v", failure)
+		}
+	}
+	return errors.New(failure.Error())
 }
 
 // admit checks a request against the signer's policy and returns its public key. The rest of the PKCS #10 request is ignored.

@@ -24,10 +24,10 @@ import (
 
 const podSignerFields = "signerName: example.com/pods, authority: pods, trustDomain: example.com"
 
-// podRequest returns a PodCertificateRequest whose stub PKCS #10 request has a URI SAN, which the signer must ignore.
+// podRequest returns a PodCertificateRequest whose stub PKCS #10 request has SANs, which the signer must ignore.
 func podRequest(t *testing.T) *certificatesv1.PodCertificateRequest {
 	t.Helper()
-	stub := request{uris: []string{"spiffe://example.com/ns/other/sa/other"}}.csr(t).Spec.Request
+	stub := request{uris: []string{"spiffe://example.com/ns/other/sa/other"}, dnsNames: []string{"other.example.com"}}.csr(t).Spec.Request
 	return &certificatesv1.PodCertificateRequest{ObjectMeta: metav1.ObjectMeta{Namespace: "shop"}, Spec: certificatesv1.PodCertificateRequestSpec{
 		SignerName: "example.com/pods", PodName: "web-1", ServiceAccountName: "web", NodeName: "node-1", StubPKCS10Request: der(t, stub),
 	}}
@@ -61,6 +61,7 @@ func TestPodCertificateProfile(t *testing.T) {
 	require.NoError(t, leaf.CheckSignatureFrom(issuing.Certificate))
 	type profile struct {
 		Subject, URIs string
+		DNSNames      []string
 		IsCA          bool
 		Usage         x509.KeyUsage
 		Purposes      []x509.ExtKeyUsage
@@ -69,7 +70,7 @@ func TestPodCertificateProfile(t *testing.T) {
 		URIs: "[spiffe://example.com/ns/shop/sa/web]", Usage: x509.KeyUsageDigitalSignature,
 		Purposes: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
-	if diff := cmp.Diff(want, profile{leaf.Subject.String(), fmt.Sprint(leaf.URIs), leaf.IsCA, leaf.KeyUsage, leaf.ExtKeyUsage}); diff != "" {
+	if diff := cmp.Diff(want, profile{leaf.Subject.String(), fmt.Sprint(leaf.URIs), leaf.DNSNames, leaf.IsCA, leaf.KeyUsage, leaf.ExtKeyUsage}); diff != "" {
 		t.Errorf("certificate (-want +got):\n%s", diff)
 	}
 }

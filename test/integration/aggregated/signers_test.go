@@ -157,7 +157,8 @@ podSigners:
 - signerName: example.com/pods
   authority: pods
   trustDomain: example.com
-  rules: [{name: web, expression: "pod.serviceAccountName == 'web'", message: only for web}]
+  dnsNames: "[pod.serviceAccountName + '.' + pod.namespace + '.svc']"
+  rules: [{name: web, expression: "pod.serviceAccountName.startsWith('web')", message: only for web}]
 `)}, identity...)
 	service, err := newEndpoints(t.Context())
 	require.NoError(t, err)
@@ -218,6 +219,12 @@ podSigners:
 			t.Errorf("unexpected status: %s", a.raw)
 		}
 	})
+	t.Run("denies a DNS name that a service account spells with dots", func(t *testing.T) {
+		a := awaitText(t, s.host, requestPodCertificate(t, ns, "web.other"), "status.conditions.0.type", "Denied")
+		if !strings.Contains(a.text("status.conditions.0.message"), `service account name "web.other" has a dot`) || a.text("status.certificateChain") != "" {
+			t.Errorf("unexpected status: %s", a.raw)
+		}
+	})
 	t.Run("the next leader signs CSRs and pods with the same CAs", func(t *testing.T) {
 		bundle := mustSend(t, s.host, call{path: "/apis/certificates.k8s.io/v1/clustertrustbundles/example.com:pods:pods"}).text("spec.trustBundle")
 		require.NoError(t, replicas[0].stop())
@@ -226,6 +233,9 @@ podSigners:
 		leaf := verifyClientCertificate(t, []byte(a.text("status.certificateChain")), []byte(bundle))
 		if got, want := fmt.Sprint(leaf.URIs), "[spiffe://example.com/ns/"+ns+"/sa/web]"; got != want {
 			t.Errorf("got URIs %s, want %s", got, want)
+		}
+		if want := "web." + ns + ".svc"; strings.Join(leaf.DNSNames, " ") != want || !strings.HasSuffix(a.text("status.conditions.0.message"), ", "+want) {
+			t.Errorf("got DNS names %q, want %s, also in the condition: %s", leaf.DNSNames, want, a.raw)
 		}
 	})
 	t.Run("rotates its CAs", s.testCARotation)
