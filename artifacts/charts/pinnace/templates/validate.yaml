@@ -10,6 +10,9 @@
 {{- if and (.Values.signersConfig).podSigners (ne .Values.mode "renamed") }}
 {{- fail "signersConfig.podSigners requires mode=renamed" }}
 {{- end }}
+{{- if and .Values.formerTakeover (ne .Values.mode "renamed") }}
+{{- fail "formerTakeover requires mode=renamed" }}
+{{- end }}
 {{- if and .Values.serviceMonitor.enabled (eq .Values.mode "standalone") }}
 {{- fail "serviceMonitor.enabled requires aggregated mode: a standalone server does not accept the cluster's tokens" }}
 {{- end }}
@@ -23,6 +26,28 @@
 {{- /* "helm upgrade --set" resets the values that it is not given, which could point Pinnace at an empty store. */}}
 {{- $requested := include "pinnace.storage" . }}
 {{- $installed := lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" "pinnace.dev/storage" $requested }}
-{{- if ne $installed $requested }}
+{{- $moving := and (hasPrefix "mode=takeover" $installed) (eq .Values.mode "renamed") .Values.formerTakeover }}
+{{- if $moving }}
+{{- /* A takeover stores records and revocations in pki.pinnace.dev, so they stay visible only with that suffix and the same etcd. */}}
+{{- $kept := replace "mode=takeover" "mode=renamed,apiGroupSuffix=pinnace.dev" $installed }}
+{{- if ne $kept $requested }}
+{{- fail (printf "changing %s to %s would hide the revocations: a takeover can move only to %s" $installed $requested $kept) }}
+{{- end }}
+{{- $before := lookup "v1" "ConfigMap" .Release.Namespace "pinnace-signers" | dig "data" "signers.yaml" "" | fromYaml }}
+{{- $authorities := list }}
+{{- range (include "pinnace.signersConfig" . | fromYaml).authorities }}{{ $authorities = append $authorities .name }}{{ end }}
+{{- range $before.authorities }}
+{{- if not (has .name $authorities) }}
+{{- fail (printf "the move from a takeover would drop the CA %q: keep it in signersConfig.authorities, or pass --reset-then-reuse-values" .name) }}
+{{- end }}
+{{- end }}
+{{- range (.Values.signersConfig).signers }}
+{{- if not (hasKey . "nativeRequests") }}
+{{- fail (printf "the signer %q would stop serving certificates.k8s.io: set its nativeRequests to true, or to false if you want that" .signerName) }}
+{{- end }}
+{{- end }}
+{{- else if and (hasPrefix "mode=takeover" $installed) (eq .Values.mode "renamed") }}
+{{- fail (printf "changing %s to %s would hide the stored objects: pass --reset-then-reuse-values to keep the release's values, or see docs/operations/takeover.md to move to renamed groups" $installed $requested) }}
+{{- else if ne $installed $requested }}
 {{- fail (printf "changing %s to %s would hide the stored objects: pass --reset-then-reuse-values to keep the release's values, or uninstall it first" $installed $requested) }}
 {{- end }}
