@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+apiVersion: v1
+kind: Pod
+metadata:
+  name: client
+  namespace: demo
+spec:
+  terminationGracePeriodSeconds: 1
+  containers:
+  - name: client
+    image: pinnace-openssl:dev
+    command: [sleep, infinity]
+    volumeMounts:
+    - {name: roots, mountPath: /run/roots, readOnly: true}
+  volumes:
+  - name: roots
+    projected:
+      sources:
+      - clusterTrustBundle: {signerName: example.com/services, labelSelector: {}, path: services.crt}
+      - clusterTrustBundle: {signerName: example.com/pods, labelSelector: {}, path: pods.crt}
