@@ -269,6 +269,7 @@ func requestPodCertificate(t *testing.T, ns, account string) string {
 
 // TestSignersInTakeover tests signers when Pinnace serves certificates.k8s.io itself, and the host has no PodCertificateRequests.
 func TestSignersInTakeover(t *testing.T) {
+	needTakeover(t)
 	h := needHost(t)
 	s := signingServer{host: h.config, group: certificatesv1.GroupName, namespace: h.newNamespace(t)}
 	start := func(signer string) (*rest.Config, error) {
