@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import "strings"
+
+const (
+	serviceTLSPage  = "tutorials/service-tls.md"
+	servicesSigner  = "example.com/services"
+	workloadsSigner = "example.com/workloads"
+)
+
+// requestAsInReadme checks that the README's first command works after an installation with default values.
+func requestAsInReadme(sh *shell) {
+	sh.run(`kubectl wait --for=condition=Available --timeout=2m apiservices -l app.kubernetes.io/name=pinnace`)
+	sh.run(sh.run(`grep '^\$ pinnace certificate request web ' "$ROOT/README.md" | cut -c3-`))
+	sh.expect(`openssl verify -CAfile web-ca.crt -purpose sslserver -verify_hostname web.example.test web.crt`, "web.crt: OK")
+}
+
+func requestForService(sh *shell) {
+	sh.run(sh.docs(serviceTLSPage, "Request a certificate", 1))
+	sh.run(sh.docs(serviceTLSPage, "Request a certificate", 2))
+}
+
+// verifyService returns a step that starts a server of the tutorial. The client must accept it only with the right name and roots.
+func verifyService(heading, name string) func(*shell) {
+	return func(sh *shell) {
+		sh.run(sh.docs(serviceTLSPage, heading, 1))
+		connect := sh.docs(serviceTLSPage, heading, 2)
+		// Retry, because kube-proxy programs the Service shortly after its pod is ready.
+		if out := sh.retry(connect + ` 2>&1`); !strings.Contains(out, "Verification: OK\nVerified peername: "+name) {
+			sh.Fatalf("the client did not verify %s:\n%s", name, out)
+		}
+		sh.expectError(strings.Replace(connect, "-verify_hostname "+name, "-verify_hostname other.demo.svc", 1), "hostname mismatch")
+		sh.expectError(strings.NewReplacer("services.crt", "pods.crt", "pods.crt", "services.crt").Replace(connect), "unable to get local issuer certificate")
+	}
+}
+
+// refuseForeignName checks that the signer's rules also apply to an approved native CSR.
+func refuseForeignName(sh *shell) {
+	sh.run(strings.ReplaceAll(sh.docs(serviceTLSPage, "Request a certificate", 1), "web.demo", "web.bank"))
+	sh.run(`kubectl certificate approve web.bank; kubectl wait --for=condition=Failed --timeout=2m csr/web.bank`)
+	sh.run(`kubectl get csr web.bank -o 'jsonpath={.status.conditions[*].message}' | grep demo-services`)
+	sh.expect(`kubectl get csr web.bank`+certificates+`; kubectl delete csr web.bank >&2`, "")
+}
+
+// revokeNative checks the Event, the record and the revocation of the certificate from the tutorial's CSR.
+func revokeNative(sh *shell) {
+	sh.retry(`kubectl get events --field-selector=involvedObject.apiVersion=certificates.k8s.io/v1,involvedObject.name=web.demo -o 'jsonpath={..reason}' | grep Issued`)
+	sh.expect(`kubectl get issuedcertificates -o 'jsonpath={.items[?(@.spec.request.name=="web.demo")].spec.request.native}'`, "true")
+	sh.run(`kubectl get csr web.demo` + certificates + ` | base64 --decode > service.crt; pinnace ca bundle ` + servicesSigner + ` > services.crt`)
+	const verify = `pinnace ca crl services > services.crl; openssl verify -crl_check -CRLfile services.crl -CAfile services.crt service.crt 2>&1`
+	sh.expect(verify, "service.crt: OK")
+	sh.run(`pinnace certificate revoke service.crt`)
+	sh.retry(`(` + verify + ` || true) | grep 'certificate revoked'`)
+	sh.retry(`pinnace certificate list --state=revoked --signer=` + servicesSigner + ` | grep web.demo.svc`)
+}
+
+func addClientSigners(sh *shell) {
+	sh.run(`kubectl apply -f testdata/clients-rbac.yaml; ` + sh.docs(helmPage, "Upgrade", 1) + ` --values=testdata/clients.yaml`)
+	// Annotating a pod makes the kubelet refresh its ConfigMap volumes immediately.
+	sh.run(`kubectl annotate --overwrite ` + serverPods + ` example.com/refresh=$RANDOM`)
+	sh.retry(`kubectl get clustertrustbundles --field-selector=spec.signerName=` + workloadsSigner + ` -o 'jsonpath={..trustBundle}' | grep . > workloads.crt`)
+}
+
+// runClient runs a client in test/csrclients as the service account of the same name, and returns what it prints.
+func runClient(sh *shell, name string) string {
+	sh.run(`kubectl config view --minify --raw > client.kubeconfig
+		kubectl --kubeconfig=client.kubeconfig config set-credentials client --token="$(kubectl create token ` + name + ` -n clients)"
+		kubectl --kubeconfig=client.kubeconfig config set-context --current --user=client`)
+	sh.expect(`kubectl --kubeconfig=client.kubeconfig auth whoami -o 'jsonpath={..username}'`, "system:serviceaccount:clients:"+name)
+	return sh.run(`go -C "$ROOT" run ./test/csrclients ` + name + ` "$PWD/client.kubeconfig" ` + workloadsSigner + ` "$PWD/workloads.crt"`)
+}
+
+func renewWithManager(sh *shell) {
+	sh.Log(runClient(sh, "manager"))
+	sh.expect(`pinnace certificate list --signer=`+workloadsSigner+` | grep -c manager.clients.svc`, "2")
+}
+
+// approveOwnCSRs checks that a matching approval rule causes the client no conflict, and that records outlast the deleted CSRs.
+func approveOwnCSRs(sh *shell) {
+	count := strings.TrimPrefix(runClient(sh, "self-approver"), "issued ")
+	sh.expect(`kubectl get csr -o name | grep -c /workload- || true`, "0")
+	sh.expect(`pinnace certificate list --signer=`+workloadsSigner+` | grep -c CN=workload-`, count)
+}
+
+// leaveKubernetesSigners checks that the cluster's CA, which only kube-controller-manager has, still signs for its signers.
+func leaveKubernetesSigners(sh *shell) {
+	name := signNative(sh, "kubectl")
+	sh.expect(`kubectl get issuedcertificates -o 'jsonpath={.items[?(@.spec.request.name=="`+name+`")].metadata.name}'`, "")
+}
+
+// explainWaitingCSR checks that a signer without nativeRequests leaves a native CSR alone, and that doctor says why.
+func explainWaitingCSR(sh *shell) {
+	name := createCSR(sh, "kubectl", "certificates.k8s.io", deviceSigner)
+	sh.run(`kubectl certificate approve ` + name)
+	sh.Log(sh.retry(`(pinnace doctor 2>&1 || true) > doctor.txt; grep -q ` + deviceSigner + ` doctor.txt; grep nativeRequests doctor.txt`))
+	sh.expect(`kubectl get csr `+name+certificates, "")
+	sh.run(`kubectl delete csr ` + name)
+	doctor(sh)
+}
