@@ -103,9 +103,7 @@ func (insp *inspection) leftoverGates(ctx context.Context) []Finding {
 	}
 	var names []string
 	for _, pod := range pods.Items {
-		if slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
-			return strings.Contains(flagValue(c, "--feature-gates"), podCertificate+"=false")
-		}) {
+		if strings.Contains(commandLine(&pod), podCertificate+"=false") {
 			names = append(names, pod.Name)
 		}
 	}
@@ -123,11 +121,8 @@ const trustBundlePublisher = "kube-apiserver-serving-clustertrustbundle-publishe
 // runsTrustBundlePublisher evaluates --controllers as kube-controller-manager does: the first entry that names the controller
 // takes precedence over "*".
 func runsTrustBundlePublisher(pod *corev1.Pod) bool {
-	var args, controllers []string
-	for _, c := range pod.Spec.Containers {
-		args = slices.Concat(args, c.Command, c.Args)
-	}
-	for _, match := range regexp.MustCompile(`--controllers[= ]["']?([\w*,-]+)`).FindAllStringSubmatch(strings.Join(args, " "), -1) {
+	var controllers []string
+	for _, match := range regexp.MustCompile(`--controllers[= ]["']?([\w*,-]+)`).FindAllStringSubmatch(commandLine(pod), -1) {
 		controllers = append(controllers, strings.Split(match[1], ",")...)
 	}
 	for _, entry := range controllers {
@@ -136,4 +131,12 @@ func runsTrustBundlePublisher(pod *corev1.Pod) bool {
 		}
 	}
 	return len(controllers) == 0 || slices.Contains(controllers, "*")
+}
+
+func commandLine(pod *corev1.Pod) string {
+	var args []string
+	for _, c := range pod.Spec.Containers {
+		args = slices.Concat(args, c.Command, c.Args)
+	}
+	return strings.Join(args, " ")
 }

@@ -31,7 +31,9 @@ type inspection struct {
 	// clockOffset is how far kube-apiserver's clock is ahead of the local one. It is used to check certificate validity.
 	clockOffset time.Duration
 	all         []apiService
-	// nativeDenied is true if the permissions check found that Pinnace may not serve native CSRs.
+	// The permissions check sets these. account is Pinnace's service account, as NAMESPACE:NAME, or "" if it is unknown.
+	// nativeDenied is true if that account may not serve native CSRs.
+	account      string
 	nativeDenied bool
 }
 

@@ -5,11 +5,9 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -18,23 +16,15 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // nativeCSRs explains why CSRs in the host's certificates.k8s.io wait for a signer that Pinnace runs behind renamed groups.
 func nativeCSRs(ctx context.Context, insp *inspection) ([]Finding, error) {
-	groups, err := insp.reachable(ctx)
-	if err != nil || !slices.ContainsFunc(groups, group.renamedCSRs) {
-		return nil, err
-	}
-	configured, err := insp.configuredSigners(ctx)
-	unknown := errors.Is(err, errUnknownSigners)
-	if unknown {
-		configured, err = insp.publishedSigners(ctx, groups)
-	}
+	configured, err := insp.renamedSigners(ctx)
 	if err != nil || len(configured) == 0 {
 		return nil, err
 	}
@@ -65,45 +55,14 @@ func nativeCSRs(ctx context.Context, insp *inspection) ([]Finding, error) {
 		signer, found := findSigner(configured, name)
 		switch {
 		case !found, signers.IsKubernetes(name):
-		case signer.NativeRequests:
+		case signer.native:
 			out = append(out, insp.explainServed(ctx, queues[name], signer)...)
 		default:
-			out = append(out, explainUnserved(queues[name], signer, unknown)...)
+			out = append(out, explainUnserved(queues[name], signer)...)
 		}
 	}
 	if len(out) == 0 && len(optedIn) > 0 {
 		out = append(out, Finding{Status: OK, Message: "no native CSR waits for " + summarizeNames(optedIn)})
-	}
-	return out, nil
-}
-
-func (g group) renamedCSRs() bool { return g.Name == certificatesv1.GroupName && !g.native() }
-
-// nativeSignerNames returns the quoted names of the signers that have nativeRequests.
-func nativeSignerNames(configured []signers.Signer) (names []string) {
-	for _, signer := range configured {
-		if signer.NativeRequests {
-			names = append(names, strconv.Quote(signer.SignerName))
-		}
-	}
-	return names
-}
-
-// publishedSigners returns the signers that the CertificateAuthorities list. Only their names are known.
-func (insp *inspection) publishedSigners(ctx context.Context, groups []group) (out []signers.Signer, _ error) {
-	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == pkiv1alpha1.GroupName })
-	if i < 0 {
-		return nil, nil
-	}
-	var authorities pkiv1alpha1.CertificateAuthorityList
-	// Other errors are left to the storage check.
-	if _, err := insp.read(ctx, "/apis/"+groups[i].servedAs.String()+"/certificateauthorities", &authorities); apierrors.IsForbidden(err) {
-		return nil, err
-	}
-	for _, authority := range authorities.Items {
-		for _, name := range authority.Status.SignerNames {
-			out = append(out, signers.Signer{SignerName: name})
-		}
 	}
 	return out, nil
 }
@@ -137,8 +96,8 @@ func queuesBySigner(csrs []certificatesv1.CertificateSigningRequest, before time
 	return queues
 }
 
-// explainUnserved reports the CSRs of a signer that does not have nativeRequests, or whose setting is unknown.
-func explainUnserved(queue signerQueue, signer signers.Signer, unknown bool) []Finding {
+// explainUnserved reports the CSRs of a signer that does not have nativeRequests.
+func explainUnserved(queue signerQueue, signer configuredSigner) []Finding {
 	waiting := queue.approved
 	if !queue.issued { // otherwise something serves the name, and pending CSRs only await approval
 		waiting = slices.Concat(waiting, queue.pending)
@@ -146,30 +105,22 @@ func explainUnserved(queue signerQueue, signer signers.Signer, unknown bool) []F
 	if len(waiting) == 0 {
 		return nil
 	}
-	finding := Finding{
+	return []Finding{{
 		Status:  Warning,
-		Message: fmt.Sprintf("%s: Pinnace's signer %q does not have nativeRequests", describeWaiting(waiting, "a certificate"), signer.SignerName),
+		Message: fmt.Sprintf("%s: Pinnace's signer %q does not have nativeRequests", describeWaiting(waiting, "a certificate"), signer.name),
 		Remedy:  "unless another signer serves that name, set nativeRequests: true for it in the signer configuration, and grant its permissions",
-	}
-	if unknown {
-		finding.Message = fmt.Sprintf("%s: Pinnace's signer %q serves native CSRs only with nativeRequests, and its configuration is not in a ConfigMap",
-			describeWaiting(waiting, "a certificate"), signer.SignerName)
-		finding.Remedy = "check nativeRequests in --signers-config, and then the CSR's approval and Events and Pinnace's log"
-		finding.Command = describeCommand(&waiting[0])
-	}
-	return []Finding{finding}
+	}}
 }
 
 // explainServed reports the CSRs of a signer that has nativeRequests.
-func (insp *inspection) explainServed(ctx context.Context, queue signerQueue, signer signers.Signer) (out []Finding) {
-	const lacksPermission = "grant Pinnace the permissions that the permissions check names"
+func (insp *inspection) explainServed(ctx context.Context, queue signerQueue, signer configuredSigner) (out []Finding) {
 	if len(queue.pending) > 0 {
 		finding := Finding{
 			Status: Warning, Message: describeWaiting(queue.pending, "approval"),
 			Remedy: "review the request, and then run kubectl certificate approve or deny", Command: describeCommand(&queue.pending[0]),
 		}
-		if len(signer.Approval) > 0 && insp.nativeDenied {
-			finding.Remedy, finding.Command = lacksPermission, ""
+		if missing := insp.missingForApproval(ctx, signer); len(missing.objects) > 0 {
+			finding.Message += fmt.Sprintf("; approval rules cannot apply, because Pinnace may not %s", missing)
 		}
 		out = append(out, finding)
 	}
@@ -179,7 +130,7 @@ func (insp *inspection) explainServed(ctx context.Context, queue signerQueue, si
 			Remedy: "check the log of Pinnace's leader", Command: insp.logsCommand(ctx),
 		}
 		if insp.nativeDenied {
-			finding.Remedy, finding.Command = lacksPermission, ""
+			finding.Remedy, finding.Command = "grant Pinnace the permissions that the permissions check names", ""
 		}
 		out = append(out, finding)
 	}
@@ -209,10 +160,10 @@ func describeCommand(csr *certificatesv1.CertificateSigningRequest) string {
 // logsCommand returns a command that prints the logs of all replicas, because only the leader signs.
 func (insp *inspection) logsCommand(ctx context.Context) string {
 	service, err := insp.service(ctx)
-	if err != nil {
+	if err != nil || len(service.Spec.Selector) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("kubectl --namespace %s logs --tail=100 --selector=%s", service.Namespace, metav1.FormatLabelSelector(&metav1.LabelSelector{MatchLabels: service.Spec.Selector}))
+	return fmt.Sprintf("kubectl --namespace %s logs --tail=100 --selector=%s", service.Namespace, labels.Set(service.Spec.Selector))
 }
 
 // lastWarning describes the latest Warning Event of a CSR. It returns "" if there is none, or if the user cannot list Events.

@@ -5,6 +5,7 @@ package doctor_test
 
 import (
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -18,23 +19,25 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
-// signingCluster returns a cluster whose Pinnace pod mounts a signer configuration.
+const authoritiesPath = "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"
+
+// signingCluster returns a cluster in which Pinnace serves CSRs in the given group, and has four signers.
 func signingCluster(group string, objects ...runtime.Object) *fakeCluster {
-	pod := serverPod(time.Hour, "--signers-config=/etc/pinnace/signers/signers.yaml")
-	pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "signers", MountPath: "/etc/pinnace/signers"}}
-	pod.Spec.Volumes = []corev1.Volume{{Name: "signers", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
-		LocalObjectReference: corev1.LocalObjectReference{Name: "pinnace-signers"},
-	}}}}
-	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "pinnace-system", Name: "pinnace-signers"}, Data: map[string]string{"signers.yaml": `
-signers:
-- {signerName: example.com/*, authority: a, nativeRequests: true, maxDuration: 30d, approval: [{name: none, expression: "false"}]}
-- {signerName: example.com/private, authority: a}
-- {signerName: example.org/*, authority: a}
-- {signerName: kubernetes.io/kube-apiserver-client, authority: a}
-`}}
-	return newFakeCluster([]any{availableAPIService(group)}, nil, append(objects, pod, config, service(corev1.ServiceSpec{Selector: pod.Labels}))...)
+	pod, pki := serverPod(time.Hour), availableAPIService("pki.pinnace.dev")
+	pki.(map[string]any)["spec"].(map[string]any)["version"] = "v1alpha1"
+	authorities := pkiv1alpha1.CertificateAuthorityList{Items: []pkiv1alpha1.CertificateAuthority{{
+		ObjectMeta: metav1.ObjectMeta{Name: "ca"},
+		Status: pkiv1alpha1.CertificateAuthorityStatus{
+			SignerNames:       []string{"example.com/*", "example.com/private", "example.org/*", "kubernetes.io/kube-apiserver-client"},
+			NativeSignerNames: []string{"example.com/*"},
+		},
+	}}}
+	return newFakeCluster([]any{availableAPIService(group), pki}, map[string]any{authoritiesPath: authorities},
+		append(objects, pod, service(corev1.ServiceSpec{Selector: pod.Labels}))...)
 }
 
 func TestNativeCSRs(t *testing.T) {
@@ -90,6 +93,11 @@ func TestNativeCSRs(t *testing.T) {
 			objects: []runtime.Object{csr("a", "example.com/web", old)},
 			want:    `warning native-csrs native CSR "a" for "example.com/web"` + review + " a",
 		},
+		"pending, and Pinnace may not approve": {
+			objects: []runtime.Object{csr("a", "example.com/web", old)}, denied: "approve signers", permission: "ok",
+			want: `warning native-csrs native CSR "a" for "example.com/web"` +
+				strings.Replace(review, " →", "; approval rules cannot apply, because Pinnace may not approve signers/example.com/* →", 1) + " a",
+		},
 		"a name that a shell or terminal would interpret": {
 			objects: []runtime.Object{csr("$(id)\x1b[2J", "example.com/web", old)},
 			want:    `warning native-csrs native CSR "$(id)\x1b[2J" for "example.com/web"` + review,
@@ -108,10 +116,9 @@ func TestNativeCSRs(t *testing.T) {
 		},
 		"Pinnace may not publish": {
 			denied: "clustertrustbundles", want: nothing,
-			permission: "problem permissions service account pinnace-system:custom may not create, patch clustertrustbundles/example.com:",
+			permission: "problem permissions service account pinnace-system:custom may not create, patch clustertrustbundles/example.com:pinnace-wildcard:ca:",
 		},
-		"the user may not list CSRs":          {refused: "certificatesigningrequests", err: forbidden, want: "skipped native-csrs you cannot read it"},
-		"the user may not read the ConfigMap": {refused: "configmaps", err: forbidden, want: "skipped native-csrs you cannot read it"},
+		"the user may not list CSRs": {refused: "certificatesigningrequests", err: forbidden, want: "skipped native-csrs you cannot read it"},
 		"the control plane still has the takeover flags": {
 			refused: "certificatesigningrequests", err: apierrors.NewNotFound(schema.GroupResource{}, ""),
 			want: `problem native-csrs the cluster does not serve certificates.k8s.io/v1, so there are no native CSRs for "example.com/*" ` +
@@ -144,14 +151,11 @@ func TestNativeCSRs(t *testing.T) {
 			t.Errorf("got %q, want no finding", got)
 		}
 	})
-	t.Run("outside the cluster", func(t *testing.T) {
+	t.Run("the user may not list CAs", func(t *testing.T) {
 		t.Parallel()
-		pki := availableAPIService("pki.pinnace.dev")
-		pki.(map[string]any)["spec"].(map[string]any)["version"] = "v1alpha1"
-		cluster := newFakeCluster([]any{availableAPIService("certificates.pinnace.dev"), pki}, map[string]any{
-			"/apis/pki.pinnace.dev/v1alpha1/certificateauthorities": map[string]any{"items": []any{map[string]any{"status": map[string]any{"signerNames": []string{"example.com/*"}}}}},
-		}, service(corev1.ServiceSpec{}), csr("a", "example.com/web", old, approved))
-		if got, want := findingOf(cluster.report(t), "native-csrs"), `signer "example.com/*" serves native CSRs only with nativeRequests`; !strings.Contains(got, want) {
+		cluster := signingCluster("certificates.pinnace.dev")
+		cluster.paths[authoritiesPath] = &doctor.Response{Code: http.StatusForbidden, Body: []byte("user cannot list them")}
+		if got, want := findingOf(cluster.report(t), "native-csrs"), "skipped native-csrs you cannot list them"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})

@@ -5,7 +5,6 @@ package doctor
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -13,43 +12,49 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// nativeRequirements returns the permissions that the signers with nativeRequests need in the host cluster.
+const csrResource = "certificatesigningrequests"
+
+func nativePermission(resource, subresource, name string, verbs ...string) permission {
+	return permission{group: certificatesv1.GroupName, resource: resource, subresource: subresource, name: name, verbs: verbs}
+}
+
+// nativeRequirements returns the permissions that every signer with nativeRequests needs in the host cluster.
 func (insp *inspection) nativeRequirements(ctx context.Context) []requirement {
-	// Ignore the errors, because the native-csrs check reports them.
-	groups, _ := insp.groups(ctx)
-	if !slices.ContainsFunc(groups, group.renamedCSRs) {
-		return nil
-	}
-	configured, _ := insp.configuredSigners(ctx)
+	// Ignore the error, because the native-csrs check reports it.
+	configured, _ := insp.renamedSigners(ctx)
 	if len(nativeSignerNames(configured)) == 0 {
 		return nil
 	}
-	const (
-		csrs   = "certificatesigningrequests"
-		remedy = "upgrade the Helm release with the signer in signersConfig, or grant the permissions in docs/reference/signers.md"
-	)
-	need := func(resource, subresource, name string, verbs ...string) permission {
-		return permission{group: certificatesv1.GroupName, resource: resource, subresource: subresource, name: name, verbs: verbs}
-	}
 	serve := requirement{
-		needs:  []permission{need(csrs, "", "", "list", "watch"), need(csrs, "status", "", "update")},
-		impact: "its signers with nativeRequests cannot serve the cluster's CSRs", remedy: remedy, native: true,
+		needs:  []permission{nativePermission(csrResource, "", "", "list", "watch"), nativePermission(csrResource, "status", "", "update")},
+		impact: "its signers with nativeRequests cannot serve the cluster's CSRs", native: true,
+		remedy: "upgrade the Helm release with the signer in signersConfig, or grant the permissions in docs/reference/signers.md",
 	}
-	publish := requirement{impact: "it cannot publish the roots of its signers with nativeRequests, or rotate their CAs", remedy: remedy}
-	approves := false
 	for _, signer := range configured {
-		if !signer.NativeRequests {
+		if !signer.native {
 			continue
 		}
-		serve.needs = append(serve.needs, need("signers", "", signer.SignerName, "sign"))
-		if len(signer.Approval) > 0 {
-			serve.needs, approves = append(serve.needs, need("signers", "", signer.SignerName, "approve")), true
+		// A signer issues nothing until it has published its roots.
+		published := strings.Replace(signer.name, "/*", "/"+pkiv1alpha1.WildcardSignerPath, 1)
+		serve.needs = append(serve.needs,
+			nativePermission("signers", "", signer.name, "sign"),
+			nativePermission("signers", "", published, "attest"),
+			nativePermission("clustertrustbundles", "", strings.ReplaceAll(published, "/", ":")+":"+signer.authority, "create", "patch"))
+	}
+	return []requirement{serve}
+}
+
+// missingForApproval returns the permissions that Pinnace lacks to approve a signer's native CSRs. They are no requirement, because
+// only a signer with approval rules needs them.
+func (insp *inspection) missingForApproval(ctx context.Context, signer configuredSigner) (missing missingPermissions) {
+	if insp.account == "" {
+		return missing
+	}
+	for _, n := range []permission{nativePermission("signers", "", signer.name, "approve"), nativePermission(csrResource, "approval", "", "update")} {
+		// Ignore the error, because the permissions check has already reported it.
+		if _ = insp.reviewAccess(ctx, insp.account, n, &missing); len(missing.objects) > 0 {
+			break
 		}
-		bundle := strings.NewReplacer("/*", ":"+pkiv1alpha1.WildcardSignerPath, "/", ":").Replace(signer.SignerName) + ":" + signer.Authority
-		publish.needs = append(publish.needs, need("signers", "", signer.SignerName, "attest"), need("clustertrustbundles", "", bundle, "create", "patch"))
 	}
-	if approves {
-		serve.needs = append(serve.needs, need(csrs, "approval", "", "update"))
-	}
-	return []requirement{serve, publish}
+	return missing
 }

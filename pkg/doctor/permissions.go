@@ -150,6 +150,7 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if len(pods) > 0 {
 		account, hasCertFile = insp.Service.Namespace+":"+pods[0].Spec.ServiceAccountName, hasTLSCertFile(pods)
 	}
+	insp.account = account
 	serving, servingErr := insp.servingRequirements(ctx, account, hasCertFile)
 	var out []Finding
 	checked := 0

@@ -49,7 +49,7 @@ other than cluster administrators need these permissions:
 
     list    apiservices.apiregistration.k8s.io, pods, CSRs, and Pinnace's
             resources
-    get     Pinnace's Service, Secret and ConfigMap, and the ConfigMap
+    get     Pinnace's Service and Secret, and the ConfigMap
             kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 
