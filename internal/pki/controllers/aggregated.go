@@ -19,9 +19,11 @@ import (
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/nativesigner"
 	"github.com/pinnace-io/pinnace/internal/pki/podsigner"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -40,7 +42,7 @@ type AggregatedConfig struct {
 	Authorities AuthoritiesConfig
 }
 
-// NewAggregated creates the CSR controllers and the pod certificate controller.
+// NewAggregated creates the controllers for this server's CSRs, and for the host's CSRs and PodCertificateRequests.
 // It creates the Secrets of generated CAs that do not exist yet.
 func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error) {
 	host := rest.CopyConfig(c.Host)
@@ -70,13 +72,33 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 		return nil, err
 	}
 	pods := podsigner.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
-	err = csr.addAuthorities(c.Authorities, c.CSRClient, cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation})
-	if err != nil {
+	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation}
+	if !c.isTakeover() {
+		native, err := c.newNativeSigner(host, signers)
+		if err != nil {
+			return nil, err
+		}
+		authorities.PublishNativeSigners = native.Bundles.Publish
+		csr.controllers = append(csr.controllers, native.Run)
+	}
+	if err := csr.addAuthorities(c.Authorities, c.CSRClient, authorities); err != nil {
 		return nil, err
 	}
 	csr.controllers = append(csr.controllers, func(ctx context.Context, _ record.EventBroadcaster) { pods.Run(ctx) })
 	csr.ownsInformer = true
 	return csr, nil
+}
+
+func (c AggregatedConfig) newNativeSigner(host *rest.Config, signers *signerLoader) (*nativesigner.Controller, error) {
+	client, err := kubernetes.NewForConfig(clientConfigFor(host, nativesigner.Name))
+	if err != nil {
+		return nil, err
+	}
+	return &nativesigner.Controller{
+		Client: client, Selector: withoutKubernetesSigners(), Signers: signers.current.Load, Changed: signers.subscribe(),
+		Bundles:  nativesigner.NewBundles(client.Discovery().RESTClient(), c.Authorities.Catalog),
+		Recorder: c.Authorities.Recorder, Metrics: certificaterequests.GlobalMetrics(),
+	}, nil
 }
 
 // isTakeover reports whether this server serves certificates.k8s.io in place of kube-apiserver. kube-controller-manager
@@ -101,15 +123,22 @@ func (c AggregatedConfig) newCSRInformer() (cache.SharedIndexInformer, error) {
 	if err != nil {
 		return nil, err
 	}
-	var terms []fields.Selector
+	selector := fields.Everything()
 	if c.isTakeover() {
-		for _, name := range []string{
-			certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName,
-			certificatesv1.KubeletServingSignerName, certificates.LegacyUnknownSignerName,
-		} {
-			terms = append(terms, fields.OneTermNotEqualSelector("spec.signerName", name))
-		}
+		selector = withoutKubernetesSigners()
 	}
-	source := cache.NewListWatchFromClient(client, "certificatesigningrequests", metav1.NamespaceAll, fields.AndSelectors(terms...))
+	source := cache.NewListWatchFromClient(client, "certificatesigningrequests", metav1.NamespaceAll, selector)
 	return cache.NewSharedIndexInformer(source, &certificatesv1.CertificateSigningRequest{}, 0, nil), nil
+}
+
+// withoutKubernetesSigners selects all CSRs except those for the signers of kube-controller-manager.
+func withoutKubernetesSigners() fields.Selector {
+	var terms []fields.Selector
+	for _, name := range []string{
+		certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName,
+		certificatesv1.KubeletServingSignerName, certificates.LegacyUnknownSignerName,
+	} {
+		terms = append(terms, fields.OneTermNotEqualSelector("spec.signerName", name))
+	}
+	return fields.AndSelectors(terms...)
 }

@@ -15,6 +15,7 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -56,6 +57,8 @@ type AuthoritiesConfig struct {
 	Catalog *cacontroller.Catalog
 	// Client returns a loopback client.
 	Client func(userAgent string) (pkiclient.Interface, error)
+	// Recorder records the certificates of the host cluster's CSRs, which do not pass through this server's /status endpoint.
+	Recorder certrecords.Recorder
 }
 
 // addAuthorities adds the controller that publishes and rotates the CAs. In the controller argument, the caller must set the

@@ -7,14 +7,11 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
-	"fmt"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/util/dryrun"
@@ -24,19 +21,16 @@ import (
 
 // WithRecording wraps the CSR /status endpoint so that it creates an IssuedCertificate record before it stores a certificate from
 // any signer. If the record cannot be written, the CSR update fails. If the CSR update fails afterwards, the record remains.
-//
-// checkKey is called for certificates from the server's own signers, and can reject them. It runs after the record is written. If
-// the key is revoked concurrently, then either the revocation finds the record, or checkKey sees the revocation.
+// For checkKey, see Recorder.CheckKey.
 func WithRecording(
 	status certificatesigningrequest.StatusEndpoint, records Client, checkKey func(context.Context, *x509.Certificate) error,
 ) certificatesigningrequest.StatusEndpoint {
-	return recordingEndpoint{StatusEndpoint: status, records: records, checkKey: checkKey}
+	return recordingEndpoint{StatusEndpoint: status, recorder: Recorder{Records: records, CheckKey: checkKey}}
 }
 
 type recordingEndpoint struct {
 	certificatesigningrequest.StatusEndpoint
-	records  Client
-	checkKey func(context.Context, *x509.Certificate) error
+	recorder Recorder
 }
 
 // Update implements rest.Updater. The store calls validateUpdate last, so only an update that is valid and admitted is recorded.
@@ -71,16 +65,9 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 	if signer, ok := request.UserFrom(ctx); ok {
 		issuedBy = signer.GetName()
 	}
-	if err := e.records.create(ctx, certificates[0], csr, issuedBy); err != nil {
+	if err := e.recorder.record(ctx, certificates[0], newRecord(certificates[0], csr, issuedBy)); err != nil {
 		// Always return 503. If an error such as NotFound were passed on, the client would assume that it refers to the CSR.
-		return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored because it could not be recorded: %v", err))
-	}
-	if issuedBy == user.APIServerUser {
-		if err := e.checkKey(ctx, certificates[0]); err != nil {
-			// Delete the IssuedCertificate. It contains the rejected certificate, which clients must not be able to obtain.
-			err = errors.Join(err, e.records.delete(ctx, certificates[0]))
-			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored: %v", err))
-		}
+		return apierrors.NewServiceUnavailable(err.Error())
 	}
 	return nil
 }

@@ -35,8 +35,7 @@ type Client struct {
 }
 
 // create records a certificate. It is idempotent: a certificate that is stored in several CSRs keeps its first record.
-func (c Client) create(ctx context.Context, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, issuedBy string) error {
-	record := newRecord(certificate, csr, issuedBy)
+func (c Client) create(ctx context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
 	names := certid.RecordNames(certificate)
 	for i, name := range names {
 		record.Name = name

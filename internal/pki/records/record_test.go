@@ -49,7 +49,7 @@ func issue(t *testing.T, c Client, ca, keyOf certgen.CA, serial int64, lifetime 
 		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: "ann"}, DNSNames: []string{"a.example"}, NotAfter: time.Now().Add(lifetime),
 	}, keyOf.Signer.Public())
 	require.NoError(t, err)
-	require.NoError(t, c.create(t.Context(), certificate, &certificatesv1.CertificateSigningRequest{}, "signer"))
+	require.NoError(t, c.create(t.Context(), certificate, newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "signer")))
 	return certificate
 }
 
@@ -77,7 +77,7 @@ func TestSerialNumberCollision(t *testing.T) {
 	c, _ := newClient()
 	ca := newCA(t)
 	for i, certificate := range []*x509.Certificate{issue(t, c, ca, ca, serial, time.Hour), issue(t, c, newCA(t), ca, serial, time.Hour)} {
-		require.NoError(t, c.create(t.Context(), certificate, &certificatesv1.CertificateSigningRequest{}, "second signer"))
+		require.NoError(t, c.create(t.Context(), certificate, newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "second signer")))
 		record, err := c.Find(t.Context(), certificate)
 		if err != nil || record.Name != certid.RecordNames(certificate)[i] || record.Spec.IssuedBy != "signer" {
 			t.Errorf("certificate %d: got %v, %v; want the IssuedCertificate from the first create, named RecordNames()[%d]", i, record, err, i)

@@ -79,7 +79,9 @@ func (s *Services) client(userAgent string) (pkiclient.Interface, error) {
 
 // Authorities returns the configuration that the signing controllers need to expose their CAs in the pki.pinnace.dev API.
 func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
-	return pkicontrollers.AuthoritiesConfig{Catalog: s.catalog, Client: s.client}
+	return pkicontrollers.AuthoritiesConfig{
+		Catalog: s.catalog, Client: s.client, Recorder: certrecords.Recorder{Records: s.records, CheckKey: s.revocations.CheckKey},
+	}
 }
 
 // HasCA reports whether the named CA is loaded.

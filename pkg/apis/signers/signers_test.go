@@ -178,6 +178,8 @@ signers[0].extensions[3]: Invalid value: "1.02": must be an object identifier su
 signers[0].extensions[4]: Forbidden: the signer sets the subject alternative names`},
 		"options that kubernetes.io signers do not support": {header + kubelet + "extensions: [1.2.3]\n  certificateAuthorities: true\n  usages: [cert sign]",
 			"signers[0].extensions: Forbidden: not supported for kubernetes.io signers\nsigners[0].certificateAuthorities: Forbidden: not supported for kubernetes.io signers"},
+		"native CSRs of a kubernetes.io signer": {header + kubelet + "nativeRequests: true",
+			"signers[0].nativeRequests: Forbidden: kube-controller-manager serves the cluster's kubernetes.io signers; use a domain of your own"},
 		"rules": {header + signer + "rules: [{}, {name: a, expression: x}, {name: a, expression: x}]", `signers[0].rules[0].name: Required value
 signers[0].rules[0].expression: Required value
 signers[0].rules[2].name: Duplicate value: "a"`},

@@ -30,6 +30,8 @@ const Name = "certificatesigningrequest-approving-controller"
 const (
 	// reason is used in both the Approved condition and the Event. kube-controller-manager uses the same reason in its condition.
 	reason = "AutoApproved"
+	// resource is the name of CSRs in RBAC rules.
+	resource = "certificatesigningrequests"
 	// workers is the number of concurrent approvals. A worker mostly waits for etcd, which commits concurrent writes with one
 	// fsync.
 	workers = 8
@@ -43,6 +45,9 @@ type Config struct {
 	Reviews authorizationclient.SubjectAccessReviewInterface
 	// Group is the API group in which CSRs are served. It is optional and defaults to certificates.k8s.io.
 	Group string
+	// SelfApprovalGrace is how long after its creation a CSR is left alone if its requestor may approve it. Clients such as Istio
+	// approve the object that they have just created, and do not retry after a conflict. It is optional.
+	SelfApprovalGrace time.Duration
 }
 
 // Controller approves CSRs.
@@ -53,13 +58,9 @@ func New(config Config) *Controller { return &Controller{config} }
 
 // Run processes CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (c *Controller) Run(ctx context.Context) {
-	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: isPending, Handle: c.handle, Workers: workers, Again: c.config.Changed}
+	queue := c.config.Queue(Name, certificaterequests.Pending)
+	queue.Handle, queue.Workers = c.handle, workers
 	queue.Run(ctx)
-}
-
-func isPending(csr *certificatesv1.CertificateSigningRequest) bool {
-	state, _ := certificaterequests.StateOf(csr)
-	return state == certificaterequests.Pending
 }
 
 // handle approves a CSR if a rule matches. Otherwise it emits an Event that explains why the CSR needs manual
@@ -89,7 +90,7 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 			continue
 		}
 		if rule.Subresource != "" {
-			allowed, err := c.mayCreate(ctx, csr, rule.Subresource)
+			allowed, err := c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "create", Resource: resource, Subresource: string(rule.Subresource)})
 			if err != nil {
 				return 0, fmt.Errorf("checking authorization for %s: %w", rule.Subresource, err)
 			}
@@ -99,6 +100,15 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 				fmt.Fprintf(&why, "; for rule %q, %s may not create certificatesigningrequests/%s", rule.Name, csr.Spec.Username, rule.Subresource)
 				continue
 			}
+		}
+		delay, err := c.selfApprovalDelay(ctx, csr)
+		if err != nil {
+			return 0, fmt.Errorf("checking whether the requestor may approve: %w", err)
+		}
+		if delay > 0 {
+			c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval",
+				"The requestor may approve this CSR; unless it does, rule %q approves it %s after its creation", rule.Name, c.config.SelfApprovalGrace)
+			return delay, nil
 		}
 		return 0, c.approve(ctx, csr, signer, rule)
 	}
@@ -117,17 +127,37 @@ func hasApprovalRules(signers *signing.Signers) bool {
 	return false
 }
 
-// mayCreate reports whether the CSR's requestor may create the subresource.
-func (c *Controller) mayCreate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, subresource apissigners.Subresource) (bool, error) {
+// selfApprovalDelay returns the remaining grace period of a CSR, or zero if its requestor cannot approve it.
+func (c *Controller) selfApprovalDelay(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) (time.Duration, error) {
+	remaining := time.Until(csr.CreationTimestamp.Add(c.config.SelfApprovalGrace))
+	if c.config.SelfApprovalGrace == 0 || remaining <= 0 {
+		return 0, nil
+	}
+	allowed, err := c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "update", Resource: resource, Subresource: "approval", Name: csr.Name})
+	if !allowed {
+		return 0, err
+	}
+	// Like the CertificateApproval admission plugin, accept a permission for the signer or for its domain.
+	domain, _, _ := strings.Cut(csr.Spec.SignerName, "/")
+	for _, name := range []string{csr.Spec.SignerName, domain + "/*"} {
+		if allowed, err := c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "approve", Resource: "signers", Name: name}); err != nil {
+			return 0, err
+		} else if allowed {
+			return remaining, nil
+		}
+	}
+	return 0, nil
+}
+
+// requestorMay reports whether the CSR's requestor may perform an action in the API group of CSRs.
+func (c *Controller) requestorMay(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, action authorizationv1.ResourceAttributes) (bool, error) {
+	action.Group, action.Version = cmp.Or(c.config.Group, certificatesv1.GroupName), "*"
 	extra := make(map[string]authorizationv1.ExtraValue, len(csr.Spec.Extra))
 	for key, value := range csr.Spec.Extra {
 		extra[key] = authorizationv1.ExtraValue(value)
 	}
 	review, err := c.config.Reviews.Create(ctx, &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-		User: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: extra,
-		ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Group: cmp.Or(c.config.Group, certificatesv1.GroupName), Version: "*", Resource: "certificatesigningrequests", Subresource: string(subresource), Verb: "create",
-		},
+		User: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: extra, ResourceAttributes: &action,
 	}}, metav1.CreateOptions{})
 	if err != nil {
 		return false, err

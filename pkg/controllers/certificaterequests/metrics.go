@@ -147,6 +147,14 @@ func (m *Metrics) SetSource(requests cache.SharedInformer, signers func() *signi
 	return func() { m.stateCollector.source.CompareAndSwap(source, nil) }
 }
 
+// SetNativeSource adds the host cluster's CSRs to the CSR gauges, until the returned function is called. Only the CSRs of signers
+// with nativeRequests are counted.
+func (m *Metrics) SetNativeSource(requests cache.SharedInformer) (stop func()) {
+	source := &source{requests: requests}
+	m.stateCollector.native.Store(source)
+	return func() { m.stateCollector.native.CompareAndSwap(source, nil) }
+}
+
 type source struct {
 	requests cache.SharedInformer
 	signers  func() *signing.Signers
@@ -155,7 +163,7 @@ type source struct {
 type stateCollector struct {
 	metrics.BaseStableCollector
 	requests, age, authorities *metrics.Desc
-	source                     atomic.Pointer[source]
+	source, native             atomic.Pointer[source]
 }
 
 func newStateCollector() *stateCollector {
@@ -204,7 +212,15 @@ func (c *stateCollector) CollectWithStability(ch chan<- metrics.Metric) {
 			count[group{name, state}] = 0
 		}
 	}
-	for _, object := range source.requests.GetStore().List() {
+	objects := source.requests.GetStore().List()
+	if native := c.native.Load(); native != nil {
+		for _, object := range native.requests.GetStore().List() {
+			if csr, ok := object.(*certificatesv1.CertificateSigningRequest); ok && signers.FindNative(csr.Spec.SignerName) != nil {
+				objects = append(objects, csr)
+			}
+		}
+	}
+	for _, object := range objects {
 		csr, ok := object.(*certificatesv1.CertificateSigningRequest)
 		if !ok {
 			continue

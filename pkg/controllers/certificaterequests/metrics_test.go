@@ -110,3 +110,38 @@ pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",sign
 		t.Errorf("got ages %v, want at least 3600 for unissued and 0 for pending", ages)
 	}
 }
+
+func TestGaugesCountOnlyServedNativeCSRs(t *testing.T) {
+	t.Parallel()
+	config, err := signers.Read([]byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration, authorities: [{name: own}], signers: [
+  {signerName: "example.com/*", authority: own, nativeRequests: true}, {signerName: example.com/excluded, authority: own}]}`))
+	require.NoError(t, err)
+	made, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
+	require.NoError(t, err)
+	withCSRs := func(signerNames ...string) cache.SharedInformer {
+		informer := cache.NewSharedInformer(&cache.ListWatch{}, &certificatesv1.CertificateSigningRequest{}, 0)
+		for _, name := range signerNames {
+			require.NoError(t, informer.GetStore().Add(&certificatesv1.CertificateSigningRequest{
+				ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: name},
+			}))
+		}
+		return informer
+	}
+	m, registry := NewMetrics(), metrics.NewKubeRegistry()
+	registry.CustomMustRegister(m.stateCollector)
+	defer m.SetSource(withCSRs("example.com/a"), func() *signing.Signers { return made })()
+	defer m.SetNativeSource(withCSRs("example.com/a", "example.com/excluded", "example.org/external"))()
+	families, err := registry.Gather()
+	require.NoError(t, err)
+	got := map[string]float64{}
+	for _, family := range families {
+		for _, sample := range family.GetMetric() {
+			if value := sample.GetGauge().GetValue(); family.GetName() == "pinnace_certificate_requests" && value > 0 {
+				got[sample.GetLabel()[0].GetValue()] += value
+			}
+		}
+	}
+	if diff := cmp.Diff(map[string]float64{"example.com/*": 2}, got); diff != "" {
+		t.Errorf("CSRs by signer (-want +got):\n%s", diff)
+	}
+}

@@ -46,7 +46,8 @@ func New(config certificaterequests.Config) *Controller { return &Controller{con
 func (c *Controller) Run(ctx context.Context) {
 	c.latest = cache.NewIntegerResourceVersionMutationCacheWithOptions(klog.FromContext(ctx), c.config.Informer.GetStore(),
 		cache.MutationCacheOptions{MaxCacheSize: maxRecentUpdates})
-	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: unissued, Handle: c.handle, Workers: workers, Again: c.config.Changed}
+	queue := c.config.Queue(Name, certificaterequests.Unissued)
+	queue.Handle, queue.Workers = c.handle, workers
 	queue.Run(ctx)
 }
 
@@ -83,16 +84,18 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 }
 
 func (c *Controller) issue(ctx context.Context, work certificaterequests.Work, signer *signing.Signer, result signing.Result) error {
-	leaf, err := leafOf(result.Chain)
-	if err != nil {
-		return fmt.Errorf("signer %s returned an invalid certificate: %w", signer.Name(), err)
-	}
 	issued := work.CSR.DeepCopy()
 	issued.Status.Certificate = result.Chain
-	if issued, err = c.config.Requests.UpdateStatus(ctx, issued, metav1.UpdateOptions{}); err != nil {
+	issued, err := c.config.Requests.UpdateStatus(ctx, issued, metav1.UpdateOptions{})
+	if err != nil {
 		return fmt.Errorf("updating status.certificate: %w", err)
 	}
 	c.latest.Mutation(issued)
+	// Report the stored certificate. For a native CSR, it can be the one that an earlier attempt recorded.
+	leaf, err := leafOf(issued.Status.Certificate)
+	if err != nil {
+		return fmt.Errorf("reading the stored certificate: %w", err)
+	}
 	c.config.Metrics.Issued(signer, leaf, time.Since(work.Noticed))
 	c.config.Events.Eventf(work.CSR, corev1.EventTypeNormal, "Issued", "CA %s issued certificate %x, which expires at %s",
 		signer.Authority(), leaf.SerialNumber, leaf.NotAfter.UTC().Format(time.RFC3339))

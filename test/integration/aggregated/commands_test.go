@@ -112,4 +112,14 @@ func TestCertificateCommands(t *testing.T) {
 	documented := string(regexp.MustCompile(`kubectl delete .*authority=OLD`).Find(page))
 	shell(strings.Replace(documented, "OLD", "old", 1) + " && " + strings.Replace(documented, "OLD", "web", 1))
 	awaitBundles("example.com:pods:new")
+
+	// A certificate from a native CSR has a record, and a renewal through that group notices its revocation.
+	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="), "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+
+		"authorities: [{name: host}]\nsigners: [{signerName: example.com/host, authority: host, nativeRequests: true}]")
+	awaitBundles("example.com:host:host", "example.com:pods:new", "example.com:host:host")
+	files = filepath.Join(dir, "host")
+	run(0, "certificate request "+files+" --dns=host.test --signer=example.com/host --approve --api-group=certificates.k8s.io", "Issued")
+	run(0, "certificate list --signer=example.com/host --output=json", `"native": true`)
+	run(0, "certificate revoke "+files+".crt", "Revoked certificate")
+	run(1, "certificate renew --approve --api-group=certificates.k8s.io "+files, "was revoked")
 }

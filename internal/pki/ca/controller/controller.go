@@ -58,6 +58,8 @@ type Controller struct {
 	TrustBundles certificatesclient.ClusterTrustBundleInterface
 	// PublishPodSigners publishes a CA's roots in the host cluster. It is needed only if there are pod signers.
 	PublishPodSigners func(ctx context.Context, authority string) error
+	// PublishNativeSigners does the same for the signers of native CSRs. It is nil if this server serves certificates.k8s.io itself.
+	PublishNativeSigners func(ctx context.Context, authority string) error
 	// AdminExpiry returns when the administrator's certificate expires. It is required only if the server has its own CA.
 	AdminExpiry func() time.Time
 	// Stored returns the names of the CAs in the data directory. It is required only if the server has its own CA.
@@ -226,11 +228,15 @@ func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 
 func (c Controller) publish(ctx context.Context, authority Authority) error {
 	errs := []error{publishBundles(ctx, c.TrustBundles, authority, c.Catalog.All())}
-	// The pod certificate controller keeps the pod signers' trust bundles up to date. Publish them here only when a root is added
-	// or removed, because the rotation must wait for those changes.
+	// Other controllers keep the trust bundles in the host cluster up to date. Publish them here only when a root is added or
+	// removed, because the rotation must wait for those changes.
 	pending, staged := authority.Ring.Pending()
-	if len(authority.PodSigners) > 0 && (staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0) {
+	rootsChanged := staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0
+	if rootsChanged && len(authority.PodSigners) > 0 {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))
+	}
+	if rootsChanged && c.PublishNativeSigners != nil {
+		errs = append(errs, c.PublishNativeSigners(ctx, authority.Name))
 	}
 	return errors.Join(errs...)
 }

@@ -21,9 +21,9 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// trustBundle returns the ClusterTrustBundle of a signer. The bundle's name includes the CA's name. If the signer moves to
+// TrustBundle returns the ClusterTrustBundle of a signer. The bundle's name includes the CA's name. If the signer moves to
 // another CA, the previous CA therefore stays trusted until its bundle is deleted.
-func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrustBundle {
+func TrustBundle(signer string, authority Authority) *certificatesv1.ClusterTrustBundle {
 	if domain, isWildcard := strings.CutSuffix(signer, "/*"); isWildcard {
 		signer = domain + "/" + pkiv1alpha1.WildcardSignerPath
 	}
@@ -60,13 +60,13 @@ func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustB
 func wantedBundles(authority Authority, allCAs []Authority, stored []certificatesv1.ClusterTrustBundle) map[string]*certificatesv1.ClusterTrustBundle {
 	wanted := map[string]*certificatesv1.ClusterTrustBundle{}
 	for _, signer := range authority.Signers {
-		bundle := trustBundle(signer.Name, authority)
+		bundle := TrustBundle(signer.Name, authority)
 		wanted[bundle.Name] = bundle
 	}
 	for _, old := range stored {
 		signer := old.Spec.SignerName
 		domain, _, _ := strings.Cut(signer, "/")
-		bundle := trustBundle(signer, authority)
+		bundle := TrustBundle(signer, authority)
 		// If a signer has moved to another CA, keep updating its old bundle, so that retired keys are removed from it.
 		belongsToCA := bundle.Name == old.Name
 		// A signer name that is no longer configured may now be served by this CA's wildcard signer (<domain>/*). Clients use the

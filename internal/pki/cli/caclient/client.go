@@ -41,7 +41,9 @@ type Client struct {
 
 	// groups are the API groups that serve CSRs. If --api-group is set, the list contains only that group.
 	groups []*Group
-	report Reporter
+	// pkiGroups are the PKI groups of all installations, regardless of --api-group.
+	pkiGroups []string
+	report    Reporter
 }
 
 // New discovers a server's API groups. If csrGroup is not empty, the client uses only that group for CSRs.
@@ -76,6 +78,9 @@ func New(ctx context.Context, config *rest.Config, csrGroup string, report Repor
 	}
 	client := &Client{Config: config, InCluster: slices.Contains(served, "apiregistration.k8s.io"), report: report}
 	for _, name := range names {
+		if pki := pkiGroupOf(name, served); pki != "" {
+			client.pkiGroups = append(client.pkiGroups, pki)
+		}
 		if csrGroup != "" && name != csrGroup {
 			continue
 		}
@@ -127,6 +132,13 @@ func (c *Client) GroupFor(signer string) (*Group, error) {
 		}
 	}
 	own := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.isNative() && g.pki == nil })
+	if len(own) == 0 && len(c.pkiGroups) == 1 {
+		// --api-group chose the host's CSRs. Pinnace may serve the signer there, and then has its records and revocations.
+		native := *c.groups[0]
+		var err error
+		native.pki, err = pkiclient.New(c.Config, c.pkiGroups[0])
+		return &native, err
+	}
 	if len(own) == 0 {
 		own = c.groups
 	}

@@ -20,7 +20,7 @@ type Group struct {
 
 	// clientset rewrites every request to use this API group, so only its CertificatesV1 client is useful.
 	clientset kubernetes.Interface
-	// pki is nil unless Pinnace serves the group.
+	// pki is nil unless Pinnace serves the group, or may sign its CSRs.
 	pki     pkiclient.Interface
 	pkiName string
 	// hasOtherGroups is true if the server also serves CSRs in other API groups.

@@ -21,7 +21,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group or in certificates.k8s.io. Pod signers publish to the latter.
+// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group or in certificates.k8s.io. Pod signers and signers
+// with nativeRequests publish to the latter.
 type PublishedBundle struct {
 	// Ref is the bundle's RESOURCE/NAME, for use with kubectl.
 	Ref    string

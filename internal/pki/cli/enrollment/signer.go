@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
@@ -45,7 +46,9 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 			}
 		}
 	}
-	switch {
+	// A signer with nativeRequests has a bundle in two groups.
+	slices.Sort(signers)
+	switch signers = slices.Compact(signers); {
 	case len(signers) == 0:
 		return "", fmt.Errorf("%s has no record that you may read, and chains to no trust bundle: %w", files.Certificate(), errUnknownSigner)
 	case len(signers) > 1 || strings.HasSuffix(signers[0], "/*"):

@@ -36,7 +36,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 		{Name: "State", Type: "string", Description: "Valid, Expired or Revoked."},
 		{Name: "Age", Type: "string", Description: "The time since issuance."},
 		{Name: "Issuer", Type: "string", Priority: 1, Description: "The issuer's name in RFC 4514 form."},
-		{Name: "CSR", Type: "string", Priority: 1, Description: "The name of the CSR."},
+		{Name: "CSR", Type: "string", Priority: 1, Description: "The name of the CSR, followed by (native) if it is in the host cluster."},
 	}
 }
 
@@ -48,9 +48,13 @@ func (c Columns) Cells(record *pkiv1alpha1.IssuedCertificate) []any {
 	if more := len(spec.SubjectAltNames) - maxShownSANs; more > 0 {
 		names += fmt.Sprintf(" + %d more...", more)
 	}
+	request := spec.Request.Name
+	if spec.Request.Native {
+		request += " (native)"
+	}
 	return []any{
 		record.Name, cmp.Or(spec.Subject, none), cmp.Or(names, none), spec.SignerName, cmp.Or(spec.Requester, none),
 		spec.NotAfter.UTC().Format(time.RFC3339), string(record.State(c.clock.Now())), table.Age(c.clock, record.CreationTimestamp),
-		spec.Issuer, spec.Request.Name,
+		spec.Issuer, request,
 	}
 }

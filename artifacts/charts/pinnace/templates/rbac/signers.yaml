@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- if and .Values.signersConfig (ne .Values.mode "standalone") }}
+{{- $config := include "pinnace.signersConfig" . | fromYaml }}
+{{- if and $config (ne .Values.mode "standalone") }}
 {{- $secrets := list }}
-{{- range .Values.signersConfig.authorities }}
+{{- range $config.authorities }}
 {{- if not .certificateFile }}
 {{- $secrets = append $secrets (print "pinnace-ca-" .name) }}
 {{- end }}
