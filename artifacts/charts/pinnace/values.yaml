@@ -31,6 +31,14 @@ certificateRecordRetention: ""
 crl:
   enabled: false
   nodePort: 0
+# Scheduled backups in aggregated mode. See docs/operations/backup-restore.md.
+backup:
+  # A cron expression, such as "0 3 * * *". "" disables backups.
+  schedule: ""
+  # How many backups to keep. 0 keeps all.
+  keep: 7
+  # A volume source whose data outlives the namespace, such as {nfs: {server: nas, path: /pinnace}}.
+  volume: {}
 
 etcd:
   # Without servers, aggregated mode gets a three-member etcd, and standalone mode embeds one.
