@@ -18,7 +18,7 @@ import (
 )
 
 // An archive is a gzipped tar file with these entries, in order: the manifest, the files below pki/, the snapshot, and
-// their checksums in the format of sha256sum(1).
+// their checksums in the format of sha256sum(1). clusterarchive.go describes the archive of an aggregated installation.
 const (
 	manifestName  = "backup.json"
 	snapshotName  = "snapshot.db"
@@ -37,6 +37,8 @@ type Manifest struct {
 	CreatedAt      time.Time `json:"createdAt"`
 	// ScheduleID identifies the backup schedule that wrote the archive and may delete it. It is empty in a manual backup.
 	ScheduleID string `json:"scheduleID,omitempty"`
+	// Cluster is set only in the archive of an aggregated installation.
+	Cluster *ClusterManifest `json:"cluster,omitempty"`
 }
 
 // Contents summarizes a verified archive.
@@ -48,6 +50,9 @@ type Contents struct {
 	PKIFiles int
 	// Authorities are the names of the signers' CAs.
 	Authorities []string
+	// Objects is the number of API objects in the archive of an aggregated installation, and Secrets holds its Secrets by name.
+	Objects int
+	Secrets map[string][]byte
 }
 
 type checksums struct {

@@ -29,14 +29,14 @@ const (
 func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress, scratchDirs ...string) (Contents, error) {
 	offline := offlineEtcd{scratchDirs: append(scratchDirs, os.TempDir()), freeBytes: datadir.FreeBytes, progress: progress}
 	if !hasData(dataDir) {
-		return Contents{}, fmt.Errorf("there is nothing to back up in %s: check --data-dir. In aggregated mode with external etcd, use \"etcdctl snapshot save\"", dataDir)
+		return Contents{}, fmt.Errorf("there is nothing to back up in %s: check --data-dir. For an aggregated installation, pass --service=NAMESPACE/NAME", dataDir)
 	}
 	for attempt := 0; ; attempt++ {
 		conn, err := dial(ctx, dataDir)
 		if err == nil {
 			defer func() { _ = conn.Close() }()
 			progress.printf("Backing up the running server in %s", dataDir)
-			return copyVerified(ctx, w, progress, func(w io.Writer) error { return download(ctx, conn, w) })
+			return CopyVerified(ctx, w, progress, func(w io.Writer) error { return download(ctx, conn, w) })
 		}
 		if !errors.Is(err, errNoServer) {
 			return Contents{}, err
@@ -69,7 +69,7 @@ func createOffline(ctx context.Context, dataDir string, w io.Writer, offline off
 	}
 	write := func(etcdDir string, e *etcd.Embedded) (err error) {
 		source := Source{DataDir: dataDir, Etcd: e, etcdDir: etcdDir}
-		contents, err = copyVerified(ctx, w, offline.progress, func(w io.Writer) error { return source.writeArchive(ctx, w, newManifest(time.Now())) })
+		contents, err = CopyVerified(ctx, w, offline.progress, func(w io.Writer) error { return source.writeArchive(ctx, w, newManifest(time.Now())) })
 		return err
 	}
 	if datadir.HasDatabase(dataDir) {
@@ -80,8 +80,8 @@ func createOffline(ctx context.Context, dataDir string, w io.Writer, offline off
 	return contents, err
 }
 
-// copyVerified calls writeArchive, copies its output to w, and verifies that output at the same time.
-func copyVerified(ctx context.Context, w io.Writer, progress Progress, writeArchive func(io.Writer) error) (Contents, error) {
+// CopyVerified calls writeArchive, copies its output to w, and verifies that output at the same time.
+func CopyVerified(ctx context.Context, w io.Writer, progress Progress, writeArchive func(io.Writer) error) (Contents, error) {
 	reader, writer := io.Pipe()
 	produced := make(chan error, 1)
 	go func() {

@@ -29,7 +29,7 @@ type File struct {
 	Path      string
 	Overwrite bool
 	// DataDir is the data directory being backed up. If Path is on the same file system as its etcd database, Write returns an
-	// error before the archive uses up the free space that etcd needs.
+	// error before the archive uses up the free space that etcd needs. It is empty for an aggregated installation.
 	DataDir string
 }
 
@@ -50,7 +50,7 @@ func (f File) Write(ctx context.Context, writeContent func(io.Writer) error) err
 	// lock the file either, and so also skips it.
 	_ = datadir.Flock(ctx, temp, time.Second, nil)
 	var w io.Writer = temp
-	if sameDevice(dir, filepath.Join(f.DataDir, datadir.EtcdDir)) {
+	if f.DataDir != "" && sameDevice(dir, filepath.Join(f.DataDir, datadir.EtcdDir)) {
 		w = reservingWriter{w: temp, dir: dir, minFreeBytes: reserveBytes}
 	}
 	if err := writeContent(w); err != nil {
@@ -91,6 +91,9 @@ func (f File) checkTarget() error {
 
 // CheckDestination rejects a path inside the directories that are backed up.
 func CheckDestination(dataDir, path string) error {
+	if dataDir == "" {
+		return nil
+	}
 	target, err := filepath.Abs(path)
 	if err != nil {
 		return err

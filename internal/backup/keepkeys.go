@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/datadir"
@@ -109,25 +108,15 @@ func sameRing(a, b keyring.Ring) bool {
 }
 
 func (m *trustMerger) reportKeys(authority string, archived, replaced, merged keyring.Ring) {
-	if ids := keysOnlyIn(archived, merged); ids != "" {
+	if ids := archived.KeysNotIn(merged); ids != "" {
 		m.notef("CA %q no longer trusts the backup's key %s. If it has not leaked and you need it, restore into a new --data-dir.", authority, ids)
 	}
-	if ids := keysOnlyIn(merged, archived); ids != "" {
+	if ids := merged.KeysNotIn(archived); ids != "" {
 		m.notef("CA %q keeps the newer key %s.", authority, ids)
 	}
-	if ids := keysOnlyIn(replaced, merged); ids != "" {
+	if ids := replaced.KeysNotIn(merged); ids != "" {
 		m.warnf("CA %q no longer trusts key %s, because the backup has retired or replaced its keys since", authority, ids)
 	}
-}
-
-func keysOnlyIn(ring, other keyring.Ring) string {
-	var ids []string
-	for _, key := range ring.Keys {
-		if !slices.ContainsFunc(other.Keys, func(o keyring.Key) bool { return o.ID() == key.ID() }) {
-			ids = append(ids, key.ID())
-		}
-	}
-	return strings.Join(ids, ", ")
 }
 
 // keepServerCertificates replaces the restored serving and admin key pairs with those in sourceDataDir. The pairs in the archive

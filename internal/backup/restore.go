@@ -46,7 +46,11 @@ type Result struct {
 func (r Restorer) FromArchive(ctx context.Context, archive io.Reader) (Result, error) {
 	return r.restore(ctx, func() (Contents, error) {
 		r.Progress.printf("Verifying the archive")
-		return readArchive(ctx, archive, r.Progress, r.stageFile)
+		a, err := openArchive(archive)
+		if err != nil {
+			return Contents{}, err
+		}
+		return a.readDataDir(ctx, r.Progress, r.stageFile)
 	})
 }
 

@@ -84,11 +84,16 @@ func (s Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	klog.FromContext(ctx).Info("Wrote a scheduled backup", "file", file.Path)
-	errs := []error{RecordSuccess(s.Source.DataDir)}
+	return s.Interval - s.Clock.Since(now), errors.Join(RecordSuccess(s.Source.DataDir), s.prune(times))
+}
+
+// prune deletes the oldest archives. times are those of the schedule's archives, except the one that it has just written.
+func (s Schedule) prune(times []time.Time) error {
+	var errs []error
 	for ; s.Retention > 0 && len(times) >= s.Retention; times = times[1:] {
 		errs = append(errs, os.Remove(s.path(times[0])))
 	}
-	return s.Interval - s.Clock.Since(now), errors.Join(errs...)
+	return errors.Join(errs...)
 }
 
 func (s Schedule) path(created time.Time) string {

@@ -25,7 +25,14 @@ var errNotAnArchive = errors.New(`not an archive written by "pinnace backup" (de
 
 // Verify reads an archive to its end and checks its structure and checksums.
 func Verify(ctx context.Context, r io.Reader, progress Progress) (Contents, error) {
-	return readArchive(ctx, r, progress, func(_ string, _ int64, content io.Reader) error {
+	a, err := openArchive(r)
+	if err != nil {
+		return Contents{}, err
+	}
+	if a.manifest.Cluster != nil {
+		return a.readCluster(ctx, func(object) error { return nil })
+	}
+	return a.readDataDir(ctx, progress, func(_ string, _ int64, content io.Reader) error {
 		_, err := io.Copy(io.Discard, content)
 		return err
 	})
@@ -33,12 +40,11 @@ func Verify(ctx context.Context, r io.Reader, progress Progress) (Contents, erro
 
 type entryFunc func(name string, size int64, content io.Reader) error
 
-// readArchive calls handleEntry for the snapshot and for each PKI file. Checksums are verified only at the end, so the content
-// must not be trusted unless readArchive succeeds.
-func readArchive(ctx context.Context, r io.Reader, progress Progress, handleEntry entryFunc) (Contents, error) {
-	a, err := openArchive(r)
-	if err != nil {
-		return Contents{}, err
+// readDataDir calls handleEntry for the snapshot and for each PKI file. Checksums are verified only at the end, so the content
+// must not be trusted unless readDataDir succeeds.
+func (a *archiveReader) readDataDir(ctx context.Context, progress Progress, handleEntry entryFunc) (Contents, error) {
+	if a.manifest.Cluster != nil {
+		return Contents{}, errors.New("the archive is from an aggregated installation, not from a data directory: restore it with --service=NAMESPACE/NAME")
 	}
 	contents := Contents{Manifest: a.manifest}
 	seen := map[string]bool{}
@@ -116,7 +122,7 @@ func openArchive(r io.Reader) (*archiveReader, error) {
 	if err := json.Unmarshal(text, &a.manifest); err != nil {
 		return nil, damagedArchiveError(err)
 	}
-	if m := a.manifest; m.FormatVersion != formatVersion {
+	if m := a.manifest; m.FormatVersion != m.wantedFormat() {
 		return nil, fmt.Errorf("the archive has the unsupported format %d: restore it with the version of Pinnace that wrote it, %q", m.FormatVersion, m.PinnaceVersion)
 	}
 	return a, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
+	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -80,7 +81,11 @@ func (c *Config) openEtcd(ctx context.Context) error {
 	// Reclaim space only if Pinnace manages this etcd. That is not the case if compaction is disabled, or in aggregated mode, where
 	// the etcd may belong to the host cluster.
 	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0 && o.Cluster == nil})
-	return waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout)
+	if err := waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout); err != nil || o.Cluster == nil {
+		return err
+	}
+	// Wait before any key is read from a Secret, because a restore replaces the Secrets too.
+	return backup.Database{KV: external.KV(), Prefix: config.Prefix, GroupSuffix: o.Cluster.GroupSuffix}.AwaitRestore(ctx)
 }
 
 const etcdWaitLogPeriod = 10 * time.Second

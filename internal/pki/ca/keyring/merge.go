@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Salvage is like Load, but tolerates a damaged directory. If the Active private key is lost, it is taken from the spare
@@ -34,6 +35,17 @@ func (r Ring) key(id string) (Key, bool) {
 		return r.Keys[i], true
 	}
 	return Key{}, false
+}
+
+// KeysNotIn returns the comma-separated IDs of the keys that r has and the other ring lacks.
+func (r Ring) KeysNotIn(other Ring) string {
+	var ids []string
+	for _, key := range r.Keys {
+		if !other.Has(key.ID()) {
+			ids = append(ids, key.ID())
+		}
+	}
+	return strings.Join(ids, ", ")
 }
 
 // IsRelated reports whether two rings have ever had a key in common.

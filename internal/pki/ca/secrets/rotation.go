@@ -60,6 +60,19 @@ func (c secretContent) ring() (keyring.Ring, error) {
 	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
 }
 
+// Decode returns the key ring in the Secret of a CA.
+func Decode(secret *corev1.Secret) (keyring.Ring, error) { return contentOf(secret).ring() }
+
+// Encode returns the data of a Secret that holds the key ring.
+func Encode(ring keyring.Ring) (_ map[string][]byte, err error) {
+	c := secretContent{StoredCA: signing.StoredCA{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}}
+	if c.Key, err = ring.Active().PrivateKeyPEM(); err != nil {
+		return nil, err
+	}
+	c.state, err = ring.MarshalState()
+	return c.data(), err
+}
+
 // isSameCA reports whether c holds the same CA as previous, either with the same Active key or after a key rotation.
 func (c secretContent) isSameCA(previous secretContent) bool {
 	ring, err := c.ring()
@@ -103,14 +116,11 @@ func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring)
 		return keyring.ErrConflict
 	}
 
-	next := secretContent{StoredCA: signing.StoredCA{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}}
-	if next.Key, err = ring.Active().PrivateKeyPEM(); err != nil {
+	data, err := Encode(ring)
+	if err != nil {
 		return err
 	}
-	if next.state, err = ring.MarshalState(); err != nil {
-		return err
-	}
-	patch, err := json.Marshal(corev1.Secret{ObjectMeta: metav1.ObjectMeta{ResourceVersion: secret.ResourceVersion}, Data: next.data()})
+	patch, err := json.Marshal(corev1.Secret{ObjectMeta: metav1.ObjectMeta{ResourceVersion: secret.ResourceVersion}, Data: data})
 	if err != nil {
 		return err
 	}

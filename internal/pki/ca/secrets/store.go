@@ -37,7 +37,10 @@ func New(client corev1client.SecretsGetter, namespace, service string) *Store {
 	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, stagedCAs: map[string]secretContent{}}
 }
 
-func (s *Store) secretName(authority string) string { return s.service + "-ca-" + authority }
+// Name returns the name of the Secret that holds a CA. service is the name of the server's Service.
+func Name(service, authority string) string { return service + "-ca-" + authority }
+
+func (s *Store) secretName(authority string) string { return Name(s.service, authority) }
 
 // Load implements signing.CAStore.
 func (s *Store) Load(ctx context.Context, authority string, generate func() (signing.StoredCA, error), use func(signing.StoredCA) error) error {
