@@ -19,39 +19,86 @@ import (
 // stdioName is the file name that stands for standard input or output.
 const stdioName = "-"
 
+type backupOptions struct {
+	backup.File
+	cluster       installationFlags
+	scheduled     string
+	listScheduled bool
+}
+
 func newBackup() *cobra.Command {
-	var file backup.File
+	var o backupOptions
 	command := &cobra.Command{
 		Use:   "backup FILE",
 		Short: "Back up the database and the CAs of a server",
-		Long: `Write a checksummed archive with a consistent snapshot of embedded etcd and the
-certificates and keys in the data directory. Use - for standard output.
+		Long: `Write a checksummed archive with a consistent copy of a server's database and
+its keys. Use - for standard output.
 
-Run it on the server's machine, as the server's user. The server may be running
-or stopped. With external etcd, the archive has only the certificates and keys.
+For a data directory, run it on the server's machine, as the server's user. The
+server may be running or stopped. With external etcd, the archive has only the
+certificates and keys.
+
+With --service, it backs up an aggregated installation from any machine: the
+objects in etcd, and the Secrets of the CAs and of DaemonSet projection. It
+runs a temporary pod in the installation's namespace.
 
 The archive is not encrypted. Anyone who can read it can issue certificates.`,
 		Example: `  pinnace backup pinnace.tar.gz --data-dir=./data
+  pinnace backup pinnace.tar.gz --service=pinnace-system/pinnace
   (umask 077; set -C; kubectl exec pinnace-0 -- /pinnace backup - > new.tar.gz)`,
-		Args: oneFileArg,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			file.Path = args[0]
-			return runBackup(cmd, file)
-		},
+		Args: o.validate,
+		RunE: o.run,
 	}
-	localDataDirFlag(command.Flags(), &file.DataDir)
-	command.Flags().BoolVar(&file.Overwrite, "overwrite", false, "Replace FILE if it exists, once the new archive is complete.")
+	flags := command.Flags()
+	localDataDirFlag(flags, &o.DataDir)
+	flags.BoolVar(&o.Overwrite, "overwrite", false, "Replace FILE if it exists, once the new archive is complete.")
+	o.cluster.add(flags)
+	flags.BoolVar(&o.listScheduled, "list-scheduled", false, "With --service: list the scheduled backups. Takes no FILE.")
+	flags.StringVar(&o.scheduled, "scheduled", "", "With --service: copy the scheduled backup of this name to FILE, instead of taking a new one.")
 	return command
 }
 
-func runBackup(cmd *cobra.Command, file backup.File) (err error) {
-	var contents backup.Contents
-	var scratchDirs []string
-	if file.Path != stdioName {
-		scratchDirs = []string{filepath.Dir(file.Path)}
+func (o *backupOptions) validate(cmd *cobra.Command, args []string) error {
+	switch err := o.cluster.validate(cmd.Flags()); {
+	case err != nil:
+		return err
+	case cmd.Flags().Changed("scheduled") && o.scheduled == "":
+		return usageError{errors.New("--scheduled must name a backup: --list-scheduled shows the names")}
+	case !o.listScheduled:
+		return oneFileArg(cmd, args)
+	case len(args) > 0 || o.scheduled != "":
+		return usageError{errors.New("--list-scheduled cannot be combined with FILE or --scheduled")}
 	}
+	return nil
+}
+
+func (o *backupOptions) run(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		o.Path = args[0]
+	}
+	if o.cluster.service != "" {
+		return o.runInCluster(cmd)
+	}
+	var scratchDirs []string
+	if o.Path != stdioName {
+		scratchDirs = []string{filepath.Dir(o.Path)}
+	}
+	if err := writeBackup(cmd, o.File, func(w io.Writer) (backup.Contents, error) {
+		return backup.Create(cmd.Context(), o.DataDir, w, progressOf(cmd), scratchDirs...)
+	}); err != nil {
+		return err
+	}
+	if err := backup.RecordSuccess(o.DataDir); err != nil {
+		cmd.PrintErrf("warning: the server's metrics will not show this backup: %v\n", err)
+	}
+	return nil
+}
+
+// writeBackup sends the output of writeArchive to the file or to standard output.
+func writeBackup(cmd *cobra.Command, file backup.File, writeArchive func(io.Writer) (backup.Contents, error)) (err error) {
+	var contents backup.Contents
 	create := func(w io.Writer) (err error) {
-		contents, err = backup.Create(cmd.Context(), file.DataDir, w, progressOf(cmd), scratchDirs...)
+		contents, err = writeArchive(w)
 		return err
 	}
 	destination := file.Path
@@ -68,13 +115,14 @@ func runBackup(cmd *cobra.Command, file backup.File) (err error) {
 	}
 	cmd.PrintErrf("Wrote the backup to %s.\n", destination)
 	printArchiveContents(cmd, contents)
-	if err := backup.RecordSuccess(file.DataDir); err != nil {
-		cmd.PrintErrf("warning: the server's metrics will not show this backup: %v\n", err)
-	}
 	return nil
 }
 
 func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
+	if contents.Cluster != nil {
+		printClusterContents(cmd, contents)
+		return
+	}
 	database := "NOT INCLUDED: there was no embedded etcd. Use etcdctl and etcdutl for external etcd"
 	if contents.DatabaseBytes > 0 {
 		database = fmt.Sprintf("%.2f MiB", float64(contents.DatabaseBytes)/(1<<20))
@@ -88,7 +136,7 @@ func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 
 // progressOf returns a function that prints progress messages. They go to stderr, because the archive may be written to stdout.
 func progressOf(cmd *cobra.Command) backup.Progress {
-	return func(line string) { cmd.PrintErrln(line) }
+	return func(line string) { cmd.PrintErrln(printable(line)) }
 }
 
 func oneFileArg(_ *cobra.Command, args []string) error {

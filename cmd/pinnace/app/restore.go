@@ -17,40 +17,51 @@ import (
 
 type restoreOptions struct {
 	backup.Restorer
-	dryRun, fromDB, cancel bool
+	cluster                                installationFlags
+	dryRun, fromDB, cancel, keysFromBackup bool
 }
 
 func newRestore() *cobra.Command {
 	var o restoreOptions
 	command := &cobra.Command{
 		Use:   "restore FILE",
-		Short: "Restore a data directory from a backup",
+		Short: "Restore a data directory or a cluster installation from a backup",
 		Long: `Restore the database, certificates and keys from an archive that "pinnace
-backup" or --backup-dir wrote. Use - for standard input. Stop the server first,
-or pass --on-restart. External etcd is not restored.
+backup" or a schedule wrote. Use - for standard input. The archive is verified
+before any data is changed.
 
-The archive is verified before any data is changed. The revision is bumped so
-that clients relist; the system clock must be correct.
+For a data directory, stop the server first, or pass --on-restart. External
+etcd is not restored. The revision is bumped so that clients relist; the system
+clock must be correct.
+
+With --service, it restores the objects and Secrets of an aggregated
+installation, restarts its replicas, and waits until the API is available. If
+it is interrupted, the replicas wait until you run it again.
 
 What the replaced data has revoked or retired stays so, and its newer CA keys
 and certificate records are kept.`,
 		Example: `  pinnace restore pinnace.tar.gz --data-dir=./data
+  pinnace restore pinnace.tar.gz --service=pinnace-system/pinnace --overwrite
   pinnace restore pinnace.tar.gz --dry-run`,
 		Args: o.validate,
 		RunE: o.run,
 	}
 	flags := command.Flags()
 	localDataDirFlag(flags, &o.DataDir)
-	flags.BoolVar(&o.Overwrite, "overwrite", false, "Replace existing data, and keep it in <data-dir>/replaced-<time>.")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "Only verify the archive and print what it contains.")
+	flags.BoolVar(&o.Overwrite, "overwrite", false, "Replace existing data. That of a data directory is kept in <data-dir>/replaced-<time>.")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Only verify the archive and print what it contains. With --service, also print what would change.")
 	flags.BoolVar(&o.OnRestart, "on-restart", false, "Prepare the restore while the server runs. Its next startup applies it.")
 	flags.BoolVar(&o.cancel, "cancel", false, "Discard the restore that --on-restart prepared. Takes no FILE.")
 	flags.BoolVar(&o.fromDB, "from-db", false, "FILE is an etcd snapshot or a member/snap/db file. Restores only the database.")
+	o.cluster.add(flags)
+	flags.BoolVar(&o.keysFromBackup, "keys-from-backup", false, "With --service: use the backup's keys even if they have been retired or replaced since.")
 	return command
 }
 
 func (o *restoreOptions) validate(cmd *cobra.Command, args []string) error {
-	switch {
+	switch err := o.cluster.validate(cmd.Flags()); {
+	case err != nil:
+		return err
 	case o.DataDir == "":
 		return usageError{errors.New("--data-dir must not be empty")}
 	case o.cancel && (len(args) > 0 || o.dryRun || o.fromDB || o.OnRestart || o.Overwrite):
@@ -78,6 +89,9 @@ func (o *restoreOptions) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer func() { _ = input.Close() }() // the input was only read, so a close error does not matter
+	if o.cluster.service != "" {
+		return o.runInCluster(cmd, input)
+	}
 	var result backup.Result
 	switch {
 	case o.dryRun:
@@ -119,20 +133,24 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 	if result.Revision > 0 {
 		cmd.PrintErrf("  revision  %d\n", result.Revision)
 	}
-	for _, note := range result.Notes {
-		cmd.PrintErrln(note)
-	}
 	if o.OnRestart && !o.dryRun {
 		cmd.PrintErrln("Startup keeps what the server has revoked or retired until then, and logs the result.")
 	}
-	for _, warning := range result.Warnings {
-		cmd.PrintErrf("warning: %s\n", warning)
-	}
+	printCarriedOver(cmd, result.CarriedOver)
 	if custom := slices.DeleteFunc(result.Authorities, func(name string) bool { return name == signers.ServingAuthority }); len(custom) > 0 {
 		cmd.PrintErrf("warning: the backup does not include the signers file. Unless the server gets it with --signers-config, these CAs are unused: %s\n",
 			printable(strings.Join(custom, ", ")))
 	}
 	if result.Replaced != "" {
 		cmd.PrintErrf("The previous data is in %s. Delete it when you no longer need it.\n", result.Replaced)
+	}
+}
+
+func printCarriedOver(cmd *cobra.Command, carried backup.CarriedOver) {
+	for _, note := range carried.Notes {
+		cmd.PrintErrln(printable(note))
+	}
+	for _, warning := range carried.Warnings {
+		cmd.PrintErrf("warning: %s\n", printable(warning))
 	}
 }
