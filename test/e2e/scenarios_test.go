@@ -91,6 +91,7 @@ func scenarios() []scenario {
 			{"kubernetes-signer", leaveKubernetesSigners},
 			{"doctor", explainWaitingCSR},
 		}},
+		{"recovery", recoverySteps()},
 		{"older-host", []step{
 			{"cluster", createOlderHost},
 			{"install", documented(helmPage, "Renamed groups", 1)},

@@ -99,6 +99,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))
+	root.AddCommand(newBackupHelper(o))
 	if !o.OmitBuiltinAPIs {
 		root.AddCommand(newCertificate(o), newCA(o))
 	}
