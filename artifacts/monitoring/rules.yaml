@@ -119,6 +119,17 @@ groups:
         reuses the space. Alternatively, raise --etcd-quota-bytes (default 8 GiB) or the quota of your external etcd. See
         docs/operations/troubleshooting.md#the-database-is-full.
 
+  # A member restarts or rejoins in less than five minutes. Embedded etcd has no such metric.
+  - alert: PinnaceEtcdDegraded
+    expr: max by (job, server) (pinnace_etcd_endpoint_up{job=~"pinnace.*"}) == 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: The etcd member {{ $labels.server }} of {{ $labels.job }} is unreachable or has no leader.
+      description: >-
+        Restore the member before another one fails and etcd loses its quorum. For the bundled etcd, "pinnace doctor" gives the
+        cause. See docs/operations/etcd.md.
+
   # At 100%, the server refuses new objects and issuance stops. The ratio is 0 without a memory limit.
   - alert: PinnaceMemoryFull
     expr: pinnace_memory_usage_ratio{job=~"pinnace.*"} > 0.8

@@ -176,6 +176,21 @@ tests:
     - {labels: '{alertname="PinnaceStorageUnreadable", resource="certificatesigningrequests"}', value: 1}
     - {labels: '{alertname="PinnacePodCertificatesFail", signer="example.com/broken"}', value: 1}
 
+- name: an etcd member is lost, another restarts, and one replica cannot reach the third
+  interval: 30s
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x20'}
+  - {series: 'pinnace_etcd_endpoint_up{job="pinnace", instance="a", server="lost"}', values: '1 0x19'}
+  - {series: 'pinnace_etcd_endpoint_up{job="pinnace", instance="b", server="lost"}', values: '1 0x19'}
+  - {series: 'pinnace_etcd_endpoint_up{job="pinnace", instance="a", server="restarted"}', values: '0x8 1x11'}
+  - {series: 'pinnace_etcd_endpoint_up{job="pinnace", instance="a", server="healthy"}', values: '0x20'}
+  - {series: 'pinnace_etcd_endpoint_up{job="pinnace", instance="b", server="healthy"}', values: '1x20'}
+  promql_expr_test:
+  - {eval_time: 5m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 6m
+    expr: count by (alertname, server) (ALERTS{alertstate="firing"})
+    exp_samples: [{labels: '{alertname="PinnaceEtcdDegraded", server="lost"}', value: 1}]
+
 - name: backups stop
   interval: 4m
   input_series:

@@ -175,6 +175,9 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	if got, err := x.Monitors()[0].Monitor(ctx); err != nil || got.Size == 0 {
 		t.Errorf("Monitor returned %+v and error %v, want a non-zero size", got, err)
 	}
+	if up := x.EndpointsUp(ctx); len(up) != 2 || up[missing.Host] || !up[available.String()] {
+		t.Errorf("EndpointsUp returned %v, want only %s to be up", up, &available)
+	}
 
 	other := freePort(t, "http")
 	y := connect(t, ExternalConfig{Endpoints: []string{missing.Host, other.String()}})

@@ -87,6 +87,8 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 		registerEtcdMetrics()
 	}
 	registeredQuota().source.Store(&quotaOf)
+	external, _ := c.Backend.(*etcd.External)
+	registeredEndpoints().external.Store(external)
 	return nil
 }
 
