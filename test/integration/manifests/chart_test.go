@@ -115,10 +115,13 @@ func TestChartMatchesOverlays(t *testing.T) {
 		"standalone-crl":         {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
 		"monitored":              {"--set=serviceMonitor.enabled=true"},
 		"signers":                {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
+		"native-signers": {
+			"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices","nativeRequests":true}]}`,
+		},
 	}
 	dirs, err := filepath.Glob(artifacts + "/overlays/*")
 	require.NoError(t, err)
-	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/crl", "testdata/standalone-crl")
+	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/native-signers", "testdata/crl", "testdata/standalone-crl")
 	if len(dirs) != len(values) {
 		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
 	}
@@ -166,6 +169,14 @@ func TestChartGrantsNoSecretForCAFiles(t *testing.T) {
 		"--set-json", `signersConfig.authorities=[{"name":"own","certificateFile":"/ca/tls.crt","keyFile":"/ca/tls.key"}]`)
 	if bytes.Contains(out, []byte("secrets")) {
 		t.Errorf("the roles grant access to Secrets:\n%s", out)
+	}
+}
+
+func TestChartRefusesNativeKubernetesSigner(t *testing.T) {
+	t.Parallel()
+	_, err := helmTemplate(t, "--set-json", `signersConfig.signers=[{"signerName":"kubernetes.io/*","authority":"a","nativeRequests":true}]`)
+	if want := "cannot have nativeRequests"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one that contains %q", err, want)
 	}
 }
 
