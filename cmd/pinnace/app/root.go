@@ -100,6 +100,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))
 	root.AddCommand(newBackupHelper(o))
+	root.AddCommand(newPrepareEtcdMember())
 	if !o.OmitBuiltinAPIs {
 		root.AddCommand(newCertificate(o), newCA(o))
 	}
