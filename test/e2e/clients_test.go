@@ -73,16 +73,23 @@ func runClient(sh *shell, name string) string {
 	return sh.run(`go -C "$ROOT" run ./test/csrclients ` + name + ` "$PWD/client.kubeconfig" ` + workloadsSigner + ` "$PWD/workloads.crt"`)
 }
 
+// countRecords returns a script that counts the distinct values of a field among the records of CSRs whose names have a prefix. A CSR
+// can have two records if the leader changes between recording a certificate and storing it.
+func countRecords(prefix, field string) string {
+	return `kubectl get issuedcertificates -o 'jsonpath={range .items[*]}{.spec.request.name} {` + field + `}{"\n"}{end}' |
+		grep ^` + prefix + ` | cut -d' ' -f2 | sort -u | grep -c .`
+}
+
 func renewWithManager(sh *shell) {
 	sh.Log(runClient(sh, "manager"))
-	sh.expect(`pinnace certificate list --signer=`+workloadsSigner+` | grep -c manager.clients.svc`, "2")
+	sh.expect(countRecords("csr-", ".spec.request.name"), "2")
 }
 
 // approveOwnCSRs checks that a matching approval rule causes the client no conflict, and that records outlast the deleted CSRs.
 func approveOwnCSRs(sh *shell) {
 	count := strings.TrimPrefix(runClient(sh, "self-approver"), "issued ")
 	sh.expect(`kubectl get csr -o name | grep -c /workload- || true`, "0")
-	sh.expect(`pinnace certificate list --signer=`+workloadsSigner+` | grep -c CN=workload-`, count)
+	sh.expect(countRecords("workload-", ".spec.subject"), count)
 }
 
 // leaveKubernetesSigners checks that the cluster's CA, which only kube-controller-manager has, still signs for its signers.
