@@ -117,6 +117,9 @@ func needCluster(t *testing.T) {
 	}
 }
 
+// otherVersion reports whether the tests run behind another Kubernetes version than the one whose API Pinnace serves.
+func otherVersion() bool { return os.Getenv(kube.APIServerVariable) != "" }
+
 func needTakeover(t *testing.T) {
 	t.Helper()
 	needCluster(t)

@@ -126,6 +126,17 @@ func TestRenamedResponses(t *testing.T) {
 		{"read a deleted object", http.StatusNotFound, call{path: nativeCSRsPath + "/" + in}},
 	} {
 		t.Run(step.what, func(t *testing.T) {
+			// These responses contain field descriptions, a source location or, from Kubernetes 1.38, a resourceVersion.
+			if otherVersion() && slices.Contains([]string{"another group's object", "table", "table of a dependent", "delete a request"}, step.what) {
+				ours := step.call
+				ours.path, ours.body = renamed(ours.path), renamed(ours.body)
+				for _, c := range []call{step.call, ours} {
+					if a := send(t, config, c); a.code != step.code {
+						t.Errorf("%s: got %d, want %d: %s", c.path, a.code, step.code, a.raw)
+					}
+				}
+				return
+			}
 			if a := sendToBoth(t, config, step.call); a.code != step.code {
 				t.Errorf("got %d, want %d: %s", a.code, step.code, a.raw)
 			}
@@ -239,6 +250,9 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 		if len(is) == 0 {
 			t.Errorf("the renamed groups have no %s", part)
 		}
+		if otherVersion() {
+			continue // the host describes its own version
+		}
 		for name := range is {
 			if strings.HasPrefix(name, "/apis/"+pkiGroup+"/") || strings.HasPrefix(name, "dev.pinnace.pki.") || strings.HasSuffix(name, ".meta.v1.Duration") {
 				continue // only the pki group uses these definitions, and kube-apiserver does not serve it
@@ -263,6 +277,9 @@ func withoutRenamedKinds(definition any) any {
 
 // TestRenamedOpenAPIV3 compares the documents of the renamed groups with those of the native groups.
 func TestRenamedOpenAPIV3(t *testing.T) {
+	if otherVersion() {
+		t.Skip("kube-apiserver describes another Kubernetes version")
+	}
 	config := admin(t)
 	document := func(group string) reply {
 		list := mustSend(t, config, call{path: "/openapi/v3"})
