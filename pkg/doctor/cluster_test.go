@@ -222,6 +222,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			`skipped  front-proxy   you cannot get resource "configmaps" .*`,
 			`skipped  permissions   you cannot get resource "services" .*`,
 			`skipped  discovery     you cannot list resource "apiservices" .*`,
+			`skipped  etcd          you cannot list resource "pods" .*`,
 			`skipped  storage       you cannot list resource "apiservices" .*`,
 			`skipped  native-csrs   you cannot list resource "apiservices" .*`,
 			`skipped  clock         you cannot list resource "apiservices" .*`,

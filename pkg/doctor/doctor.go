@@ -104,6 +104,7 @@ func checks() []check {
 		{"front-proxy", frontProxy},
 		{"permissions", permissions},
 		{"discovery", discovery},
+		{"etcd", bundledEtcd},
 		{"storage", storage},
 		{"signing", signing},
 		{"native-csrs", nativeCSRs},

@@ -28,7 +28,7 @@ func (insp *inspection) nativeRequirements(ctx context.Context) []requirement {
 	serve := requirement{
 		needs:  []permission{nativePermission(csrResource, "", "", "list", "watch"), nativePermission(csrResource, "status", "", "update")},
 		impact: "its signers with nativeRequests cannot serve the cluster's CSRs", native: true,
-		remedy: "upgrade the Helm release with the signer in signersConfig, or grant the permissions in docs/reference/signers.md",
+		remedy: "upgrade the Helm release with the signer in signersConfig, or name the signer in the RBAC rules of artifacts/components/native-signers",
 	}
 	for _, signer := range configured {
 		if !signer.native {
