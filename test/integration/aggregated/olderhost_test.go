@@ -45,6 +45,8 @@ func TestOlderHost(t *testing.T) {
 	create := call{method: http.MethodPost, path: renamed(nativeDaemonSetsPath("default")), body: renamed(nativeDaemonSet("a", "test: older"))}
 	mustSend(t, config, create)
 
+	t.Run("signs native CSRs", func(t *testing.T) { testNativeCSRsWithoutBundles(t, config, cluster.Kubeconfig()) })
+
 	t.Run("validating policies still apply", func(t *testing.T) {
 		mustSend(t, config, call{method: http.MethodPost, path: admissionAPI + "validatingadmissionpolicies",
 			body: "{metadata: {name: freeze}, spec: {matchConstraints: {resourceRules: " + rules + "}, validations: [{expression: 'false', message: frozen}]}}"})
