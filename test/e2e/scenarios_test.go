@@ -36,6 +36,11 @@ func scenarios() []scenario {
 			{"uninstall", uninstallOverlay("takeover")},
 			{"helm", installTakeoverChart},
 			{"trust-bundle", mountTrustBundle},
+			{"prepare-move", prepareMove},
+			{"move", moveToRenamedGroups},
+			{"restore-apiserver", restoreAPIServer},
+			{"restore-components", restoreComponents},
+			{"after-move", checkMoved},
 		}},
 		{"renamed", []step{
 			{"cluster", documented(kindPage, "Renamed groups", 1)},
