@@ -183,7 +183,7 @@ func newBackupHelper(o Options) *cobra.Command {
 		Long: `Run a step of "pinnace backup --service" or "pinnace restore --service" in a pod
 that has the server's volumes. Only the action scheduled-backup is meant for
 your own manifests: it writes one verified archive, and deletes old ones.`,
-		Example: "  pinnace backup-helper scheduled-backup --dir=/backups -- aggregated ...",
+		Example: "  pinnace backup-helper scheduled-backup --backup-dir=/backups -- aggregated ...",
 		Args:    someArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if helper.Keep < 0 {
@@ -194,7 +194,7 @@ your own manifests: it writes one verified archive, and deletes old ones.`,
 		},
 	}
 	flags := command.Flags()
-	flags.StringVar(&helper.Dir, "dir", "/backups", "Directory of the scheduled backups.")
+	flags.StringVar(&helper.Dir, "backup-dir", "/backups", "Directory of the scheduled backups.")
 	flags.IntVar(&helper.Keep, "keep", 7, "How many scheduled backups to keep. 0 keeps all.")
 	flags.StringVar(&helper.Input, "input", "", "The parameter of the action.")
 	return command

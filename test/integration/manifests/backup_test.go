@@ -34,7 +34,7 @@ func TestChartSchedulesBackups(t *testing.T) {
 	if diff := cmp.Diff(wantRules, role.Rules); diff != "" {
 		t.Fatalf("rules (-want +got):\n%s", diff)
 	}
-	wantArgs := slices.Concat([]string{"backup-helper", "scheduled-backup", "--dir=/backups", "--keep=0", "--"}, containerOf(t, manifests, "pinnace").Args)
+	wantArgs := slices.Concat([]string{"backup-helper", "scheduled-backup", "--backup-dir=/backups", "--keep=0", "--"}, containerOf(t, manifests, "pinnace").Args)
 	if diff := cmp.Diff(wantArgs, job.Spec.JobTemplate.Spec.Template.Spec.Containers[0].Args); diff != "" {
 		t.Errorf("arguments (-want +got):\n%s", diff)
 	}

@@ -68,7 +68,7 @@ spec:
             args:
             - backup-helper
             - scheduled-backup
-            - --dir=/backups
+            - --backup-dir=/backups
             - --keep={{ dig "keep" 7 .Values.backup | int64 }}
             - --
             {{- include "pinnace.args" . | trim | nindent 12 }}
