@@ -53,7 +53,7 @@ func (c Config) join(ctx context.Context, p *peers, others survey) error {
 	}
 	defer client.Close()
 
-	added, err := c.replaceWithLearner(ctx, client, staged)
+	added, err := c.replaceWithLearner(ctx, client, staged, others.empty)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (s survey) checkQuorum() error {
 }
 
 // replaceWithLearner removes the member that has this peer URL, if there is one, and adds a learner.
-func (c Config) replaceWithLearner(ctx context.Context, client *clientv3.Client, staged types.ID) (*clientv3.MemberAddResponse, error) {
+func (c Config) replaceWithLearner(ctx context.Context, client *clientv3.Client, staged types.ID, empty []string) (*clientv3.MemberAddResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	list, err := client.MemberList(ctx) // linearizable, so it proves that the others have a quorum
@@ -114,10 +114,15 @@ func (c Config) replaceWithLearner(ctx context.Context, client *clientv3.Client,
 		return nil, fmt.Errorf("cannot confirm a quorum at %s: %w", strings.Join(client.Endpoints(), ", "), err)
 	}
 	peerURLs := c.Members[c.Name].StringSlice()
+	isSelf := func(m *etcdserverpb.Member) bool { return slices.Contains(m.PeerURLs, peerURLs[0]) }
+	// Members join one at a time, by name. etcd rejects a second learner, but then tries to connect to it after each restart.
 	for _, m := range list.Members {
-		if !slices.Contains(m.PeerURLs, peerURLs[0]) {
-			continue
+		if m.IsLearner && !isSelf(m) {
+			return nil, fmt.Errorf("%s joins first", strings.Join(m.PeerURLs, ", "))
 		}
+	}
+	if i := slices.IndexFunc(list.Members, isSelf); i >= 0 {
+		m := list.Members[i]
 		if types.ID(m.ID) == staged && !m.IsLearner {
 			return nil, errors.New("the promotion is not yet visible on the other members")
 		}
@@ -125,11 +130,11 @@ func (c Config) replaceWithLearner(ctx context.Context, client *clientv3.Client,
 			return nil, fmt.Errorf("removing former member %s: %w", types.ID(m.ID), err)
 		}
 		c.Log.Printf("Removed former member %s", types.ID(m.ID))
+	} else if len(empty) > 0 && empty[0] < c.Name {
+		return nil, fmt.Errorf("%s joins first", empty[0])
 	}
 	added, err := client.MemberAddAsLearner(ctx, peerURLs)
 	switch {
-	case errors.Is(err, rpctypes.ErrTooManyLearners):
-		return nil, errors.New("another member is joining")
 	case errors.Is(err, rpctypes.ErrUnhealthy):
 		return nil, errors.New("etcd adds a member only after the others have been connected for a few seconds")
 	case err != nil:

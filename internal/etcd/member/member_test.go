@@ -264,6 +264,8 @@ func TestNewCluster(t *testing.T) {
 	pods[2].start()
 	pods[0].awaitLog("may have data: etcd-1: connect: connection refused\n")
 	pods[2].awaitLog("may have data: etcd-1: connect: connection refused\n")
+	pods[1].interrupt("Added learner")
+	pods[2].awaitLog(pods[1].ListenPeerURL.String() + " joins first")
 	pods[1].start()
 	before := pods[0].put("a")
 	awaitHealthy(pods, "a")

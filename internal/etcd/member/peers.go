@@ -75,8 +75,9 @@ func (p *peers) stopAnnouncing() {
 	}
 }
 
-// survey is the state of the other members. A member that is in neither list has confirmed that it has no data.
+// survey is the state of the other members, in the order of their names.
 type survey struct {
+	empty       []string
 	running     []runningPeer
 	unreachable []string // "name: cause"
 }
@@ -110,6 +111,7 @@ func (p *peers) probe(ctx context.Context) survey {
 		}
 		switch {
 		case errors.Is(err, errEmpty):
+			out.empty = append(out.empty, name)
 		case err != nil:
 			out.unreachable = append(out.unreachable, fmt.Sprintf("%s: %v", name, err))
 		default:
