@@ -27,7 +27,9 @@ spec:
         matchLabels:
           app.kubernetes.io/name: pinnace-etcd
     ports:
-    - port: peer
+    # A member without data uses the client port to rejoin. The ports are numbers because its init container serves 2380 too.
+    - port: 2379
+    - port: 2380
   # Allow metrics scrapes from any source.
   - ports:
     - port: metrics
@@ -37,6 +39,7 @@ spec:
         matchLabels:
           app.kubernetes.io/name: pinnace-etcd
     ports:
+    - port: 2379
     - port: 2380
   # Allow DNS to any destination, because some clusters run a DNS cache on each node.
   - ports:

@@ -14,6 +14,8 @@ spec:
   serviceName: pinnace-etcd
   # Start all members at once, because the first cannot become ready without quorum.
   podManagementPolicy: Parallel
+  # Lets clients resolve a restarted member's new address before a rollout stops the next member.
+  minReadySeconds: 15
   selector:
     matchLabels:
       app.kubernetes.io/name: pinnace-etcd
@@ -21,6 +23,8 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: pinnace-etcd
+      annotations:
+        kubectl.kubernetes.io/default-container: etcd
     spec:
       automountServiceAccountToken: false
       priorityClassName: system-cluster-critical
@@ -40,6 +44,49 @@ spec:
         labelSelector:
           matchLabels:
             app.kubernetes.io/name: pinnace-etcd
+      initContainers:
+      # Gives a member with an empty volume its data. See docs/operations/etcd.md.
+      - name: prepare
+        image: pinnace:dev
+        args:
+        - prepare-etcd-member
+        - --name=$(POD_NAME)
+        - --data-dir=/var/lib/etcd/data
+        - --listen-peer-url=https://0.0.0.0:2380
+        - "--members=\
+          pinnace-etcd-0=https://pinnace-etcd-0.pinnace-etcd.pinnace-system.svc:2380,\
+          pinnace-etcd-1=https://pinnace-etcd-1.pinnace-etcd.pinnace-system.svc:2380,\
+          pinnace-etcd-2=https://pinnace-etcd-2.pinnace-etcd.pinnace-system.svc:2380"
+        - --peer-trusted-ca-file=/etc/etcd/ca.crt
+        - --peer-cert-file=/etc/etcd/tls.crt
+        - --peer-key-file=/etc/etcd/tls.key
+        env:
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: RECOVER_MEMBER_ID
+          valueFrom:
+            configMapKeyRef:
+              name: pinnace-etcd-recovery
+              key: member-id
+              optional: true
+        resources:
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities:
+            drop:
+            - ALL
+        volumeMounts:
+        - name: data
+          mountPath: /var/lib/etcd
+        - name: certificates
+          mountPath: /etc/etcd
+          readOnly: true
       containers:
       - name: etcd
         # The same version as Pinnace's embedded etcd.
@@ -53,11 +100,8 @@ spec:
         - --advertise-client-urls=https://$(POD_NAME).pinnace-etcd.pinnace-system.svc:2379
         - --listen-peer-urls=https://0.0.0.0:2380
         - --initial-advertise-peer-urls=https://$(POD_NAME).pinnace-etcd.pinnace-system.svc:2380
-        - "--initial-cluster=\
-          pinnace-etcd-0=https://pinnace-etcd-0.pinnace-etcd.pinnace-system.svc:2380,\
-          pinnace-etcd-1=https://pinnace-etcd-1.pinnace-etcd.pinnace-system.svc:2380,\
-          pinnace-etcd-2=https://pinnace-etcd-2.pinnace-etcd.pinnace-system.svc:2380"
-        - --initial-cluster-token=pinnace
+        # With no peers listed, etcd exits if it has no data, instead of voting as a member that has forgotten its log.
+        - --initial-cluster-state=existing
         # Require client certificates: write access to this etcd is enough to approve CSRs.
         - --client-cert-auth
         - --trusted-ca-file=/etc/etcd/ca.crt

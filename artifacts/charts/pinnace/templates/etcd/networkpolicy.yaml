@@ -30,7 +30,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: pinnace-etcd
     ports:
-    - port: peer
+    - port: 2379
+    - port: 2380
   - ports:
     - port: metrics
   egress:
@@ -39,6 +40,7 @@ spec:
         matchLabels:
           app.kubernetes.io/name: pinnace-etcd
     ports:
+    - port: 2379
     - port: 2380
   - ports:
     - port: 53

@@ -15,6 +15,7 @@ spec:
   replicas: 3
   serviceName: pinnace-etcd
   podManagementPolicy: Parallel
+  minReadySeconds: 15
   selector:
     matchLabels:
       app.kubernetes.io/name: pinnace-etcd
@@ -22,17 +23,12 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: pinnace-etcd
+      annotations:
+        kubectl.kubernetes.io/default-container: etcd
     spec:
       automountServiceAccountToken: false
       {{- include "pinnace.scheduling" . | trim | nindent 6 }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "pinnace.podSecurityContext" . | nindent 6 }}
       topologySpreadConstraints:
       - topologyKey: kubernetes.io/hostname
         maxSkew: 1
@@ -40,6 +36,45 @@ spec:
         labelSelector:
           matchLabels:
             app.kubernetes.io/name: pinnace-etcd
+      initContainers:
+      - name: prepare
+        {{- include "pinnace.image" . | nindent 8 }}
+        args:
+        - prepare-etcd-member
+        - --name=$(POD_NAME)
+        - --data-dir=/var/lib/etcd/data
+        - --listen-peer-url=https://0.0.0.0:2380
+        - "--members=\
+          pinnace-etcd-0=https://pinnace-etcd-0.pinnace-etcd.{{ .Release.Namespace }}.svc:2380,\
+          pinnace-etcd-1=https://pinnace-etcd-1.pinnace-etcd.{{ .Release.Namespace }}.svc:2380,\
+          pinnace-etcd-2=https://pinnace-etcd-2.pinnace-etcd.{{ .Release.Namespace }}.svc:2380"
+        - --peer-trusted-ca-file=/etc/etcd/ca.crt
+        - --peer-cert-file=/etc/etcd/tls.crt
+        - --peer-key-file=/etc/etcd/tls.key
+        env:
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: RECOVER_MEMBER_ID
+          valueFrom:
+            configMapKeyRef:
+              name: pinnace-etcd-recovery
+              key: member-id
+              optional: true
+        resources: {{- toYaml .Values.etcd.resources | nindent 10 }}
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities:
+            drop:
+            - ALL
+        volumeMounts:
+        - name: data
+          mountPath: /var/lib/etcd
+        - name: certificates
+          mountPath: /etc/etcd
+          readOnly: true
       containers:
       - name: etcd
         image: {{ .Values.etcd.image | quote }}
@@ -52,11 +87,7 @@ spec:
         - --advertise-client-urls=https://$(POD_NAME).pinnace-etcd.{{ .Release.Namespace }}.svc:2379
         - --listen-peer-urls=https://0.0.0.0:2380
         - --initial-advertise-peer-urls=https://$(POD_NAME).pinnace-etcd.{{ .Release.Namespace }}.svc:2380
-        - "--initial-cluster=\
-          pinnace-etcd-0=https://pinnace-etcd-0.pinnace-etcd.{{ .Release.Namespace }}.svc:2380,\
-          pinnace-etcd-1=https://pinnace-etcd-1.pinnace-etcd.{{ .Release.Namespace }}.svc:2380,\
-          pinnace-etcd-2=https://pinnace-etcd-2.pinnace-etcd.{{ .Release.Namespace }}.svc:2380"
-        - --initial-cluster-token=pinnace
+        - --initial-cluster-state=existing
         - --client-cert-auth
         - --trusted-ca-file=/etc/etcd/ca.crt
         - --cert-file=/etc/etcd/tls.crt
