@@ -97,6 +97,13 @@ func scenarios() []scenario {
 			{"doctor", explainWaitingCSR},
 		}},
 		{"recovery", recoverySteps()},
+		{"etcd", []step{
+			{"cluster", createOneNodeCluster},
+			{"install", documented(helmPage, "Renamed groups", 1)},
+			{"one-lost-volume", loseOneVolume},
+			{"restart", restartEtcd},
+			{"two-lost-volumes", loseTwoVolumes},
+		}},
 		{"older-host", []step{
 			{"cluster", createOlderHost},
 			{"install", documented(helmPage, "Renamed groups", 1)},

@@ -165,7 +165,7 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 		"/var/lib/etcd", t.TempDir(), "/etc/etcd", secrets["pinnace-etcd-server"],
 		"$(POD_NAME).pinnace-etcd.pinnace-system.svc", "localhost", "$(POD_NAME)", "pinnace-etcd-0", "0.0.0.0", "127.0.0.1",
 		":2379", fmt.Sprint(":", client), ":2380", fmt.Sprint(":", peer), ":2381", fmt.Sprint(":", metrics),
-	), fmt.Sprintf("--initial-cluster=pinnace-etcd-0=https://localhost:%d", peer)) // the other two members do not run
+	), "--initial-cluster-state=new") // the init container and the other two members do not run
 	etcd.awaitProbes(t, metrics)
 
 	toLocal := []string{"/etc/pinnace/etcd", secrets["pinnace-etcd-client"]}
