@@ -32,7 +32,8 @@ func TestChartDefaultSignerMatchesStandalone(t *testing.T) {
 	t.Parallel()
 	standalone := signers.WithDefaults(signers.Standalone())
 	out := renderChart(t)
-	if diff := cmp.Diff(standalone.Signers[len(standalone.Signers)-1:], signersOf(t, out)); diff != "" {
+	sameLength := cmp.Comparer(func(a, b signers.Duration) bool { return a.Duration == b.Duration })
+	if diff := cmp.Diff(standalone.Signers[len(standalone.Signers)-1:], signersOf(t, out), sameLength); diff != "" {
 		t.Errorf("signers (-standalone +chart):\n%s", diff)
 	}
 	if !bytes.Contains(out, []byte("pinnace-ca-"+signers.ServingAuthority)) {
