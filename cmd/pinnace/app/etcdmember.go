@@ -36,7 +36,7 @@ data becomes a new cluster.`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if config.Name == "" || config.DataDir == "" || config.TLS.TrustedCAFile == "" {
-				return usageError{errors.New("--name, --data-dir and --peer-trusted-ca-file are required")}
+				return usageError{errors.New("--name, --etcd-data-dir and --peer-trusted-ca-file are required")}
 			}
 			var err error
 			if config.Members, err = types.NewURLsMap(members); err != nil {
@@ -56,7 +56,7 @@ data becomes a new cluster.`,
 	}
 	flags := command.Flags()
 	flags.StringVar(&config.Name, "name", "", "The name of this member.")
-	flags.StringVar(&config.DataDir, "data-dir", "", "The data directory of etcd.")
+	flags.StringVar(&config.DataDir, "etcd-data-dir", "", "The data directory of etcd.")
 	flags.StringVar(&members, "members", "", "All members, as comma-separated pairs of name=peer URL.")
 	flags.StringVar(&listen, "listen-peer-url", "", "The URL on which etcd listens for its peers.")
 	flags.StringVar(&config.TLS.TrustedCAFile, "peer-trusted-ca-file", "", "The CA of the members' certificates.")

@@ -42,7 +42,7 @@ spec:
         args:
         - prepare-etcd-member
         - --name=$(POD_NAME)
-        - --data-dir=/var/lib/etcd/data
+        - --etcd-data-dir=/var/lib/etcd/data
         - --listen-peer-url=https://0.0.0.0:2380
         - "--members=\
           pinnace-etcd-0=https://pinnace-etcd-0.pinnace-etcd.{{ .Release.Namespace }}.svc:2380,\
