@@ -69,6 +69,12 @@ func checkFoldedComments(config *Configuration, source string) error {
 			expressions = append(expressions, approval.Expression)
 		}
 	}
+	for _, signer := range config.PodSigners {
+		expressions = append(expressions, signer.DNSNames)
+		for _, rule := range signer.Rules {
+			expressions = append(expressions, rule.Expression)
+		}
+	}
 	for _, expression := range expressions {
 		for _, match := range celStringOrComment.FindAllStringSubmatch(expression, -1) {
 			comment := strings.TrimSpace(match[1])

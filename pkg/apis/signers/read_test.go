@@ -17,6 +17,7 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		signer   = "signers:\n- signerName: example.com/a\n  authority: pinnace\n  "
 		kubelet  = "signers:\n- signerName: kubernetes.io/kube-apiserver-client-kubelet\n  authority: pinnace\n  "
 		approval = kubelet + "approval:\n  - name: a\n    subresource: nodeclient\n    expression: "
+		pod      = "podSigners:\n- signerName: example.com/a\n  "
 		tag      = `line 9: YAML reads a value that starts with "!" as a tag; quote it`
 		loads    = "<nil> []"
 	)
@@ -42,6 +43,10 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"curve name":            {"authorities: [{name: a, keySize: P-384}]", `authorities[0].keySize: Invalid value: "P-384": must be an unquoted number of bits: 256, 384 or 521`},
 		"scalar for a list":     {signer + "usages: server auth", `signers[0].usages: Invalid value: "server auth": must be a list`},
 		"boolean expression":    {approval + "true", "expression: Invalid value: true: must be a string; quote it"},
+		"list of DNS names":     {pod + "dnsNames: [web.shop.svc]", `podSigners[0].dnsNames: Invalid value: ["web.shop.svc"]: must be one quoted CEL expression`},
+		"folded DNS names":      {pod + "dnsNames: >\n    ['a'] // web\n    .filter(n, false)\n", "line 6: YAML joins"},
+		"folded pod rule":       {pod + "rules:\n  - expression: >\n      true // shop\n      && false\n", "line 7: YAML joins"},
+		"quoted boolean":        {signer + `nativeRequests: "true"`, `nativeRequests: Invalid value: "true": must be true or false, without quotes`},
 		"unknown attribute":     {signer + "extraSubjectAttributes: ['*']", "must be an OID or one of CN, O"},
 		"attribute twice":       {signer + "extraSubjectAttributes: [cn, 2.5.4.3]", "extraSubjectAttributes[1]: Duplicate"},
 		"empty SAN type":        {signer + "extraSANTypes: ['']", "must be UPN"},

@@ -53,9 +53,11 @@ func typeError(value json.RawMessage, t reflect.Type, path *field.Path) []error 
 	const sizeLimit = "an unquoted number of bits: 256, 384 or 521 for ECDSA; 2048 to 8192 for RSA"
 	byName := map[string]string{
 		"keySize": "an unquoted number of bits: 256, 384 or 521 for ECDSA; 2048, 3072 or 4096 for RSA", "minSize": sizeLimit, "maxSize": sizeLimit,
+		"dnsNames": `one quoted CEL expression, such as "[pod.serviceAccountName + '.' + pod.namespace + '.svc']"`,
 	}
 	byKind := map[reflect.Kind]string{
-		reflect.Struct: "a mapping", reflect.Slice: "a list", reflect.String: "a string; quote it", reflect.Bool: "true or false", reflect.Int: "a number",
+		reflect.Struct: "a mapping", reflect.Slice: "a list", reflect.String: "a string; quote it", reflect.Int: "a number",
+		reflect.Bool: "true or false, without quotes",
 	}
 	return []error{field.TypeInvalid(path, value, "must be "+cmp.Or(byName[name], byKind[t.Kind()]))}
 }
