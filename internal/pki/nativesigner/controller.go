@@ -102,15 +102,12 @@ func (c Controller) serve(ctx context.Context, events record.EventBroadcaster) {
 	wg.Go(func() { certificateapproval.New(approver).Run(ctx) })
 	wg.Go(func() { certificatesigning.New(signer).Run(ctx) })
 
-	var logged string
-	for delay := resyncPeriod; ctx.Err() == nil && len(c.nativeSigners()) > 0; {
-		switch err := c.Bundles.publishAll(ctx); {
-		case err == nil || ctx.Err() != nil:
-			delay, logged = resyncPeriod, ""
-		case err.Error() == logged:
-			delay = min(2*delay, resyncPeriod)
-		default:
-			delay, logged = minRetry, err.Error()
+	for retry := minRetry; ctx.Err() == nil && len(c.nativeSigners()) > 0; {
+		delay := resyncPeriod
+		if err := c.Bundles.publishAll(ctx); err == nil || ctx.Err() != nil {
+			retry = minRetry
+		} else {
+			delay, retry = retry, min(2*retry, resyncPeriod)
 			logger.Error(err, "Cannot publish the roots of a signer with nativeRequests; retrying. Its native CSRs wait; other CSRs are not affected")
 		}
 		// The queue's own backoff grows to many minutes, which would delay the recovery from an outage.

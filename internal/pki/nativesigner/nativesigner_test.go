@@ -177,6 +177,34 @@ func TestRetriesKeepOneRecord(t *testing.T) {
 	}
 }
 
+// If the update were abandoned, the next leader would issue and record a second certificate.
+func TestUpdateOutlastsLeadership(t *testing.T) {
+	set, catalog := load(t, true)
+	var patched string
+	host := newHost(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodPut {
+			serveDiscovery(map[string]string{"v1": bundleResource}, &patched)(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprint(w, "{}")
+	})
+	leading, resign := context.WithCancel(t.Context())
+	defer resign()
+	client := newRecordingClient(certificaterequests.Config{
+		Requests: host.CertificatesV1().CertificateSigningRequests(), Signers: func() *signing.Signers { return set },
+	}, NewBundles(host.Discovery().RESTClient(), catalog), certrecords.Recorder{
+		Records:  certrecords.Client{API: pkifake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()},
+		CheckKey: func(context.Context, *x509.Certificate) error { resign(); return nil },
+	})
+	csr := gen.CSR("robot", gen.Approved())
+	chain, err := set.Find(csr.Spec.SignerName).Sign(csr)
+	require.NoError(t, err)
+	csr.Status.Certificate = chain
+	_, err = client.UpdateStatus(leading, csr, metav1.UpdateOptions{})
+	require.NoError(t, err)
+}
+
 func TestWatchesOnlyWhileOptedIn(t *testing.T) {
 	off, catalog := load(t, false)
 	on, _ := load(t, true)

@@ -22,8 +22,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// maxAttempts is the number of CSRs for which a certificate is kept for a retry.
-const maxAttempts = 1000
+const (
+	// maxAttempts is the number of CSRs for which a certificate is kept for a retry.
+	maxAttempts = 1000
+	// finishTimeout is how long an update may continue after the leadership ends. If it were abandoned after its record is written,
+	// the next leader would record a second certificate. The CSR's resourceVersion keeps two leaders from both storing one.
+	finishTimeout = 2 * time.Second
+)
 
 // recordingClient is the signer's client. It sends a certificate to the host only after its roots are published and its record is
 // stored. For this server's own CSRs, the /status endpoint writes the record.
@@ -59,8 +64,9 @@ func (c *recordingClient) UpdateStatus(
 	if signer == nil {
 		return nil, fmt.Errorf("%w: a reload has turned nativeRequests off", certificaterequests.ErrNotYet)
 	}
-	limited, cancel := context.WithTimeout(ctx, requestTimeout)
+	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(finishTimeout, cancel) })()
 	if len(csr.Status.Certificate) > 0 {
 		csr = csr.DeepCopy()
 		csr.Status.Certificate, err = c.prepare(limited, signer, csr)
@@ -84,10 +90,8 @@ func (c *recordingClient) prepare(ctx context.Context, signer *signing.Signer, c
 		return nil, fmt.Errorf("%v", err) //nolint:errorlint // the caller would assume that an error such as NotFound refers to the CSR
 	}
 	cached, _ := c.attempts.Get(csr.UID)
-	a, now := (*attempt)(nil), time.Now()
-	if earlier, ok := cached.(*attempt); ok && earlier.signer == signer && now.Before(earlier.reuseUntil) {
-		a = earlier
-	} else {
+	a, found := cached.(*attempt)
+	if now := time.Now(); !found || a.signer != signer || !now.Before(a.reuseUntil) {
 		chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
 		if err != nil {
 			return nil, err
