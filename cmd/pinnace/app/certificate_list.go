@@ -39,7 +39,8 @@ func newCertificateList(o Options) *cobra.Command {
 		Short: "List issued certificates",
 		Long: `List the records of the certificates that were issued for CSRs, oldest first.
 A certificate must match all the filters that you set. The state Retired means
-that the server no longer has its CA key, so it must be issued again.
+that the server no longer has its CA key, so it must be issued again. With renamed
+groups, --api-group=certificates.k8s.io lists only those of native CSRs.
 
 With --expires-within, RENEWED-BY ("renewedBy" in JSON) shows the valid
 certificate that has replaced each one: a later one with the same signer, names
@@ -83,10 +84,11 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	if err != nil {
 		return err
 	}
-	pki, err := client.PKI()
+	pki, err := client.Records()
 	if err != nil {
 		return err
 	}
+	f.filter.Native = client.OnlyHostCSRs()
 	if f.filter.Issuers, err = caclient.Issuers(ctx, pki); err != nil {
 		return err
 	}

@@ -12,8 +12,11 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -22,12 +25,14 @@ type revokeFlags struct{ reason, authority string }
 func newCertificateRevoke(o Options) *cobra.Command {
 	f := &revokeFlags{}
 	command := newClientCommand(o, &cobra.Command{
-		Use:   "revoke FILE|SERIAL",
+		Use:   "revoke FILE|SERIAL|csr/NAME",
 		Short: "Revoke a certificate",
 		Long: `Revoke a certificate. This cannot be undone, and repeating it is not an error.
 
 FILE is a certificate in PEM or DER form, or a kubeconfig with one client
-certificate. SERIAL is hexadecimal, as openssl prints it, or decimal.
+certificate. SERIAL is hexadecimal, as openssl prints it, or decimal. csr/NAME
+is the certificate in a CSR that still exists. If a second certificate was
+recorded for the same native CSR, it is revoked too.
 
 A standalone server rejects the certificate from then on, its other replicas
 within 10 seconds, and the CA lists it in its CRL. Other programs notice only if
@@ -63,11 +68,15 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if i < 0 {
 		return usageError{fmt.Errorf("--reason must be one of %s, not %q", revocationReasons(), f.reason)}
 	}
-	spec, err := caclient.RevocationTarget(args[0])
-	if err != nil {
+	var spec pkiv1alpha1.CertificateRevocationSpec
+	var csr string
+	var err error
+	if match := resourcePattern(csrPrefix).FindStringSubmatch(args[0]); match != nil && !datadir.Exists(args[0]) {
+		c.group, csr = strings.ToLower(match[1]), match[2]
+	} else if spec, err = caclient.RevocationTarget(args[0]); err != nil {
 		return err
 	}
-	if spec.Certificate != "" && f.authority != "" {
+	if spec.SerialNumber == "" && f.authority != "" {
 		return usageError{errors.New("--authority applies only to a serial number: a certificate names its issuer")}
 	}
 	spec.Reason, spec.Authority = reasons[i], f.authority
@@ -75,16 +84,28 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if err != nil {
 		return err
 	}
+	if csr != "" {
+		if spec.Certificate, err = client.CertificateOf(ctx, csr); err != nil {
+			return err
+		}
+	}
 	if client.InCluster {
 		c.report("Warning: kube-apiserver reads no CRL. A certificate that logs in to the cluster keeps working until it expires; remove its user's role bindings.")
 	}
-	pki, err := client.PKI()
+	pki, err := client.Records()
 	if err != nil {
 		return err
 	}
 	revocation, created, err := caclient.Revoke(ctx, pki, spec)
 	if err != nil {
 		return err
+	}
+	serial, _, _ := strings.Cut(revocation.Name, ".")
+	serial = cmp.Or(revocation.Status.SerialNumber, serial)
+	if client.InCluster {
+		if err := revokeDuplicates(ctx, c, pki, serial, spec.Reason); err != nil {
+			return fmt.Errorf("certificate %s is revoked, but another one for its CSR may not be; repeat the command: %w", serial, err)
+		}
 	}
 	// Check whether the certificate is unknown, meaning that it has no IssuedCertificate. Only in that case does the name of the
 	// CertificateRevocation contain the CA's name.
@@ -95,8 +116,7 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if c.json {
 		return printJSON(c.OutOrStdout(), revocation)
 	}
-	name, _, _ := strings.Cut(revocation.Name, ".")
-	name = cmp.Or(revocation.Status.SerialNumber, name)
+	name := serial
 	if subject := revocation.Status.Subject; subject != "" {
 		name += " (" + subject + ")"
 	}
@@ -116,4 +136,20 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 		c.report("The server now also rejects every other certificate for this administrator's key.")
 	}
 	return nil
+}
+
+func revokeDuplicates(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string, reason pkiv1alpha1.RevocationReason) error {
+	duplicates, err := caclient.Duplicates(ctx, pki, serial)
+	if apierrors.IsForbidden(err) {
+		c.report("Warning: cannot check whether a second certificate was recorded for the same CSR: %v", err)
+		return nil
+	}
+	for _, record := range duplicates {
+		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: reason}
+		if _, _, err := caclient.Revoke(ctx, pki, spec); err != nil {
+			return err
+		}
+		c.report("Also revoked certificate %s, which was recorded for the same CSR", spec.SerialNumber)
+	}
+	return err
 }

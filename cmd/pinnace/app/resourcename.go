@@ -33,13 +33,18 @@ func withResourcePrefix(prefix string, command *cobra.Command) *cobra.Command {
 	return command
 }
 
+// resourcePattern matches RESOURCE/NAME, and captures the API group and the name.
+func resourcePattern(prefix string) *regexp.Regexp {
+	return regexp.MustCompile(`(?i)^` + prefix + `/([^/]+)$`)
+}
+
 // trimResourcePrefixes removes resource prefixes such as "csr/" from args. It also returns the API group, if a prefix names one.
 func trimResourcePrefixes(command *cobra.Command, args []string) (names []string, group string, _ error) {
 	prefix := command.Annotations[resourceAnnotation]
 	if prefix == "" {
 		return args, "", nil
 	}
-	pattern := regexp.MustCompile(`(?i)^` + prefix + `/([^/]+)$`)
+	pattern := resourcePattern(prefix)
 	for _, arg := range args {
 		match := pattern.FindStringSubmatch(arg)
 		// Leave the path of an existing file unchanged, because "certificate revoke" also accepts files.

@@ -5,7 +5,9 @@ package aggregated
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/internal/userfile"
@@ -122,4 +125,39 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, "certificate list --signer=example.com/host --output=json", `"native": true`)
 	run(0, "certificate revoke "+files+".crt", "Revoked certificate")
 	run(1, "certificate renew --approve --api-group=certificates.k8s.io "+files, "was revoked")
+
+	// Three CSRs get certificates. The second record is then recreated as if an interrupted leader had written it for the first CSR.
+	const native, records = " --api-group=certificates.k8s.io", "/apis/pki.example.test/v1alpha1/issuedcertificates"
+	issue := func(name, flags string) string {
+		t.Helper()
+		files := filepath.Join(t.TempDir(), name)
+		run(0, "certificate request "+files+" --dns=host.test --signer=example.com/host --approve"+flags, "Issued")
+		pair, err := userfile.ReadKeyPair(files+".crt", files+".key")
+		require.NoError(t, err)
+		return certid.Serial(pair.Leaf.SerialNumber)
+	}
+	stored, duplicate, renamed := issue("twice", native), issue("duplicate", native), issue("twice", "")
+	root, err := cluster.User("admin", "system:masters")
+	require.NoError(t, err)
+	spec := mustSend(t, root, call{path: records + "/" + duplicate}).field("spec").(map[string]any)
+	spec["request"] = mustSend(t, root, call{path: records + "/" + stored}).field("spec.request")
+	body, err := json.Marshal(spec)
+	require.NoError(t, err)
+	mustSend(t, root, call{method: http.MethodDelete, path: records + "/" + duplicate})
+	mustSend(t, root, creation(records, fmt.Sprintf(`{metadata: {name: %q}, spec: %s}`, duplicate, body)))
+
+	if listed := run(0, "certificate list"+native, stored); bytes.Contains(listed, []byte(renamed)) {
+		t.Errorf("the list of native records has that of a renamed CSR:\n%s", listed)
+	}
+	run(1, "ca crl host"+native, "omit --api-group")
+	run(1, "certificate revoke csr/twice", `several groups have a CSR "twice"`)
+	run(0, "certificate revoke csr/twice"+native, "Also revoked certificate "+duplicate+".*Revoked certificate "+stored)
+	run(0, "certificate list --state=valid --signer=example.com/host", `^SERIAL[^\n]*\n`+renamed+`[^\n]*\n$`)
+	run(0, "certificate revoke csr.certificates.example.test/twice", "Revoked certificate "+renamed)
+
+	// The host's bundle is not updated once nativeRequests is off, so replacing the key must name it.
+	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="), "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+
+		"authorities: [{name: host}]\nsigners: [{signerName: example.com/host, authority: host}, {signerName: example.com/off, authority: host}]")
+	awaitBundles("example.com:host:host", "example.com:pods:new", "example.com:host:host", "example.com:off:host")
+	run(1, "ca replace host", `removed key of CA host; [^\n]*k8s.io/example.com:host:host"`)
 }

@@ -131,23 +131,40 @@ func (c *Client) GroupFor(signer string) (*Group, error) {
 			return c.groups[i], nil
 		}
 	}
-	own := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.isNative() && g.pki == nil })
-	if len(own) == 0 && len(c.pkiGroups) == 1 {
-		// --api-group chose the host's CSRs. Pinnace may serve the signer there, and then has its records and revocations.
+	if c.OnlyHostCSRs() {
 		native := *c.groups[0]
 		var err error
-		native.pki, err = pkiclient.New(c.Config, c.pkiGroups[0])
+		native.pki, err = c.Records()
 		return &native, err
 	}
+	own := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.isNative() && g.pki == nil })
 	if len(own) == 0 {
 		own = c.groups
 	}
 	return onlyGroup(own, "several Pinnace installations serve CSRs")
 }
 
+// OnlyHostCSRs reports whether the user chose the CSRs of a cluster that hosts one installation with renamed groups. That
+// installation may sign some of them.
+func (c *Client) OnlyHostCSRs() bool {
+	return len(c.groups) == 1 && c.groups[0].isNative() && c.groups[0].pki == nil && len(c.pkiGroups) == 1
+}
+
+// Records is like PKI, but also finds the installation that has the records and revocations for the host cluster's CSRs.
+func (c *Client) Records() (pkiclient.Interface, error) {
+	if c.OnlyHostCSRs() {
+		return pkiclient.New(c.Config, c.pkiGroups[0])
+	}
+	return c.PKI()
+}
+
 // PKI returns the client for IssuedCertificates, CertificateRevocations and CertificateAuthorities.
 func (c *Client) PKI() (pkiclient.Interface, error) {
 	candidates := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.pki == nil })
+	if len(candidates) == 0 && len(c.pkiGroups) > 0 {
+		return nil, fmt.Errorf("%s belongs to the cluster, and Pinnace serves %s: omit --api-group, or name Pinnace's CSR group",
+			groupNames(c.groups, " or "), strings.Join(c.pkiGroups, " and "))
+	}
 	if len(candidates) == 0 {
 		return nil, fmt.Errorf("%s has no certificate records or CAs for %s: that group is not served by Pinnace, or by an older version",
 			c.Config.Host, groupNames(c.groups, " or "))

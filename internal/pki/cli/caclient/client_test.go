@@ -5,6 +5,7 @@ package caclient
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -79,7 +80,7 @@ func TestGroupSelection(t *testing.T) {
 		got := choice{Login: groupFor("kubernetes.io/kube-apiserver-client"), Custom: groupFor("example.com/a")}
 		if pki, err := client.PKI(); err == nil {
 			got.PKI = strings.Split(pki.RESTClient().Get().URL().Path, "/")[2]
-		} else if strings.Contains(err.Error(), "--api-group") {
+		} else if errors.Is(err, ErrAmbiguous) && strings.Contains(err.Error(), "--api-group") {
 			got.PKI = ambiguous
 		}
 		if diff := cmp.Diff(test.want, got); diff != "" {

@@ -33,6 +33,8 @@ type Filter struct {
 	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.
 	Name  string
 	State pkiv1alpha1.CertificateState
+	// Native matches only the records of the host cluster's CSRs.
+	Native bool
 	// Since is the maximum time since a certificate was issued.
 	Since time.Duration
 	// ExpiresWithin is the maximum remaining lifetime of a certificate. Expired certificates do not match.
@@ -77,6 +79,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 	}
 	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
 		(f.Requester == "" || f.Requester == spec.Requester) &&
+		(!f.Native || spec.Request.Native) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
 		(f.State == "" || f.State == f.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&

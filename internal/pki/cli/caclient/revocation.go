@@ -9,11 +9,14 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -33,6 +36,30 @@ func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.Certi
 		revocation = &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	}
 	return revocation, false, nil
+}
+
+// Duplicates returns the certificates that were recorded for the same native CSR as a revoked one, and are not revoked. They exist
+// if a signer was interrupted between writing a record and updating the CSR. Such a certificate can be read from its record.
+func Duplicates(ctx context.Context, pki pkiclient.Interface, serial string) (duplicates []*pkiv1alpha1.IssuedCertificate, _ error) {
+	revoked, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{})
+	switch {
+	case apierrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case !revoked.Spec.Request.Native, revoked.Status.RevocationTime == nil: // if not revoked, it only shares the serial number
+		return nil, nil
+	}
+	records := certrecords.Client{API: pki.IssuedCertificates()}
+	for record, err := range records.Scan(ctx, fields.OneTermEqualSelector("spec.signerName", revoked.Spec.SignerName)) {
+		if err != nil {
+			return nil, err
+		}
+		if record.Spec.Request == revoked.Spec.Request && record.State(time.Now()) == pkiv1alpha1.StateValid {
+			duplicates = append(duplicates, record)
+		}
+	}
+	return duplicates, nil
 }
 
 // explainInvalid rewrites a validation error for command-line users. It omits the kind and the field path, which they never see.

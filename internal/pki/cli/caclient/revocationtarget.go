@@ -4,6 +4,7 @@
 package caclient
 
 import (
+	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -72,6 +73,20 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 	// Send only the certificates, because the file may also contain a private key.
 	spec.Certificate = string(userfile.EncodeCertificates(certificates...))
 	return spec, nil
+}
+
+// CertificateOf returns the PEM certificate chain of the named CSR. It does not search the records for a deleted CSR, because other
+// users' CSRs may have had the same name.
+func (c *Client) CertificateOf(ctx context.Context, name string) (string, error) {
+	group, csr, err := c.FindCSR(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	if len(csr.Status.Certificate) == 0 {
+		return "", fmt.Errorf("CSR %q in %s has no certificate", name, group.Name)
+	}
+	c.report("Using the certificate of CSR %q in %s, which %q requested", name, group.Name, csr.Spec.Username)
+	return string(csr.Status.Certificate), nil
 }
 
 // clientCertificates returns the client certificate chain in a kubeconfig. It fails if several users have a certificate. It does
