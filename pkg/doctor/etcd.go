@@ -79,17 +79,22 @@ func (insp *inspection) unreadyEtcdMember(ctx context.Context, pod *corev1.Pod, 
 		return problem(fmt.Sprintf("cannot be scheduled: %q", c.Message),
 			"provide a node, or replace the member's volume if it is lost (docs/operations/etcd.md#one-lost-volume)", describe)
 	}
+	// A rollout stops at the first member that fails, but any pod that is recreated gets the same template.
+	const keepOthers = "; until then delete no healthy pod of etcd, because it may not start again"
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		failed := c.State.Terminated != nil || c.State.Waiting != nil && c.State.Waiting.Reason == "CrashLoopBackOff"
 		switch {
 		case c.Name == etcdInitContainer && c.State.Running != nil:
 			return problem("is waiting to join"+insp.etcdWaitReason(ctx, pod), "its log says what it needs", logs+c.Name)
 		case c.Ready: // an init container that has completed
-		case failed:
-			return problem("keeps exiting", "delete the pod, which rejoins if its volume is empty; for damaged data, see "+
-				"docs/operations/etcd.md#one-lost-volume; its log has the cause", logs+c.Name)
+		case failed && c.Name == etcdInitContainer:
+			return problem("cannot prepare its data",
+				"fix the cause in its log, such as a Pinnace image that is older than the manifests or a volume that is not writable"+keepOthers, logs+c.Name)
+		case failed: // the kubelet restarts etcd without running the init container again
+			return problem("keeps exiting", "delete the pod, which rejoins if its volume is empty; if it still exits, read its log and see "+
+				"docs/operations/etcd.md#one-lost-volume", "delete pod "+pod.Name)
 		case c.State.Waiting != nil:
-			return problem(fmt.Sprintf("has not started (%s)", c.State.Waiting.Reason), "check its volume and images in its Events", describe)
+			return problem(fmt.Sprintf("has not started (%s)", c.State.Waiting.Reason), "check its volume and images in its Events"+keepOthers, describe)
 		case c.State.Running != nil:
 			return problem("is running, but is not part of a quorum", "check its node and its connections to the other members", logs+c.Name)
 		}

@@ -46,11 +46,15 @@ func TestBundledEtcd(t *testing.T) {
 		"unschedulable": {[]corev1.PodStatus{unschedulable, ready, ready}, degraded + `pinnace-etcd-0 cannot be scheduled: "no nodes" → .*`},
 		"no image": {
 			[]corev1.PodStatus{ready, ready, preparing(waiting("ImagePullBackOff"))},
-			degraded + `pinnace-etcd-2 has not started \(ImagePullBackOff\) → .* describe pod pinnace-etcd-2`,
+			degraded + `pinnace-etcd-2 has not started \(ImagePullBackOff\) → .*delete no healthy pod.* describe pod pinnace-etcd-2`,
+		},
+		"image of an earlier release": {
+			[]corev1.PodStatus{ready, ready, preparing(waiting("CrashLoopBackOff"))},
+			degraded + `pinnace-etcd-2 cannot prepare its data → .*older than the manifests.*delete no healthy pod.* logs pinnace-etcd-2 --container prepare`,
 		},
 		"crash loop": {
 			[]corev1.PodStatus{ready, prepared(waiting("CrashLoopBackOff")), ready},
-			degraded + `pinnace-etcd-1 keeps exiting → delete the pod, .*: kubectl --namespace pinnace-system logs pinnace-etcd-1 --container etcd`,
+			degraded + `pinnace-etcd-1 keeps exiting → .*: kubectl --namespace pinnace-system delete pod pinnace-etcd-1`,
 		},
 		"two lost volumes": {
 			[]corev1.PodStatus{prepared(running), preparing(running), preparing(running)},
