@@ -103,8 +103,8 @@ func restoreAfterNamespaceDeletion(sh *shell) {
 		sh.run(sh.docs(backupPage, scheduleHeading, 1))
 
 		output := sh.run(`NAME=` + names[0] + "; {\n" + sh.docs(backupPage, scheduleHeading, 3) + "\n} 2>&1")
-		if !strings.Contains(output, `CA "devices" no longer trusts key`) {
-			sh.Errorf("the restore did not report the new installation's key:\n%s", output)
+		if !strings.Contains(output, `CA "devices" no longer trusts key`) || strings.Contains(output, "grpc:") {
+			sh.Errorf("want a report of the new installation's key, and no gRPC log lines:\n%s", output)
 		}
 	})
 	checkRestoredCertificates(sh)

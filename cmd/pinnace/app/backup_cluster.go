@@ -14,11 +14,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/recovery"
 	"github.com/pinnace-io/pinnace/internal/backup"
@@ -189,6 +191,8 @@ your own manifests: it writes one verified archive, and deletes old ones.`,
 			if helper.Keep < 0 {
 				return usageError{fmt.Errorf("--keep %d must not be negative", helper.Keep)}
 			}
+			// Standard error reaches the user, and gRPC logs a warning for each connection attempt that is no longer needed.
+			klog.SetLogger(logr.Discard())
 			helper.Stdin, helper.Stdout, helper.Progress = cmd.InOrStdin(), cmd.OutOrStdout(), progressOf(cmd)
 			return helper.Run(cmd.Context(), args[0], args[1:])
 		},

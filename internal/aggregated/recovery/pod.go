@@ -32,6 +32,8 @@ const (
 	// helperLifetime ends the helper pod of a command that was killed.
 	helperLifetime = 6 * time.Hour
 	cleanupTimeout = 30 * time.Second
+	// statusDelay is how long the kubelet may take to report that a container has exited.
+	statusDelay = 5 * time.Second
 )
 
 // ExecFunc runs a command in a container of a pod. stdin may be nil.
@@ -167,9 +169,11 @@ func (h *helperPod) run(ctx context.Context, action, input string, stdin io.Read
 	if len(failures) > 0 {
 		return errors.Join(failures...)
 	}
-	// The container of an image without the helper command runs for a moment before it exits.
-	if state, exited := errors.AsType[permanentError](h.checkRunning(ctx)); exited {
-		return state
+	// The container of an image without the helper command runs for a moment, and the pod's status shows its exit only later.
+	for deadline := time.Now().Add(statusDelay); ctx.Err() == nil && time.Now().Before(deadline); time.Sleep(pollPeriod) {
+		if state, exited := errors.AsType[permanentError](h.checkRunning(ctx)); exited {
+			return state
+		}
 	}
 	return fmt.Errorf("running a command in pod %s: %w", h.pod.Name, err)
 }

@@ -142,6 +142,7 @@ func (r *restore) replaceData(ctx context.Context) error {
 	if err := r.run(ctx, actionBegin, nil, io.Discard); err != nil {
 		return err
 	}
+	r.Progress("The API is unavailable until the restore ends")
 	if err := r.stopReplicas(ctx); err != nil {
 		return err
 	}
@@ -178,7 +179,7 @@ func (r *restore) stopReplicas(ctx context.Context) error {
 			return err
 		}
 	}
-	return r.await(ctx, "the replicas to stop; the API is unavailable from now on", func(ctx context.Context) error {
+	return r.await(ctx, "the replicas to stop", func(ctx context.Context) error {
 		list, err := client.List(ctx, options)
 		if err != nil {
 			return err

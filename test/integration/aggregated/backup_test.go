@@ -99,10 +99,11 @@ func (r *recoverable) stopServer(t *testing.T) {
 }
 
 func (r *recoverable) exec(t *testing.T) recovery.ExecFunc {
-	return func(ctx context.Context, _ *corev1.Pod, _ string, command []string, stdin io.Reader, stdout, _ io.Writer) error {
+	return func(ctx context.Context, _ *corev1.Pod, _ string, command []string, stdin io.Reader, stdout, stderr io.Writer) error {
 		action := command[2]
 		if action == r.failAt {
-			return errors.New("the connection was lost")
+			_, _ = fmt.Fprintln(stderr, "error: etcd is unavailable")
+			return errors.New("exit code 1")
 		}
 		helper := recovery.Helper{
 			Groups: options.Extension{}.AllGroups(), DefaultService: options.DefaultService,
