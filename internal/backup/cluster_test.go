@@ -82,12 +82,18 @@ func (d testDatabase) archive() []byte {
 func (d testDatabase) restore(archive []byte, r ClusterRestore) Changes {
 	d.t.Helper()
 	ctx := d.t.Context()
-	compared, err := d.Compare(ctx, bytes.NewReader(archive))
+	compared, err := d.Compare(ctx, bytes.NewReader(archive), ClusterRestore{})
 	require.NoError(d.t, err)
 	r.ID, r.SameDatabase = "test", compared.SameDatabase
+	predicted, err := d.Compare(ctx, bytes.NewReader(archive), r)
+	require.NoError(d.t, err)
 	require.NoError(d.t, d.BeginRestore(ctx, r.ID))
 	changes, err := d.Restore(ctx, bytes.NewReader(archive), r, nil)
 	require.NoError(d.t, errors.Join(err, d.FinishRestore(ctx, r.ID)))
+	predicted.SameDatabase = changes.SameDatabase // only Compare knows of an interrupted restore
+	if diff := cmp.Diff(changes, predicted); diff != "" {
+		d.t.Errorf("changes (-restore +dry run):\n%s", diff)
+	}
 	return changes
 }
 
@@ -186,11 +192,11 @@ func testClusterRejects(t *testing.T, newDatabase func(string) testDatabase) {
 		"needs --etcd-prefix=":           newDatabase("pinnace.dev").put(tree{sourceKey + "a": "k8s:enc:aesgcm:v1:first:x"}).archive(),
 	} {
 		d := newDatabase("pinnace.dev")
-		_, err := d.Compare(t.Context(), bytes.NewReader(content))
+		_, err := d.Compare(t.Context(), bytes.NewReader(content), ClusterRestore{})
 		wantError(t, err, want)
 		d.want(tree{})
 	}
-	_, err := newDatabase("").Compare(t.Context(), bytes.NewReader(archive))
+	_, err := newDatabase("").Compare(t.Context(), bytes.NewReader(archive), ClusterRestore{})
 	wantError(t, err, "takeover")
 	_, err = Restorer{DataDir: t.TempDir()}.FromArchive(t.Context(), bytes.NewReader(archive))
 	wantError(t, err, "restore it with --service")

@@ -52,12 +52,12 @@ type Changes struct {
 }
 
 // Compare checks that the archive fits the database, and returns what a restore would change. It writes nothing.
-func (d Database) Compare(ctx context.Context, archive io.Reader) (Changes, error) {
+func (d Database) Compare(ctx context.Context, archive io.Reader, r ClusterRestore) (Changes, error) {
 	incomplete, err := d.KV.Get(ctx, d.stateKey(incompleteKey))
 	if err != nil {
 		return Changes{}, fmt.Errorf("reading etcd: %w", err)
 	}
-	changes, err := (&keyMerger{database: d, commit: func([]clientv3.Op) error { return nil }}).run(ctx, archive)
+	changes, err := (&keyMerger{database: d, restore: r, commit: func([]clientv3.Op) error { return nil }}).run(ctx, archive)
 	changes.SameDatabase = changes.SameDatabase && incomplete.Count == 0
 	return changes, err
 }

@@ -131,7 +131,11 @@ func (h Helper) check(ctx context.Context, server serverFlags, database backup.D
 	if result.GeneratedCAs, err = server.generatedCAs(); err != nil {
 		return err
 	}
-	if result.Changes, err = database.Compare(ctx, h.Stdin); err != nil {
+	var r backup.ClusterRestore
+	if err := json.Unmarshal([]byte(h.Input), &r); err != nil {
+		return fmt.Errorf("invalid --input: %w", err)
+	}
+	if result.Changes, err = database.Compare(ctx, h.Stdin, r); err != nil {
 		return err
 	}
 	if len(result.EncryptionKeys) > 0 && server.encryptionConfig == "" {

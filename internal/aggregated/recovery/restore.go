@@ -79,6 +79,10 @@ func (in Installation) Restore(ctx context.Context, archive *io.SectionReader, o
 		return Result{}, err
 	}
 	if o.DryRun {
+		// Compare again, because the plan decides which trust bundles stay or return.
+		if err := runWithArchive(ctx, r, actionCheck, &r.checked); err != nil {
+			return Result{}, err
+		}
 		r.report(r.checked.Changes)
 		return r.result, nil
 	}
@@ -118,7 +122,7 @@ func (r *restore) checkCluster(ctx context.Context) error {
 	}
 	for _, need := range []authorizationv1.ResourceAttributes{
 		{Resource: "secrets", Verb: "create"}, {Resource: "secrets", Verb: "update"}, {Resource: "secrets", Verb: "delete"},
-		{Resource: "pods", Verb: "list"}, {Resource: "pods", Verb: "delete"},
+		{Resource: "pods", Verb: "list"}, {Resource: "pods", Verb: "delete"}, {Resource: "services", Verb: "patch", Name: r.Service.Name},
 	} {
 		need.Namespace = r.Service.Namespace
 		review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &need}}
@@ -134,8 +138,13 @@ func (r *restore) checkCluster(ctx context.Context) error {
 }
 
 func (r *restore) planSecrets(ctx context.Context) error {
-	r.plan = &secretPlan{client: r.Client.CoreV1().Secrets(r.Service.Namespace), service: r.service, backupTime: r.result.CreatedAt, exact: r.KeysFromBackup}
-	return r.plan.compute(ctx, r.archived)
+	r.plan = &secretPlan{
+		client: r.Client.CoreV1().Secrets(r.Service.Namespace), service: r.service,
+		backupTime: r.result.CreatedAt, exact: r.KeysFromBackup, sameDatabase: r.checked.SameDatabase,
+	}
+	err := r.plan.compute(ctx, r.archived)
+	r.request.CurrentCAs, r.request.OutdatedCAs, r.request.SameDatabase = r.plan.current, r.plan.outdated, r.checked.SameDatabase
+	return err
 }
 
 func (r *restore) replaceData(ctx context.Context) error {
@@ -152,7 +161,6 @@ func (r *restore) replaceData(ctx context.Context) error {
 	}
 	// Write the objects before the Secrets, so that a repeated restore still knows which CAs the present objects describe.
 	r.Progress("Restoring the objects")
-	r.request.CurrentCAs, r.request.OutdatedCAs, r.request.SameDatabase = r.plan.current, r.plan.outdated, r.checked.SameDatabase
 	var changes backup.Changes
 	if err := runWithArchive(ctx, r, actionRestore, &changes); err != nil {
 		return err
@@ -162,6 +170,9 @@ func (r *restore) replaceData(ctx context.Context) error {
 		return err
 	}
 	r.report(changes)
+	if err := r.archived.markRestored(ctx, r.Client.CoreV1().Services(r.Service.Namespace), r.Service.Name); err != nil {
+		return fmt.Errorf("annotating Service %s: %w", r.Service, err)
+	}
 	return r.run(ctx, actionFinish, nil, io.Discard)
 }
 

@@ -18,6 +18,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
@@ -33,6 +34,10 @@ const (
 	entrySuffix     = ".json"
 	projectionEntry = "projection" + entrySuffix
 )
+
+// restoredAnnotation is on the Service, which lives as long as the installation. It lists the UIDs of the archived Secrets that
+// were restored last.
+const restoredAnnotation = "pinnace.dev/restored-secrets"
 
 // encodeSecrets returns the Secrets of an installation by their names in an archive.
 func encodeSecrets(ctx context.Context, client corev1client.SecretInterface, service string, authorities []string, withProjection bool) (map[string][]byte, error) {
@@ -95,6 +100,24 @@ func decodeSecrets(entries map[string][]byte) (archivedSecrets, error) {
 	return secrets, nil
 }
 
+// markRestored records that the installation has had these Secrets, so that a later restore does not mistake a user's replacement
+// for a key that the installation generated.
+func (s archivedSecrets) markRestored(ctx context.Context, client corev1client.ServiceInterface, service string) error {
+	var uids []string
+	for _, ca := range s.cas {
+		uids = append(uids, string(ca.secret.UID))
+	}
+	if s.projection != nil {
+		uids = append(uids, string(s.projection.UID))
+	}
+	slices.Sort(uids)
+	patch, err := json.Marshal(metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{restoredAnnotation: strings.Join(uids, " ")}}})
+	if err == nil {
+		_, err = client.Patch(ctx, service, types.MergePatchType, patch, metav1.PatchOptions{})
+	}
+	return err
+}
+
 // secretPlan decides what a restore does with the Secrets, without changing them.
 type secretPlan struct {
 	client  corev1client.SecretInterface
@@ -103,6 +126,8 @@ type secretPlan struct {
 	backupTime time.Time
 	// exact makes the archive's keys replace the present ones in every case.
 	exact bool
+	// sameDatabase is true if the database is a later state of the archived one.
+	sameDatabase bool
 
 	writes []secretWrite
 	// rings holds the keys that each archived CA has after the restore.
@@ -169,8 +194,11 @@ func (p *secretPlan) newWrite(ctx context.Context, name string, archived *corev1
 // keepsReplacement reports whether an unrelated key was put in place by a user of the installation that the backup is from,
 // perhaps after a leak. The alternative is that a new installation generated it.
 func (p *secretPlan) keepsReplacement(present, archived *corev1.Secret) bool {
-	replacedSince := p.service.CreationTimestamp.Time.Before(p.backupTime) && !present.CreationTimestamp.Time.Before(p.backupTime)
-	return !p.exact && (present.UID == archived.UID || replacedSince)
+	installed, created := p.service.CreationTimestamp.Time, present.CreationTimestamp.Time
+	// "helm uninstall" deletes the Service, but keeps the database and the Secrets.
+	sameInstallation := installed.Before(p.backupTime) || p.sameDatabase && created.Before(installed)
+	restoredBefore := slices.Contains(strings.Fields(p.service.Annotations[restoredAnnotation]), string(archived.UID))
+	return !p.exact && (present.UID == archived.UID || restoredBefore || sameInstallation && !created.Before(p.backupTime))
 }
 
 func (p *secretPlan) planCA(authority string, archived archivedCA, w secretWrite) error {

@@ -32,6 +32,7 @@ func newRing(t *testing.T) keyring.Ring {
 func TestSecretPlan(t *testing.T) {
 	backupTime := time.Now()
 	before, after := metav1.NewTime(backupTime.Add(-time.Hour)), metav1.NewTime(backupTime.Add(time.Hour))
+	later := metav1.NewTime(after.Add(time.Hour))
 	first, unrelated := newRing(t), newRing(t)
 	staged, err := first.Staged("web", backupTime)
 	require.NoError(t, err)
@@ -53,6 +54,8 @@ func TestSecretPlan(t *testing.T) {
 		present        []*corev1.Secret
 		installed      metav1.Time
 		exact          bool
+		sameDatabase   bool
+		restoredBefore bool
 		projectionKey  string
 		saved          int
 		warning        string
@@ -65,6 +68,12 @@ func TestSecretPlan(t *testing.T) {
 			warning: "does not trust the backup's key"},
 		"replaced by a user": {archived: first, present: secrets(&unrelated, "new", "new", after), installed: before, want: unrelated, projectionKey: "new",
 			warning: "projection key was replaced"},
+		"replaced after a recovery": {archived: first, present: secrets(&unrelated, "new", "new", later), installed: after, restoredBefore: true,
+			want: unrelated, projectionKey: "new", warning: "does not trust the backup's key"},
+		"replaced before a reinstallation": {archived: first, present: secrets(&unrelated, "new", "new", after), installed: later, sameDatabase: true,
+			want: unrelated, projectionKey: "new", warning: "does not trust the backup's key"},
+		"new installation with the former external etcd": {archived: first, present: secrets(&unrelated, "new", "new", after), installed: after,
+			sameDatabase: true, want: first, projectionKey: "old", saved: 2, warning: "no longer trusts"},
 		"keys from backup": {archived: first, present: secrets(&retired, "new", "new", after), installed: before, exact: true, want: first, projectionKey: "old",
 			saved: 2, warning: "no longer trusts"},
 		"new installation": {archived: rotated, present: secrets(&unrelated, "new", "new", after), installed: after, want: rotated, projectionKey: "old",
@@ -85,13 +94,19 @@ func TestSecretPlan(t *testing.T) {
 				_, err := client.Create(ctx, secret, metav1.CreateOptions{})
 				require.NoError(t, err)
 			}
+			services := fake.NewClientset(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "pinnace", CreationTimestamp: test.installed}}).CoreV1().Services("")
+			if test.restoredBefore {
+				require.NoError(t, archived.markRestored(ctx, services, "pinnace"))
+			}
 			// A second restore must change nothing more.
 			var warnings string
 			for range 2 {
-				service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "pinnace", CreationTimestamp: test.installed}}
-				plan := &secretPlan{client: client, service: service, backupTime: backupTime, exact: test.exact}
+				service, err := services.Get(ctx, "pinnace", metav1.GetOptions{})
+				require.NoError(t, err)
+				plan := &secretPlan{client: client, service: service, backupTime: backupTime, exact: test.exact, sameDatabase: test.sameDatabase}
 				require.NoError(t, plan.compute(ctx, archived))
 				require.NoError(t, plan.apply(ctx))
+				require.NoError(t, archived.markRestored(ctx, services, "pinnace"))
 				warnings += strings.Join(plan.Warnings, "\n")
 			}
 			if !strings.Contains(warnings, test.warning) || (warnings == "") != (test.warning == "") {

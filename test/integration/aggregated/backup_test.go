@@ -209,6 +209,14 @@ func TestBackupAndRestore(t *testing.T) {
 	agent.native().expect("agent:1", 1)
 	agent.setImage("agent:2")
 	awaitText(t, r.Config, agent.native().path(), "spec.template.spec.containers.0.image", "agent:2")
+
+	t.Log("Replace the projection key, and preview another restore")
+	mustSend(t, r.Config, call{method: http.MethodDelete, path: "/api/v1/namespaces/pinnace-system/secrets/pinnace-projection"})
+	mustSend(t, r.Config, creation("/api/v1/namespaces/pinnace-system/secrets", "{metadata: {name: pinnace-projection}, stringData: {key: replaced}}"))
+	preview, err := r.Restore(ctx, io.NewSectionReader(bytes.NewReader(buffer.Bytes()), 0, int64(buffer.Len())), recovery.RestoreOptions{DryRun: true})
+	if err != nil || !strings.Contains(fmt.Sprint(preview.Warnings), "projection key was replaced") {
+		t.Errorf("got %v, %q; want the replaced key to stay withdrawn", err, preview.Warnings)
+	}
 	if extras, err := r.cluster.Etcd().Get(ctx, extra, clientv3.WithPrefix(), clientv3.WithCountOnly()); err != nil || extras.Count != 130 {
 		t.Errorf("got %v, %v; want the 130 keys without a TTL", extras, err)
 	}
