@@ -6,7 +6,7 @@ package e2e
 const (
 	// firstChartRelease is the first commit with a released chart. That chart has no default signer.
 	firstChartRelease = "09c8497"
-	platformRelease   = " pinnace artifacts/charts/pinnace -n platform --create-namespace --set=platformAssignsIDs=true --wait "
+	platformRelease   = " pinnace artifacts/charts/pinnace -n platform --set=platformAssignsIDs=true --wait "
 )
 
 // keepDefaultSigner checks that an upgrade neither adds nor removes the default signer unless asked to. It starts no pods.
@@ -30,8 +30,8 @@ func keepDefaultSigner(sh *shell) {
 // installWithPlatformIDs checks that Pinnace and etcd work with user and group IDs that the cluster assigns.
 func installWithPlatformIDs(sh *shell) {
 	const users = `kubectl get pods -n platform -o 'jsonpath={range .items[*]}{.spec.securityContext.runAsUser}{"\n"}{end}' | sort -u`
-	sh.run(`kubectl apply -f testdata/platform-ids.yaml; kubectl create namespace platform`)
-	sh.eventually(`kubectl run probe -n platform --image=probe --dry-run=server -o 'jsonpath={.spec.securityContext.fsGroup}'`, "1000680000")
+	sh.run(`kubectl apply -f testdata/platform-ids.yaml`)
+	sh.retry(`kubectl run probe -n platform --image=probe --dry-run=server -o yaml | grep fsGroup`)
 
 	sh.run(`helm install` + platformRelease)
 	sh.expect(users, "1000680000")

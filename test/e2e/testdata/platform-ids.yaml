@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: platform
+---
 # Assigns IDs as OpenShift does, to the pods in the namespace "platform" that set none.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
