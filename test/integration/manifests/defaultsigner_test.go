@@ -55,6 +55,7 @@ func TestChartAddsDefaultSigner(t *testing.T) {
 		"template, maybe an upgrade": {args: []string{"--set=etcd.external.servers={https://etcd.example:2379}"}},
 		"own file":                   {args: []string{"--set=extraArgs={--signers-config=/own.yaml}"}},
 		"other signers":              {[]string{configure("example.com/a", "a")}, []string{"example.com/a", "pinnace.dev/serving"}},
+		"own CA for the signer":      {[]string{"--set=signersConfig.authorities[0].name=pinnace-serving"}, []string{"pinnace.dev/serving"}},
 		"signer name in use":         {[]string{configure("pinnace.dev/*", "a")}, []string{"pinnace.dev/*"}},
 		"authority name in use":      {[]string{configure("example.com/a", "pinnace-serving")}, []string{"example.com/a"}},
 	} {
@@ -67,5 +68,21 @@ func TestChartAddsDefaultSigner(t *testing.T) {
 				t.Errorf("signers (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestChartOverridesDefaultSigner(t *testing.T) {
+	t.Parallel()
+	for _, entry := range []string{`"nativeRequests":true`, `"nativeRequests":true,"authority":"pinnace-serving"`} {
+		out := renderChart(t, `--set-json=signersConfig.signers=[{"signerName":"pinnace.dev/serving",`+entry+`}]`)
+		got := signersOf(t, out)
+		if len(got) != 1 || !got[0].NativeRequests || got[0].Authority != signers.ServingAuthority || got[0].MaxDuration.Hours() != 90*24 {
+			t.Errorf("%s: got signers %+v, want the default signer with nativeRequests", entry, got)
+		}
+		for _, name := range []string{"pinnace-ca-pinnace-serving", "pinnace.dev:serving:pinnace-serving"} {
+			if !bytes.Contains(out, []byte(name)) {
+				t.Errorf("%s: no role names %s", entry, name)
+			}
+		}
 	}
 }

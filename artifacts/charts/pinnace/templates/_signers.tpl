@@ -21,22 +21,34 @@ records. "helm template" also reports an upgrade as an installation, but only an
 {{- end }}
 {{- end }}
 
-{{/* signersConfig as YAML, plus the default signer unless signersConfig already uses its name or the name of its authority. */}}
+{{/*
+signersConfig as YAML, plus the default signer. An entry with that signer's name overrides single fields of it. A signersConfig that
+defines the signer completely, or uses its CA for another signer, is left as it is.
+*/}}
 {{- define "pinnace.signersConfig" -}}
 {{- $config := .Values.signersConfig | default dict | deepCopy }}
-{{- $authorities := $config.authorities | default list }}
-{{- $signers := $config.signers | default list }}
 {{- $add := include "pinnace.defaultSigner" . }}
-{{- range $authorities }}{{ if eq .name "pinnace-serving" }}{{ $add = "" }}{{ end }}{{ end }}
-{{- range concat $signers ($config.podSigners | default list) }}
-{{- if has .signerName (list "pinnace.dev/serving" "pinnace.dev/*") }}{{ $add = "" }}{{ end }}
+{{- $ownCA := false }}
+{{- range $config.authorities }}{{ if eq .name "pinnace-serving" }}{{ $ownCA = true }}{{ end }}{{ end }}
+{{- $overrides := dict }}
+{{- $others := list }}
+{{- range $config.signers }}
+{{- if and (eq .signerName "pinnace.dev/serving") (or (not .authority) (and (eq .authority "pinnace-serving") (not $ownCA))) }}
+{{- $overrides = . }}
+{{- else }}
+{{- $others = append $others . }}
+{{- end }}
+{{- end }}
+{{- range concat $others ($config.podSigners | default list) }}
+{{- if or (has .signerName (list "pinnace.dev/serving" "pinnace.dev/*")) (and $ownCA (eq (toString .authority) "pinnace-serving")) }}{{ $add = "" }}{{ end }}
 {{- end }}
 {{- if $add }}
 {{- $usages := list "digital signature" "key encipherment" "server auth" }}
 {{- $signer := dict "signerName" "pinnace.dev/serving" "authority" "pinnace-serving" "maxDuration" "90d" "usages" $usages }}
 {{- if .Values.formerTakeover }}{{ $_ := set $signer "nativeRequests" true }}{{ end }}
-{{- $_ := set $config "authorities" (append $authorities (dict "name" "pinnace-serving")) }}
-{{- $_ = set $config "signers" (append $signers $signer) }}
+{{- range $field, $value := $overrides }}{{ $_ := set $signer $field $value }}{{ end }}
+{{- $_ := set $config "signers" (append $others $signer) }}
+{{- if not $ownCA }}{{ $_ = set $config "authorities" (append ($config.authorities | default list) (dict "name" "pinnace-serving")) }}{{ end }}
 {{- end }}
 {{- with $config }}{{ toYaml . }}{{ end }}
 {{- end }}

@@ -23,6 +23,16 @@
 {{- fail "crl.nodePort requires crl.enabled=true, and service.type=NodePort or LoadBalancer" }}
 {{- end }}
 
+{{- /* Running pods would keep their configuration, so the mistake would show only when they restart. */}}
+{{- $config := include "pinnace.signersConfig" . | fromYaml }}
+{{- $defined := eq .Values.mode "standalone" | ternary (list "pinnace") list }}
+{{- range $config.authorities }}{{ $defined = append $defined .name }}{{ end }}
+{{- range concat ($config.signers | default list) ($config.podSigners | default list) }}
+{{- if not (has .authority $defined) }}
+{{- fail (printf "the authority of signer %q must be one of signersConfig.authorities %v" .signerName $defined) }}
+{{- end }}
+{{- end }}
+
 {{- /* "helm upgrade --set" resets the values that it is not given, which could point Pinnace at an empty store. */}}
 {{- $requested := include "pinnace.storage" . }}
 {{- $installed := lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" "pinnace.dev/storage" $requested }}
@@ -34,10 +44,8 @@
 {{- fail (printf "changing %s to %s would hide the revocations: a takeover can move only to %s" $installed $requested $kept) }}
 {{- end }}
 {{- $before := lookup "v1" "ConfigMap" .Release.Namespace "pinnace-signers" | dig "data" "signers.yaml" "" | fromYaml }}
-{{- $authorities := list }}
-{{- range (include "pinnace.signersConfig" . | fromYaml).authorities }}{{ $authorities = append $authorities .name }}{{ end }}
 {{- range $before.authorities }}
-{{- if not (has .name $authorities) }}
+{{- if not (has .name $defined) }}
 {{- fail (printf "the move from a takeover would drop the CA %q: keep it in signersConfig.authorities, or pass --reset-then-reuse-values" .name) }}
 {{- end }}
 {{- end }}
