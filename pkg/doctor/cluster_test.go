@@ -204,6 +204,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev", "pki.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"services", "secrets"}, ResourceNames: []string{"pinnace", "pinnace-serving"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
+			rbacv1.PolicyRule{APIGroups: []string{"batch"}, Resources: []string{"cronjobs"}, ResourceNames: []string{"pinnace-backup"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
 		)
 		tc.expect(t, target{as: visitor}, healthy(`ok       permissions   .*`))
@@ -224,6 +225,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			`skipped  discovery     you cannot list resource "apiservices" .*`,
 			`skipped  etcd          you cannot list resource "pods" .*`,
 			`skipped  storage       you cannot list resource "apiservices" .*`,
+			`skipped  backup        you cannot get resource "cronjobs" .*`,
 			`skipped  native-csrs   you cannot list resource "apiservices" .*`,
 			`skipped  clock         you cannot list resource "apiservices" .*`,
 			`skipped  namespaces    you cannot list resource "apiservices" .*`,

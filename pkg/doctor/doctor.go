@@ -106,6 +106,8 @@ func checks() []check {
 		{"discovery", discovery},
 		{"etcd", bundledEtcd},
 		{"storage", storage},
+		{"backup", scheduledBackups},
+		{"signers", signersConfig},
 		{"signing", signing},
 		{"native-csrs", nativeCSRs},
 		{"clock", clocks},

@@ -39,7 +39,7 @@ func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
 				Status: Problem, Message: "there is no pod " + name,
 				Remedy: "check the StatefulSet's replicas and Events", Command: kubectl + " describe statefulset " + etcdName,
 			})
-		} else if pod := &list.Items[i]; pod.DeletionTimestamp != nil || etcdCondition(pod, corev1.PodReady).Status != corev1.ConditionTrue {
+		} else if pod := &list.Items[i]; pod.DeletionTimestamp != nil || podCondition(pod, corev1.PodReady).Status != corev1.ConditionTrue {
 			out = append(out, insp.unreadyEtcdMember(ctx, pod, kubectl))
 		}
 	}
@@ -57,7 +57,7 @@ func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
 	}
 }
 
-func etcdCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
+func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == kind {
 			return c
@@ -75,7 +75,7 @@ func (insp *inspection) unreadyEtcdMember(ctx context.Context, pod *corev1.Pod, 
 	if pod.DeletionTimestamp != nil {
 		return problem("is terminating", "if this lasts, check its node", describe)
 	}
-	if c := etcdCondition(pod, corev1.PodScheduled); c.Status == corev1.ConditionFalse {
+	if c := podCondition(pod, corev1.PodScheduled); c.Status == corev1.ConditionFalse {
 		return problem(fmt.Sprintf("cannot be scheduled: %q", c.Message),
 			"provide a node, or replace the member's volume if it is lost (docs/operations/etcd.md#one-lost-volume)", describe)
 	}

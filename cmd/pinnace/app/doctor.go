@@ -47,9 +47,10 @@ func newDoctor(o Options) *cobra.Command {
 Each check reports ok, warning, problem, or skipped if it could not run. Users
 other than cluster administrators need these permissions:
 
-    list    apiservices.apiregistration.k8s.io, pods, CSRs, and Pinnace's
-            resources
-    get     Pinnace's Service and Secret, and the ConfigMap
+    list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs, and
+            Pinnace's resources
+    get     Pinnace's Service, Secret and signer ConfigMap, the backup CronJob
+            and its PersistentVolumeClaim, and the ConfigMap
             kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 

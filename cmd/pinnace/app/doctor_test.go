@@ -56,15 +56,15 @@ func TestDoctor(t *testing.T) {
 		"help": {args: []string{"--help"}, stdout: `(?s)^Diagnose an aggregated .*\n    list    apiservices.*--kubeconfig string .*--service string .*\(default "pinnace-system/pinnace"\)`},
 		"nothing found": {
 			args:   []string{"--kubeconfig=" + quiet},
-			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){13}\nno problems, 13 checks skipped\n$`,
+			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){16}\nno problems, 16 checks skipped\n$`,
 		},
 		"a problem": {
 			args: []string{"--kubeconfig=" + faulty}, code: 1,
 			stdout: `(?s)\nproblem  registration  there is no APIService v1\.certificates\.k8s\.io, .*\n\n$`,
-			stderr: `^error: 1 problem, 3 checks skipped\n$`,
+			stderr: `^error: 1 problem, 5 checks skipped\n$`,
 		},
 		"a problem, as JSON": {
-			args: []string{"--kubeconfig=" + faulty, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 3 checks skipped\n$`,
+			args: []string{"--kubeconfig=" + faulty, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 5 checks skipped\n$`,
 		},
 		"missing kubeconfig": {
 			args: []string{"--kubeconfig=/missing"}, code: 2, stderr: `^error: .*/missing.*\nsee: pinnace doctor --help\n$`,
