@@ -139,7 +139,7 @@ func testClusterInPlace(t *testing.T, newDatabase func(string) testDatabase) {
 	maps.Copy(kept, tree{sourceKey + "same": "1", sourceKey + "changed": "1", sourceKey + "deleted\xff": "1", revocationKey + "damaged": storedObject, bundleKey + "users": storedObject})
 	d.want(kept)
 	want := CarriedOver{
-		Notes:    []string{"ClusterTrustBundle withdrawn:web stays deleted.", "Kept what is not in the backup: 1 revocations, 1 certificate records."},
+		Notes:    []string{"ClusterTrustBundle withdrawn:web stays deleted.", "Kept what is not in the backup: 1 revocation, 1 certificate record."},
 		Warnings: []string{"ClusterTrustBundle users is back; if it was deleted on purpose, delete it again"},
 	}
 	if diff := cmp.Diff(want, changes.CarriedOver); diff != "" || changes.Written != 4 || changes.Deleted != 2 {

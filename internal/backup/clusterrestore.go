@@ -138,7 +138,7 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 		return Changes{}, err
 	}
 	if len(m.newer) > 0 {
-		m.Notes = append(m.Notes, fmt.Sprintf("Kept what is not in the backup: %d revocations, %d certificate records.", m.newer[revocations], m.newer[records]))
+		m.Notes = append(m.Notes, fmt.Sprintf("Kept what is not in the backup: %s.", describeKept(m.newer[revocations], m.newer[records])))
 	}
 	if skipped > 0 {
 		m.Warnings = append(m.Warnings, fmt.Sprintf("%d objects, such as the CSRs and trust bundles of a takeover, are not restored, "+

@@ -20,6 +20,16 @@ type CarriedOver struct {
 	Notes, Warnings []string
 }
 
+func describeKept(revoked, recorded int) string {
+	counted := func(n int, noun string) string {
+		if n != 1 {
+			noun += "s"
+		}
+		return fmt.Sprintf("%d %s", n, noun)
+	}
+	return counted(revoked, "revocation") + ", " + counted(recorded, "certificate record")
+}
+
 // trustMerger copies revocations, IssuedCertificates and CA keys from the replaced data into the restored data. It runs before
 // the restored data is moved into place, so that no server starts without them. It is safe to run again after a crash.
 type trustMerger struct {

@@ -139,7 +139,7 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 		}
 	}
 	if len(added) > 0 {
-		m.notef("Kept what is newer than the backup: %d revocations, %d certificate records.", added[revocations], added[records])
+		m.notef("Kept what is newer than the backup: %s.", describeKept(added[revocations], added[records]))
 	}
 	for _, key := range slices.Sorted(maps.Keys(newKeys)) {
 		m.notef("Some kept objects need the encryption key %s in --encryption-provider-config.", strings.TrimPrefix(key, "k8s:enc:"))

@@ -103,6 +103,10 @@ func (o *backupOptions) runInCluster(cmd *cobra.Command) error {
 		if err != nil {
 			return err
 		}
+		if len(table) == 1 { // only the header
+			cmd.PrintErrln("There are no scheduled backups yet.")
+			return nil
+		}
 		for _, line := range table {
 			_, _ = fmt.Fprintln(cmd.OutOrStdout(), printable(line))
 		}

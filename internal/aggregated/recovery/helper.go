@@ -113,7 +113,9 @@ func (h Helper) Run(ctx context.Context, action string, serverArgs []string) (er
 
 func (h Helper) read() error {
 	file, err := os.OpenInRoot(h.Dir, h.Input)
-	if err != nil {
+	if errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("there is no scheduled backup %q; --list-scheduled shows the names", h.Input)
+	} else if err != nil {
 		return fmt.Errorf("%w; --list-scheduled shows the names", err)
 	}
 	defer func() { _ = file.Close() }() // read-only

@@ -15,13 +15,14 @@ import (
 	"slices"
 	"strings"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // RestoreOptions configures a restore.
@@ -61,10 +62,16 @@ func (in Installation) Restore(ctx context.Context, archive *io.SectionReader, o
 	if err := r.checkArchive(ctx); err != nil {
 		return Result{}, err
 	}
+	// Only the helper pod knows the installation's groups, and starting it needs permissions, so begin with the archive's groups.
+	suffix := r.result.Cluster.GroupSuffix
+	pkiGroup, trustBundleGroup := kubegroups.WithSuffix(pkiv1alpha1.GroupName, suffix), kubegroups.WithSuffix(nativeTrustBundleGroup, suffix)
+	if err := in.checkPermissions(ctx, pkiGroup, trustBundleGroup); err != nil {
+		return Result{}, err
+	}
 	if r.server, err = in.findServer(ctx); err != nil {
 		return Result{}, err
 	}
-	if err := r.checkCluster(ctx); err != nil {
+	if err := r.checkRollout(); err != nil {
 		return Result{}, err
 	}
 	if r.helper, err = in.startHelper(ctx, r.server, r.deployment.Spec.Template); err != nil {
@@ -74,6 +81,11 @@ func (in Installation) Restore(ctx context.Context, archive *io.SectionReader, o
 	in.Progress("Comparing the backup with the installation")
 	if err := runWithArchive(ctx, r, actionCheck, &r.checked); err != nil {
 		return Result{}, err
+	}
+	if r.checked.PKIGroup != pkiGroup || r.checked.TrustBundleGroup != trustBundleGroup {
+		if err := in.checkPermissions(ctx, r.checked.PKIGroup, r.checked.TrustBundleGroup); err != nil {
+			return Result{}, err
+		}
 	}
 	if err := r.planSecrets(ctx); err != nil {
 		return Result{}, err
@@ -114,25 +126,11 @@ func (r *restore) checkArchive(ctx context.Context) (err error) {
 	return err
 }
 
-// checkCluster finds the causes of failure that would otherwise show only after the replicas have stopped.
-func (r *restore) checkCluster(ctx context.Context) error {
+// checkRollout fails while the Deployment has replicas of an earlier template.
+func (r *restore) checkRollout() error {
 	if status := r.deployment.Status; status.UpdatedReplicas < status.Replicas {
 		// A replica of an older version would not wait for the restore.
 		return fmt.Errorf("the rollout of Deployment %s is not finished: wait for it, undo it, or scale the Deployment to 0", r.deployment.Name)
-	}
-	for _, need := range []authorizationv1.ResourceAttributes{
-		{Resource: "secrets", Verb: "create"}, {Resource: "secrets", Verb: "update"}, {Resource: "secrets", Verb: "delete"},
-		{Resource: "pods", Verb: "list"}, {Resource: "pods", Verb: "delete"}, {Resource: "services", Verb: "patch", Name: r.Service.Name},
-	} {
-		need.Namespace = r.Service.Namespace
-		review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &need}}
-		review, err := r.Client.AuthorizationV1().SelfSubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{})
-		if err != nil {
-			return err
-		}
-		if !review.Status.Allowed {
-			return fmt.Errorf("a restore needs permission to %s %s in namespace %s", need.Verb, need.Resource, need.Namespace)
-		}
 	}
 	return nil
 }

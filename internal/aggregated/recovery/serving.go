@@ -16,6 +16,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
@@ -87,7 +88,7 @@ func (r *restore) checkCA(ctx context.Context, pki pkiclient.Interface, name str
 	key := ring.Keys[slices.IndexFunc(ring.Keys, func(key keyring.Key) bool { return key.ID() == authority.Status.Keys[index].ID })]
 	// A replica signs a CRL only after it has loaded all revocations.
 	if usage := key.Certificate().KeyUsage; usage == 0 || usage&x509.KeyUsageCRLSign != 0 {
-		crls, err := pki.RESTClient().Get().Resource("certificateauthorities").Name(name).SubResource("crl").MaxRetries(0).DoRaw(ctx)
+		crls, err := readRaw(ctx, pki.RESTClient().Get().Resource("certificateauthorities").Name(name).SubResource("crl"))
 		if err != nil {
 			return fmt.Errorf("reading its CRL: %w", err)
 		}
@@ -112,7 +113,7 @@ func (r *restore) checkCA(ctx context.Context, pki pkiclient.Interface, name str
 }
 
 func hasCRL(crls []byte, issuer *x509.Certificate) bool {
-	for block, rest := pem.Decode(crls); block != nil; block, rest = pem.Decode(rest) {
+	for block, more := pem.Decode(crls); block != nil; block, more = pem.Decode(more) {
 		crl, err := x509.ParseRevocationList(block.Bytes)
 		if err == nil && bytes.Equal(crl.RawIssuer, issuer.RawSubject) && issuer.CheckSignature(crl.SignatureAlgorithm, crl.RawTBSRevocationList, crl.Signature) == nil {
 			return true
@@ -121,9 +122,18 @@ func hasCRL(crls []byte, issuer *x509.Certificate) bool {
 	return false
 }
 
+// readRaw returns the body of a response. Unlike DoRaw, it returns the server's message in an error.
+func readRaw(ctx context.Context, request *rest.Request) ([]byte, error) {
+	result := request.MaxRetries(0).Do(ctx)
+	if err := result.Error(); err != nil {
+		return nil, err
+	}
+	return result.Raw()
+}
+
 func getJSON[T any](ctx context.Context, in Installation, path, labelSelector string, into *T) error {
-	content, err := in.Client.Discovery().RESTClient().Get().AbsPath(path).Param("labelSelector", labelSelector).
-		SetHeader("Accept", "application/json").MaxRetries(0).DoRaw(ctx)
+	content, err := readRaw(ctx, in.Client.Discovery().RESTClient().Get().AbsPath(path).Param("labelSelector", labelSelector).
+		SetHeader("Accept", "application/json"))
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", path, err)
 	}

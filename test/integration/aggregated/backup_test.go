@@ -169,6 +169,34 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Fatalf("got %v, want an error about a truncated archive", err)
 	}
 
+	t.Log("Preview a restore without the cluster-wide permissions, and then with the documented ones")
+	operator := r.Installation
+	operator.Config, err = r.cluster.User("operator")
+	require.NoError(t, err)
+	operator.Client = kubernetes.NewForConfigOrDie(operator.Config)
+	previewAsOperator := func() error {
+		_, err := operator.Restore(ctx, io.NewSectionReader(bytes.NewReader(buffer.Bytes()), 0, int64(buffer.Len())), recovery.RestoreOptions{DryRun: true})
+		return err
+	}
+	grant := func(scope, kind, rules string) {
+		path := "/apis/rbac.authorization.k8s.io/v1/" + scope + strings.ToLower(kind)
+		mustSend(t, r.Config, creation(path+"s", "{metadata: {name: operator}, rules: "+rules+"}"))
+		mustSend(t, r.Config, creation(path+"bindings", "{metadata: {name: operator}, roleRef: {kind: "+kind+", name: operator}, subjects: [{kind: User, name: operator}]}"))
+	}
+	grant("namespaces/pinnace-system/", "Role", `[{apiGroups: ["", apps], resources: ["*"], verbs: ["*"]}]`)
+	for _, want := range []string{"list apiservices.apiregistration.k8s.io", "get certificateauthorities.pki.pinnace.dev/crl", "list clustertrustbundles." + renamedCertificates} {
+		if err := previewAsOperator(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Fatalf("got %v, want an error that names %q", err, want)
+		}
+	}
+	grant("", "ClusterRole", `[{apiGroups: [apiregistration.k8s.io], resources: [apiservices], verbs: [list]},
+		{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [clustertrustbundles], verbs: [list]},
+		{apiGroups: [pki.pinnace.dev], resources: [certificaterevocations], verbs: [list]},
+		{apiGroups: [pki.pinnace.dev], resources: [certificateauthorities, certificateauthorities/crl], verbs: [get]}]`)
+	require.NoError(t, wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, require.Timeout, true, func(context.Context) (bool, error) {
+		return previewAsOperator() == nil, nil
+	}))
+
 	t.Log("Restore in place")
 	late := issueAndRevoke()
 	mustSend(t, r.Config, creation("/api/v1/namespaces", "{metadata: {name: later}}"))

@@ -130,7 +130,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			switch variant {
 			case "twice":
 				output := s.run(t, "restore", archive, "--overwrite")
-				wantMessages(t, output, "2 revocations, 1 certificate records", `CA "pinnace-serving" no longer trusts`)
+				wantMessages(t, output, "2 revocations, 1 certificate record.", `CA "pinnace-serving" no longer trusts`)
 				if output += s.run(t, "restore", archive, "--overwrite"); strings.Contains(output, "warning") {
 					t.Errorf("unexpected warning:\n%s", output)
 				}
