@@ -3,7 +3,10 @@
 
 package e2e
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 const (
 	serviceTLSPage  = "tutorials/service-tls.md"
