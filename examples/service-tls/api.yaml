@@ -24,6 +24,8 @@ metadata:
   name: api
   namespace: demo
 spec:
+  # Gives the Service time to route to a new pod before "kubectl rollout status" returns.
+  minReadySeconds: 5
   selector:
     matchLabels: {app: api}
   template:

@@ -17,6 +17,8 @@ metadata:
   name: web
   namespace: demo
 spec:
+  # Gives the Service time to route to a new pod before "kubectl rollout status" returns.
+  minReadySeconds: 5
   selector:
     matchLabels: {app: web}
   template:

@@ -3,10 +3,7 @@
 
 package e2e
 
-import (
-	"strings"
-	"time"
-)
+import "strings"
 
 const (
 	serviceTLSPage  = "tutorials/service-tls.md"
@@ -31,9 +28,7 @@ func verifyService(heading, name string) func(*shell) {
 	return func(sh *shell) {
 		sh.run(sh.docs(serviceTLSPage, heading, 1))
 		connect := sh.docs(serviceTLSPage, heading, 2)
-		// Retry, because kube-proxy programs the Service shortly after its pod is ready. Limit each attempt, so that a stalled
-		// "kubectl exec" is retried too.
-		sh.timeout = time.Minute
+		// Retry, because kube-proxy programs the Service shortly after its pod is ready.
 		if out := sh.retry(connect + ` 2>&1`); !strings.Contains(out, "Verification: OK\nVerified peername: "+name) {
 			sh.Fatalf("the client did not verify %s:\n%s", name, out)
 		}
