@@ -133,7 +133,7 @@ func TestPodDNSNamesConfiguration(t *testing.T) {
 	for fields, want := range map[string]string{
 		", dnsNames: pod.name":           "podSigners[0].dnsNames: Invalid value: \"pod.name\": must be of type list(string), not string",
 		", dnsNames: csr.dnsNames":       "undeclared reference to 'csr'",
-		", dnsNames: [a]":                "must be a string; quote it",
+		", dnsNames: [a]":                "must be one quoted CEL expression",
 		names + second + "pods" + names:  `both signers have dnsNames, and signer "example.org/pods" has the same root CA`,
 		names + second + "pods":          "",
 		names + second + "other" + names: "",
