@@ -17,14 +17,12 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/recovery"
 	"github.com/pinnace-io/pinnace/internal/backup"
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -51,8 +49,8 @@ func (f *installationFlags) validate(flags *pflag.FlagSet) error {
 		}
 		return nil
 	}
-	if namespace, name, _ := strings.Cut(f.service, "/"); namespace == "" || name == "" || strings.Contains(name, "/") {
-		return usageError{fmt.Errorf("--service %q must be a namespace and a name, such as %s", f.service, options.DefaultService)}
+	if _, err := parseService(f.service); err != nil {
+		return usageError{err}
 	}
 	for _, name := range []string{"data-dir", "on-restart", "cancel", "from-db"} {
 		if flags.Changed(name) {
@@ -64,18 +62,10 @@ func (f *installationFlags) validate(flags *pflag.FlagSet) error {
 
 // connect loads the kubeconfig. It also returns a description of the installation that names its cluster.
 func (f *installationFlags) connect(cmd *cobra.Command) (_ recovery.Installation, description string, _ error) {
-	paths := []string{f.kubeconfig}
-	if f.kubeconfig == "" {
-		paths = slices.DeleteFunc(clientcmd.NewDefaultClientConfigLoadingRules().Precedence, func(path string) bool {
-			_, err := os.Stat(path)
-			return errors.Is(err, os.ErrNotExist)
-		})
-	}
-	file, err := kubeconfig.LoadWithOverrides(&clientcmd.ConfigOverrides{CurrentContext: f.context}, paths...)
+	file, err := loadClusterKubeconfig(cmd.Context(), f.kubeconfig, f.context)
 	if err != nil {
 		return recovery.Installation{}, "", err
 	}
-	file.Warnings.Log(cmd.Context(), strings.Join(paths, ", "))
 	config, err := file.RESTConfig()
 	if clientcmd.IsEmptyConfig(err) {
 		err = errors.New("no kubeconfig with a current context found: set --kubeconfig, $KUBECONFIG or --context")
@@ -85,9 +75,9 @@ func (f *installationFlags) connect(cmd *cobra.Command) (_ recovery.Installation
 	}
 	config.QPS = -1
 	client, err := kubernetes.NewForConfig(config)
-	namespace, name, _ := strings.Cut(f.service, "/")
+	service, _ := parseService(f.service) // validate has reported the error
 	return recovery.Installation{
-		Config: config, Client: client, Service: types.NamespacedName{Namespace: namespace, Name: name}, Program: "/" + cmd.Root().Name(),
+		Config: config, Client: client, Service: service, Program: "/" + cmd.Root().Name(),
 		Exec: recovery.RemoteExec(config, client), Timeout: f.timeout, Progress: progressOf(cmd),
 	}, printable(fmt.Sprintf("%s in cluster %q at %s", f.service, file.Context().Cluster, config.Host)), err
 }

@@ -8,18 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/term"
 
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -99,27 +95,16 @@ func (f doctorFlags) run(ctx context.Context, out io.Writer) error {
 
 // restConfig loads the file named by --kubeconfig. If the flag is not set, it loads the files that kubectl would use.
 func (f doctorFlags) restConfig(ctx context.Context) (*rest.Config, error) {
-	paths := []string{f.kubeconfig}
-	if f.kubeconfig == "" {
-		paths = slices.DeleteFunc(clientcmd.NewDefaultClientConfigLoadingRules().Precedence, func(path string) bool {
-			_, err := os.Stat(path)
-			return errors.Is(err, os.ErrNotExist)
-		})
-	}
-	file, err := kubeconfig.Load(paths...)
+	file, err := loadClusterKubeconfig(ctx, f.kubeconfig, "")
 	if err != nil {
 		return nil, err
 	}
-	file.Warnings.Log(ctx, strings.Join(paths, ", "))
 	return file.RESTConfig()
 }
 
 func (f doctorFlags) config() (doctor.Config, error) {
-	var errs []error
-	namespace, name, _ := strings.Cut(f.service, "/")
-	if namespace == "" || name == "" || strings.Contains(name, "/") {
-		errs = append(errs, fmt.Errorf("--service %q must be a namespace and a name, such as %s", f.service, options.DefaultService))
-	}
+	service, err := parseService(f.service)
+	errs := []error{err}
 	if f.output != "" && f.output != "json" {
 		errs = append(errs, fmt.Errorf("--output %q is not supported: use json, or omit it for text", f.output))
 	}
@@ -127,7 +112,7 @@ func (f doctorFlags) config() (doctor.Config, error) {
 		errs = append(errs, fmt.Errorf("--timeout %s must be greater than 0", f.timeout))
 	}
 	return doctor.Config{
-		Service: types.NamespacedName{Namespace: namespace, Name: name}, ServingSecret: f.secret, GroupSuffix: f.suffix, Timeout: f.timeout,
+		Service: service, ServingSecret: f.secret, GroupSuffix: f.suffix, Timeout: f.timeout,
 		Server: f.server,
 	}, errors.Join(errs...)
 }
