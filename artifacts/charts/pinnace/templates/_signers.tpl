@@ -52,3 +52,14 @@ defines the signer completely, or uses its CA for another signer, is left as it 
 {{- end }}
 {{- with $config }}{{ toYaml . }}{{ end }}
 {{- end }}
+
+{{/* The names of the Secrets that hold the generated CAs, as a JSON list. */}}
+{{- define "pinnace.caSecrets" -}}
+{{- $secrets := list }}
+{{- range (include "pinnace.signersConfig" . | fromYaml).authorities }}
+{{- if not .certificateFile }}
+{{- $secrets = append $secrets (print "pinnace-ca-" .name) }}
+{{- end }}
+{{- end }}
+{{- toJson $secrets }}
+{{- end }}

@@ -21,11 +21,7 @@ metadata:
 {{- fail "backup.schedule requires a backup.volume that outlives its pod, such as backup.volume.persistentVolumeClaim.claimName=NAME" }}
 {{- end }}
 {{- $secrets := .Values.daemonSetNamespaces | empty | ternary (list) (list "pinnace-projection") }}
-{{- range (include "pinnace.signersConfig" . | fromYaml).authorities }}
-{{- if not .certificateFile }}
-{{- $secrets = append $secrets (print "pinnace-ca-" .name) }}
-{{- end }}
-{{- end }}
+{{- $secrets = concat $secrets (include "pinnace.caSecrets" . | fromJsonArray) }}
 apiVersion: batch/v1
 kind: CronJob
 {{ include "pinnace.backupMetadata" . }}

@@ -3,14 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- $config := include "pinnace.signersConfig" . | fromYaml }}
-{{- if and $config (ne .Values.mode "standalone") }}
-{{- $secrets := list }}
-{{- range $config.authorities }}
-{{- if not .certificateFile }}
-{{- $secrets = append $secrets (print "pinnace-ca-" .name) }}
-{{- end }}
-{{- end }}
+{{- if and (include "pinnace.signersConfig" .) (ne .Values.mode "standalone") }}
+{{- $secrets := include "pinnace.caSecrets" . | fromJsonArray }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 {{ include "pinnace.metadata" (list "pinnace:signers" .Release.Namespace) }}
