@@ -208,7 +208,7 @@ func TestChartLeavesIDsToPlatform(t *testing.T) {
 
 func TestChartUsesNamespaceAndSuffix(t *testing.T) {
 	t.Parallel()
-	out := renderChart(t, demoValues, "--namespace=other", "--set=defaultSigner=false,apiGroupSuffix=example.org,serviceMonitor.enabled=true")
+	out := renderChart(t, demoValues, "--namespace=other", "--set=apiGroupSuffix=example.org,serviceMonitor.enabled=true")
 	if lines := regexp.MustCompile(`.*(pinnace-system|[.=]pinnace\.dev).*`).FindAll(out, -1); lines != nil {
 		t.Errorf("the default namespace or group suffix remains in %q", lines)
 	}
