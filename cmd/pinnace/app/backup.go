@@ -39,8 +39,8 @@ server may be running or stopped. With external etcd, the archive has only the
 certificates and keys.
 
 With --service, it backs up an aggregated installation from any machine: the
-objects in etcd, and the Secrets of the CAs and of DaemonSet projection. It
-runs a temporary pod in the installation's namespace.
+objects in etcd, and the Secrets that hold its keys. It runs a temporary pod in
+the installation's namespace.
 
 The archive is not encrypted. Anyone who can read it can issue certificates.`,
 		Example: `  pinnace backup pinnace.tar.gz --data-dir=./data
