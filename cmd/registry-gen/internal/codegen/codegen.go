@@ -49,6 +49,8 @@ type Config struct {
 	Header string
 	// Progress receives warnings and a line for each step.
 	Progress io.Writer
+	// Strict turns warnings into errors.
+	Strict bool
 }
 
 // Generator holds the types of the declared groups. The upstream generators have global state, so only one can be in use at a time.
