@@ -5,6 +5,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
@@ -25,8 +26,12 @@ func (c *Config) applyExtension() error {
 	for _, controller := range extension.Controllers {
 		// Aggregated mode has no --controllers flag, so all of the extension's controllers run in that mode.
 		if c.options.Cluster != nil || c.options.RunsController(controller.Name) {
+			run, err := controller.Bind(c.dependencies)
+			if err != nil {
+				return fmt.Errorf("controller %s: %w", controller.Name, err)
+			}
 			controllers[controller.Name] = func(ctx context.Context) error {
-				return controller.Run(ctx, rest.AddUserAgent(c.extensionClientConfig(), controller.Name))
+				return run(ctx, rest.AddUserAgent(c.extensionClientConfig(), controller.Name))
 			}
 		}
 	}

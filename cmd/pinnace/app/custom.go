@@ -15,6 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -26,7 +28,19 @@ type (
 	AdmissionPlugin = options.AdmissionPlugin
 	// Controller is a controller of a custom server.
 	Controller = options.Controller
+	// OpenFunc opens the dependencies of a custom server. Options.Setup returns it.
+	OpenFunc = options.OpenFunc
 )
+
+// AdmissionPluginWith returns an admission plugin whose constructor takes the dependency of type T.
+func AdmissionPluginWith[T any](name string, newPlugin func(T) (admission.Interface, error)) AdmissionPlugin {
+	return options.AdmissionPluginWith(name, newPlugin)
+}
+
+// ControllerWith returns a controller whose function also takes the dependency of type T.
+func ControllerWith[T any](name string, run func(context.Context, *rest.Config, T) error) Controller {
+	return options.ControllerWith(name, run)
+}
 
 // Run is like Execute, but runs the custom server that o describes. A custom server has its own name, version and default data
 // directory. o.Name is required.
@@ -57,7 +71,11 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 			hideBuiltinAPIFlags(cmd)
 		}
 		cmd.Short, cmd.Long, cmd.Example = rename(cmd.Short), rename(cmd.Long), rename(cmd.Example)
-		cmd.Flags().VisitAll(func(flag *pflag.Flag) { flag.Usage = rename(flag.Usage) })
+		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+			if !slices.Contains(flag.Annotations[sectionAnnotation], options.SetupSection) {
+				flag.Usage = rename(flag.Usage)
+			}
+		})
 		setLocalDataDir(cmd.Flags(), o.Name, defaults.DataDir)
 	})
 	root.Use, root.Version = o.Name, o.Version

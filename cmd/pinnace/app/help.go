@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 	cliflag "k8s.io/component-base/cli/flag"
 	"k8s.io/component-base/term"
+
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 const (
@@ -18,7 +20,8 @@ const (
 	sectionAnnotation = "pinnace.dev/section"
 )
 
-// printServerHelp prints the help for a server command. It lists only the common flags, unless --help-all is set.
+// printServerHelp prints the help for a server command. It lists only a custom server's own flags and the common flags,
+// unless --help-all is set.
 func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []string) {
 	cmd.Printf("%s\n\nUsage:\n  %s\n\nExamples:\n%s\n", cmd.Long, cmd.UseLine(), cmd.Example)
 	columns, _, _ := term.TerminalSize(cmd.OutOrStdout()) // 0 (no wrapping) if the output is not a terminal
@@ -28,6 +31,9 @@ func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []st
 	}
 	summaries := pflag.NewFlagSet("", pflag.ContinueOnError)
 	summaries.SortFlags = false
+	if own := sets.FlagSets[options.SetupSection]; own != nil && own.HasAvailableFlags() {
+		cmd.Printf("\nFlags:\n%s", own.FlagUsagesWrapped(columns))
+	}
 	for _, name := range common {
 		flag := *cmd.Flags().Lookup(name)
 		flag.Usage, _, _ = strings.Cut(strings.TrimSuffix(flag.Usage, "."), ". ")

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/admission"
@@ -20,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
 
 // Extension describes an API server that is built on Pinnace. The zero value is Pinnace itself. See
@@ -43,6 +45,9 @@ type Extension struct {
 	AdmissionPlugins []AdmissionPlugin
 	// Controllers run in the server process, on one replica at a time.
 	Controllers []Controller
+	// Setup defines the server's own flags, and returns the function that opens its dependencies. Either part is optional. Setup
+	// is called for each Options, also when the command only prints help, so it must do nothing else.
+	Setup func(flags *pflag.FlagSet) OpenFunc
 }
 
 // AdmissionPlugin is an out-of-tree admission plugin. It receives objects in the hub version.
@@ -52,6 +57,9 @@ type AdmissionPlugin struct {
 	// New creates the plugin. To receive dependencies, the plugin can implement WantsLoopbackClientConfig and the
 	// interfaces in k8s.io/apiserver/pkg/admission/initializer.
 	New admission.Factory
+
+	// bind replaces New in a plugin from AdmissionPluginWith.
+	bind func(*dependency.Set) (admission.Interface, error)
 }
 
 // WantsLoopbackClientConfig is implemented by admission plugins that read the server's own API.
@@ -67,6 +75,9 @@ type Controller struct {
 	// Run runs the controller until ctx is done. config has full access to this server. Run is called again after it
 	// returns an error and in each leadership term, so it must create its own informers and queues.
 	Run func(ctx context.Context, config *rest.Config) error
+
+	// bind replaces Run in a controller from ControllerWith.
+	bind func(*dependency.Set) (func(context.Context, *rest.Config) error, error)
 }
 
 // AllGroups returns the enabled built-in API groups, followed by e.Groups.
@@ -81,7 +92,7 @@ func (o *Options) Extend(e Extension) error {
 	if err := e.validate(); err != nil {
 		return err
 	}
-	o.extension = e
+	o.extension, o.setup = e, &setup{}
 	if e.Name != "" {
 		o.DataDir = defaultDataDir(e.Name)
 		if o.Cluster != nil {
@@ -89,10 +100,10 @@ func (o *Options) Extend(e Extension) error {
 		}
 	}
 	for i, plugin := range e.AdmissionPlugins {
-		o.Admission.Plugins.Register(plugin.Name, plugin.New)
+		o.Admission.Plugins.Register(plugin.Name, o.setup.factory(plugin))
 		o.Admission.RecommendedPluginOrder = slices.Insert(o.Admission.RecommendedPluginOrder, len(pinnaceadmission.Order())+i, plugin.Name)
 	}
-	return nil
+	return o.runSetup()
 }
 
 // maxNameLength ensures that the default namespace, <name>-system, is a valid DNS label.
@@ -114,7 +125,7 @@ func (e Extension) validate() error {
 	plugins := sets.New(pinnaceadmission.ClusterOrder()...)
 	for _, plugin := range e.AdmissionPlugins {
 		switch {
-		case plugin.Name == "" || plugin.New == nil:
+		case plugin.Name == "" || plugin.New == nil && plugin.bind == nil:
 			errs = append(errs, fmt.Errorf("admission plugin %q must have a Name and a New function", plugin.Name))
 		case plugins.Has(plugin.Name):
 			errs = append(errs, fmt.Errorf("admission plugin name %q is already in use", plugin.Name))
@@ -126,7 +137,7 @@ func (e Extension) validate() error {
 		switch invalid := validation.IsDNS1123Label(controller.Name); {
 		case len(invalid) > 0:
 			errs = append(errs, fmt.Errorf("controller name %q: %s", controller.Name, strings.Join(invalid, "; ")))
-		case controller.Run == nil:
+		case controller.Run == nil && controller.bind == nil:
 			errs = append(errs, fmt.Errorf("controller %q must have a Run function", controller.Name))
 		case controllers.Has(canonicalName(controller.Name)):
 			errs = append(errs, fmt.Errorf("controller name %q is already in use", controller.Name))

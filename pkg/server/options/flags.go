@@ -39,6 +39,13 @@ func (o *Options) flags() (cliflag.NamedFlagSets, *pflag.FlagSet) {
 // AddFlags registers all flags, grouped into help sections. Flags from k8s.io/apiserver keep their names, and are omitted
 // if they have no effect in Pinnace.
 func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
+	if o.setup != nil && o.setup.flags != nil && o.setup.flags.HasFlags() {
+		sets.FlagSet(SetupSection).AddFlagSet(o.setup.flags)
+	}
+	o.addBuiltinFlags(sets)
+}
+
+func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.Cluster.addFlags(sets.FlagSet("Cluster"))
 		addProjectionFlags(sets.FlagSet("Cluster"), &o.DaemonSetNamespaces)

@@ -95,6 +95,8 @@ type Options struct {
 	Logs          *logsapi.LoggingConfiguration
 
 	extension Extension
+	// setup is nil until Extend is called.
+	setup *setup
 }
 
 // NewStandalone returns the default options of standalone mode. The server listens on 127.0.0.1, generates its own
