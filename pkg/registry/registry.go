@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
+	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
 
 // Group holds the declaration and the storage constructor of a served API group.
@@ -40,7 +41,7 @@ type Deps struct {
 	GroupVersion schema.GroupVersion
 	// Clock provides the timestamps of conditions and deletions.
 	Clock clock.PassiveClock
-	// Authorizer checks permissions. Calling it is the only I/O that a strategy may do.
+	// Authorizer checks permissions. Calling it is the only I/O that a built-in strategy may do.
 	Authorizer authorizer.Authorizer
 	// The next three fields are for the review APIs. Rules lists a user's permissions, Authenticator verifies a token, and Audiences
 	// is the default for a TokenReview that specifies no audience.
@@ -51,4 +52,6 @@ type Deps struct {
 	TTL time.Duration
 	// RESTOptions provides the storage backend of each resource.
 	RESTOptions generic.RESTOptionsGetter
+	// Dependencies holds the values that a custom server's Setup provides.
+	Dependencies *dependency.Set
 }

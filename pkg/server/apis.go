@@ -36,6 +36,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 			Authorizer:    c.Generic.Authorization.Authorizer,
 			Rules:         c.ruleResolver,
 			TTL:           c.options.EventTTL,
+			Dependencies:  c.dependencies,
 		})
 		if err != nil {
 			return fmt.Errorf("creating storage for %s: %w", served.As, err)

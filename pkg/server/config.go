@@ -127,9 +127,9 @@ type preShutdownHook struct {
 	run  genericapiserver.PreShutdownHookFunc
 }
 
-// NewConfig locks the data directory, starts or connects to etcd, loads certificates, binds the port and configures all
-// components. On error it releases what it has opened. extraGroups lists out-of-tree API groups to serve in addition to the
-// built-in ones.
+// NewConfig locks the data directory, opens a custom server's dependencies, starts or connects to etcd, loads certificates,
+// binds the port and configures all components. On error it releases what it has opened. extraGroups lists out-of-tree API
+// groups to serve in addition to the built-in ones.
 func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...registry.Group) (_ *Config, err error) {
 	o, files, err := o.OpenFiles(ctx)
 	if err != nil {
@@ -161,6 +161,9 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 		if err := c.openDataDir(ctx); err != nil {
 			return nil, err
 		}
+	}
+	if c.dependencies, err = o.OpenDependencies(ctx); err != nil {
+		return nil, err
 	}
 	if err := c.openEtcd(ctx); err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
 
 const closeTimeout = 15 * time.Second
@@ -62,6 +63,7 @@ func (s *Server) Close(ctx context.Context) error {
 type resources struct {
 	files         io.Closer
 	dataDir       *etcd.DirLock
+	dependencies  *dependency.Set
 	backend       etcd.Backend
 	listener      net.Listener
 	crlListener   net.Listener
@@ -87,6 +89,11 @@ func (r resources) release(ctx context.Context) error {
 		closeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 		defer cancel()
 		errs = append(errs, r.backend.Close(closeCtx))
+	}
+	if r.dependencies != nil {
+		if err := r.dependencies.Close(); err != nil {
+			errs = append(errs, fmt.Errorf("closing dependencies: %w", err))
+		}
 	}
 	if r.dataDir != nil {
 		errs = append(errs, r.dataDir.Release())

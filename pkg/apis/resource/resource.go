@@ -6,6 +6,8 @@
 package resource
 
 import (
+	"time"
+
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -15,7 +17,8 @@ type Group struct {
 	// Name is the group's original name, or "" for the core group. A server can serve the group under another name. Code that
 	// needs the served name must use the GroupVersion that it receives as an argument.
 	Name string
-	// Version is the hub version, which contains every kind. Strategies, admission plugins and caches use only its Go types.
+	// Version is the hub version. Strategies, admission plugins and caches use only its Go types. A kind that it lacks has its
+	// own hub version; see Resource.Version.
 	Version string
 	// Versions are all versions, including the hub, with the preferred one first. Nil means only the hub.
 	Versions []Version
@@ -40,6 +43,8 @@ func (g Group) GroupVersion() schema.GroupVersion {
 type Resource struct {
 	// Kind is the kind as clients write it; the list kind is Kind + "List".
 	Kind string
+	// Version is the hub version of a kind that does not exist in the group's hub version. It is empty for other kinds.
+	Version string
 	// Plural and Singular are the lower-case names in URLs and in discovery.
 	Plural, Singular string
 	// Namespaced is false for a cluster-scoped resource.
@@ -58,6 +63,8 @@ type Resource struct {
 	StoredAs string
 	// Transient is true if objects expire some time after their last change. They are read from etcd without a watch cache.
 	Transient bool
+	// TTL is how long a transient object is kept after its last change. If it is zero, --event-ttl applies.
+	TTL time.Duration
 	// New and NewList return empty objects of the hub version. NewList is nil if the resource is not stored.
 	New, NewList func() runtime.Object
 	// Normalize, if set, converts a decoded or patched object to its canonical form. It may assign new maps, slices and pointers

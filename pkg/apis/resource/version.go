@@ -3,6 +3,8 @@
 
 package resource
 
+import "cmp"
+
 // Version is a version of an API group. Group.Install determines which kinds the version contains.
 type Version struct {
 	// Name is the version in URLs and in apiVersion, such as v1alpha1.
@@ -14,6 +16,9 @@ type Version struct {
 	// DeprecationWarning replaces the default warning of a deprecated version.
 	DeprecationWarning string
 }
+
+// HubVersion returns the version whose Go types the server uses for r.
+func (g Group) HubVersion(r Resource) string { return cmp.Or(r.Version, g.Version) }
 
 // AllVersions returns Versions, or the hub version if there are none.
 func (g Group) AllVersions() []Version {

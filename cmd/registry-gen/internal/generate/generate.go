@@ -288,6 +288,9 @@ func (g *generator) groupRefs(base string) ([]render.GroupRef, map[string]bool, 
 				Package:  group.Package,
 				Path:     group.Path,
 				RESTPath: g.Tree.ImportPath(registryDir(group.Dir, "rest")),
+				Injects: slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool {
+					return len(handwritten.Check(g.Tree, registryDir(group.Dir, r.Package()), r, &problem.List{}).Injected) > 0
+				}),
 			})
 		}
 	}

@@ -35,6 +35,8 @@ const (
 	// Authenticator is an authenticator.Request for bearer tokens. Audiences is the list of the server's token audiences.
 	Authenticator
 	Audiences
+	// Provided is a value from the server's dependency.Set.
+	Provided
 )
 
 const (
@@ -62,6 +64,8 @@ type Package struct {
 	Subresources []Constructor
 	// DefaultStrategy and DefaultStatusStrategy are set if that endpoint has no hand-written strategy and uses strategy.Default.
 	DefaultStrategy, DefaultStatusStrategy bool
+	// Injected has the result type's name of each constructor that takes a Provided parameter or returns an error.
+	Injected map[string]bool
 }
 
 // Check parses the resource's package in dir, and reports mismatches between it and the declaration.
@@ -76,7 +80,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 		return Package{}
 	}
 
-	c := checker{pkg: pkg, problems: problems}
+	c := checker{pkg: pkg, problems: problems, injected: map[string]bool{}}
 	c.checkUnused(r)
 	for _, hook := range hooks(r.Kind) {
 		if m, ok := r.Hooks[hook.name]; ok {
@@ -88,7 +92,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 			c.checkExportedFunction(f.Path.Marker, signature{f.Function, 1, 1, "func " + f.Function + "(*" + r.Kind + ") string"})
 		}
 	}
-	result := Package{Path: pkg.Path, Name: pkg.Name}
+	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected}
 	allowed := []string{clockType, authorizerType}
 	if r.Review {
 		allowed = append(allowed, rulesType, requestType, audiencesType)
@@ -183,6 +187,8 @@ func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem
 type checker struct {
 	pkg      *source.Package
 	problems *problem.List
+	// injected becomes Package.Injected.
+	injected map[string]bool
 }
 
 // defaults reports SetDefaults functions without +pinnace:defaults, and missing or misplaced defaulter-gen markers.
@@ -294,25 +300,34 @@ func (c checker) neverCalled(funcName, missingMarker, location string, existingM
 }
 
 // constructor returns the parameters of the function "New" + name. It reports a missing function, a wrong result type, and any
-// parameter whose type is not listed in the allowed argument.
+// parameter whose type is neither listed in the allowed argument nor one that the server's Setup can provide.
 func (c checker) constructor(m marker.Marker, name string, allowed []string) Constructor {
 	f, ok := c.pkg.Func("New" + name)
 	if !ok {
 		c.problems.Add(m.Pos, m.String(), "package %s has no constructor New%s; expected func New%s() %s, with optional parameters %s", c.pkg.Path, name, name, name, joinShortNames(allowed))
 		return nil
 	}
-	if len(f.Results) != 1 || f.Results[0].Type != name {
-		c.problems.Add(f.Pos, m.String(), "New%s must return exactly one value, of type %s", name, name)
+	fails := len(f.Results) == 2 && f.Results[1].Type == "error"
+	if len(f.Results) != 1 && !fails || f.Results[0].Type != name {
+		c.problems.Add(f.Pos, m.String(), "New%[1]s must return %[1]s or (%[1]s, error)", name)
 	}
 	var params Constructor
 	seen := map[string]bool{}
 	for _, param := range f.Params {
+		if isProvided(param) && !seen[param.Source] {
+			seen[param.Source] = true
+			params = append(params, Provided)
+			continue
+		}
 		if err := checkParam(param, allowed, seen); err != nil {
 			c.problems.Add(param.Pos, m.String(), "New%s %s", name, err)
 			continue
 		}
 		seen[param.Type] = true
 		params = append(params, dependencies()[param.Type])
+	}
+	if fails || slices.Contains(params, Provided) {
+		c.injected[name] = true
 	}
 	return params
 }
@@ -325,7 +340,7 @@ func dependencies() map[string]Dependency {
 }
 
 func checkParam(param source.Param, allowed []string, seen map[string]bool) error {
-	if seen[param.Type] {
+	if seen[param.Type] || seen[param.Source] {
 		return fmt.Errorf("has more than one parameter of type %s", param.Source)
 	}
 	for _, a := range allowed {
@@ -333,7 +348,7 @@ func checkParam(param source.Param, allowed []string, seen map[string]bool) erro
 			return nil
 		}
 	}
-	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s", param.Source, joinShortNames(allowed))
+	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s, and named types that the server's Setup provides", param.Source, joinShortNames(allowed))
 }
 
 func joinShortNames(types []string) string {

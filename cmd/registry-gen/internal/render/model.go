@@ -209,6 +209,8 @@ func (r Resource) Arguments(c handwritten.Constructor) string {
 			arguments = append(arguments, "p.Authenticator")
 		case handwritten.Audiences:
 			arguments = append(arguments, "p.Audiences")
+		case handwritten.Provided:
+			arguments = append(arguments, "dependency.FromSet{}")
 		}
 	}
 	return strings.Join(arguments, ", ")

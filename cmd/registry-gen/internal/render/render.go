@@ -79,6 +79,7 @@ func (r Renderer) imports() imports {
 		"cache":               "k8s.io/client-go/tools/cache",
 		"clock":               "k8s.io/utils/clock",
 		"fieldpath":           "sigs.k8s.io/structured-merge-diff/v6/fieldpath",
+		"dependency":          path.Join(r.Support, "registry/dependency"),
 		"metadataview":        path.Join(r.Support, "registry/metadataview"),
 		"resource":            path.Join(r.Support, "apis/resource"),
 		"strategy":            path.Join(r.Support, "registry/strategy"),
@@ -146,6 +147,8 @@ func (r Renderer) Provider(g Group) ([]byte, error) {
 type GroupRef struct {
 	// Package and Path are the name and import path of the declarations package. RESTPath is the provider's import path.
 	Package, Path, RESTPath string
+	// Injects is set if the provider needs the server's dependency.Set.
+	Injects bool
 }
 
 // Name returns the import name of the declarations package.
