@@ -1,0 +1,134 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package handlers
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/registry/rest"
+)
+
+// lastWriteTimeout is how long a client may take to read the rest of a stream whose context is done.
+const lastWriteTimeout = time.Second
+
+// NewStream returns a subresource that calls method for each GET request, and lets the returned handler write the response.
+func NewStream[T Object, Options runtime.Object](parent Parent[T], method func(context.Context, T, Options) (http.Handler, error)) rest.Storage {
+	return &stream[T, Options]{parent: parent, method: method}
+}
+
+type stream[T Object, Options runtime.Object] struct {
+	parent Parent[T]
+	method func(context.Context, T, Options) (http.Handler, error)
+}
+
+// New implements rest.Storage.
+func (*stream[T, Options]) New() runtime.Object { return newObject[Options]() }
+
+// Destroy implements rest.Storage. The parent owns the store.
+func (*stream[T, Options]) Destroy() {}
+
+// ConnectMethods implements rest.Connecter.
+func (*stream[T, Options]) ConnectMethods() []string { return []string{http.MethodGet} }
+
+// NewConnectOptions implements rest.Connecter.
+func (s *stream[T, Options]) NewConnectOptions() (runtime.Object, bool, string) {
+	return s.New(), false, ""
+}
+
+// Connect implements rest.Connecter. Admission has already run.
+func (s *stream[T, Options]) Connect(ctx context.Context, name string, options runtime.Object, _ rest.Responder) (http.Handler, error) {
+	obj, err := s.parent.get(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.parent.validate(ctx, name, options); err != nil {
+		return nil, err
+	}
+	handler, err := call(ctx, func() (http.Handler, error) {
+		handler, err := s.method(ctx, obj, options.(Options))
+		if handler == nil && err == nil {
+			err = errors.New("the stream's method returned neither a handler nor an error")
+		}
+		return handler, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serveStream(handler, w, r.WithContext(ctx)) }), nil
+}
+
+// serveStream runs handler, and makes its writes fail once the request's context is done, even if it does not watch the context.
+func serveStream(handler http.Handler, w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	controller := http.NewResponseController(w)
+	interrupted := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		defer close(interrupted)
+		_ = controller.SetWriteDeadline(time.Now().Add(lastWriteTimeout)) // fails only if the connection is gone
+	})
+	defer func() {
+		if !stop() {
+			<-interrupted // w must not be used after this function returns
+		}
+	}()
+	handler.ServeHTTP(&streamWriter{ResponseWriter: w, ctx: ctx, controller: controller}, r.WithContext(ctx))
+}
+
+// streamWriter sends each write to the client at once.
+type streamWriter struct {
+	http.ResponseWriter
+	ctx        context.Context
+	controller *http.ResponseController
+}
+
+func (w *streamWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// setContentType keeps net/http from guessing a type from the first bytes, which could make a browser run a log line as HTML.
+func (w *streamWriter) setContentType() {
+	if header := w.Header(); header.Get("Content-Type") == "" {
+		header.Set("Content-Type", "text/plain; charset=utf-8")
+		header.Set("X-Content-Type-Options", "nosniff")
+	}
+}
+
+func (w *streamWriter) Flush() {
+	w.setContentType()
+	_ = w.controller.Flush() // the next Write reports the error
+}
+
+func (w *streamWriter) WriteHeader(code int) {
+	w.setContentType()
+	w.ResponseWriter.WriteHeader(code)
+	if code >= http.StatusOK {
+		w.Flush()
+	}
+}
+
+func (w *streamWriter) Write(data []byte) (int, error) {
+	if err := w.ctx.Err(); err != nil {
+		return 0, err
+	}
+	w.setContentType()
+	n, err := w.ResponseWriter.Write(data)
+	if err != nil {
+		return n, err
+	}
+	return n, w.controller.Flush()
+}
+
+// Hijack supports protocol upgrades, such as WebSocket. net/http does not close a hijacked connection at shutdown.
+func (w *streamWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	conn, buffered, err := w.controller.Hijack()
+	if err == nil {
+		context.AfterFunc(w.ctx, func() { conn.Close() })
+	}
+	return conn, buffered, err
+}
