@@ -65,7 +65,9 @@ type Resource struct {
 	Transient bool
 	// TTL is how long a transient object is kept after its last change. If it is zero, --event-ttl applies.
 	TTL time.Duration
-	// New and NewList return empty objects of the hub version. NewList is nil if the resource is not stored.
+	// Computed is true for a read-only resource whose objects are computed for each request.
+	Computed bool
+	// New and NewList return empty objects of the hub version. NewList is nil for a review.
 	New, NewList func() runtime.Object
 	// Normalize, if set, converts a decoded or patched object to its canonical form. It may assign new maps, slices and pointers
 	// to the object's fields. It must not modify the existing ones in place, because they may be shared.
@@ -80,10 +82,13 @@ type Subresource struct {
 	Verbs []string
 	// ResetFields are the paths of the fields whose changes the endpoint ignores.
 	ResetFields []string
+	// Request and Response are the kinds that an action reads and returns. Options is the kind of a stream's query parameters. They
+	// are empty for other subresources.
+	Request, Response, Options string
 }
 
-// Stored reports whether the resource is stored in etcd. It is false for reviews, such as TokenReview.
-func (r Resource) Stored() bool { return r.NewList != nil }
+// Stored reports whether the resource is stored in etcd. It is false for computed resources and for reviews, such as TokenReview.
+func (r Resource) Stored() bool { return r.NewList != nil && !r.Computed }
 
 // Protobuf reports whether the resource has a protobuf encoding, as the k8s.io/api types do. Other resources are
 // stored as JSON, and are not served as protobuf.
