@@ -12,7 +12,7 @@ metadata:
   name: pinnace
   annotations:
     # Policy rules cannot depend on the outcome of a request, so Pinnace omits these afterwards:
-    #   granted-reads  Metadata-level events for authorized get, list and watch requests, except clients' reads of Secrets
+    #   granted-reads  Metadata-level events for authorized get, list and watch requests, except streams and clients' reads of Secrets
     #   private-keys   private keys that a client sent by accident, in bodies and error messages; all error messages about Secrets
     # Other API servers ignore this annotation.
     audit.pinnace.dev/omit: granted-reads,private-keys

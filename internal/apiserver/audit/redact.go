@@ -71,9 +71,15 @@ func (b redactingBackend) ProcessEvents(events ...*auditinternal.Event) bool {
 	return len(kept) == 0 || b.Backend.ProcessEvents(kept...)
 }
 
-// isGrantedRead reports whether event is a Metadata-level event for a read that was not denied.
+// StreamAnnotation marks the events of a stream, such as a console session. A stream is authorized as a read, but may do more.
+const StreamAnnotation = "audit.pinnace.dev/stream"
+
+// isGrantedRead reports whether event is a Metadata-level event for a read that was not denied, and is not a stream.
 func isGrantedRead(event *auditinternal.Event) bool {
 	if event.Level != auditinternal.LevelMetadata || !slices.Contains([]string{"get", "list", "watch", "head", "options"}, event.Verb) {
+		return false
+	}
+	if _, stream := event.Annotations[StreamAnnotation]; stream {
 		return false
 	}
 	status := event.ResponseStatus

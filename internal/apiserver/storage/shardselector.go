@@ -63,12 +63,18 @@ func checkShardSelector(r *http.Request, route restful.RouteReader) error {
 	return nil
 }
 
+// ShardSelectorError returns the error that ShardSelectorFilter found, if any.
+func ShardSelectorError(ctx context.Context) error {
+	err, _ := ctx.Value(selectorErrorKey{}).(error)
+	return err
+}
+
 // shardSelectorStorage rejects a list or watch if ShardSelectorFilter found its selector to be malformed.
 type shardSelectorStorage struct{ storage.Interface }
 
 // GetList implements storage.Interface.
 func (s shardSelectorStorage) GetList(ctx context.Context, key string, options storage.ListOptions, list runtime.Object) error {
-	if err, ok := ctx.Value(selectorErrorKey{}).(error); ok {
+	if err := ShardSelectorError(ctx); err != nil {
 		return apierrors.NewBadRequest(err.Error())
 	}
 	return s.Interface.GetList(ctx, key, options, list)
@@ -76,7 +82,7 @@ func (s shardSelectorStorage) GetList(ctx context.Context, key string, options s
 
 // Watch implements storage.Interface.
 func (s shardSelectorStorage) Watch(ctx context.Context, key string, options storage.ListOptions) (watch.Interface, error) {
-	if err, ok := ctx.Value(selectorErrorKey{}).(error); ok {
+	if err := ShardSelectorError(ctx); err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
 	return s.Interface.Watch(ctx, key, options)
