@@ -9,12 +9,10 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	"k8s.io/apiserver/pkg/features"
 	genericapiserver "k8s.io/apiserver/pkg/server"
-	genericfilters "k8s.io/apiserver/pkg/server/filters"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/dynamic"
@@ -27,6 +25,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/audit"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
@@ -216,9 +215,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = c.buildHandlerChain
-	// Define long-running requests as kube-apiserver does, even for subresources that this server does not have.
-	config.LongRunningFunc = genericfilters.BasicLongRunningRequestCheck(
-		sets.NewString("watch", "proxy"), sets.NewString("attach", "exec", "proxy", "log", "portforward"))
+	config.LongRunningFunc = endpoints.LongRunning(c.Served)
 	return config, nil
 }
 

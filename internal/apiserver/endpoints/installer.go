@@ -58,11 +58,13 @@ type Config struct {
 	Scheme  *scheme.Scheme
 	// Watches receives a route for each resource that can be watched.
 	Watches watchhandler.Routes
+	// Proxied is true if clients reach the server through kube-aggregator.
+	Proxied bool
 }
 
 // Install registers the given API groups with the server: their routes, discovery entries and readiness checks.
 func Install(server *genericapiserver.GenericAPIServer, c Config, apis []API) error {
-	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches}.install(apis)
+	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches, proxied: c.Proxied}.install(apis)
 }
 
 // installer replaces GenericAPIServer.InstallAPIGroups, which can convert objects only through a *runtime.Scheme. Pinnace needs
@@ -77,6 +79,7 @@ type installer struct {
 	costs *patchcost.Estimator
 	// watches receives a route for each resource that can be watched.
 	watches watchhandler.Routes
+	proxied bool
 }
 
 func (i installer) install(apis []API) error {
@@ -168,14 +171,20 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	}
 	// Media types are configured per group version, so offer protobuf only if every resource in the version supports it.
 	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
-		kind := gv.WithKind(r.Kind)
-		return i.scheme.Recognizes(kind) && !i.scheme.SupportsProtobuf(kind)
+		return slices.ContainsFunc(append(payloadKinds(r), r.Kind), func(name string) bool {
+			kind := gv.WithKind(name)
+			return i.scheme.Recognizes(kind) && !i.scheme.SupportsProtobuf(kind)
+		})
 	}) {
 		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
 	}
 	group := i.groupVersion(a, gv, converter)
+	i.prepareHandlers(a, group)
 	resources, _, err := group.InstallREST(i.server.Handler.GoRestfulContainer)
 	if err != nil {
+		return nil, err
+	}
+	if err := i.adaptHandlerRoutes(a, group); err != nil {
 		return nil, err
 	}
 	codecs := watchhandler.Codecs(i.codecs)
