@@ -62,13 +62,16 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 	if err != nil {
 		return nil, err
 	}
-	root := newCommands(o)
+	root, storesNothing := newCommands(o), o.StoresNothing()
 	// Replace the program name in help texts, but keep the pinnace.dev domain and the CA name pinnace-serving.
 	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace-serving", "pinnace-serving",
 		"pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {
 		if o.OmitBuiltinAPIs {
 			hideBuiltinAPIFlags(cmd)
+		}
+		if storesNothing {
+			adaptToNoStorage(cmd, o.Name)
 		}
 		cmd.Short, cmd.Long, cmd.Example = rename(cmd.Short), rename(cmd.Long), rename(cmd.Example)
 		cmd.Flags().VisitAll(func(flag *pflag.Flag) {

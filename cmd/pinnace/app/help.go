@@ -4,6 +4,7 @@
 package app
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,7 @@ func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []st
 	cmd.Printf("%s\n\nUsage:\n  %s\n\nExamples:\n%s\n", cmd.Long, cmd.UseLine(), cmd.Example)
 	columns, _, _ := term.TerminalSize(cmd.OutOrStdout()) // 0 (no wrapping) if the output is not a terminal
 	if wantsAllFlags(cmd) {
+		sets.Order = slices.DeleteFunc(slices.Clone(sets.Order), func(name string) bool { return !sets.FlagSets[name].HasAvailableFlags() })
 		cliflag.PrintSections(cmd.OutOrStdout(), sets, columns)
 		return
 	}

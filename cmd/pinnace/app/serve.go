@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -244,7 +245,7 @@ Try it, in another terminal:
 func (c serverCommand) exampleResource() string {
 	for _, group := range c.extension.Groups {
 		for _, resource := range group.Resources {
-			if resource.Stored() {
+			if slices.Contains(resource.Verbs, "list") || resource.Stored() {
 				return resource.Plural
 			}
 		}

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
@@ -84,6 +85,21 @@ type Controller struct {
 func (e Extension) AllGroups() []registry.Group {
 	builtin := slices.DeleteFunc(registry.Groups(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
 	return append(builtin, e.Groups...)
+}
+
+// StoresNothing reports whether the server needs no etcd in aggregated mode, because all of its resources are computed or are
+// reviews. A group that lists no Resources is assumed to store some.
+func (e Extension) StoresNothing() bool {
+	return !slices.ContainsFunc(e.AllGroups(), func(group registry.Group) bool {
+		return !group.StandaloneOnly && (len(group.Resources) == 0 || slices.ContainsFunc(group.Resources, resource.Resource.Stored))
+	})
+}
+
+// usesEventTTL reports whether one of e.Groups has a transient kind without a TTL of its own.
+func (e Extension) usesEventTTL() bool {
+	return slices.ContainsFunc(e.Groups, func(group registry.Group) bool {
+		return slices.ContainsFunc(group.Resources, func(r resource.Resource) bool { return r.Transient && r.TTL == 0 })
+	})
 }
 
 // Extend applies an Extension to options that were created by NewStandalone or NewAggregated. Call it once, before AddFlags or

@@ -61,12 +61,22 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
 		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
 	o.Backup.addFlags(storage)
+	if o.Cluster != nil && o.extension.StoresNothing() {
+		// The flags remain valid, so that a server keeps starting when it stops storing its last kind.
+		storage.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
+	}
 
 	apis := sets.FlagSet("APIs")
 	apis.BoolVar(&o.AllowPrivileged, "allow-privileged", o.AllowPrivileged,
 		"If true, allow privileged containers in pod templates.")
-	if o.Cluster == nil {
+	switch {
+	case o.extension.usesEventTTL():
+		apis.DurationVar(&o.EventTTL, "event-ttl", o.EventTTL,
+			"Amount of time to retain Events, and other transient objects whose kind sets no TTL, after their last change. 0 retains them indefinitely.")
+	case o.Cluster == nil:
 		apis.DurationVar(&o.EventTTL, "event-ttl", o.EventTTL, "Amount of time to retain Events after their last change. 0 retains them indefinitely.")
+	}
+	if o.Cluster == nil {
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+

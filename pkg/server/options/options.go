@@ -67,7 +67,7 @@ type Options struct {
 	DaemonSetNamespaces []string
 
 	// EventTTL is how long Events are retained after their last change, in whole seconds. 0 retains them indefinitely. It
-	// is ignored in aggregated mode.
+	// also applies to transient kinds that set no TTL of their own.
 	EventTTL time.Duration
 
 	// AllowPrivileged allows privileged containers in pod templates. It is process-wide: all servers in a process must use

@@ -60,14 +60,18 @@ func cellType(t *types.Type) (openAPIType, format string) {
 		return "string", `strings.Join(%s, ",")`
 	case "bool":
 		return "boolean", "bool(%s)"
-	case "int", "int16", "int32", "int64", "byte", "uint16", "uint32":
-		return "integer", "int64(%s)"
 	case "float32", "float64":
 		return "number", "float64(%s)"
 	case metaPackage + ".Time", metaPackage + ".MicroTime":
 		return "date", "metav1.Time(%s)"
 	case metaPackage + ".Duration", "k8s.io/apimachinery/pkg/api/resource.Quantity", "k8s.io/apimachinery/pkg/util/intstr.IntOrString":
 		return "string", "%s"
+	}
+	switch {
+	case isInteger(t.Name.String()):
+		return "integer", "int64(%s)"
+	case t.Kind == types.Slice, t.Kind == types.Array, t.Kind == types.Map:
+		return "string", "table.JSON(%s)"
 	}
 	return "", ""
 }

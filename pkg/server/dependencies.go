@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/waitgroup"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
+	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
+)
+
+// provideClientConfig gives constructors access to this server's API.
+func (c *Config) provideClientConfig() error {
+	if _, err := dependency.Get[*rest.Config](c.dependencies); err == nil {
+		return errors.New("dependency *rest.Config is built in, and connects to this server; give the one from Setup its own type")
+	}
+	dependency.Provide(c.dependencies, c.extensionClientConfig())
+	return nil
+}
+
+// runningHandlers counts the handlers that may use the dependencies. Draining connections does not wait for all of them: a handler
+// keeps running after its client has left, or after it has taken over the connection.
+type runningHandlers struct{ group waitgroup.SafeWaitGroup }
+
+// newRunningHandlers returns nil, which counts nothing, if the server has no dependencies of its own.
+func (c *Config) newRunningHandlers() *runningHandlers {
+	if c.options.Extension().Setup == nil {
+		return nil
+	}
+	return &runningHandlers{}
+}
+
+func (h *runningHandlers) track(next http.Handler, s runtime.NegotiatedSerializer) http.Handler {
+	if h == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if h.group.Add(1) != nil {
+			responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("the server is shutting down"), s, schema.GroupVersion{Version: "v1"}, w, r)
+			return
+		}
+		defer h.group.Done()
+		next.ServeHTTP(w, r)
+	})
+}
+
+// wait refuses new requests, and waits a bounded time for the running handlers.
+func (h *runningHandlers) wait(ctx context.Context) {
+	if h == nil {
+		return
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		h.group.Wait()
+	}()
+	select {
+	case <-done:
+	case <-time.After(closeTimeout):
+		klog.FromContext(ctx).Error(nil, "Closing dependencies although a request handler has not returned", "waited", closeTimeout)
+	}
+}
