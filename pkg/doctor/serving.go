@@ -75,6 +75,7 @@ func storage(ctx context.Context, insp *inspection) ([]Finding, error) {
 		return nil, err
 	}
 	var slowest time.Duration
+	stored := false
 	for _, g := range groups {
 		for _, r := range g.Resources {
 			if !slices.Contains(r.Verbs, "list") {
@@ -84,14 +85,19 @@ func storage(ctx context.Context, insp *inspection) ([]Finding, error) {
 			if err == nil {
 				err = response.err()
 			}
-			if apierrors.IsNotFound(err) && g.servedAs.Version != g.Version {
-				continue // only the group's primary version (g.Version) is guaranteed to serve every kind
+			if apierrors.IsNotFound(err) && g.servedAs.Version != g.HubVersion(r) {
+				continue // only its hub version is guaranteed to serve a kind
 			}
 			if err != nil {
 				return requestFailed(insp, r.Plural+" cannot be listed", err)
 			}
-			slowest = max(slowest, response.Answered.Sub(response.Asked))
+			if !r.Computed {
+				stored, slowest = true, max(slowest, response.Answered.Sub(response.Asked))
+			}
 		}
+	}
+	if !stored {
+		return []Finding{{Status: OK, Message: "Pinnace has no stored resource to list"}}, nil
 	}
 	return []Finding{{Status: OK, Message: "Pinnace reads from its etcd within " + formatLatency(slowest)}}, nil
 }

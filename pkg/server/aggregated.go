@@ -240,9 +240,11 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 // leaderElection returns a configuration that uses a Lease in the host cluster, named after the server's Service.
 func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
 	namespace, service := m.options.Cluster.ServiceName()
-	return &controllermanager.LeaderElectionConfig{
-		ClientConfig: m.cluster, Namespace: namespace, Name: service + "-" + name, StorageChecks: m.backend.HealthChecks(),
+	election := &controllermanager.LeaderElectionConfig{ClientConfig: m.cluster, Namespace: namespace, Name: service + "-" + name}
+	if m.backend != nil {
+		election.StorageChecks = m.backend.HealthChecks()
 	}
+	return election
 }
 
 // applyProjection mirrors DaemonSets from this server's renamed API group to apps/v1 DaemonSets in the host cluster. Only the

@@ -108,6 +108,8 @@ type components struct {
 	ruleResolver authorizer.RuleResolver
 	// pki issues the admin kubeconfig.
 	pki *localca.Manager
+	// handlers delays closing the dependencies.
+	handlers *runningHandlers
 
 	// postStartHooks is a slice, and not a map as in k8s.io/apiserver, so that /readyz lists the hooks in a stable order.
 	postStartHooks   []postStartHook
@@ -156,7 +158,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 	}
 
 	// Lock the data directory first, to protect both the database and the certificates from a second process.
-	if o.NeedsDataDir() {
+	if o.NeedsDataDir() && !c.storesNothing() {
 		if err := c.openDataDir(ctx); err != nil {
 			return nil, err
 		}
@@ -164,7 +166,10 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 	if c.dependencies, err = o.OpenDependencies(ctx); err != nil {
 		return nil, err
 	}
-	if err := c.openEtcd(ctx); err != nil {
+	c.handlers = c.newRunningHandlers()
+	if c.storesNothing() {
+		c.skipEtcd(ctx)
+	} else if err := c.openEtcd(ctx); err != nil {
 		return nil, err
 	}
 	servingCert, err := c.mode.prepareCertificates(ctx)
@@ -233,6 +238,9 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	}
 	c.Informers = informers.NewSharedInformerFactory(client, informerResync)
 
+	if err := c.provideClientConfig(); err != nil {
+		return err
+	}
 	if err := c.applyCertificateServices(ctx); err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = flowcontrol.WithStalledListAbort(handler, config.FlowControl, serving.CloseConnection)
 	handler = flowcontrol.WithWatchSeatTimeout(handler)
 	handler = serving.WithConnectionLimit(handler, config.Serializer)
+	handler = c.handlers.track(handler, config.Serializer)
 	if c.proxied {
 		handler = filters.WithoutDuplicateCacheControl(handler)
 	}

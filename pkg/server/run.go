@@ -21,12 +21,14 @@ import (
 const closeTimeout = 15 * time.Second
 
 // Run serves until ctx is done or etcd fails, and then shuts down: /readyz fails, the listener closes, requests and
-// watches drain, storage is destroyed, and etcd stops. It returns nil after a graceful shutdown.
+// watches drain, storage is destroyed, etcd stops, and dependencies close. It returns nil after a graceful shutdown.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var wg sync.WaitGroup
-	wg.Go(func() { s.watchBackend(ctx, cancel) })
+	if s.backend != nil {
+		wg.Go(func() { s.watchBackend(ctx, cancel) })
+	}
 	for _, task := range s.tasks {
 		wg.Go(func() { task(ctx) })
 	}
@@ -35,6 +37,7 @@ func (s *Server) Run(ctx context.Context) error {
 	cause := context.Cause(ctx)
 	cancel(nil)
 	wg.Wait() // tasks write to the data directory, so they must stop before it is unlocked
+	s.handlers.wait(ctx)
 	err = errors.Join(err, s.release(ctx))
 	if !errors.Is(cause, context.Canceled) {
 		err = errors.Join(cause, err)

@@ -81,7 +81,12 @@ func (s *Server) URL() string {
 func (s *Server) GroupVersions() []string { return s.groupVersions }
 
 // StorageName returns a human-readable description of the etcd in use.
-func (s *Server) StorageName() string { return s.backend.String() }
+func (s *Server) StorageName() string {
+	if s.backend == nil {
+		return "no storage"
+	}
+	return s.backend.String()
+}
 
 // LeavePages does nothing.
 //

@@ -21,6 +21,10 @@ import (
 
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)
+	if c.backend == nil {
+		c.Generic.RESTOptionsGetter = noStorage{}
+		return nil
+	}
 	// Each line wraps the ones above it, so a call from a registry passes through them from bottom to top.
 	decorate := func(d generic.StorageDecorator) generic.StorageDecorator {
 		d = c.capacity.Decorate(d)
