@@ -47,7 +47,7 @@ func Check(group resource.Group, seed int64, funcs ...any) error {
 
 	var errs []error
 	for _, r := range group.Resources {
-		hub := group.GroupVersion().WithKind(r.Kind)
+		hub := schema.GroupVersionKind{Group: group.Name, Version: group.HubVersion(r), Kind: r.Kind}
 		for _, version := range group.Versions {
 			spoke := hub.GroupKind().WithVersion(version.Name)
 			if spoke == hub || !scheme.Recognizes(spoke) {

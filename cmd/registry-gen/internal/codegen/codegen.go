@@ -132,7 +132,7 @@ func (g *Generator) findRoots(groups []*declaration.Group) ([]types.Name, error)
 			g.versions, g.local[v.path] = append(g.versions, v), pkg
 		}
 		for _, r := range group.Resources {
-			if dir, local := g.Tree.Dir(r.TypePackage); local && r.TypePackage != group.VersionPackage(group.Version) {
+			if dir, local := g.Tree.Dir(r.TypePackage); local && r.Version == "" && r.TypePackage != group.VersionPackage(group.Version) {
 				problems.Add(r.ResourceMarker.Pos, r.ResourceMarker.String(), "%s is in %s; the types of the hub version must be in %s/%s", r.Kind, dir, group.Dir, group.Version)
 			}
 			roots = append(roots, rootsOf(group, r)...)

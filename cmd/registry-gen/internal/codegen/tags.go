@@ -35,7 +35,12 @@ func (g *Generator) addTags() {
 		for _, r := range v.group.Resources {
 			if t := pkg.Types[r.Kind]; t != nil {
 				addMissingToType(t, clientTags(r)...)
-				peers = append(peers, "k8s:conversion-gen="+r.TypePackage)
+				// conversion-gen pairs a type with the first peer that has its name, so the hub version goes first.
+				if peer := "k8s:conversion-gen=" + r.TypePackage; r.Version == "" {
+					peers = slices.Insert(peers, 0, peer)
+				} else if r.Version != v.Name && !slices.Contains(peers, peer) {
+					peers = append(peers, peer)
+				}
 			}
 		}
 		if v.isSpoke() {

@@ -8,6 +8,7 @@ package declaration
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
@@ -40,6 +41,8 @@ type Group struct {
 type Resource struct {
 	// Kind is the API kind, which is also the name of the Go type. TypePackage is the import path of that type's package.
 	Kind, TypePackage string
+	// Version is the spoke version that TypePackage belongs to, for a kind that the hub version lacks. It is empty for other kinds.
+	Version string
 	// ClientPackage is the import path of the package with the Go type that clients use. It is empty if that is TypePackage.
 	ClientPackage string
 	// Plural and Singular are the lower-case names in URLs and in discovery.
@@ -60,8 +63,9 @@ type Resource struct {
 	GarbageCollection string
 	// Each of these fields holds the name of a function in the package that declares the resource, or is empty.
 	Normalize, New, MetadataView, FieldLabel string
-	// Transient is set if objects expire after a TTL.
+	// Transient is set if objects expire after a TTL. TTL is zero if the server's --event-ttl applies.
 	Transient bool
+	TTL       time.Duration
 	// DecodedVersions lists API versions that are accepted in request bodies but have no endpoints.
 	DecodedVersions []string
 	// StoredAs is the entry of DecodedVersions that is written to etcd. If it is empty, the group's storage version is used.

@@ -41,7 +41,9 @@ type Definition struct {
 
 	takesValue bool // false for a flag such as +pinnace:columns
 	mayBeEmpty bool
-	repeatable bool
+	// valueOptional allows a marker that takes a value to appear without "=".
+	valueOptional bool
+	repeatable    bool
 
 	// read stores the marker's value in the resource. It is nil for package markers, which reader.group handles.
 	read func(*resourceReader, marker.Marker)
@@ -113,7 +115,7 @@ func typeGrammar() []Definition {
 		},
 		{
 			Key: "selectableField", Place: OnType, Form: "+pinnace:selectableField=[LABEL=]PATH|LABEL=FUNCTION()", takesValue: true, repeatable: true, read: (*resourceReader).selectableField,
-			Help: "A string field for field selectors, in addition to metadata.name and metadata.namespace. LABEL=PATH adds an internal alias that objects match but clients cannot use. LABEL=FUNCTION() adds a label that clients can use, computed by a func(*KIND) string in the resource's package.",
+			Help: "A string, boolean or integer field for field selectors, in addition to metadata.name and metadata.namespace. LABEL=PATH adds an internal alias that objects match but clients cannot use. LABEL=FUNCTION() adds a label that clients can use, computed by a func(*KIND) string in the resource's package.",
 		},
 		{
 			Key: "fieldLabel", Place: OnType, Form: "+pinnace:fieldLabel=FUNCTION", takesValue: true, read: (*resourceReader).fieldLabel,
@@ -124,8 +126,8 @@ func typeGrammar() []Definition {
 			Help: "The import path of the package that defines the client-facing type of the same name, if it differs from the declared type. RegisterConversions converts between them. Resources that declare the same type in different groups share storage.",
 		},
 		{
-			Key: "transient", Place: OnType, Form: "+pinnace:transient", read: (*resourceReader).transient,
-			Help: "Objects expire Provider.TTL after their last update. Reads go to etcd instead of a watch cache.",
+			Key: "transient", Place: OnType, Form: "+pinnace:transient[=DURATION]", takesValue: true, valueOptional: true, read: (*resourceReader).transient,
+			Help: "Objects expire DURATION, such as 90s or 24h, after their last change. The default is the server's --event-ttl. Reads go to etcd instead of a watch cache.",
 		},
 		{
 			Key: "garbageCollection", Place: OnType, Form: "+pinnace:garbageCollection=DeleteDependents|OrphanDependents|Unsupported", takesValue: true, read: (*resourceReader).garbageCollection,

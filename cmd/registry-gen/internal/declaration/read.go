@@ -27,6 +27,7 @@ func Read(pkg *source.Package, problems *problem.List) *Group {
 	}
 	if group != nil {
 		checkNames(group, problems)
+		checkHubHasKinds(group, problems)
 	}
 	return group
 }
@@ -134,6 +135,7 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	resource := Resource{
 		Kind:           name,
 		TypePackage:    typePackage,
+		Version:        group.spokeOf(typePackage),
 		Singular:       strings.ToLower(name),
 		Verbs:          AllVerbs(),
 		Hooks:          map[string]marker.Marker{},
@@ -201,6 +203,8 @@ func checkMarker(m marker.Marker, place Place, seenMarkers map[string]marker.Mar
 	}
 	seenMarkers[m.Key] = m
 	switch {
+	case definition.valueOptional && !m.HasValue:
+		return definition, true
 	case !definition.takesValue && m.HasValue:
 		problems.Add(m.Pos, m.String(), "does not take a value; usage: %s", definition.Form)
 	case definition.takesValue && !m.HasValue, definition.takesValue && m.Value == "" && !definition.mayBeEmpty:

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
@@ -151,7 +152,20 @@ func (r *resourceReader) clientType(m marker.Marker) {
 	r.resource.ClientPackage, r.resource.ClientTypeMarker = m.Value, m
 }
 
-func (r *resourceReader) transient(marker.Marker) { r.resource.Transient = true }
+// maxTTL is below the longest lease that etcd grants.
+const maxTTL = 100 * 365 * 24 * time.Hour
+
+func (r *resourceReader) transient(m marker.Marker) {
+	r.resource.Transient = true
+	if !m.HasValue {
+		return
+	}
+	ttl, err := time.ParseDuration(m.Value)
+	if err != nil || ttl < time.Second || ttl > maxTTL || ttl%time.Second != 0 {
+		r.problems.Add(m.Pos, m.String(), "%q is not a valid TTL; use whole seconds from 1s to 100 years, such as 90s, 10m or 24h", m.Value)
+	}
+	r.resource.TTL = ttl
+}
 
 func (r *resourceReader) decodedVersion(m marker.Marker) {
 	if r.checkName(m, m.Value) && r.checkUnique(m, r.resource.DecodedVersions, m.Value) {

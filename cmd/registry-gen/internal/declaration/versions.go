@@ -34,6 +34,24 @@ func (g *Group) Spokes() []Version {
 // VersionPackage returns the import path at which "registry-gen --all" expects the Go types of the named version.
 func (g *Group) VersionPackage(name string) string { return g.Path + "/" + name }
 
+// spokeOf returns the spoke version whose types are in the package, or "".
+func (g *Group) spokeOf(importPath string) string {
+	for _, spoke := range g.Spokes() {
+		if g.VersionPackage(spoke.Name) == importPath {
+			return spoke.Name
+		}
+	}
+	return ""
+}
+
+func checkHubHasKinds(group *Group, problems *problem.List) {
+	if len(group.Resources) > 0 && !slices.ContainsFunc(group.Resources, func(r Resource) bool { return r.Version == "" }) {
+		m := group.Resources[0].ResourceMarker
+		problems.Add(m.Pos, m.String(), "no kind is in the hub version %s; make an alias refer to its types, or set %sversion=%s",
+			group.Version, marker.Prefix, group.Resources[0].Version)
+	}
+}
+
 func versionGrammar() []Definition {
 	return []Definition{
 		{

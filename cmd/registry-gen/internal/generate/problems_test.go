@@ -564,11 +564,8 @@ func TestTypeProblems(t *testing.T) {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:selectableField=spec.count", "+pinnace:selectableField=spec.tags", "+pinnace:selectableField=spec.label",
 				"+pinnace:selectableField=spec.parent.name", "+pinnace:selectableField=spec", "+pinnace:selectableField=metadata.name")},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:selectableField=spec.count: spec.count has type int32; selectable fields must be strings`,
-				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec.tags: spec.tags has type []string; selectable fields must be strings`,
-				`pkg/apis/toys/resources.go:13: +pinnace:selectableField=spec.label: spec.label is a pointer; selectable fields must be present in every object`,
-				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=spec.parent.name: spec.parent is a pointer; selectable fields must be present in every object`,
-				`pkg/apis/toys/resources.go:15: +pinnace:selectableField=spec: spec has type WidgetSpec; selectable fields must be strings`,
+				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec.tags: spec.tags has type []string; selectable fields must be strings, booleans or integers`,
+				`pkg/apis/toys/resources.go:15: +pinnace:selectableField=spec: spec has type WidgetSpec; selectable fields must be strings, booleans or integers`,
 				`pkg/apis/toys/resources.go:16: +pinnace:selectableField=metadata.name: metadata.name does not need a marker; it is always selectable on objects that have it`,
 			},
 		},

@@ -4,6 +4,7 @@
 package hub
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -67,7 +68,10 @@ func (t *Types) CheckBehavior(group *declaration.Group, r declaration.Resource, 
 	if object == nil {
 		return Behavior{} // Check reports the missing type
 	}
-	b := Behavior{Versions: []string{group.Version}}
+	b := Behavior{Versions: []string{cmp.Or(r.Version, group.Version)}}
+	if m := r.ResourceMarker; r.Version != "" && t.lookup(group.VersionPackage(group.Version), r.Kind) != nil {
+		problems.Add(m.Pos, m.String(), "the hub version %s also has the type %s; make the alias refer to that one", group.Version, r.Kind)
+	}
 	b.status(object, r, problems)
 	if conditions, err := access(object, []string{"status", "conditions"}); err == nil {
 		if list := underlying(conditions.Type); list.Kind == types.Slice && list.Elem.Name == (types.Name{Package: metaPackage, Name: "Condition"}) {
@@ -87,7 +91,7 @@ func (t *Types) CheckBehavior(group *declaration.Group, r declaration.Resource, 
 		b.Columns = append(b.Columns, column)
 	}
 	for _, version := range group.Spokes() {
-		if spoke := t.lookup(group.VersionPackage(version.Name), r.Kind); spoke != nil {
+		if spoke := t.lookup(group.VersionPackage(version.Name), r.Kind); spoke != nil && version.Name != r.Version {
 			b.Versions = append(b.Versions, version.Name)
 			b.status(spoke, r, problems)
 			t.checkSpoke(spoke, version, r, problems)

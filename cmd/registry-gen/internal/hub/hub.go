@@ -64,8 +64,10 @@ type Field struct {
 	declaration.SelectableField
 	// Selector is the field's Go selector, such as "Spec.SignerName".
 	Selector string
-	// Named is set if the field has a named string type, and therefore needs a conversion to string.
-	Named bool
+	// Pointers are the Go selectors of the pointers on the path to the field, including the field itself.
+	Pointers []string
+	// Format is a fmt format string that wraps the Go expression for the field in the code that converts it to a string.
+	Format string
 }
 
 // Check reports mismatches between a declaration and its Go type, and returns the selectable fields that it could resolve.
@@ -110,17 +112,15 @@ func (t *Types) Check(r declaration.Resource, problems *problem.List) []Field {
 			continue
 		}
 		selector, leaf, err := walk(object, selectable.Path.Elements)
+		var format string
 		if err == nil {
-			err = selectableType(selectable.Path, leaf)
+			format, err = selectorFormat(selectable.Path, leaf)
 		}
 		if err != nil {
 			problems.Add(m.Pos, m.String(), "%s", err)
 			continue
 		}
-		fields = append(fields, Field{SelectableField: selectable, Selector: selector.expression(), Named: leaf.Kind == types.Alias})
-		if selector.pointer != "" {
-			problems.Add(m.Pos, m.String(), "%s is a pointer; selectable fields must be present in every object", selector.pointer)
-		}
+		fields = append(fields, Field{SelectableField: selectable, Selector: selector.expression(), Pointers: selector.pointers, Format: format})
 	}
 	return fields
 }
@@ -171,8 +171,6 @@ func (t *Types) isObject(object *types.Type, metadata string) bool {
 // selector is a JSON path resolved to Go field names.
 type selector struct {
 	names []string
-	// pointer is the JSON path of the first pointer field in the path, or "".
-	pointer string
 	// pointers are the Go selectors of all pointer fields in the path.
 	pointers []string
 	comments []string
@@ -200,9 +198,6 @@ func walk(object *types.Type, path []string) (selector, *types.Type, error) {
 		if current.Kind == types.Pointer {
 			current = current.Elem
 			resolved.pointers = append(resolved.pointers, resolved.expression())
-			if resolved.pointer == "" {
-				resolved.pointer = strings.Join(path[:i+1], ".")
-			}
 		}
 	}
 	return resolved, current, nil
@@ -249,13 +244,6 @@ func unknownFieldError(object *types.Type, before []string, element string, name
 		text += "; did you mean " + strings.TrimSuffix(path, element) + nearest + "?"
 	}
 	return fmt.Errorf("%s", text)
-}
-
-func selectableType(path declaration.FieldPath, t *types.Type) error {
-	if t == types.String || (t.Kind == types.Alias && t.Underlying == types.String) {
-		return nil
-	}
-	return fmt.Errorf("%s has type %s; selectable fields must be strings", path, t.Name.Name)
 }
 
 func oneLine(err error) string {

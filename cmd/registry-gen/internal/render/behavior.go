@@ -94,11 +94,16 @@ func nilGuard(variable string, a *hub.Access) string {
 	if len(a.Pointers) == 0 {
 		return ""
 	}
+	return "if " + anyNil(variable, a) + " {\nreturn nil\n}\n"
+}
+
+// anyNil returns a Go expression that is true if a pointer on the path to a field is nil.
+func anyNil(variable string, a *hub.Access) string {
 	var checks []string
 	for _, pointer := range a.Pointers {
 		checks = append(checks, variable+"."+pointer+" == nil")
 	}
-	return "if " + strings.Join(checks, " || ") + " {\nreturn nil\n}\n"
+	return strings.Join(checks, " || ")
 }
 
 // fieldValue returns a Go expression for a field's value. The generated code must run nilGuard's statement first.

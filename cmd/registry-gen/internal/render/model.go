@@ -4,6 +4,7 @@
 package render
 
 import (
+	"fmt"
 	"go/token"
 	"path"
 	"slices"
@@ -230,10 +231,12 @@ func (r Resource) Value(f Field, object string) string {
 	if f.Function != "" {
 		return r.Package.Name + "." + f.Function + "(" + object + ")"
 	}
-	if f.Named {
-		return "string(" + f.selectFrom(object) + ")"
+	if len(f.Pointers) == 0 {
+		return fmt.Sprintf(f.Format, f.selectFrom(object))
 	}
-	return f.selectFrom(object)
+	// As for a CustomResourceDefinition, a field that is not set has the empty value.
+	field := &hub.Access{Selector: f.Selector, Pointers: f.Pointers}
+	return "func() string {\nif " + anyNil(object, field) + " {\nreturn \"\"\n}\nreturn " + fmt.Sprintf(f.Format, fieldValue(object, field)) + "\n}()"
 }
 
 // TriggerFunc returns the name of the field's watch cache trigger function, such as "triggerSpecSignerName".

@@ -22,6 +22,7 @@ import (
 	"strconv"
 	"strings"
 	"text/template"
+	"time"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 )
@@ -55,6 +56,7 @@ func (r Renderer) imports() imports {
 		"context":             "context",
 		"fmt":                 "fmt",
 		"maps":                "maps",
+		"strconv":             "strconv",
 		"strings":             "strings",
 		"ptr":                 "k8s.io/utils/ptr",
 		"genericscale":        path.Join(r.Support, "registry/scale"),
@@ -265,6 +267,7 @@ func functions() template.FuncMap {
 	return template.FuncMap{
 		"quote":       strconv.Quote,
 		"quoted":      quoted,
+		"seconds":     func(d time.Duration) string { return fmt.Sprintf("%d * time.Second", d/time.Second) },
 		"nilGuard":    nilGuard,
 		"fieldValue":  fieldValue,
 		"fieldOrZero": fieldOrZero,

@@ -5,6 +5,7 @@ package render
 
 import (
 	"slices"
+	"strconv"
 )
 
 // Registration is a generated function that adds defaults, validations or conversions to a scheme.
@@ -28,6 +29,19 @@ func (g Group) ResourcesIn(version string) []Resource {
 		}
 	}
 	return resources
+}
+
+// InHub returns the resources that exist in the group's hub version.
+func (g Group) InHub() []Resource {
+	return slices.DeleteFunc(slices.Clone(g.Resources), func(r Resource) bool { return r.Version != "" })
+}
+
+// GroupVersion returns a Go expression, in a Provider method, for the served group and the kind's hub version.
+func (r Resource) GroupVersion() string {
+	if r.Version == "" {
+		return "p.GroupVersion"
+	}
+	return "schema.GroupVersion{Group: p.GroupVersion.Group, Version: " + strconv.Quote(r.Version) + "}"
 }
 
 // RoundTripTest renders the fuzz test of a group's conversions.
