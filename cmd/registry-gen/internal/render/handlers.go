@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package render
+
+import (
+	"errors"
+	"strings"
+)
+
+// HasView reports whether the resource's Handlers type has a View method.
+func (r Resource) HasView() bool { return r.Package.Handlers != nil && r.Package.Handlers.View }
+
+// ConstructHandlers returns the statements of a Provider method that declare the variable resourceHandlers.
+func (r Resource) ConstructHandlers() string {
+	if h := r.Package.Handlers; h.Constructed {
+		return r.Construct("resourceHandlers", "Handlers", h.Constructor)
+	}
+	return "var resourceHandlers " + r.Package.Name + ".Handlers"
+}
+
+// PayloadsIn returns the Go expressions for an empty object of each payload in a version.
+func (g Group) PayloadsIn(version string) string {
+	var objects []string
+	for _, p := range g.Payloads() {
+		objects = append(objects, "&"+typeAlias(p.PackageIn(g.Group, version))+"."+p.Name+"{}")
+	}
+	return strings.Join(objects, ", ")
+}
+
+func (i imports) addPayloads(g Group) error {
+	var errs []error
+	for _, p := range g.Payloads() {
+		errs = append(errs, i.add(typeAlias(p.Package), p.Package))
+	}
+	return errors.Join(errs...)
+}
