@@ -56,6 +56,9 @@ func (g *Generator) generateClients() error {
 			return err
 		}
 	}
+	if err := g.addClientHandlers(served); err != nil {
+		return err
+	}
 	_, toModelNames := g.modelNameReplacers()
 	for file, text := range g.files {
 		if strings.HasPrefix(g.Tree.ImportPath(file), applyArgs.OutputPkg+"/") {

@@ -116,7 +116,7 @@ func (g *Generator) findRoots(groups []*declaration.Group) ([]types.Name, error)
 	for _, group := range groups {
 		for _, version := range group.Versions {
 			v := apiVersion{version, group, group.VersionPackage(version.Name)}
-			if !v.isSpoke() && !slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool { return r.TypePackage == v.path }) {
+			if !v.isSpoke() && !slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool { return r.TypePackage == v.path }) && !v.hasPayloads() {
 				continue // the hub's types are in another module
 			}
 			pkg, err := g.Tree.Package(path.Join(group.Dir, v.Name))
@@ -153,6 +153,7 @@ func rootsOf(group *declaration.Group, r declaration.Resource) []types.Name {
 	for _, pkg := range packages {
 		roots = append(roots, types.Name{Package: pkg, Name: r.Kind}, types.Name{Package: pkg, Name: r.Kind + "List"})
 	}
+	roots = append(roots, payloadRoots(group, r)...)
 	if r.Scale != nil {
 		roots = append(roots, types.ParseFullyQualifiedName(scaleType))
 	}

@@ -44,6 +44,7 @@ func (g *Generator) addTags() {
 			}
 		}
 		if v.isSpoke() {
+			peers = v.addPayloadPeers(peers)
 			addMissing(&pkg.Comments, slices.Compact(peers)...)
 		}
 	}

@@ -75,7 +75,7 @@ var (
 // nestedTypeMeta returns the names of t's TypeMeta fields if t is nested inside an API object. conversion-gen silently drops all
 // TypeMeta fields, and the server restores only the top-level TypeMeta.
 func (g *Generator) nestedTypeMeta(v apiVersion, t *types.Type) []string {
-	if !g.reachable[t] {
+	if !g.reachable[t] || v.isPayload(t.Name.Name) {
 		return nil
 	}
 	for _, r := range v.group.Resources {

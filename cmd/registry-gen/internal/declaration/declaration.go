@@ -82,6 +82,11 @@ type Resource struct {
 	Hooks map[string]marker.Marker
 	// Subresources are in the order of their markers.
 	Subresources []Subresource
+	// Handlers are the actions and streams, in the order of their markers.
+	Handlers []Handler
+	// Computed is set for a read-only resource that is not stored.
+	Computed       bool
+	ComputedMarker marker.Marker
 
 	// These are the parsed markers of the type. A marker that the declaration omits has the zero value, except for
 	// ResourceMarker, which falls back to the type's first marker. ShortNameMarkers has one entry per short name.

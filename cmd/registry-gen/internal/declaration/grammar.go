@@ -51,7 +51,7 @@ type Definition struct {
 
 // Grammar returns the definitions of all markers, in the order in which --help lists them.
 func Grammar() []Definition {
-	return slices.Concat(packageGrammar(), versionGrammar(), typeGrammar(), behaviorGrammar())
+	return slices.Concat(packageGrammar(), versionGrammar(), typeGrammar(), behaviorGrammar(), handlerGrammar())
 }
 
 func packageGrammar() []Definition {

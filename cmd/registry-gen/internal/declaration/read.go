@@ -157,6 +157,7 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	rr.checkHooks()
 	rr.checkColumns()
 	rr.checkReview(given)
+	rr.checkHandlers(given)
 	return resource, true
 }
 

@@ -108,6 +108,7 @@ func (g *generator) read() error {
 		if path.Base(path.Dir(dir)) != "apis" {
 			g.problems.Add(m.Pos, m.String(), "the package is in %s; declarations must be in <base>/apis/<group>, and code is generated in <base>/registry", dir)
 		}
+		group.ResolvePayloads(g.Tree, pkg, &g.problems)
 		handwritten.CheckGroup(pkg, group, &g.problems)
 
 		resources := make([]render.Resource, 0, len(group.Resources))
@@ -140,6 +141,9 @@ func (g *generator) loadAndCheck() error {
 	for _, group := range g.groups {
 		for _, r := range group.Resources {
 			paths = append(paths, r.TypePackage)
+			for _, p := range r.Payloads() {
+				paths = append(paths, p.Package)
+			}
 			if r.ClientPackage != "" {
 				paths = append(paths, r.ClientPackage)
 			}
@@ -160,6 +164,7 @@ func (g *generator) check(types *hub.Types) error {
 			for _, field := range types.Check(r.Resource, &g.problems) {
 				r.Fields = append(r.Fields, render.Field{Field: field})
 			}
+			types.CheckPayloads(group.Group, r.Resource, &g.problems)
 			if !g.InstallOnly {
 				r.Package = handwritten.Check(g.Tree, registryDir(group.Dir, r.Resource.Package()), r.Resource, &g.problems)
 				r.Package.Name = render.ImportName(r.Package.Name)

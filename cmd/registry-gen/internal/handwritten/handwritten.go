@@ -64,6 +64,8 @@ type Package struct {
 	Subresources []Constructor
 	// DefaultStrategy and DefaultStatusStrategy are set if that endpoint has no hand-written strategy and uses strategy.Default.
 	DefaultStrategy, DefaultStatusStrategy bool
+	// Handlers is nil if the resource has no action, stream or view, and is not computed.
+	Handlers *Handlers
 	// Injected has the result type's name of each constructor that takes a Provided parameter or returns an error.
 	Injected map[string]bool
 }
@@ -92,7 +94,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 			c.checkExportedFunction(f.Path.Marker, signature{f.Function, 1, 1, "func " + f.Function + "(*" + r.Kind + ") string"})
 		}
 	}
-	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected}
+	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected, Handlers: c.handlers(r)}
 	allowed := []string{clockType, authorizerType}
 	if r.Review {
 		allowed = append(allowed, rulesType, requestType, audiencesType)
@@ -101,6 +103,10 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	// hand-written strategy.
 	resets := slices.ContainsFunc(r.ResetFields, func(p declaration.FieldPath) bool { return !r.Status || p.Elements[0] != "status" })
 	result.DefaultStrategy = !r.Review && !resets && !c.defines("Strategy")
+	if r.Computed {
+		c.checkNoStrategy(r)
+		result.DefaultStrategy = true
+	}
 	if !result.DefaultStrategy {
 		result.Strategy = c.constructor(m, "Strategy", allowed)
 	}

@@ -59,6 +59,8 @@ func (r Renderer) imports() imports {
 		"strconv":             "strconv",
 		"strings":             "strings",
 		"ptr":                 "k8s.io/utils/ptr",
+		"generichandlers":     path.Join(r.Support, "registry/handlers"),
+		"genericview":         path.Join(r.Support, "registry/view"),
 		"genericscale":        path.Join(r.Support, "registry/scale"),
 		"time":                "time",
 		"apierrors":           "k8s.io/apimachinery/pkg/api/errors",
@@ -108,6 +110,9 @@ func (r Renderer) Install(g Group) ([]byte, error) {
 			return nil, err
 		}
 	}
+	if err := imports.addPayloads(g); err != nil {
+		return nil, err
+	}
 	return r.file("install.go.tmpl", g, imports)
 }
 
@@ -126,6 +131,9 @@ func (r Renderer) Storage(resource Resource) ([]byte, error) {
 	}
 	if resource.Review {
 		return r.file("review.go.tmpl", resource, imports)
+	}
+	if resource.Computed {
+		return r.file("computed.go.tmpl", resource, imports)
 	}
 	return r.file("storage.go.tmpl", resource, imports)
 }
