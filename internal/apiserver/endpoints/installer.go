@@ -24,6 +24,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/documents"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
@@ -173,17 +174,21 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
 		return slices.ContainsFunc(append(payloadKinds(r), r.Kind), func(name string) bool {
 			kind := gv.WithKind(name)
-			return i.scheme.Recognizes(kind) && !i.scheme.SupportsProtobuf(kind)
+			return i.scheme.Recognizes(kind) && (r.CRD != nil || !i.scheme.SupportsProtobuf(kind))
 		})
 	}) {
 		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
 	}
+	crds := documents.NewVersion(gv, a.Resources)
+	i.codecs.NegotiatedSerializer = crds.Serializer(i.codecs.NegotiatedSerializer)
 	group := i.groupVersion(a, gv, converter)
+	crds.Adapt(group)
 	i.prepareHandlers(a, group)
 	resources, _, err := group.InstallREST(i.server.Handler.GoRestfulContainer)
 	if err != nil {
 		return nil, err
 	}
+	crds.AdaptRoutes(i.server.Handler.GoRestfulContainer)
 	if err := i.adaptHandlerRoutes(a, group); err != nil {
 		return nil, err
 	}
@@ -210,6 +215,7 @@ func (i installer) storageFor(a API, gv schema.GroupVersion) map[string]rest.Sto
 		if !i.scheme.Recognizes(gv.WithKind(r.Kind)) {
 			maps.DeleteFunc(storage, func(path string, _ rest.Storage) bool { return strings.HasPrefix(path+"/", r.Plural+"/") })
 		}
+		documents.DropUnserved(storage, r, gv.Version)
 	}
 	return storage
 }

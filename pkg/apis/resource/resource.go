@@ -72,6 +72,9 @@ type Resource struct {
 	// Normalize, if set, converts a decoded or patched object to its canonical form. It may assign new maps, slices and pointers
 	// to the object's fields. It must not modify the existing ones in place, because they may be shared.
 	Normalize func(obj runtime.Object) error
+	// CRD is set for a kind that a CustomResourceDefinition describes. Rules is set for another kind that has schema rules.
+	CRD   CRD
+	Rules Rules
 }
 
 // Subresource describes an endpoint under an object's URL.
