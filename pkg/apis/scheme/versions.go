@@ -38,7 +38,7 @@ func (s *Scheme) StorageKind(group Served, r resource.Resource) schema.GroupVers
 	if kind := group.WithVersion(cmp.Or(r.StoredAs, group.StorageVersion)).WithKind(r.Kind); s.Recognizes(kind) {
 		return kind
 	}
-	return group.As.WithKind(r.Kind)
+	return group.WithVersion(group.HubVersion(r)).WithKind(r.Kind)
 }
 
 // SupportsProtobuf reports whether kind is registered and has a protobuf encoding. The result can differ between versions.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	openapinamer "k8s.io/apiserver/pkg/endpoints/openapi"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	utilopenapi "k8s.io/apiserver/pkg/util/openapi"
@@ -44,10 +45,13 @@ type definitionNamer struct {
 	// The renamed map translates the definition name prefix of a native group to the prefix of its renamed group. Definition
 	// names must differ from the host cluster's, because kube-aggregator merges definitions by name.
 	renamed map[string]string
+	// The hasCRD map holds the kinds whose definitions come from a CRD. Those definitions already name their kind, and the
+	// definitions of the Go types must not name it too.
+	hasCRD map[schema.GroupKind]bool
 }
 
 func (n definitionNamer) GetDefinitionName(name string) (string, spec.Extensions) {
-	definition, extensions := n.DefinitionNamer.GetDefinitionName(name)
+	definition, extensions := n.DefinitionNamer.GetDefinitionName(definitionName(name))
 	for native, prefix := range n.renamed {
 		if kind, found := strings.CutPrefix(definition, native); found {
 			definition = prefix + kind
@@ -79,6 +83,9 @@ func (n definitionNamer) isServed(kind any) bool {
 	}
 	group, _ := gvk["group"].(string)
 	version, _ := gvk["version"].(string)
+	if name, _ := gvk["kind"].(string); n.hasCRD[schema.GroupKind{Group: group, Kind: name}] {
+		return false
+	}
 	versions, served := n.served[group]
 	return version != runtime.APIVersionInternal && (!served || slices.Contains(versions, version))
 }
@@ -103,7 +110,15 @@ func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 				for i, other := range definition.Dependencies {
 					definition.Dependencies[i] = definitionName(other)
 				}
-				all[definitionName(name)] = definition
+				// The builders look up a type that has no OpenAPIModelName method by its import path.
+				all[name], all[definitionName(name)] = definition, definition
+			}
+		}
+		for _, group := range groups {
+			for _, resource := range group.Resources {
+				if resource.CRD != nil {
+					maps.Copy(all, resource.CRD.Definitions(ref))
+				}
 			}
 		}
 		maps.Copy(all, openapi.GetOpenAPIDefinitions(ref))
@@ -123,8 +138,13 @@ func definitionName(name string) string {
 // Apply sets the OpenAPI v2 and v3 configuration. Tracking managedFields requires the v3 configuration.
 func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Served, all common.GetOpenAPIDefinitions) {
 	upstream := openapinamer.NewDefinitionNamer(s.Scheme)
-	namer := definitionNamer{DefinitionNamer: upstream, served: map[string][]string{}, renamed: map[string]string{}}
+	namer := definitionNamer{DefinitionNamer: upstream, served: map[string][]string{}, renamed: map[string]string{}, hasCRD: map[schema.GroupKind]bool{}}
 	for _, group := range groups {
+		for _, resource := range group.Resources {
+			for _, kind := range []string{resource.Kind, resource.Kind + "List"} {
+				namer.hasCRD[schema.GroupKind{Group: group.As.Group, Kind: kind}] = resource.CRD != nil
+			}
+		}
 		for _, version := range group.AllVersions() {
 			namer.served[group.As.Group] = append(namer.served[group.As.Group], version.Name)
 		}
