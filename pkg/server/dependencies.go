@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/waitgroup"
+	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
@@ -47,12 +48,51 @@ func (h *runningHandlers) track(next http.Handler, s runtime.NegotiatedSerialize
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if h.group.Add(1) != nil {
-			responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("the server is shutting down"), s, schema.GroupVersion{Version: "v1"}, w, r)
+			responsewriters.ErrorNegotiated(errShuttingDown(), s, schema.GroupVersion{Version: "v1"}, w, r)
 			return
 		}
 		defer h.group.Done()
 		next.ServeHTTP(w, r)
 	})
+}
+
+func errShuttingDown() error { return apierrors.NewServiceUnavailable("the server is shutting down") }
+
+// trackAdmission also counts admission, because a write runs it in a goroutine that can outlive the handler.
+func (h *runningHandlers) trackAdmission(chain admission.Interface) admission.Interface {
+	if h == nil || chain == nil {
+		return chain
+	}
+	return trackedAdmission{chain, &h.group}
+}
+
+type trackedAdmission struct {
+	admission.Interface
+	running *waitgroup.SafeWaitGroup
+}
+
+// Admit implements admission.MutationInterface.
+func (t trackedAdmission) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	if chain, ok := t.Interface.(admission.MutationInterface); ok {
+		return t.run(func() error { return chain.Admit(ctx, a, o) })
+	}
+	return nil
+}
+
+// Validate implements admission.ValidationInterface.
+func (t trackedAdmission) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	if chain, ok := t.Interface.(admission.ValidationInterface); ok {
+		return t.run(func() error { return chain.Validate(ctx, a, o) })
+	}
+	return nil
+}
+
+func (t trackedAdmission) run(admit func() error) error {
+	if t.running.Add(1) != nil {
+		return errShuttingDown()
+	}
+	defer t.running.Done()
+	return admit()
 }
 
 // wait refuses new requests, and waits a bounded time for the running handlers.

@@ -15,8 +15,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// applyExtension publishes a custom server's name and version, and adds its controllers.
+// applyExtension publishes a custom server's name and version, and adds its controllers. Admission must be configured.
 func (c *Config) applyExtension() error {
+	c.Generic.AdmissionControl = c.handlers.trackAdmission(c.Generic.AdmissionControl)
 	extension := c.options.Extension()
 	if extension.Name != "" {
 		c.Generic.OpenAPIConfig.Info.Title, c.Generic.OpenAPIV3Config.Info.Title = extension.Name, extension.Name
