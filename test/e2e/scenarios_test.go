@@ -97,6 +97,18 @@ func scenarios() []scenario {
 			{"doctor", explainWaitingCSR},
 		}},
 		{"recovery", recoverySteps()},
+		{"scaffold", []step{
+			{"init", initScaffold},
+			{"generate", generateScaffold},
+			{"run", runScaffold},
+			{"image", buildScaffoldImage},
+			{"cluster", func(sh *shell) { sh.run(`kind create cluster`) }},
+			{"deploy", deployScaffold},
+			{"kubectl", useWidgets},
+			{"namespace-deletion", deleteWidgetNamespace},
+			{"pod-restart", restartScaffold},
+			{"uninstall", uninstallScaffold},
+		}},
 		{"etcd", []step{
 			{"cluster", createOneNodeCluster},
 			{"install", documented(helmPage, "Renamed groups", 1)},

@@ -170,13 +170,19 @@ func (sh *shell) preserves(script string, action func()) {
 // docs returns the nth "sh" code block under a second-level heading of a documentation page. The first block is number 1.
 func (sh *shell) docs(page, heading string, n int) string {
 	sh.Helper()
-	text, err := os.ReadFile(filepath.Join(sh.root, "docs", page))
+	return sh.block(filepath.Join(sh.root, "docs", page), heading, n)
+}
+
+// block is like docs, but takes the path of any Markdown file.
+func (sh *shell) block(file, heading string, n int) string {
+	sh.Helper()
+	text, err := os.ReadFile(file)
 	sh.check(err)
 	_, section, _ := strings.Cut(string(text), "\n## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := regexp.MustCompile("(?s)\n```sh\n(.*?)\n```").FindAllStringSubmatch(section, -1)
 	if len(blocks) < n {
-		sh.Fatalf("docs/%s has no sh block %d under %q", page, n, heading)
+		sh.Fatalf("%s has no sh block %d under %q", file, n, heading)
 	}
 	return blocks[n-1][1]
 }
