@@ -54,7 +54,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, etcd]
+        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, scaffold, etcd]
     steps:
     - uses: actions/checkout@v5
       with:

@@ -92,6 +92,7 @@ func TestCluster(t *testing.T) {
 		}
 		requestCertificate(t, admin, "certificates.second.example")
 	})
+	t.Run("a server that stores nothing has no etcd", func(t *testing.T) { testWithoutEtcd(t, admin) })
 	t.Run("failed startup cleans up", func(t *testing.T) {
 		dir := isolateTempDir(t)
 		taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
