@@ -48,6 +48,21 @@ jobs:
     - run: make test-extended
     - run: make verify-darwin
 
+  aggregated-parity-and-allocations:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache-dependency-path: "**/go.sum"
+    - run: make parity MODE=takeover
+    - run: make parity MODE=renamed
+    - run: make verify-allocs
+
   e2e:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
