@@ -78,3 +78,9 @@ func Fields(spec *ast.TypeSpec) []token.Pos {
 	}
 	return positions
 }
+
+// JSONLiteral returns a Go string literal for JSON text.
+func JSONLiteral(text string) string {
+	// These characters can occur only in JSON strings, and are not allowed in a raw Go string.
+	return "`" + strings.NewReplacer("`", `\u0060`, "\ufeff", `\ufeff`).Replace(text) + "`"
+}

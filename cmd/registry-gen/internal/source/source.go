@@ -56,22 +56,27 @@ func (t *Tree) ImportPath(dir string) string {
 
 // Package parses the package in dir. It returns ErrNoPackage if there is none. A syntax error includes the file and line.
 func (t *Tree) Package(dir string) (*Package, error) {
-	entries, err := fs.ReadDir(t.FS, dir)
+	return t.parse(t.FS, dir, t.ImportPath(dir), "")
+}
+
+// parse parses a package. Its positions have file names that start with root.
+func (t *Tree) parse(files fs.FS, dir, importPath, root string) (*Package, error) {
+	entries, err := fs.ReadDir(files, dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	pkg := &Package{Dir: dir, Path: t.ImportPath(dir), fset: t.Fset, files: t.FS}
+	pkg := &Package{Dir: dir, Path: importPath, fset: t.Fset, files: files}
 	for _, entry := range entries {
 		name := entry.Name()
 		if entry.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, GeneratedPrefix) {
 			continue
 		}
 		file := path.Join(dir, name)
-		text, err := fs.ReadFile(t.FS, file)
+		text, err := fs.ReadFile(files, file)
 		if err != nil {
 			return nil, err
 		}
-		parsed, err := parser.ParseFile(t.Fset, file, text, parser.ParseComments|parser.SkipObjectResolution)
+		parsed, err := parser.ParseFile(t.Fset, path.Join(root, file), text, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			return nil, err
 		}
