@@ -22,6 +22,7 @@ import (
 	"k8s.io/gengo/v2/parser"
 	"k8s.io/gengo/v2/types"
 
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/crd"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
@@ -59,17 +60,36 @@ type Generator struct {
 	// base is the directory that contains apis/, registry/ and generated/.
 	base     string
 	context  *generator.Context
+	groups   []*declaration.Group
+	kinds    []*kind
 	versions []apiVersion
 	// reachable is the set of declared kinds and all named types that their fields use, directly or indirectly.
 	reachable map[*types.Type]bool
-	// local holds the packages in this module that define a reachable type. It is keyed by import path.
-	local map[string]*source.Package
+	// withoutDefinition and derived are the subsets that are used outside kinds with a CustomResourceDefinition, and in kinds whose
+	// definition follows from their types.
+	withoutDefinition, derived map[*types.Type]bool
+	// local holds the packages in this module that get generated code, and sources holds all parsed packages. Both are keyed by
+	// import path.
+	local, sources map[string]*source.Package
+	// moved holds the types that are in a package of aliases while clients are generated.
+	moved map[*types.Type]movedType
+
+	markers  crd.Markers
+	siteTags map[site][]tag
+	// recursive holds the recursive types that have been checked, and invalidCEL the rules that do not compile.
+	recursive  map[*types.Type]bool
+	invalidCEL map[celRule]bool
+	// patches are JSON merge patches for the OpenAPI definitions, and swagger is the OpenAPI v2 document of the results.
+	patches  map[*types.Type][]byte
+	swagger  string
+	warnings problem.List
+
 	// scratch is a temporary directory in the module, relative to Root.
 	scratch string
 	files   map[string][]byte
 }
 
-// apiVersion is a version whose types are in the module.
+// apiVersion is a version whose package gets generated code.
 type apiVersion struct {
 	declaration.Version
 	group *declaration.Group
@@ -80,8 +100,20 @@ func (v apiVersion) isSpoke() bool { return v.Name != v.group.Version }
 
 // Load loads the Go types of the API groups under the base directory. Each unsupported type is added to the problems list.
 func Load(config Config, base string, groups []*declaration.Group, problems *problem.List) (*Generator, error) {
-	g := &Generator{Config: config, base: base, reachable: map[*types.Type]bool{}, local: map[string]*source.Package{}, files: map[string][]byte{}}
-	roots, err := g.findRoots(groups)
+	g := &Generator{
+		Config: config, base: base, groups: groups, markers: crd.NewMarkers(), files: map[string][]byte{},
+		reachable: map[*types.Type]bool{}, withoutDefinition: map[*types.Type]bool{}, derived: map[*types.Type]bool{}, recursive: map[*types.Type]bool{},
+		local: map[string]*source.Package{}, sources: map[string]*source.Package{},
+		moved: map[*types.Type]movedType{}, siteTags: map[site][]tag{}, invalidCEL: map[celRule]bool{},
+	}
+	var early problem.List
+	if g.findKinds(groups, &early); len(early) == 0 {
+		g.findDefinitions(&early)
+	}
+	if err := early.Err(); err != nil {
+		return nil, err
+	}
+	roots, err := g.findRoots()
 	if err != nil {
 		return nil, err
 	}
@@ -97,29 +129,64 @@ func Load(config Config, base string, groups []*declaration.Group, problems *pro
 	if g.context, err = generator.NewContext(p, nil, ""); err != nil {
 		return nil, err
 	}
-	for _, root := range roots {
-		if t := g.lookup(root.Package, root.Name); t != nil {
-			g.markReachable(t)
-		}
-	}
-	if err := g.loadReachable(); err != nil {
+	if err := g.loadReachable(roots); err != nil {
 		return nil, err
 	}
 	g.check(problems)
+	g.findConversions(problems)
+	g.addSchemas(problems)
+	for _, group := range groups {
+		group.CheckRequired(problems)
+	}
 	return g, nil
 }
 
+// addSchemas gives each kind the schema that the server enforces for it.
+func (g *Generator) addSchemas(problems *problem.List) {
+	for _, k := range g.kinds {
+		if k.definition != nil {
+			g.completeDefinition(k, problems)
+		}
+		users := g.withoutDefinition
+		switch {
+		case k.definition == nil && k.enforceable():
+			g.addUncheckedRules(k)
+		case k.definition == nil:
+		case k.file == "":
+			users = g.derived
+		default:
+			users = map[*types.Type]bool{}
+		}
+		for _, version := range k.versions() {
+			t := g.typeOf(k, version)
+			markReachable(t, users)
+			markReachable(g.lookup(k.Packages[version], k.Kind+"List"), users)
+			if t != nil && !k.enforceable() {
+				g.reportUnenforceable(t)
+			}
+		}
+		for _, name := range payloadRoots(k.group, *k.Resource) {
+			if t := g.lookup(name.Package, name.Name); t != nil {
+				markReachable(t, g.withoutDefinition)
+				g.reportUnenforceable(t)
+			}
+		}
+	}
+}
+
 // findRoots locates the package of each API version. It returns the top-level types that requests and responses use.
-func (g *Generator) findRoots(groups []*declaration.Group) ([]types.Name, error) {
+func (g *Generator) findRoots() ([]types.Name, error) {
 	var problems problem.List
 	var roots []types.Name
-	for _, group := range groups {
+	for _, group := range g.groups {
 		for _, version := range group.Versions {
 			v := apiVersion{version, group, group.VersionPackage(version.Name)}
-			if !v.isSpoke() && !slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool { return r.TypePackage == v.path }) && !v.hasPayloads() {
-				continue // the hub's types are in another module
+			inVersion := func(r declaration.Resource) bool { return r.Packages[v.Name] != "" }
+			inPackage := func(r declaration.Resource) bool { return r.Packages[v.Name] == v.path }
+			if (!v.isSpoke() || slices.ContainsFunc(group.Resources, inVersion)) && !slices.ContainsFunc(group.Resources, inPackage) && !v.hasPayloads() {
+				continue // the version's types are in existing packages
 			}
-			pkg, err := g.Tree.Package(path.Join(group.Dir, v.Name))
+			pkg, err := g.source(v.path)
 			if errors.Is(err, source.ErrNoPackage) {
 				problems.Add(v.Marker.Pos, v.Marker.String(), "no Go package found in %s/%s; define the version's types there", group.Dir, v.Name)
 				continue
@@ -132,9 +199,6 @@ func (g *Generator) findRoots(groups []*declaration.Group) ([]types.Name, error)
 			g.versions, g.local[v.path] = append(g.versions, v), pkg
 		}
 		for _, r := range group.Resources {
-			if dir, local := g.Tree.Dir(r.TypePackage); local && r.Version == "" && r.TypePackage != group.VersionPackage(group.Version) {
-				problems.Add(r.ResourceMarker.Pos, r.ResourceMarker.String(), "%s is in %s; the types of the hub version must be in %s/%s", r.Kind, dir, group.Dir, group.Version)
-			}
 			roots = append(roots, rootsOf(group, r)...)
 		}
 	}
@@ -147,7 +211,9 @@ func rootsOf(group *declaration.Group, r declaration.Resource) []types.Name {
 		packages = append(packages, r.ClientPackage)
 	}
 	for _, spoke := range group.Spokes() {
-		packages = append(packages, group.VersionPackage(spoke.Name))
+		if pkg := r.Packages[spoke.Name]; pkg != "" {
+			packages = append(packages, pkg)
+		}
 	}
 	var roots []types.Name
 	for _, pkg := range packages {
@@ -162,17 +228,34 @@ func rootsOf(group *declaration.Group, r declaration.Resource) []types.Name {
 
 // loadReachable loads the tags, comments and constants of every package that defines a reachable type. By default, gengo does not
 // load them for dependencies.
-func (g *Generator) loadReachable() error {
-	packages := map[string]bool{}
-	for t := range g.reachable {
-		packages[t.Name.Package] = true
+func (g *Generator) loadReachable(roots []types.Name) error {
+	// A package with existing kinds stays as it is, and so does one that only such kinds use.
+	existing, generated := map[string]bool{}, map[*types.Type]bool{}
+	for _, k := range g.kinds {
+		for version, importPath := range k.Packages {
+			existing[importPath] = k.existing(version) && g.local[importPath] == nil
+		}
 	}
-	for importPath := range packages {
-		if dir, ok := g.Tree.Dir(importPath); ok && g.local[importPath] == nil {
-			pkg, err := g.Tree.Package(dir)
-			if err != nil {
-				return err
-			}
+	for _, root := range roots {
+		markReachable(g.lookup(root.Package, root.Name), g.reachable)
+		if !existing[root.Package] {
+			markReachable(g.lookup(root.Package, root.Name), generated)
+		}
+	}
+	packages := map[string]bool{}
+	for importPath := range g.local {
+		packages[importPath] = true
+	}
+	for t := range g.reachable {
+		importPath := t.Name.Package
+		if packages[importPath] = true; g.upstream(importPath) {
+			continue
+		}
+		pkg, err := g.source(importPath)
+		if err != nil {
+			return err
+		}
+		if _, own := g.Tree.Dir(importPath); own && generated[t] && !existing[importPath] {
 			g.local[importPath] = pkg
 		}
 	}
@@ -193,12 +276,21 @@ func (g *Generator) Run() (_ map[string][]byte, err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	g.scratch = path.Join(g.base, filepath.Base(scratch))
 
-	g.addTags()
-	// These steps are independent, so run them all and report their errors together.
-	if err := errors.Join(g.deepCopy(), g.register(), g.defaults(), g.conversions(), g.checkValidationTags(), g.validations()); err != nil {
+	validationTags, err := g.validationTags()
+	if err != nil {
 		return nil, err
 	}
-	for _, step := range []func() error{g.openAPI, g.buildSchema, g.generateClients} {
+	g.normalizeTags()
+	g.patches = g.openAPIPatches()
+	warnings := g.reportWarnings(append(g.lint(validationTags), g.warnings...))
+	g.addTags()
+	// These steps are independent, so run them all and report their errors together.
+	if err := errors.Join(g.deepCopy(), g.register(), g.defaults(g.versions), g.conversions(), g.checkValidationTags(validationTags), g.validations(), warnings); err != nil {
+		return nil, err
+	}
+	g.removeSelfRegistration()
+	defer g.restoreTypes()
+	for _, step := range []func() error{g.openAPI, g.patchOpenAPI, g.buildSchema, g.aliasExistingTypes, g.clients} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -212,7 +304,15 @@ func (g *Generator) report(format string, args ...any) {
 
 // lookup returns the named type, or nil if it does not exist. Unlike Universe.Type, it never creates the type.
 func (g *Generator) lookup(pkg, name string) *types.Type {
-	return g.context.Universe.Package(pkg).Types[name]
+	for t, original := range g.moved {
+		if original.name == (types.Name{Package: pkg, Name: name}) {
+			return t
+		}
+	}
+	if p := g.context.Universe[pkg]; p != nil {
+		return p.Types[name]
+	}
+	return nil
 }
 
 func (g *Generator) localPackages() []string { return slices.Sorted(maps.Keys(g.local)) }

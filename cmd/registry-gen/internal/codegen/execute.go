@@ -126,7 +126,7 @@ var (
 func (g *Generator) locate(tool, message string) error {
 	message = strings.Join(strings.Fields(klogHeader.ReplaceAllString(message, "")), " ")
 	for _, match := range slices.Backward(typeReference.FindAllStringSubmatch(message, -1)) {
-		if t := g.lookup(match[1], match[2]); t != nil && g.local[match[1]] != nil {
+		if t := g.lookup(match[1], match[2]); t != nil && g.sources[match[1]] != nil {
 			field := slices.IndexFunc(t.Members, func(m types.Member) bool { return match[3] != "" && (m.Name == match[3] || jsonName(m) == match[3]) })
 			return problem.List{{Pos: g.position(t, field), Marker: tool, Text: message}}
 		}

@@ -19,28 +19,30 @@ import (
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
-	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-func (g *Generator) markReachable(t *types.Type) {
-	if t == nil || g.reachable[t] {
+// markReachable adds the named types that the JSON of t can contain to a set.
+func markReachable(t *types.Type, set map[*types.Type]bool) {
+	if t == nil || set[t] {
 		return
 	}
 	if named(t) {
-		g.reachable[t] = true
+		set[t] = true
 	}
 	if definesSchema(t) {
 		return
 	}
 	for _, part := range []*types.Type{t.Key, t.Elem, t.Underlying} {
-		g.markReachable(part)
+		markReachable(part, set)
 	}
 	for _, member := range t.Members {
 		if jsonName(member) != "-" && (member.Embedded || token.IsExported(member.Name)) {
-			g.markReachable(member.Type)
+			markReachable(member.Type, set)
 		}
 	}
 }
+
+func compareTypes(a, b *types.Type) int { return strings.Compare(a.Name.String(), b.Name.String()) }
 
 func named(t *types.Type) bool {
 	return t.Name.Package != "" && (t.Kind == types.Struct || t.Kind == types.Alias)
@@ -70,6 +72,11 @@ func (g *Generator) check(problems *problem.List) {
 			problems.Add(v.Marker.Pos, v.Marker.String(), "%s defines none of the declared kinds", g.local[v.path].Dir)
 		}
 	}
+	for _, at := range g.sites() {
+		if err := g.checkEncoding(at); err != nil {
+			g.warnings.Add(g.position(at.owner, at.field), at.String(), "%s", err)
+		}
+	}
 	for t := range g.reachable {
 		if g.local[t.Name.Package] == nil || definesSchema(t) {
 			continue
@@ -85,6 +92,39 @@ func (g *Generator) check(problems *problem.List) {
 			}
 		}
 	}
+}
+
+// checkEncoding returns the reason why a field that can be generated would not work in every request.
+func (g *Generator) checkEncoding(at site) error {
+	if _, custom := customSchema(at.owner); at.field < 0 || custom {
+		return nil
+	}
+	member := at.owner.Members[at.field]
+	name, t := jsonName(member), member.Type
+	if name == "-" || !member.Embedded && !token.IsExported(member.Name) {
+		return nil
+	}
+	for depth := 0; depth < 10 && encodingPatch(t) == "" && (t.Elem != nil || t.Underlying != nil); depth++ { // a type can contain itself
+		t = cmp.Or(t.Elem, t.Underlying)
+	}
+	_, tagged := reflect.StructTag(member.Tags).Lookup("json")
+	switch {
+	case hasJSONOption(member, "string"):
+		return errors.New(`server-side apply and managedFields do not support the json option "string"; use a string type`)
+	case t == types.Uint64 || t == types.Uintptr:
+		return errors.New("server-side apply and managedFields do not support uint64; use int64")
+	case name != "" && slices.ContainsFunc(at.owner.Members, func(m types.Member) bool { return inlines(m, name) }):
+		return fmt.Errorf("an inlined struct also has a field with the JSON name %q", name)
+	case g.local[at.owner.Name.Package] == nil && (t.Kind == types.Interface || t.Kind == types.Struct && t.Name.String() == "time.Time"):
+		return g.checkType(t)
+	case g.local[at.owner.Name.Package] == nil && member.Embedded && !tagged:
+		return errors.New(`server-side apply requires a json tag, such as json:",inline"`)
+	}
+	return nil
+}
+
+func inlines(member types.Member, name string) bool {
+	return member.Embedded && jsonName(member) == "" && fieldType(member.Type, name) != nil
 }
 
 func (g *Generator) checkField(member types.Member, earlier []types.Member) error {
@@ -153,18 +193,4 @@ func dereference(t *types.Type) *types.Type {
 		return t.Elem
 	}
 	return t
-}
-
-// position returns the source position of the field with the given index in t. If there is no such field, it returns the position
-// of t, which must be a type in this module.
-func (g *Generator) position(t *types.Type, field int) token.Position {
-	pkg := g.local[t.Name.Package]
-	spec := pkg.Type(t.Name.Name)
-	if spec == nil {
-		return pkg.Position(pkg.Files[0].Package)
-	}
-	if fields := source.Fields(spec); field >= 0 && field < len(fields) {
-		return pkg.Position(fields[field])
-	}
-	return pkg.Position(spec.Pos())
 }

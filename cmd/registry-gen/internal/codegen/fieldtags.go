@@ -107,16 +107,25 @@ func decodesAs(value any, t *types.Type) bool {
 	return err == nil && target.UnmarshalJSON(text) == nil
 }
 
-func fieldType(t *types.Type, name string) *types.Type {
-	for _, member := range dereference(t).Members {
+// findField returns the field of a struct that has the given JSON name. It may be in an inlined struct.
+func findField(t *types.Type, name string) (site, bool) {
+	t = dereference(t)
+	for i, member := range t.Members {
 		if jsonName(member) == name {
-			return member.Type
+			return site{t, i}, true
 		}
 		if member.Embedded && jsonName(member) == "" {
-			if inlined := fieldType(member.Type, name); inlined != nil {
-				return inlined
+			if inlined, ok := findField(member.Type, name); ok {
+				return inlined, true
 			}
 		}
+	}
+	return site{}, false
+}
+
+func fieldType(t *types.Type, name string) *types.Type {
+	if field, ok := findField(t, name); ok {
+		return field.valueType()
 	}
 	return nil
 }

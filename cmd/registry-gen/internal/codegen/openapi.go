@@ -83,6 +83,6 @@ func (g *Generator) buildSchema() error {
 	if err != nil {
 		return fmt.Errorf("building the API types: %s", strings.ReplaceAll(err.Error(), g.scratch+"/overlay/", ""))
 	}
-	toPathNames, _ := g.modelNameReplacers()
-	return g.writeScratch(schemaFile, []byte(toPathNames.Replace(string(schema))))
+	g.swagger = string(schema)
+	return nil
 }

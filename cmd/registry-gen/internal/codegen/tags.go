@@ -48,7 +48,7 @@ func (g *Generator) addTags() {
 			addMissing(&pkg.Comments, slices.Compact(peers)...)
 		}
 	}
-	for importPath := range g.local {
+	for _, importPath := range g.copiedPackages() {
 		for _, t := range g.context.Universe.Package(importPath).Types {
 			// Enable deepcopy-gen per type, because a package of shared types may also contain types that cannot be copied.
 			if g.reachable[t] && underlying(t).Kind != types.Builtin {

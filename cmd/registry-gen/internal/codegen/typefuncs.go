@@ -30,22 +30,25 @@ func withArgs[A any](getTargets func(*generator.Context, A) []generator.Target, 
 
 func (g *Generator) deepCopy() error {
 	args := deepcopyargs.New()
-	args.OutputFile = source.GeneratedPrefix + "deepcopy.go"
-	return g.execute(tool{"deepcopy-gen", deepcopy.NameSystems(), deepcopy.DefaultNameSystem(), withArgs(deepcopy.GetTargets, args)}, g.localPackages())
+	args.OutputFile = deepCopyFile
+	return g.execute(tool{"deepcopy-gen", deepcopy.NameSystems(), deepcopy.DefaultNameSystem(), withArgs(deepcopy.GetTargets, args)}, g.copiedPackages())
 }
 
 func (g *Generator) register() error {
 	args := registerargs.New()
 	args.OutputFile = source.GeneratedPrefix + "register.go"
-	return g.execute(tool{"register-gen", register.NameSystems(), register.DefaultNameSystem(), withArgs(register.GetTargets, args)}, packagesOf(g.versions))
+	return g.execute(tool{"register-gen", register.NameSystems(), register.DefaultNameSystem(), withArgs(register.GetTargets, args)}, packagesOf(g.registered()))
 }
 
-func (g *Generator) defaults() error {
+func (g *Generator) defaults(versions []apiVersion) error {
 	args := defaulterargs.New()
 	args.OutputFile = DefaultsFile
-	// Also look for SetDefaults functions in the other packages of this module whose types the API versions use.
-	args.ExtraPeerDirs = slices.DeleteFunc(g.localPackages(), func(pkg string) bool { return slices.Contains(packagesOf(g.versions), pkg) })
-	return g.execute(tool{"defaulter-gen", defaulter.NameSystems(), defaulter.DefaultNameSystem(), withArgs(defaulter.GetTargets, args)}, packagesOf(g.versions))
+	// Also look for SetDefaults functions in the other packages whose types the API versions use.
+	args.ExtraPeerDirs = slices.DeleteFunc(g.localPackages(), func(pkg string) bool { return slices.Contains(packagesOf(versions), pkg) })
+	for _, original := range g.moved {
+		args.ExtraPeerDirs = append(args.ExtraPeerDirs, original.name.Package)
+	}
+	return g.execute(tool{"defaulter-gen", defaulter.NameSystems(), defaulter.DefaultNameSystem(), withArgs(defaulter.GetTargets, args)}, packagesOf(versions))
 }
 
 func (g *Generator) conversions() error {
@@ -53,7 +56,7 @@ func (g *Generator) conversions() error {
 	args.OutputFile = ConversionFile
 	// Match fields by name, not by their position in memory.
 	args.SkipUnsafe = true
-	spokes := slices.DeleteFunc(slices.Clone(g.versions), func(v apiVersion) bool { return !v.isSpoke() })
+	spokes := slices.DeleteFunc(slices.Clone(g.versions), func(v apiVersion) bool { return !v.isSpoke() || g.convertsByMethods(v.group, v.Name) })
 	err := g.execute(tool{"conversion-gen", conversion.NameSystems(), conversion.DefaultNameSystem(), withArgs(conversion.GetTargets, args)}, packagesOf(spokes))
 	if err != nil {
 		return err

@@ -32,28 +32,33 @@ func hasValidationTag(comments []string) bool {
 	return slices.ContainsFunc(comments, func(line string) bool { return validationTag(line) != "" })
 }
 
-// checkValidationTags reports the rules that validation-gen would silently ignore.
-func (g *Generator) checkValidationTags() error {
+// validationTags returns the names of the tags that validation-gen knows.
+func (g *Generator) validationTags() ([]string, error) {
 	g.report("building validation-gen")
 	out, err := g.goCommand("run", validationGen, "--docs")
 	if err != nil {
-		return fmt.Errorf("building validation-gen (go.mod should have \"tool %s\"): %w", validationGen, err)
+		return nil, fmt.Errorf("building validation-gen (go.mod should have \"tool %s\"): %w", validationGen, err)
 	}
 	var docs []struct{ Tag string }
 	if err := json.Unmarshal(out, &docs); err != nil {
-		return fmt.Errorf("reading the tags of validation-gen: %w", err)
+		return nil, fmt.Errorf("reading the tags of validation-gen: %w", err)
 	}
 	var known []string
 	for _, doc := range docs {
 		known = append(known, doc.Tag)
 	}
+	return known, nil
+}
+
+// checkValidationTags reports the rules that validation-gen would silently ignore.
+func (g *Generator) checkValidationTags(known []string) error {
 	var problems problem.List
 	for _, importPath := range g.localPackages() {
 		pkg := g.local[importPath]
 		for _, file := range pkg.Files {
 			for _, group := range file.Comments {
 				for _, line := range group.List {
-					g.checkValidationTag(pkg.Position(line.Pos()), strings.TrimLeft(line.Text, "/ "), known, &problems)
+					checkValidationTag(pkg.Position(line.Pos()), strings.TrimLeft(line.Text, "/ "), known, &problems)
 				}
 			}
 		}
@@ -61,11 +66,7 @@ func (g *Generator) checkValidationTags() error {
 	return problems.Err()
 }
 
-func (g *Generator) checkValidationTag(pos token.Position, line string, known []string, problems *problem.List) {
-	// Only warn about +kubebuilder markers, because the same types may also be used to generate a CustomResourceDefinition.
-	if strings.HasPrefix(line, "+kubebuilder:validation:") || strings.HasPrefix(line, "+kubebuilder:default") {
-		g.report("warning: %s:%d: +kubebuilder markers have no effect; use +k8s: validation tags and +default", pos.Filename, pos.Line)
-	}
+func checkValidationTag(pos token.Position, line string, known []string, problems *problem.List) {
 	tag := validationTag(line)
 	if tag == "" || slices.Contains(known, tag) {
 		return

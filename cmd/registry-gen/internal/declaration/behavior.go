@@ -18,7 +18,9 @@ type Scale struct {
 	Spec, Status, Selector []string
 	// SpecByVersion overrides Spec for the spoke versions in which the replica count has a different path.
 	SpecByVersion map[string][]string
-	Marker        marker.Marker
+	// Defined is set instead of the paths if the kind's CustomResourceDefinition has them.
+	Defined bool
+	Marker  marker.Marker
 }
 
 // SpecIn returns the path of the desired replica count in a version.

@@ -6,6 +6,7 @@
 package declaration
 
 import (
+	"go/token"
 	"slices"
 	"strings"
 	"time"
@@ -32,6 +33,8 @@ type Group struct {
 	StandaloneOnly bool
 	// Resources are in source order.
 	Resources []Resource
+	// Given maps the key of each of the package's markers to its last occurrence.
+	Given map[string]marker.Marker
 
 	// GroupMarker is always set. Each of the other markers is set only if the matching flag, such as Defaults, is true.
 	GroupMarker, ConversionsMarker, DefaultsMarker, ValidationsMarker marker.Marker
@@ -39,6 +42,10 @@ type Group struct {
 
 // Resource is one declared resource.
 type Resource struct {
+	Resolved
+	// Pos is the position of the alias. Given maps the key of each of its markers to its last occurrence.
+	Pos   token.Position
+	Given map[string]marker.Marker
 	// Kind is the API kind, which is also the name of the Go type. TypePackage is the import path of that type's package.
 	Kind, TypePackage string
 	// Version is the spoke version that TypePackage belongs to, for a kind that the hub version lacks. It is empty for other kinds.

@@ -51,7 +51,7 @@ type Definition struct {
 
 // Grammar returns the definitions of all markers, in the order in which --help lists them.
 func Grammar() []Definition {
-	return slices.Concat(packageGrammar(), versionGrammar(), typeGrammar(), behaviorGrammar(), handlerGrammar())
+	return slices.Concat(packageGrammar(), versionGrammar(), typeGrammar(), behaviorGrammar(), crdGrammar(), handlerGrammar())
 }
 
 func packageGrammar() []Definition {
@@ -87,11 +87,11 @@ func typeGrammar() []Definition {
 	return []Definition{
 		{
 			Key: "resource", Place: OnType, Form: "+pinnace:resource=PLURAL", takesValue: true, read: (*resourceReader).plural,
-			Help: "Required. The plural resource name. The singular name is the lowercase kind, and the list type is the kind followed by \"List\".",
+			Help: "Required without a CustomResourceDefinition. The plural resource name. The singular name is the lowercase kind, and the list type is the kind followed by \"List\".",
 		},
 		{
 			Key: "scope", Place: OnType, Form: "+pinnace:scope=Cluster|Namespaced", takesValue: true, read: (*resourceReader).scope,
-			Help: "Required. Whether the resource is cluster-scoped or namespaced.",
+			Help: "Required without a CustomResourceDefinition. Whether the resource is cluster-scoped or namespaced.",
 		},
 		{
 			Key: "shortName", Place: OnType, Form: "+pinnace:shortName=NAME", takesValue: true, repeatable: true, read: (*resourceReader).shortName,

@@ -17,6 +17,15 @@ import (
 // Read returns the API group that a package declares, or nil. It adds validation errors to the problems list. A group with errors
 // can be used for further checks, but not to generate code.
 func Read(pkg *source.Package, problems *problem.List) *Group {
+	group := ReadIncomplete(pkg, problems)
+	if group != nil {
+		group.CheckRequired(problems)
+	}
+	return group
+}
+
+// ReadIncomplete is like Read, but leaves it to the caller to call CheckRequired once the Go types have been read.
+func ReadIncomplete(pkg *source.Package, problems *problem.List) *Group {
 	r := reader{pkg: pkg, problems: problems, scannedComments: map[*ast.CommentGroup]bool{}}
 	group := r.group()
 	for _, file := range pkg.Files {
@@ -26,7 +35,6 @@ func Read(pkg *source.Package, problems *problem.List) *Group {
 		r.reportUnattached(file)
 	}
 	if group != nil {
-		checkNames(group, problems)
 		checkHubHasKinds(group, problems)
 	}
 	return group
@@ -78,6 +86,7 @@ func (r *reader) group() *Group {
 			group.StandaloneOnly = true
 		}
 	}
+	group.Given = given
 	readVersions(group, byKey, r.problems)
 	for _, key := range []string{"group", "version"} {
 		if _, ok := given[key]; !ok {
@@ -148,12 +157,7 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 			definition.read(&rr, m)
 		}
 	}
-	for _, key := range []string{"resource", "scope"} {
-		if _, ok := given[key]; !ok {
-			form, _ := lookup(key, OnType)
-			r.problems.Add(pos, marker.Prefix+key, "is missing; every declaration requires %s", form.Form)
-		}
-	}
+	resource.Pos, resource.Given = pos, given
 	rr.checkHooks()
 	rr.checkColumns()
 	rr.checkReview(given)

@@ -96,11 +96,6 @@ func readVersions(group *Group, markers map[string][]marker.Marker, problems *pr
 			group.StorageVersion = m.Value
 		}
 	}
-	// The storage version must be explicit. If it defaulted to the hub version, a new hub would change the version in etcd. After
-	// a rollback, the older server might be unable to read those objects.
-	if spokes := group.Spokes(); len(spokes) > 0 && len(markers["storageVersion"]) == 0 {
-		problems.Add(spokes[0].Marker.Pos, marker.Prefix+"storageVersion", "is missing; a group with several versions must name the one to store")
-	}
 }
 
 func (r versionReader) names() []string {

@@ -31,6 +31,9 @@ func (g *generator) checkWithoutAll() {
 			g.problems.Add(spoke.Marker.Pos, spoke.Marker.String(), text)
 		}
 		for _, r := range group.Resources {
+			if m, given := r.Given["crd"]; given {
+				g.problems.Add(m.Pos, m.String(), text)
+			}
 			if r.Scale != nil {
 				g.problems.Add(r.Scale.Marker.Pos, r.Scale.Marker.String(), text)
 			}
@@ -58,6 +61,12 @@ func (g *generator) generateAll() error {
 	if err != nil {
 		return err
 	}
+	// Loading has completed the declarations from the types and their CustomResourceDefinitions.
+	for _, group := range g.groups {
+		for i := range group.Resources {
+			group.Resources[i].Resource, group.Resources[i].GeneratedValidation = group.Group.Resources[i], len(group.Spokes()) > 0
+		}
+	}
 	if err := g.check(hub.WithoutGenerated(kubernetes.Universe())); err != nil {
 		return err
 	}
@@ -73,9 +82,15 @@ func (g *generator) generateAll() error {
 	return g.problems.Err()
 }
 
+func hasDefaults(text []byte) bool { return bytes.Contains(text, []byte("AddTypeDefaultingFunc")) }
+
 // addRegistrations makes a group's Install function call the generated registration functions.
 func (g *generator) addRegistrations(group *render.Group) {
 	for _, version := range group.Versions {
+		aliases := codegen.AliasPackage(group.Group, version.Name)
+		if hasDefaults(g.output.Files[path.Join(aliases, codegen.DefaultsFile)]) {
+			group.Registrations = append(group.Registrations, render.Registration{Package: g.Tree.ImportPath(aliases), Function: "RegisterDefaults", Alias: "generated" + version.Name})
+		}
 		for _, generated := range []struct {
 			file, function string
 			// handWritten is the marker, if any, that registers a hand-written function of the same name. Having both functions
@@ -88,7 +103,7 @@ func (g *generator) addRegistrations(group *render.Group) {
 		} {
 			dir := path.Join(group.Dir, version.Name)
 			text := g.output.Files[path.Join(dir, generated.file)]
-			if !source.DeclaresFunc(text, generated.function) || generated.file == codegen.DefaultsFile && !bytes.Contains(text, []byte("AddTypeDefaultingFunc")) {
+			if !source.DeclaresFunc(text, generated.function) || generated.file == codegen.DefaultsFile && !hasDefaults(text) {
 				continue
 			}
 			if m := generated.handWritten; m.Key != "" {

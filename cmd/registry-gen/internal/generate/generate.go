@@ -24,6 +24,7 @@ import (
 // The names of the generated files.
 const (
 	installFile   = source.GeneratedPrefix + "install.go"
+	schemasFile   = source.GeneratedPrefix + "schemas.go"
 	storageFile   = source.GeneratedPrefix + "storage.go"
 	providerFile  = source.GeneratedPrefix + "rest.go"
 	groupsFile    = source.GeneratedPrefix + "groups.go"
@@ -131,6 +132,9 @@ func (g *generator) readGroup(dir string, problems *problem.List) (*source.Packa
 	if err != nil {
 		return nil, nil, err
 	}
+	if g.All != nil {
+		return pkg, declaration.ReadIncomplete(pkg, problems), nil
+	}
 	return pkg, declaration.Read(pkg, problems), nil
 }
 
@@ -184,10 +188,15 @@ func (g *generator) render() error {
 		if err := g.add(path.Join(group.Dir, installFile), func() ([]byte, error) { return g.Renderer.Install(group) }); err != nil {
 			return err
 		}
+		if group.HasSchemas() {
+			if err := g.add(path.Join(group.Dir, schemasFile), func() ([]byte, error) { return g.Renderer.Schemas(group) }); err != nil {
+				return err
+			}
+		}
 		if g.InstallOnly {
 			continue
 		}
-		if len(group.Spokes()) > 0 {
+		if group.TestsRoundTrips() {
 			if err := g.add(path.Join(group.Dir, roundTripFile), func() ([]byte, error) { return g.Renderer.RoundTripTest(group) }); err != nil {
 				return err
 			}

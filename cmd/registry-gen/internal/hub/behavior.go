@@ -78,7 +78,7 @@ func (t *Types) CheckBehavior(group *declaration.Group, r declaration.Resource, 
 			b.Conditions = conditions
 		}
 	}
-	if s := r.Scale; s != nil {
+	if s := r.Scale; s != nil && !s.Defined {
 		if err := b.scale(object, s); err != nil {
 			problems.Add(s.Marker.Pos, s.Marker.String(), "%s", err)
 		}
@@ -91,7 +91,7 @@ func (t *Types) CheckBehavior(group *declaration.Group, r declaration.Resource, 
 		b.Columns = append(b.Columns, column)
 	}
 	for _, version := range group.Spokes() {
-		if spoke := t.lookup(group.VersionPackage(version.Name), r.Kind); spoke != nil && version.Name != r.Version {
+		if spoke := t.lookup(group.PackageOf(r, version.Name), r.Kind); spoke != nil && version.Name != r.Version {
 			b.Versions = append(b.Versions, version.Name)
 			b.status(spoke, r, problems)
 			t.checkSpoke(spoke, version, r, problems)
@@ -105,7 +105,7 @@ func (t *Types) checkSpoke(spoke *types.Type, version declaration.Version, r dec
 	var found problem.List
 	r.TypePackage, r.SelectableFields = spoke.Name.Package, nil
 	t.Check(r, &found)
-	if s := r.Scale; s != nil {
+	if s := r.Scale; s != nil && !s.Defined {
 		if _, err := access(spoke, s.SpecIn(version.Name)); err != nil {
 			found.Add(s.Marker.Pos, s.Marker.String(), "%s (set the path with the option %s=PATH)", err, version.Name)
 		}

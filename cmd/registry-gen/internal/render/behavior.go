@@ -42,7 +42,7 @@ func (r Resource) MainStrategy() string {
 	if r.Package.DefaultStrategy {
 		expr = r.defaultStrategy()
 	}
-	if r.Status {
+	if r.Status && r.Manifest == "" {
 		expr = "strategy.WithoutStatus(" + expr + ")"
 	}
 	return r.withGeneration(expr)
@@ -57,16 +57,26 @@ func (r Resource) SubresourceStrategy(s declaration.Subresource) string {
 	if !r.HandWritten(s) {
 		expr = r.defaultStrategy()
 	}
+	if r.Manifest != "" {
+		return expr
+	}
 	if r.Behavior.Conditions != nil {
 		expr = "strategy.WithConditions(" + expr + ", statusConditions)"
 	}
 	return "strategy.OnlyStatus(" + expr + ")"
 }
 
-func (r Resource) defaultStrategy() string { return "strategy.Default[*" + r.Type() + "]{}" }
+// defaultStrategy returns the strategy of an endpoint without a hand-written one. The enforcement of a CustomResourceDefinition
+// includes the metadata, the status and the generation.
+func (r Resource) defaultStrategy() string {
+	if r.Manifest != "" {
+		return "strategy.Base[*" + r.Type() + "]{}"
+	}
+	return "strategy.Default[*" + r.Type() + "]{}"
+}
 
 func (r Resource) withGeneration(expr string) string {
-	if !r.Generation {
+	if !r.Generation || r.Manifest != "" {
 		return expr
 	}
 	return "strategy.WithGeneration(" + expr + ")"

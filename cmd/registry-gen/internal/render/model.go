@@ -138,6 +138,11 @@ func (r Resource) Labels() []string {
 			labels = append(labels, f.Label)
 		}
 	}
+	for _, label := range r.ManifestLabels {
+		if !slices.Contains(labels, label) {
+			labels = append(labels, label)
+		}
+	}
 	return labels
 }
 

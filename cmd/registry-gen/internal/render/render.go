@@ -61,6 +61,9 @@ func (r Renderer) imports() imports {
 		"ptr":                 "k8s.io/utils/ptr",
 		"generichandlers":     path.Join(r.Support, "registry/handlers"),
 		"genericview":         path.Join(r.Support, "registry/view"),
+		"errors":              "errors",
+		"genericcrd":          path.Join(r.Support, "registry/crd"),
+		"genericconvert":      path.Join(r.Support, "apis/convert"),
 		"genericscale":        path.Join(r.Support, "registry/scale"),
 		"time":                "time",
 		"apierrors":           "k8s.io/apimachinery/pkg/api/errors",
@@ -104,11 +107,8 @@ func (r Renderer) Install(g Group) ([]byte, error) {
 			}
 		}
 	}
-	for _, spoke := range g.Spokes() {
-		pkg := g.VersionPackage(spoke.Name)
-		if err := imports.add(typeAlias(pkg), pkg); err != nil {
-			return nil, err
-		}
+	if err := imports.addVersions(g); err != nil {
+		return nil, err
 	}
 	if err := imports.addPayloads(g); err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (r Renderer) Storage(resource Resource) ([]byte, error) {
 		imports.add(typeAlias(resource.TypePackage), resource.TypePackage),
 		imports.add(resource.Package.Name, resource.Package.Path),
 	)
-	if resource.New != "" || resource.MetadataView != "" {
+	if resource.New != "" || resource.MetadataView != "" || resource.Enforcer() != "" {
 		err = errors.Join(err, imports.add(resource.Declarations(), resource.Group.Path))
 	}
 	if err != nil {
@@ -274,6 +274,7 @@ func (r Renderer) importDecl(used imports) string {
 func functions() template.FuncMap {
 	return template.FuncMap{
 		"quote":       strconv.Quote,
+		"jsonLiteral": jsonLiteral,
 		"quoted":      quoted,
 		"seconds":     func(d time.Duration) string { return fmt.Sprintf("%d * time.Second", d/time.Second) },
 		"nilGuard":    nilGuard,

@@ -4,15 +4,22 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 )
 
 // Registration is a generated function that adds defaults, validations or conversions to a scheme.
-type Registration struct{ Package, Function string }
+type Registration struct {
+	Package, Function string
+	// Alias overrides the usual import name of Package.
+	Alias string
+}
+
+func (r Registration) importName() string { return cmp.Or(r.Alias, typeAlias(r.Package)) }
 
 // String returns the qualified name of the function.
-func (r Registration) String() string { return typeAlias(r.Package) + "." + r.Function }
+func (r Registration) String() string { return r.importName() + "." + r.Function }
 
 // ListsVersions reports whether generated code must list the group's versions, because there are several or one is deprecated.
 func (g Group) ListsVersions() bool {
@@ -24,7 +31,7 @@ func (g Group) ResourcesIn(version string) []Resource {
 	var resources []Resource
 	for _, r := range g.Resources {
 		if slices.Contains(r.Behavior.Versions, version) {
-			r.TypePackage = g.VersionPackage(version)
+			r.TypePackage = g.PackageOf(r.Resource, version)
 			resources = append(resources, r)
 		}
 	}
