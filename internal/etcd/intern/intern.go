@@ -82,6 +82,9 @@ func (p *Pool) walk(v reflect.Value) {
 			p.walk(v.Elem())
 		}
 	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[metav1.TypeMeta]() {
+			return // the address of Kind identifies the object's document; see internal/document
+		}
 		if m, ok := v.Addr().Interface().(*metav1.ObjectMeta); ok {
 			// Intern only these fields. The other metadata fields are unique to each object.
 			for _, field := range [...]any{&m.Namespace, &m.Labels, &m.Annotations, &m.OwnerReferences, &m.Finalizers, &m.ManagedFields} {

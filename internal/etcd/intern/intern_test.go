@@ -63,6 +63,7 @@ func newDaemonSet(n int) *appsv1.DaemonSet {
 func TestEqualValuesAreShared(t *testing.T) {
 	var p Pool
 	first, second := newCSR(1), newCSR(2)
+	first.Kind, second.Kind = strings.Clone("Request"), strings.Clone("Request")
 	want := second.DeepCopy()
 	p.intern(first)
 	p.intern(second)
@@ -79,6 +80,9 @@ func TestEqualValuesAreShared(t *testing.T) {
 	}
 	if unsafe.StringData(first.Spec.SignerName) != unsafe.StringData(second.Spec.SignerName) {
 		t.Error("the signer's name is not shared")
+	}
+	if unsafe.StringData(first.Kind) == unsafe.StringData(second.Kind) {
+		t.Error("the kind was interned, but its address identifies the object's document")
 	}
 	if unsafe.StringData(string(first.UID)) == unsafe.StringData(string(second.UID)) {
 		t.Error("the UID was interned, but the list cache needs each object's UID string to have its own address")
