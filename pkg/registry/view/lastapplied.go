@@ -53,7 +53,7 @@ func (v View[T]) visibleLastApplied(ctx context.Context, p projection[T], annota
 	apiVersion, _ := manifest["apiVersion"].(string)
 	seen := v.inVersion(p.seen, apiVersion)
 	if seen == nil {
-		return annotation, !p.partial
+		return "", false
 	}
 	visible := intersect(manifest, seen)
 	// The manifest can hold a hidden value that the object no longer has.

@@ -9,9 +9,10 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/pinnace-io/pinnace/internal/document"
 )
 
 // managedFields contain map keys, list keys and the values of sets, and they cause apply conflicts. The user therefore gets only
@@ -25,11 +26,19 @@ func (v View[T]) inVersion(obj T, apiVersion string) map[string]any {
 	}
 	obj = clone(obj)
 	obj.SetManagedFields(nil)
-	converted, err := v.scheme.UnsafeConvertToVersion(obj, gv)
+	converted, err := v.scheme.ConvertToVersion(obj, gv)
 	if err != nil {
 		return nil
 	}
-	tree, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(converted)
+	kind := converted.GetObjectKind().GroupVersionKind().Kind
+	if _, isHub := converted.(T); isHub {
+		converted = obj // only the original has its document
+	}
+	tree, err := document.ToTree(converted)
+	if err != nil {
+		return nil
+	}
+	tree["apiVersion"], tree["kind"] = apiVersion, kind
 	return tree
 }
 

@@ -196,6 +196,23 @@ func reveals(stored, before, after any) bool {
 	return false
 }
 
+// erases reports whether result lacks a stored value that view hides.
+func erases(stored, view, result any) bool {
+	if stored == nil || equal(stored, view) {
+		return false
+	}
+	b, ok := split(stored, view, result)
+	if !ok {
+		return result == nil
+	}
+	for key, child := range b.children[0] {
+		if erases(child, b.children[1][key], b.children[2][key]) {
+			return true
+		}
+	}
+	return false
+}
+
 // changesHidden reports whether the request changed a value that is hidden in the view of the result. The strategy, which turns
 // the requested object into the result, may change hidden values.
 func changesHidden(stored, requested, result, view any) bool {

@@ -6,7 +6,6 @@ package view
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -20,8 +19,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Validation and admission see whole objects, so their errors and warnings can quote hidden values. A message reaches the user
-// only if the same check gives the same message for the user's view.
+// Validation and admission see whole objects, so their errors and warnings can quote hidden values. If an object has any, the
+// user gets no such warnings, and the text of an error comes from running the check again without the hidden values.
 
 const (
 	ignoredWarning = "values for fields that are hidden from you were ignored"
@@ -32,66 +31,54 @@ const (
 type heldWarnings struct {
 	lock  sync.Mutex // admission webhooks run concurrently
 	texts []string
-	// safe is the number of warnings that were added before hold was called.
-	safe int
+	// closed is set once warnings can depend on hidden data.
+	closed bool
 }
 
 // AddWarning implements warning.Recorder.
 func (w *heldWarnings) AddWarning(_, text string) {
 	w.lock.Lock()
 	defer w.lock.Unlock()
-	w.texts = append(w.texts, text)
+	if !w.closed {
+		w.texts = append(w.texts, text)
+	}
 }
 
-func (w *heldWarnings) reset() {
+// setClosed returns the warnings so far.
+func (w *heldWarnings) setClosed(closed bool) []string {
 	w.lock.Lock()
 	defer w.lock.Unlock()
-	w.texts, w.safe = nil, 0
+	w.closed = closed
+	return w.texts
 }
 
-// hold marks the point from which warnings can depend on hidden data.
-func (w *heldWarnings) hold() {
-	w.lock.Lock()
-	defer w.lock.Unlock()
-	w.safe = len(w.texts)
+func withoutWarnings(ctx context.Context) context.Context {
+	return warning.WithWarningRecorder(ctx, &heldWarnings{closed: true})
 }
 
-func (w *heldWarnings) get() (safe, held []string) {
-	w.lock.Lock()
-	defer w.lock.Unlock()
-	return slices.Clone(w.texts[:w.safe]), slices.Clone(w.texts[w.safe:])
+// recheck runs a check on a view. The check may rely on a field that the view lacks, so a panic counts as no result.
+func recheck(ctx context.Context, check func(context.Context) error) error {
+	defer func() { _ = recover() }()
+	return check(withoutWarnings(ctx))
 }
 
 // finish sends the warnings of the update, and returns the error that the user may see.
 func (u *update[T]) finish(ctx context.Context, err error) error {
-	safe, held := u.warnings.get()
-	if invalid := apierrors.IsInvalid(err) && !u.validated; u.hasMerged && u.old.partial && (invalid || len(held) > 0) {
-		warnings, viewErr := u.validateView(ctx)
-		held = slices.DeleteFunc(held, func(text string) bool { return !slices.Contains(warnings, text) })
-		if invalid {
-			err = visibleCauses(ctx, err, viewErr)
-		}
-	}
-	if u.ignored {
-		held = append(held, ignoredWarning)
-	}
-	for _, text := range append(safe, held...) {
+	for _, text := range u.warnings.setClosed(true) {
 		warning.AddWarning(ctx, "", text)
 	}
-	return err
-}
-
-// validateView runs the strategy on the user's views of the merged and the stored object.
-func (u *update[T]) validateView(ctx context.Context) (warnings []string, err error) {
-	seen, visible, err := u.store.view.Apply(ctx, u.merged)
-	if !visible {
-		return nil, err
+	if u.ignored {
+		warning.AddWarning(ctx, "", ignoredWarning)
 	}
-	seen.SetResourceVersion(u.old.whole.GetResourceVersion())
-	var recorder heldWarnings
-	err = rest.BeforeUpdate(u.store.UpdateStrategy, warning.WithWarningRecorder(ctx, &recorder), seen, u.store.view.response(ctx, u.old))
-	_, warnings = recorder.get()
-	return warnings, err
+	if !apierrors.IsInvalid(err) || u.validated || !u.hasMerged || !u.old.partial {
+		return err
+	}
+	klog.FromContext(ctx).V(2).Info("Rejected an update of an object with hidden fields", "err", err)
+	// The view of the merged object would not do: the update may be one that reveals hidden fields, and is refused only later.
+	return visibleCauses(err, recheck(ctx, func(ctx context.Context) error {
+		u.sent.SetResourceVersion(u.old.whole.GetResourceVersion())
+		return rest.BeforeUpdate(u.store.UpdateStrategy, ctx, u.sent, u.store.view.response(ctx, u.old))
+	}))
 }
 
 func detailsOf(err error) metav1.StatusDetails {
@@ -101,29 +88,35 @@ func detailsOf(err error) metav1.StatusDetails {
 	return metav1.StatusDetails{}
 }
 
-// visibleCauses replaces the causes of the validation error err that viewErr lacks.
-func visibleCauses(ctx context.Context, err, viewErr error) error {
-	details, allowed := detailsOf(err), detailsOf(viewErr).Causes
-	causes := slices.DeleteFunc(slices.Clone(details.Causes), func(cause metav1.StatusCause) bool {
-		return cause.Field != "metadata.resourceVersion" && !slices.Contains(allowed, cause)
-	})
-	if len(causes) > 0 && len(causes) == len(details.Causes) {
-		return err
+// visibleCauses returns the causes of sentErr for which the validation error err has one with the same field and type. Comparing
+// the messages too would confirm a guess of a value that they quote.
+func visibleCauses(err, sentErr error) error {
+	details := detailsOf(err)
+	if len(details.Causes) == 1 && details.Causes[0].Field == "metadata.resourceVersion" {
+		return err // it comes from the store
 	}
-	klog.FromContext(ctx).V(2).Info("Withholding a validation error that involves hidden fields", "err", err)
+	missingFrom := func(causes []metav1.StatusCause) func(metav1.StatusCause) bool {
+		return func(a metav1.StatusCause) bool {
+			return !slices.ContainsFunc(causes, func(b metav1.StatusCause) bool { return a.Field == b.Field && a.Type == b.Type })
+		}
+	}
+	causes := slices.DeleteFunc(detailsOf(sentErr).Causes, missingFrom(details.Causes))
 	var messages []string
 	for _, cause := range causes {
 		messages = append(messages, cause.Field+": "+cause.Message)
 	}
+	if len(causes) == 0 || slices.ContainsFunc(details.Causes, missingFrom(causes)) {
+		causes, messages = append(causes, metav1.StatusCause{Type: metav1.CauseTypeFieldValueInvalid, Message: hiddenCause}), append(messages, hiddenCause)
+	}
 	result := apierrors.NewInvalid(schema.GroupKind{Group: details.Group, Kind: details.Kind}, details.Name, nil)
-	result.ErrStatus.Details.Causes = append(causes, metav1.StatusCause{Type: metav1.CauseTypeFieldValueInvalid, Message: hiddenCause})
-	result.ErrStatus.Message = fmt.Sprintf("%s: %s", result.ErrStatus.Message, strings.Join(append(messages, hiddenCause), ", "))
+	result.ErrStatus.Details.Causes = causes
+	result.ErrStatus.Message += ": " + strings.Join(messages, ", ")
 	return result
 }
 
 // visibleDenial returns the admission error err if admitView gives the same error, and otherwise one without details.
 func (s *Store[T]) visibleDenial(ctx context.Context, name string, err error, admitView func(context.Context) error) error {
-	if viewErr := admitView(warning.WithWarningRecorder(ctx, &heldWarnings{})); viewErr != nil && viewErr.Error() == err.Error() {
+	if viewErr := recheck(ctx, admitView); viewErr != nil && viewErr.Error() == err.Error() {
 		return viewErr
 	}
 	klog.FromContext(ctx).V(2).Info("Withholding an admission error that involves hidden fields", "err", err)
@@ -145,7 +138,7 @@ func (s *Store[T]) admitDeletion(admit rest.ValidateObjectFunc) rest.ValidateObj
 		case !p.partial:
 			return admit(ctx, obj)
 		}
-		if err := admit(warning.WithWarningRecorder(ctx, &heldWarnings{}), obj); err != nil {
+		if err := admit(withoutWarnings(ctx), obj); err != nil {
 			return s.visibleDenial(ctx, p.whole.GetName(), err, func(ctx context.Context) error { return admit(ctx, s.view.response(ctx, p)) })
 		}
 		return nil

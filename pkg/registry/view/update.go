@@ -12,12 +12,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/document"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
 var (
 	errReveals      = errors.New("the update would reveal fields that are hidden from you")
 	errChanges      = errors.New("the update would change fields that are hidden from you")
+	errErases       = errors.New("the update would erase fields that are hidden from you; use an API version that has all fields")
 	errHidesAndAdds = errors.New("the update hides the object from you and also sets new fields; set those in an earlier update")
 )
 
@@ -37,8 +39,8 @@ type update[T strategy.Object] struct {
 type attempt[T strategy.Object] struct {
 	// old is the stored object. It is visible unless the update creates the object.
 	old projection[T]
-	// merged is the requested object with the hidden fields of the stored one. It is valid if hasMerged is set.
-	merged               T
+	// sent is the requested object, and merged adds the hidden fields of the stored one. They are valid if hasMerged is set.
+	sent, merged         T
 	hasMerged, validated bool
 	// ignored is set if the request has a value for a hidden field.
 	ignored bool
@@ -47,7 +49,7 @@ type attempt[T strategy.Object] struct {
 // UpdatedObject implements rest.UpdatedObjectInfo.
 func (u *update[T]) UpdatedObject(ctx context.Context, stored runtime.Object) (runtime.Object, error) {
 	u.attempt = attempt[T]{}
-	u.warnings.reset()
+	u.warnings.setClosed(false)
 	if !exists(stored.(T)) {
 		return u.UpdatedObjectInfo.UpdatedObject(ctx, stored)
 	}
@@ -64,15 +66,14 @@ func (u *update[T]) UpdatedObject(ctx context.Context, stored runtime.Object) (r
 	if err != nil {
 		return nil, err
 	}
-	sent := obj.(T)
+	u.old, u.sent = old, obj.(T)
+	sent := clone(u.sent)
 	keepLastApplied(sent, shown, old.seen)
-
-	u.old = old
 	if u.merged, err = u.merge(ctx, sent, shown); err != nil {
 		return nil, err
 	}
 	u.hasMerged = true
-	u.warnings.hold()
+	u.warnings.setClosed(old.partial)
 	return clone(u.merged), nil
 }
 
@@ -81,7 +82,10 @@ func (u *update[T]) UpdatedObject(ctx context.Context, stored runtime.Object) (r
 func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 	v := u.store.view
 	var none T
-	var c converter[T]
+	c := converter[T]{like: sent}
+	if document.OriginOf(sent) == nil {
+		c.like = u.old.whole
+	}
 	merged := sent
 	if u.old.partial {
 		var m merger
@@ -138,10 +142,14 @@ func (u *update[T]) checkResult(ctx context.Context, after projection[T]) error 
 	if !u.old.partial && !after.partial {
 		return nil
 	}
-	var c converter[T]
-	stored := c.tree(u.old.whole)
-	if after.visible && reveals(stored, c.tree(u.old.seen), c.tree(after.seen)) {
+	c := converter[T]{like: after.whole}
+	stored, before := c.tree(u.old.whole), c.tree(u.old.seen)
+	if after.visible && reveals(stored, before, c.tree(after.seen)) {
 		return u.forbidden(errReveals)
+	}
+	// A kind with a CRD schema is pruned to the version of the request after the merge.
+	if document.OriginOf(u.old.whole) != nil && erases(stored, before, c.tree(after.whole)) {
+		return u.forbidden(errErases)
 	}
 	if !after.visible {
 		// A hidden object does not show which of its new fields the user may set, so ask for the view of those alone.
@@ -168,12 +176,16 @@ func (u *update[T]) forbidden(reason error) error {
 }
 
 // converter converts between objects and JSON trees without managedFields. It retains the first error.
-type converter[T strategy.Object] struct{ err error }
+type converter[T strategy.Object] struct {
+	// like decides how trees are decoded. See document.FromTree.
+	like T
+	err  error
+}
 
 func (c *converter[T]) tree(obj T) any {
 	obj = clone(obj)
 	obj.SetManagedFields(nil)
-	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
+	tree, err := document.ToTree(obj)
 	c.fail(err)
 	return tree
 }
@@ -181,7 +193,7 @@ func (c *converter[T]) tree(obj T) any {
 func (c *converter[T]) object(tree any) T {
 	obj := empty[T]()
 	fields, _ := tree.(map[string]any)
-	c.fail(runtime.DefaultUnstructuredConverter.FromUnstructured(fields, obj))
+	c.fail(document.FromTree(fields, c.like, obj))
 	return obj
 }
 

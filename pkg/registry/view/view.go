@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/document"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
@@ -76,7 +77,9 @@ func (v View[T]) project(ctx context.Context, obj T) (p projection[T], err error
 		seen = clone(seen) // the method may have retained it
 	}
 	copyIdentity(seen, obj)
-	return projection[T]{whole: obj, seen: seen, visible: true, partial: !reflect.DeepEqual(seen, obj)}, nil
+	// A new object lacks the document of a kind with a CRD schema, and so the fields that only the document has.
+	partial := !reflect.DeepEqual(seen, obj) || document.OriginOf(seen) != document.OriginOf(obj)
+	return projection[T]{whole: obj, seen: seen, visible: true, partial: partial}, nil
 }
 
 // response returns a visible object without the copies of hidden data that its metadata holds. It does not modify p.
