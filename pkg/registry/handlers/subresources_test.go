@@ -1,0 +1,129 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package handlers
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/operation"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+// newParent has the Secrets a/shown and a/hidden. A PodLogOptions is invalid if its container is "invalid".
+func newParent(t *testing.T) (context.Context, Parent[*corev1.Secret]) {
+	scheme := runtime.NewScheme()
+	require.NoError(t, corev1.AddToScheme(scheme))
+	scheme.AddValidationFunc(&corev1.PodLogOptions{}, func(_ context.Context, _ operation.Operation, obj, _ any) field.ErrorList {
+		if obj.(*corev1.PodLogOptions).Container == "invalid" {
+			return field.ErrorList{field.Forbidden(field.NewPath("container"), "no")}
+		}
+		return nil
+	})
+	return request.WithNamespace(t.Context(), "a"), Parent[*corev1.Secret]{
+		Scheme: scheme, Resource: corev1.SchemeGroupVersion.WithResource("secrets"),
+		Getter: NewComputed(secrets("a/shown/x", "a/hidden/hidden")), View: hideTypes,
+	}
+}
+
+func TestAction(t *testing.T) {
+	for name, c := range map[string]struct {
+		parent, container     string
+		dryRun, handlesDryRun bool
+		code                  int
+		call                  string
+	}{
+		"call":            {parent: "shown", call: "type= dryRun=false"},
+		"missing parent":  {parent: "missing", code: http.StatusNotFound},
+		"hidden parent":   {parent: "hidden", code: http.StatusNotFound},
+		"invalid":         {parent: "shown", container: "invalid", code: http.StatusUnprocessableEntity},
+		"denied":          {parent: "shown", container: "denied", code: http.StatusForbidden},
+		"dry run":         {parent: "shown", dryRun: true},
+		"denied dry run":  {parent: "shown", container: "denied", dryRun: true, code: http.StatusForbidden},
+		"handled dry run": {parent: "shown", dryRun: true, handlesDryRun: true, call: "type= dryRun=true"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, parent := newParent(t)
+			var called string
+			action := NewAction(parent, func(ctx context.Context, s *corev1.Secret, _ *corev1.PodLogOptions) (*corev1.Secret, error) {
+				called = fmt.Sprintf("type=%s dryRun=%t", s.Type, IsDryRun(ctx))
+				return &corev1.Secret{Type: "x"}, nil
+			}, ActionOptions{DryRun: c.handlesDryRun})
+			admit := func(_ context.Context, obj runtime.Object) error {
+				if obj.(*corev1.PodLogOptions).Container == "denied" {
+					return apierrors.NewForbidden(parent.Resource.GroupResource(), c.parent, io.EOF)
+				}
+				return nil
+			}
+			options := &metav1.CreateOptions{}
+			if c.dryRun {
+				options.DryRun = []string{metav1.DryRunAll}
+			}
+			response, err := action.(rest.NamedCreater).Create(ctx, c.parent, &corev1.PodLogOptions{Container: c.container}, admit, options)
+			if statusCode(err) != c.code || called != c.call {
+				t.Fatalf("got %v and the call %q, want status %d and the call %q", err, called, c.code, c.call)
+			}
+			if c.code == 0 && response.(*corev1.Secret).Type != "" {
+				t.Errorf("the response reveals a hidden field: %v", response)
+			}
+		})
+	}
+}
+
+func TestStreamErrors(t *testing.T) {
+	ctx, parent := newParent(t)
+	stream := NewStream(parent, func(context.Context, *corev1.Secret, *corev1.PodLogOptions) (http.Handler, error) { return nil, nil })
+	for _, c := range []struct {
+		parent, container string
+		code              int
+	}{{"hidden", "", http.StatusNotFound}, {"shown", "invalid", http.StatusUnprocessableEntity}, {"shown", "", http.StatusInternalServerError}} {
+		if _, err := stream.(rest.Connecter).Connect(ctx, c.parent, &corev1.PodLogOptions{Container: c.container}, nil); statusCode(err) != c.code {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
+// The handler ignores its context, and the client stops reading after the first line.
+func TestStreamFlushesAndEnds(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	received, ended := make(chan struct{}), make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer close(ended)
+		serveStream(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, err := io.WriteString(w, "<html>\n")
+			<-received
+			for err == nil {
+				_, err = w.Write(make([]byte, 64<<20))
+			}
+		}), w, r.WithContext(ctx))
+	}))
+	defer server.Close()
+	response, err := server.Client().Get(server.URL)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	body := bufio.NewReader(response.Body)
+	line, err := body.ReadString('\n')
+	close(received)
+	if contentType := response.Header.Get("Content-Type"); err != nil || line != "<html>\n" || contentType != "text/plain; charset=utf-8" {
+		t.Errorf("got %q as %s, error %v", line, contentType, err)
+	}
+	_, err = body.ReadByte() // the large write has started
+	require.NoError(t, err)
+	cancel()
+	<-ended
+}
