@@ -95,6 +95,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 		}
 	}
 	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected, Handlers: c.handlers(r)}
+	c.checkView(r, result.Handlers)
 	allowed := []string{clockType, authorizerType}
 	if r.Review {
 		allowed = append(allowed, rulesType, requestType, audiencesType)

@@ -115,15 +115,21 @@ func (r Resource) Declarations() string { return ImportName(r.Group.Package) }
 
 // StoreType returns the Go type of an endpoint's store.
 func (r Resource) StoreType() string {
+	if r.HasView() {
+		return "*genericview.Store[*" + r.Type() + "]"
+	}
 	if r.MetadataView == "" {
 		return "*genericregistry.Store"
 	}
 	return "*metadataview.Store[" + r.Type() + ", *" + r.Type() + "]"
 }
 
-// Viewed takes a Go expression for a store, and returns an expression of type StoreType. If the resource has the
-// +pinnace:metadataView marker, the result wraps the store in a call to metadataview.New.
+// Viewed takes a Go expression for a store, and returns an expression of type StoreType. If the resource has a View
+// method or the +pinnace:metadataView marker, the result wraps the store.
 func (r Resource) Viewed(store string) string {
+	if r.HasView() {
+		return "genericview.New(c.Scheme, c.Handlers.View).Store(" + store + ")"
+	}
 	if r.MetadataView == "" {
 		return store
 	}
