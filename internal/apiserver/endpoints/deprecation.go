@@ -28,13 +28,11 @@ func newDeprecations(s *scheme.Scheme, apis []API) deprecations {
 	warnings := deprecations{}
 	for _, a := range apis {
 		for _, v := range a.ServedVersions() {
-			if !v.Deprecated {
-				continue
-			}
 			gv := a.WithVersion(v.Name)
 			for _, r := range a.Resources {
-				if kind := gv.WithKind(r.Kind); s.Recognizes(kind) {
-					warnings[gv.WithResource(r.Plural)] = cmp.Or(v.DeprecationWarning, defaultWarning(s, a, kind))
+				text, deprecated := deprecationOf(r, v)
+				if kind := gv.WithKind(r.Kind); deprecated && s.Recognizes(kind) {
+					warnings[gv.WithResource(r.Plural)] = cmp.Or(text, defaultWarning(s, a, r, kind))
 				}
 			}
 		}
@@ -42,12 +40,22 @@ func newDeprecations(s *scheme.Scheme, apis []API) deprecations {
 	return warnings
 }
 
+// deprecationOf reports whether a resource's group or CRD deprecates a version, and returns the warning if there is one.
+func deprecationOf(r resource.Resource, v resource.Version) (string, bool) {
+	if crd, ok := r.CRD.(interface{ Deprecation(string) (string, bool) }); ok {
+		if text, deprecated := crd.Deprecation(v.Name); deprecated {
+			return cmp.Or(text, v.DeprecationWarning), true
+		}
+	}
+	return v.DeprecationWarning, v.Deprecated
+}
+
 // defaultWarning returns the deprecation warning for kind. It suggests a newer or more stable version that is not deprecated.
-func defaultWarning(s *scheme.Scheme, a API, kind schema.GroupVersionKind) string {
+func defaultWarning(s *scheme.Scheme, a API, r resource.Resource, kind schema.GroupVersionKind) string {
 	text := fmt.Sprintf("%s %s is deprecated", kind.GroupVersion(), kind.Kind)
 	for _, v := range a.ServedVersions() {
 		gv := a.WithVersion(v.Name)
-		if !v.Deprecated && s.Recognizes(gv.WithKind(kind.Kind)) && version.CompareKubeAwareVersionStrings(v.Name, kind.Version) > 0 {
+		if _, deprecated := deprecationOf(r, v); !deprecated && s.Recognizes(gv.WithKind(kind.Kind)) && version.CompareKubeAwareVersionStrings(v.Name, kind.Version) > 0 {
 			return fmt.Sprintf("%s; use %s %s", text, gv, kind.Kind)
 		}
 	}
@@ -72,6 +80,7 @@ func hasDeprecations(s *scheme.Scheme, a API, gv schema.GroupVersion) bool {
 	}
 	return slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
 		object, err := s.New(gv.WithKind(r.Kind))
-		return err == nil && deprecation.IsDeprecated(object, 0, 0)
+		_, deprecated := deprecationOf(r, resource.Version{Name: gv.Version})
+		return err == nil && (deprecated || deprecation.IsDeprecated(object, 0, 0))
 	})
 }
