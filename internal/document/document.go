@@ -1,14 +1,15 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package document ties an API object to the JSON document from which it was decoded.
+// Package document ties an API object to the JSON document from which it was decoded. ADR 0024 lists the alternatives.
 //
-// The Go types have no field for that, and an annotation would show up wherever an author encodes or logs an object. The object's
-// kind, which is empty inside the server, is therefore set to an empty string whose data pointer leads to the document. Copies of
-// the object share the string, and keep the document alive. Overwriting the object's TypeMeta removes the tie.
+// The Go types have no field for that. Each document therefore comes with a private copy of the kind's name, and the object's
+// TypeMeta.Kind is set to that copy. Copies of the object share the string, so its address identifies the document, and the
+// garbage collector frees the document with the last copy. Overwriting Kind removes the tie.
 package document
 
 import (
+	"reflect"
 	"runtime"
 	"sync"
 	"unsafe"
@@ -16,6 +17,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // Origin is a document. It must not change once it is attached.
@@ -26,45 +28,77 @@ type Origin interface {
 }
 
 type link struct {
-	anchor byte
+	// kind holds the bytes of the string, and never changes. In lower case, the name of a kind is a DNS label.
+	kind   [validation.DNS1035LabelMaxLength]byte
+	goType reflect.Type
 	origin Origin
 }
 
-// links maps the address of an anchor to a weak pointer to its link, so that no other string can be taken for an anchor.
+// links maps the address of a link's kind to a weak pointer to the link. No address is ever converted back to a pointer.
 var links sync.Map //nolint:gochecknoglobals // addresses are unique in the process
 
-// Attach ties an object, which must embed TypeMeta, to its origin. It clears apiVersion and kind.
-func Attach(object apiruntime.Object, origin Origin) {
-	l := &link{origin: origin}
-	address, pointer := uintptr(unsafe.Pointer(&l.anchor)), weak.Make(l)
+// Attach ties an object, which must embed TypeMeta, to its origin. It sets the kind, and clears apiVersion, because admission
+// does not convert an object that already claims to have the version it needs.
+func Attach(object apiruntime.Object, kind string, origin Origin) {
+	l := &link{goType: reflect.TypeOf(object), origin: origin}
+	kind = unsafe.String(&l.kind[0], copy(l.kind[:], kind))
+	address, pointer := addressOf(kind), weak.Make(l)
 	links.Store(address, pointer)
 	runtime.AddCleanup(l, func(address uintptr) { links.CompareAndDelete(address, pointer) }, address)
-	*object.GetObjectKind().(*metav1.TypeMeta) = metav1.TypeMeta{Kind: unsafe.String(&l.anchor, 0)}
+	*object.GetObjectKind().(*metav1.TypeMeta) = metav1.TypeMeta{Kind: kind}
+}
+
+// addressOf returns 0 for an empty string, whose address is unspecified.
+func addressOf(s string) uintptr {
+	if s == "" {
+		return 0
+	}
+	return uintptr(unsafe.Pointer(unsafe.StringData(s)))
 }
 
 // OriginOf returns the origin of an object, or nil.
 func OriginOf(object apiruntime.Object) Origin {
 	typeMeta, ok := object.GetObjectKind().(*metav1.TypeMeta)
+	if !ok || typeMeta.Kind == "" {
+		return nil
+	}
+	defer runtime.KeepAlive(typeMeta.Kind)
+	pointer, ok := links.Load(addressOf(typeMeta.Kind))
 	if !ok {
 		return nil
 	}
-	defer runtime.KeepAlive(typeMeta)
-	pointer, ok := links.Load(uintptr(unsafe.Pointer(unsafe.StringData(typeMeta.Kind))))
-	if !ok {
-		return nil
-	}
-	if l := pointer.(weak.Pointer[link]).Value(); l != nil {
+	if l := pointer.(weak.Pointer[link]).Value(); l != nil && l.goType == reflect.TypeOf(object) {
 		return l.origin
 	}
 	return nil
 }
 
-// ToTree returns a hub object as JSON. That is its document with the changes that Go code has made since, if it has a document.
-func ToTree(object apiruntime.Object) (map[string]any, error) {
-	if origin := OriginOf(object); origin != nil {
-		return origin.ToTree(object)
+// Keep returns a function that restores the tie of an object, if it has been removed since. Defer it before calling code that may
+// overwrite the whole object.
+func Keep(object apiruntime.Object) (restore func()) {
+	if object == nil || OriginOf(object) == nil {
+		return func() {}
 	}
-	return apiruntime.DefaultUnstructuredConverter.ToUnstructured(object)
+	typeMeta := object.GetObjectKind().(*metav1.TypeMeta)
+	saved := *typeMeta
+	return func() {
+		if OriginOf(object) == nil {
+			*typeMeta = saved
+		}
+	}
+}
+
+// ToTree returns a hub object as JSON, without apiVersion and kind. If the object has a document, the result is that document with
+// the changes that Go code has made since.
+func ToTree(object apiruntime.Object) (tree map[string]any, err error) {
+	if origin := OriginOf(object); origin != nil {
+		tree, err = origin.ToTree(object)
+	} else {
+		tree, err = apiruntime.DefaultUnstructuredConverter.ToUnstructured(object)
+	}
+	delete(tree, "apiVersion")
+	delete(tree, "kind")
+	return tree, err
 }
 
 // FromTree decodes a result of ToTree into out, without defaults. If like has a document, the tree becomes the document of out.

@@ -7,8 +7,8 @@
 //
 // A Go type cannot tell an absent field from a zero, so every object keeps a reference to the JSON document from which it was
 // decoded. Clients, etcd, webhooks and the validators get that document, with the changes that Go code has made since. The
-// reference is part of the object's TypeMeta, so copies keep it. An object whose TypeMeta was overwritten is served as its Go type
-// encodes it.
+// reference is part of the object's TypeMeta, so copies keep it. An object whose TypeMeta was overwritten is validated and served as
+// its Go type encodes it.
 //
 // [Rules] uses the same validators for a kind that has no CustomResourceDefinition.
 package crd
@@ -35,6 +35,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/kube-openapi/pkg/common"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
@@ -211,4 +212,13 @@ func (k *Kind) Serves(version, subresource string) bool {
 func (k *Kind) Selects(version, label string) bool {
 	_, v, err := k.lookup(version)
 	return err == nil && slices.Contains(v.SelectableFields, apiextensionsv1.SelectableField{JSONPath: "." + label})
+}
+
+// Deprecation reports whether the manifest deprecates a version. The warning is empty if the manifest has no text for it.
+func (k *Kind) Deprecation(version string) (warning string, deprecated bool) {
+	_, v, err := k.lookup(version)
+	if err != nil {
+		return "", false
+	}
+	return ptr.Deref(v.DeprecationWarning, ""), v.Deprecated
 }

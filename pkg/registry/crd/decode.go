@@ -97,7 +97,7 @@ func (c *compiled) newHub(document map[string]any, metadata *metav1.ObjectMeta, 
 	o.kind, o.fatal = c, cmp.Or(fatal, o.fatal)
 	o.attach(object)
 	if c.normalize != nil && o.fatal == nil && o.misfit == nil {
-		err = c.normalize(object)
+		keepOrigin(object, func() { err = c.normalize(object) })
 	}
 	return object, err
 }
@@ -107,6 +107,7 @@ func (c *compiled) applyGoDefaults(object runtime.Object, version string) error 
 	if originOf(object).fatal != nil {
 		return nil
 	}
+	tie := *typeMeta(object)
 	versioned, err := c.convert(object, version)
 	if err != nil {
 		return err
@@ -114,7 +115,7 @@ func (c *compiled) applyGoDefaults(object runtime.Object, version string) error 
 	c.scheme.Default(versioned)
 	defaulted, err := c.convert(versioned, c.hub.Version)
 	if err == nil {
-		*typeMeta(defaulted) = *typeMeta(object)
+		*typeMeta(defaulted) = tie
 		assign(object, defaulted)
 	}
 	return err

@@ -75,7 +75,7 @@ func (t goTypes) convert(object runtime.Object, version string) (runtime.Object,
 // decode returns the hub object of a body, and its origin, which is not yet attached. The origin records any error, so that
 // validation can report the violations of the schema first.
 func (t goTypes) decode(body []byte, metadata *metav1.ObjectMeta, version string) (runtime.Object, *origin) {
-	o, versioned := &origin{version: version, body: body}, t.newObject(version)
+	o, versioned := &origin{name: t.hub.Kind, version: version, body: body}, t.newObject(version)
 	if utiljson.Unmarshal(body, versioned) != nil {
 		// An error can stop the decoder. Decode the fields separately, so that admission sees those that the endpoint keeps.
 		var fields map[string]json.RawMessage

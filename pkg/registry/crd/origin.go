@@ -17,7 +17,9 @@ import (
 // origin is the document from which a Go object was decoded.
 type origin struct {
 	// kind is nil if the kind has only Rules.
-	kind    *compiled
+	kind *compiled
+	// name is the name of the kind.
+	name    string
 	version string
 	// body is the document without apiVersion, kind and metadata, as JSON with sorted keys.
 	body []byte
@@ -29,7 +31,13 @@ type origin struct {
 	fatal *field.Error
 }
 
-func (o *origin) attach(object runtime.Object) { document.Attach(object, o) }
+func (o *origin) attach(object runtime.Object) { document.Attach(object, o.name, o) }
+
+// keepOrigin calls hand-written code, which may overwrite the whole object.
+func keepOrigin(object runtime.Object, call func()) {
+	defer document.Keep(object)()
+	call()
+}
 
 // originOf returns the origin of an object, or nil.
 func originOf(object runtime.Object) *origin {

@@ -80,7 +80,7 @@ func (r *Rules) Remember(object runtime.Object, document *unstructured.Unstructu
 		return
 	}
 	if body, err := encodeBody(document.Object); err == nil {
-		(&origin{version: version, body: body}).attach(object)
+		(&origin{name: c.hub.Kind, version: version, body: body}).attach(object)
 	}
 }
 
@@ -168,7 +168,50 @@ func (c *compiledRules) validate(ctx context.Context, object, old runtime.Object
 	if err != nil {
 		return nil, err
 	}
+	fillRequired(document.Object, oldDocument.Object, v.structural)
 	return v.main.ValidateUpdate(ctx, document, oldDocument), nil
+}
+
+// fillRequired sets a required field to zero in both documents if both lack it. Ratcheting alone would excuse the field only while
+// none of its siblings changes, and the object may be older than the rule. Ignoring the error would leave the CEL rules unchecked.
+func fillRequired(value, old any, s *structuralschema.Structural) {
+	if s == nil {
+		return
+	}
+	items, _ := value.([]any)
+	oldItems, _ := old.([]any)
+	for i := range min(len(items), len(oldItems)) {
+		fillRequired(items[i], oldItems[i], s.Items)
+	}
+	fields, _ := value.(map[string]any)
+	oldFields, _ := old.(map[string]any)
+	if fields == nil || oldFields == nil {
+		return
+	}
+	if s.ValueValidation != nil {
+		for _, key := range s.ValueValidation.Required {
+			if fields[key] == nil && oldFields[key] == nil {
+				fields[key], oldFields[key] = zeroOf(s.Properties[key].Type), zeroOf(s.Properties[key].Type)
+			}
+		}
+	}
+	for key, child := range fields {
+		fillRequired(child, oldFields[key], propertyOf(s, key))
+	}
+}
+
+func zeroOf(schemaType string) any {
+	switch schemaType {
+	case "object":
+		return map[string]any{}
+	case "array":
+		return []any{}
+	case "boolean":
+		return false
+	case "integer", "number":
+		return int64(0)
+	}
+	return ""
 }
 
 func (c *compiledRules) document(object runtime.Object, v *version, spelling []byte) (*unstructured.Unstructured, error) {

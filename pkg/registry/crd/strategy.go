@@ -38,7 +38,7 @@ func (s createStrategy) PrepareForCreate(ctx context.Context, object runtime.Obj
 		v.main.PrepareForCreate(ctx, document)
 		return nil
 	})
-	s.RESTCreateStrategy.PrepareForCreate(ctx, object)
+	keepOrigin(object, func() { s.RESTCreateStrategy.PrepareForCreate(ctx, object) })
 	if !s.c.unchanged(object, originOf(object)) {
 		s.c.edit(object, v, nil, func(*unstructured.Unstructured) error { return nil })
 	}
@@ -106,7 +106,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, object, old runtim
 	if s.subresource == "" || s.subresource == "status" {
 		s.c.edit(object, v, old, prepare)
 	}
-	s.RESTUpdateStrategy.PrepareForUpdate(ctx, object, old)
+	keepOrigin(object, func() { s.RESTUpdateStrategy.PrepareForUpdate(ctx, object, old) })
 	if (s.subresource == "" || s.subresource == "status") && s.c.unchanged(object, originOf(object)) {
 		return
 	}
@@ -190,7 +190,7 @@ func (c *compiled) edit(object runtime.Object, v *version, old runtime.Object, m
 		return
 	}
 	if err := c.tryEdit(object, v, old, modify); err != nil {
-		(&origin{version: v.Name, fatal: field.Invalid(nil, field.OmitValueType{}, err.Error())}).attach(object)
+		(&origin{name: c.hub.Kind, version: v.Name, fatal: field.Invalid(nil, field.OmitValueType{}, err.Error())}).attach(object)
 	}
 }
 

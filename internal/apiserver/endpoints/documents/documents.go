@@ -65,6 +65,9 @@ func DropUnserved(storage map[string]rest.Storage, r resource.Resource, version 
 
 // Adapt replaces the scheme functions of a group version. Call it before InstallREST, and AdaptRoutes after.
 func (v Version) Adapt(group *genericapi.APIGroupVersion) {
+	if len(v.objects)+len(v.rules) > 0 {
+		group.Admit = admitter{group.Admit}
+	}
 	if len(v.objects) == 0 {
 		return
 	}
