@@ -89,6 +89,8 @@ type version struct {
 	status     rest.RESTUpdateStrategy
 	attributes storage.AttrFunc
 	table      rest.TableConvertor
+	// origins maps the hashes of stored bodies that need no pruning or defaults to weak pointers to their origins.
+	origins sync.Map
 }
 
 func compile(config Config) (*compiled, error) {

@@ -95,11 +95,16 @@ func (c *compiled) newHub(document map[string]any, metadata *metav1.ObjectMeta, 
 	}
 	object, o := c.decode(body, metadata, version)
 	o.kind, o.fatal = c, cmp.Or(fatal, o.fatal)
+	return object, c.adopt(object, o)
+}
+
+// adopt ties a decoded object to its origin, and normalizes it.
+func (c *compiled) adopt(object runtime.Object, o *origin) (err error) {
 	o.attach(object)
-	if c.normalize != nil && o.fatal == nil && o.misfit == nil {
+	if c.normalize != nil && o.problem() == nil {
 		keepOrigin(object, func() { err = c.normalize(object) })
 	}
-	return object, err
+	return err
 }
 
 // applyGoDefaults calls the SetDefaults functions of a version's Go type.

@@ -80,11 +80,14 @@ func (k *Kind) AppendJSON(buffer []byte, object runtime.Object, version string) 
 	if err != nil {
 		return nil, err
 	}
-	// The names of groups, versions and kinds need no escaping.
-	buffer = fmt.Appendf(buffer, `{"apiVersion":"%s/%s","kind":"%s","metadata":`, c.hub.Group, version, c.hub.Kind)
-	buffer = append(buffer, encodedMetadata...)
+	buffer = append(c.appendHeader(buffer, version), encodedMetadata...)
 	if len(encoded) > len("{}") {
 		buffer = append(buffer, ',')
 	}
 	return append(buffer, encoded[1:]...), nil
+}
+
+// appendHeader appends a document up to the value of its metadata. The names of groups, versions and kinds need no escaping.
+func (c *compiled) appendHeader(buffer []byte, version string) []byte {
+	return fmt.Appendf(buffer, `{"apiVersion":"%s/%s","kind":"%s","metadata":`, c.hub.Group, version, c.hub.Kind)
 }

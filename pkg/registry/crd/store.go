@@ -4,14 +4,11 @@
 package crd
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 
-	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/objectmeta"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -132,57 +129,4 @@ func (g optionsGetter) GetRESTOptions(resource schema.GroupResource, example run
 	config.Codec = storageCodec{config.Codec, g.kind, stored.Version}
 	options.StorageConfig = &config
 	return options, nil
-}
-
-// storageCodec stores documents. The embedded codec reads everything else, such as protobuf from before the kind had a schema.
-type storageCodec struct {
-	runtime.Codec
-	kind    *Kind
-	version string
-}
-
-func (s storageCodec) Identifier() runtime.Identifier { return "document," + s.Codec.Identifier() }
-
-func (s storageCodec) Encode(object runtime.Object, w io.Writer) error {
-	encoded, err := s.kind.AppendJSON(nil, object, s.version)
-	if err == nil {
-		_, err = w.Write(append(encoded, '\n'))
-	}
-	return err
-}
-
-func (s storageCodec) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
-	if !bytes.HasPrefix(data, []byte("{")) {
-		return s.Codec.Decode(data, defaults, into)
-	}
-	document, err := parseBody(data)
-	if err != nil {
-		return nil, nil, err
-	}
-	kind := (&unstructured.Unstructured{Object: document}).GroupVersionKind()
-	c, v, err := s.kind.lookup(kind.Version)
-	if err != nil {
-		return s.Codec.Decode(data, defaults, into)
-	}
-	metadata, _, err := v.coerce(document, objectmeta.ObjectMetaOptions{DropMalformedFields: true})
-	if err != nil {
-		return nil, &kind, err
-	}
-	metadata.Generation = max(metadata.Generation, 1)
-	object, err := c.newHub(document, metadata, v.Name, nil)
-	if err != nil {
-		return nil, &kind, err
-	}
-	// Do not serve a document that Go code sees only in part: a view could not hide the rest.
-	if problem := originOf(object).problem(); problem != nil {
-		return nil, &kind, fmt.Errorf("stored %s %q: %w", kind.Kind, metadata.Name, problem)
-	}
-	if err := c.applyGoDefaults(object, v.Name); err != nil {
-		return nil, &kind, err
-	}
-	if into == nil {
-		return object, &kind, nil
-	}
-	assign(into, object)
-	return into, &kind, nil
 }

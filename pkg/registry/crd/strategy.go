@@ -4,10 +4,12 @@
 package crd
 
 import (
+	"bytes"
 	"context"
 
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
 	"k8s.io/apimachinery/pkg/api/operation"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -206,13 +208,30 @@ func (c *compiled) tryEdit(object runtime.Object, v *version, old runtime.Object
 	if err := modify(document); err != nil {
 		return err
 	}
-	edited, err := c.fromDocument(document, v)
+	edited := shallowCopy(object)
+	if c.hasBody(object, document, v) {
+		*objectMeta(edited) = metav1.ObjectMeta{}
+		metadata, _ := document.Object["metadata"].(map[string]any)
+		err = runtime.DefaultUnstructuredConverter.FromUnstructured(metadata, objectMeta(edited))
+	} else {
+		edited, err = c.fromDocument(document, v)
+	}
 	if err != nil {
 		return err
 	}
 	objectMeta(edited).ManagedFields = objectMeta(object).ManagedFields
 	assign(object, edited)
 	return nil
+}
+
+// hasBody reports whether decoding a document would change only the metadata of an object, which is so after most edits.
+func (c *compiled) hasBody(object runtime.Object, document *unstructured.Unstructured, v *version) bool {
+	o := originOf(object)
+	if o == nil || o.version != v.Name || c.types[v.Name] != c.types[c.hub.Version] {
+		return false
+	}
+	encoded, err := encodeBody(document.Object)
+	return err == nil && bytes.Equal(encoded, o.body) && c.unchanged(object, o)
 }
 
 // writtenBody is like body, but takes more care with the changes of Go code. A value that was copied from the old object keeps its
