@@ -43,7 +43,7 @@ func TestAggregatedMode(t *testing.T) {
 	if assets == "" {
 		t.Skip("KUBEBUILDER_ASSETS must be set to a directory containing etcd, kube-apiserver and kubectl")
 	}
-	s := newTestServer(t, &envtest.Environment{Cluster: startKubeAPIServer(t), Extension: serverOptions(), Args: []string{"--api-group-suffix="}})
+	s := newTestServer(t, &envtest.Environment{Cluster: startKubeAPIServer(t), Extension: serverOptions(), Args: []string{"--api-group-suffix=", closedPortsFlag}})
 	cache := t.TempDir()
 	kubectl := func(t *testing.T, stdin string, args ...string) string {
 		t.Helper()
@@ -66,6 +66,7 @@ func TestAggregatedMode(t *testing.T) {
 		_, err := s.kube.CoordinationV1().Leases("fleet-system").Get(t.Context(), "fleet-controllers", metav1.GetOptions{})
 		noError(t, err)
 	})
+	s.testHandlers(t)
 	t.Run("admission", func(t *testing.T) {
 		if _, err := s.tryApply(t, "v1alpha1", "lost", "Atlantis"); !apierrors.IsForbidden(err) {
 			t.Errorf("sailing to a closed port: got %v, want Forbidden", err)

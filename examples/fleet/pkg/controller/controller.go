@@ -6,11 +6,13 @@ package controller
 
 import (
 	"context"
+	"fmt"
 
 	fleetapply "example.com/fleet/pkg/generated/applyconfiguration/fleet/v1"
 	"example.com/fleet/pkg/generated/clientset/versioned"
 	"example.com/fleet/pkg/generated/informers/externalversions"
 	fleetlisters "example.com/fleet/pkg/generated/listers/fleet/v1"
+	"example.com/fleet/pkg/harbor"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -25,8 +27,8 @@ import (
 // Name identifies the controller in logs and in managedFields.
 const Name = "ship-controller"
 
-// Run reconciles Ships until ctx is canceled.
-func Run(ctx context.Context, config *rest.Config) error {
+// Run reconciles Ships until ctx is canceled. It receives the office from main.go.
+func Run(ctx context.Context, config *rest.Config, office *harbor.Office) error {
 	client, err := versioned.NewForConfig(config)
 	if err != nil {
 		return err
@@ -49,7 +51,7 @@ func Run(ctx context.Context, config *rest.Config) error {
 		if shutdown || ctx.Err() != nil {
 			return nil
 		}
-		if err := reconcile(ctx, client, ships.Lister(), name); err != nil && !apierrors.IsNotFound(err) {
+		if err := reconcile(ctx, client, ships.Lister(), office, name); err != nil && !apierrors.IsNotFound(err) {
 			utilruntime.HandleErrorWithContext(ctx, err, "Failed to reconcile", "ship", name)
 			queue.AddRateLimited(name)
 		} else {
@@ -60,7 +62,7 @@ func Run(ctx context.Context, config *rest.Config) error {
 }
 
 // reconcile sets status.crew to spec.crew. It applies only the status fields that it owns, so status.position is unchanged.
-func reconcile(ctx context.Context, client versioned.Interface, lister fleetlisters.ShipLister, name cache.ObjectName) error {
+func reconcile(ctx context.Context, client versioned.Interface, lister fleetlisters.ShipLister, office *harbor.Office, name cache.ObjectName) error {
 	ship, err := lister.Ships(name.Namespace).Get(name.Name)
 	if err != nil || ship.Status.ObservedGeneration == ship.Generation {
 		return err
@@ -76,5 +78,8 @@ func reconcile(ctx context.Context, client versioned.Interface, lister fleetlist
 	status := fleetapply.ShipStatus().WithObservedGeneration(ship.Generation).WithCrew(crew).WithConditions(ready)
 	desired := fleetapply.Ship(ship.Name, ship.Namespace).WithUID(ship.UID).WithStatus(status)
 	_, err = client.FleetV1().Ships(ship.Namespace).ApplyStatus(ctx, desired, metav1.ApplyOptions{FieldManager: Name, Force: true})
-	return err
+	if err != nil || crew == ship.Status.Crew {
+		return err
+	}
+	return office.Record(ship.UID, fmt.Sprintf("crew of %d on board", crew))
 }

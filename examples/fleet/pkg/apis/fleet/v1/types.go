@@ -57,3 +57,45 @@ type ShipList struct {
 
 	Items []Ship `json:"items"`
 }
+
+// DockRequest is the body of a request to a Ship's dock subresource.
+type DockRequest struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// berth is the number of a berth in the ship's port.
+	// +k8s:minimum=1
+	Berth int32 `json:"berth"`
+}
+
+// DockResult is the response to a DockRequest.
+type DockResult struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// position is the ship's new position.
+	Position string `json:"position"`
+}
+
+// LogOptions are the query parameters of a Ship's log subresource.
+type LogOptions struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// follow keeps the stream open for new entries.
+	Follow bool `json:"follow,omitempty"`
+}
+
+// Port is a place where ships dock.
+type Port struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// open reports whether ships can sail to the port.
+	Open bool `json:"open"`
+}
+
+// PortList is a list of Ports.
+type PortList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	Items []Port `json:"items"`
+}
