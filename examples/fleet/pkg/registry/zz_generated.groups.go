@@ -34,6 +34,7 @@ func Groups() []Group {
 					Authenticator: deps.Authenticator,
 					Audiences:     deps.Audiences,
 					TTL:           deps.TTL,
+					Dependencies:  deps.Dependencies,
 				}.Storage(deps.RESTOptions)
 			},
 		},

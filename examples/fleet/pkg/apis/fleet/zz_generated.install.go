@@ -15,16 +15,26 @@ import (
 )
 
 // Install registers the group's types under both gv and the internal (hub) version of gv's
-// group. It also registers the spoke versions and the functions generated for the types.
+// group. It also registers field selector labels, the spoke versions and the functions generated for the types.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
 		scheme.AddKnownTypes(version,
 			&fleetv1.Ship{},
 			&fleetv1.ShipList{},
+			&fleetv1.Port{},
+			&fleetv1.PortList{},
 		)
 	}
+	// The types that actions and streams read and return.
+	for _, version := range []schema.GroupVersion{gv, hub} {
+		scheme.AddKnownTypes(version, &fleetv1.DockRequest{}, &fleetv1.DockResult{}, &fleetv1.LogOptions{})
+	}
+	scheme.AddKnownTypes(schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}, &fleetv1.DockRequest{}, &fleetv1.DockResult{}, &fleetv1.LogOptions{})
 	metav1.AddToGroupVersion(scheme, gv)
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Port"), portLabel); err != nil {
+		return fmt.Errorf("registering field labels for Port: %w", err)
+	}
 	v1alpha1 := schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}
 	metav1.AddToGroupVersion(scheme, v1alpha1)
 	scheme.AddKnownTypes(v1alpha1, &fleetv1alpha1.Ship{}, &fleetv1alpha1.ShipList{})
@@ -54,6 +64,7 @@ func Group() resource.Group {
 		StorageVersion: "v1",
 		Resources: []resource.Resource{
 			shipResource(),
+			portResource(),
 		},
 	}
 }
@@ -70,8 +81,34 @@ func shipResource() resource.Resource {
 		Subresources: []resource.Subresource{
 			{Name: "status", Verbs: []string{"get", "patch", "update"}, ResetFields: []string{"metadata", "spec"}},
 			{Name: "scale", Verbs: []string{"get", "patch", "update"}},
+			{Name: "dock", Verbs: []string{"create"}, Request: "DockRequest", Response: "DockResult"},
+			{Name: "log", Verbs: []string{"get"}, Options: "LogOptions"},
 		},
 		New:     func() runtime.Object { return &fleetv1.Ship{} },
 		NewList: func() runtime.Object { return &fleetv1.ShipList{} },
+	}
+}
+
+// portResource describes ports.
+func portResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "Port",
+		Plural:           "ports",
+		Singular:         "port",
+		Verbs:            []string{"get", "list"},
+		Computed:         true,
+		SelectableFields: []string{"open"},
+		New:              func() runtime.Object { return &fleetv1.Port{} },
+		NewList:          func() runtime.Object { return &fleetv1.PortList{} },
+	}
+}
+
+// portLabel accepts the field selector labels that ports support.
+func portLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "open":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
 	}
 }

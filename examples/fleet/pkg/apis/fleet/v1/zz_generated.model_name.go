@@ -5,6 +5,31 @@
 package v1
 
 // OpenAPIModelName returns the OpenAPI model name for this type.
+func (in DockRequest) OpenAPIModelName() string {
+	return "com.example.fleet.v1.DockRequest"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in DockResult) OpenAPIModelName() string {
+	return "com.example.fleet.v1.DockResult"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in LogOptions) OpenAPIModelName() string {
+	return "com.example.fleet.v1.LogOptions"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in Port) OpenAPIModelName() string {
+	return "com.example.fleet.v1.Port"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in PortList) OpenAPIModelName() string {
+	return "com.example.fleet.v1.PortList"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
 func (in Ship) OpenAPIModelName() string {
 	return "com.example.fleet.v1.Ship"
 }

@@ -45,6 +45,11 @@ func init() {
 // Adds the list of known types to Scheme.
 func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(SchemeGroupVersion,
+		&DockRequest{},
+		&DockResult{},
+		&LogOptions{},
+		&Port{},
+		&PortList{},
 		&Ship{},
 		&ShipList{},
 	)

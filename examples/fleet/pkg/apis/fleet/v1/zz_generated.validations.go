@@ -21,6 +21,21 @@ func init() { localSchemeBuilder.Register(RegisterValidations) }
 // RegisterValidations adds validation functions to the given scheme.
 // Public to allow building arbitrary schemes.
 func RegisterValidations(scheme *runtime.Scheme) error {
+	// type DockRequest
+	scheme.AddValidationFunc(
+		(*DockRequest)(nil),
+		func(ctx context.Context, op operation.Operation, obj, oldObj interface{}) field.ErrorList {
+			switch op.Request.SubresourcePath() {
+			case "/":
+				return Validate_DockRequest(
+					ctx, op, nil, /* fldPath */
+					obj.(*DockRequest),
+					safe.Cast[*DockRequest](oldObj))
+			}
+			return field.ErrorList{
+				field.InternalError(nil, fmt.Errorf("no validation found for %T, subresource: %v", obj, op.Request.SubresourcePath())),
+			}
+		})
 	// type Ship
 	scheme.AddValidationFunc(
 		(*Ship)(nil),
@@ -37,6 +52,41 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 			}
 		})
 	return nil
+}
+
+// Validate_DockRequest validates an instance of DockRequest according
+// to declarative validation rules in the API schema.
+func Validate_DockRequest(
+	ctx context.Context, op operation.Operation, fldPath *field.Path,
+	obj, oldObj *DockRequest) (errs field.ErrorList) {
+
+	// field DockRequest.TypeMeta has no validation
+
+	{ // field DockRequest.Berth
+		fn := func(
+			fldPath *field.Path,
+			obj, oldObj *int32,
+			oldValueCorrelated bool) (errs field.ErrorList) {
+			// don't revalidate unchanged data
+			if oldValueCorrelated && op.Type == operation.Update {
+				if obj == oldObj || (obj != nil && oldObj != nil && *obj == *oldObj) {
+					return nil
+				}
+			}
+			// call field-attached validations
+			if e := validate.Minimum(ctx, op, fldPath, obj, oldObj, 1); len(e) != 0 {
+				errs = append(errs, e...)
+			}
+			return
+		}
+		oldVal := safe.Field(oldObj,
+			func(oldObj *DockRequest) *int32 {
+				return &oldObj.Berth
+			})
+		errs = append(errs, fn(fldPath.Child("berth"), &obj.Berth, oldVal, oldObj != nil)...)
+	}
+
+	return errs
 }
 
 // Validate_Ship validates an instance of Ship according

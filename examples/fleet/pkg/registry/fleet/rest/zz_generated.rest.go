@@ -4,8 +4,10 @@
 package rest
 
 import (
+	"maps"
 	"time"
 
+	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
@@ -14,6 +16,9 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
+	"example.com/fleet/pkg/registry/fleet/port"
+	portstorage "example.com/fleet/pkg/registry/fleet/port/storage"
+	"example.com/fleet/pkg/registry/fleet/ship"
 	shipstorage "example.com/fleet/pkg/registry/fleet/ship/storage"
 )
 
@@ -31,18 +36,39 @@ type Provider struct {
 	Audiences     authenticator.Audiences
 	// TTL is how long transient objects are retained after their last update.
 	TTL time.Duration
+	// Dependencies holds the other values that the constructors take.
+	Dependencies *dependency.Set
 }
 
 // Storage returns the endpoints, keyed by "plural" and "plural/subresource". On error, no store is left open.
 func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
-	return p.shipStorage(getter)
+	endpoints := map[string]rest.Storage{}
+	for _, resource := range []func(generic.RESTOptionsGetter) (map[string]rest.Storage, error){
+		p.shipStorage,
+		p.portStorage,
+	} {
+		added, err := resource(getter)
+		if err != nil {
+			for _, endpoint := range endpoints {
+				endpoint.Destroy()
+			}
+			return nil, err
+		}
+		maps.Copy(endpoints, added)
+	}
+	return endpoints, nil
 }
 
 // shipStorage returns the endpoints of ships.
 func (p Provider) shipStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	resourceHandlers, err := dependency.Construct[ship.Handlers](p.Dependencies, ship.NewHandlers, dependency.FromSet{}, dependency.FromSet{})
+	if err != nil {
+		return nil, err
+	}
 	storage, err := shipstorage.NewStorage(getter, shipstorage.Config{
 		Scheme:       p.Scheme,
 		GroupVersion: p.GroupVersion,
+		Handlers:     &resourceHandlers,
 		Clock:        p.Clock,
 	})
 	if err != nil {
@@ -51,6 +77,28 @@ func (p Provider) shipStorage(getter generic.RESTOptionsGetter) (map[string]rest
 	return map[string]rest.Storage{
 		"ships":        storage.Ship,
 		"ships/status": storage.Status,
+		"ships/dock":   storage.Dock,
+		"ships/log":    storage.Log,
 		"ships/scale":  storage.Scale,
+	}, nil
+}
+
+// portStorage returns the endpoints of ports.
+func (p Provider) portStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	resourceHandlers, err := dependency.Construct[port.Handlers](p.Dependencies, port.NewHandlers, dependency.FromSet{})
+	if err != nil {
+		return nil, err
+	}
+	storage, err := portstorage.NewStorage(getter, portstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Handlers:     &resourceHandlers,
+		Clock:        p.Clock,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"ports": storage.Port,
 	}, nil
 }

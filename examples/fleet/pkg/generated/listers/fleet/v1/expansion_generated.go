@@ -2,6 +2,10 @@
 
 package v1
 
+// PortListerExpansion allows custom methods to be added to
+// PortLister.
+type PortListerExpansion interface{}
+
 // ShipListerExpansion allows custom methods to be added to
 // ShipLister.
 type ShipListerExpansion interface{}

@@ -7,9 +7,11 @@ import (
 	"context"
 	"fmt"
 
+	generichandlers "github.com/pinnace-io/pinnace/pkg/registry/handlers"
 	genericscale "github.com/pinnace-io/pinnace/pkg/registry/scale"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
+	genericview "github.com/pinnace-io/pinnace/pkg/registry/view"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -23,6 +25,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	fleetv1 "example.com/fleet/pkg/apis/fleet/v1"
+	"example.com/fleet/pkg/registry/fleet/ship"
 )
 
 // Config configures the storage. All fields are required.
@@ -31,6 +34,8 @@ type Config struct {
 	Scheme *runtime.Scheme
 	// GroupVersion is the served group and version. The group may differ from the native one.
 	GroupVersion schema.GroupVersion
+	// Handlers has the hand-written methods that serve requests.
+	Handlers *ship.Handlers
 	// Clock provides the ages in table output.
 	Clock clock.PassiveClock
 }
@@ -40,6 +45,8 @@ type Config struct {
 type Storage struct {
 	Ship   *REST
 	Status *StatusREST
+	Dock   rest.Storage
+	Log    rest.Storage
 	Scale  *genericscale.REST[*fleetv1.Ship]
 }
 
@@ -71,9 +78,11 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		return nil, fmt.Errorf("creating storage for ships: %w", err)
 	}
 	return &Storage{
-		Ship:   &REST{Store: store},
+		Ship:   &REST{Store: genericview.New(c.Scheme, c.Handlers.View).Store(store)},
 		Status: newStatusREST(store, c),
-		Scale:  newScaleREST(store, c),
+		Dock:   generichandlers.NewAction(c.parent(store), c.Handlers.Dock, generichandlers.ActionOptions{}),
+		Log:    generichandlers.NewStream(c.parent(store), c.Handlers.Log),
+		Scale:  newScaleREST(genericview.New(c.Scheme, c.Handlers.View).Store(store), c),
 	}, nil
 }
 
@@ -196,7 +205,7 @@ func (r resetFields) GetResetFields() map[fieldpath.APIVersion]*fieldpath.Set {
 
 // REST serves ships with all standard verbs.
 type REST struct {
-	*genericregistry.Store
+	*genericview.Store[*fleetv1.Ship]
 }
 
 var _ interface {
@@ -213,7 +222,7 @@ var _ interface {
 
 // StatusREST serves /status of ships.
 type StatusREST struct {
-	store *genericregistry.Store
+	store *genericview.Store[*fleetv1.Ship]
 }
 
 var _ interface {
@@ -228,7 +237,7 @@ func newStatusREST(main *genericregistry.Store, c Config) *StatusREST {
 	store := *main
 	store.UpdateStrategy = c.updateStrategy(strategy.OnlyStatus(strategy.WithConditions(strategy.Default[*fleetv1.Ship]{}, statusConditions)))
 	store.ResetFieldsStrategy = c.resetFields(fieldpath.MakePathOrDie("metadata"), fieldpath.MakePathOrDie("spec"))
-	return &StatusREST{store: &store}
+	return &StatusREST{store: genericview.New(c.Scheme, c.Handlers.View).Store(&store)}
 }
 
 // New implements rest.Storage.
@@ -265,8 +274,18 @@ func statusConditions(obj *fleetv1.Ship) []metav1.Condition {
 	return obj.Status.Conditions
 }
 
+// parent describes ships to their actions and streams.
+func (c Config) parent(getter rest.Getter) generichandlers.Parent[*fleetv1.Ship] {
+	return generichandlers.Parent[*fleetv1.Ship]{
+		Scheme:   c.Scheme,
+		Resource: c.GroupVersion.WithResource("ships"),
+		Getter:   getter,
+		View:     genericview.New(c.Scheme, c.Handlers.View).Apply,
+	}
+}
+
 // newScaleREST returns the endpoint for /scale of ships.
-func newScaleREST(store *genericregistry.Store, c Config) *genericscale.REST[*fleetv1.Ship] {
+func newScaleREST(store *genericview.Store[*fleetv1.Ship], c Config) *genericscale.REST[*fleetv1.Ship] {
 	return genericscale.NewREST(genericscale.Config[*fleetv1.Ship]{
 		Parent:   store,
 		Resource: c.GroupVersion.WithResource("ships"),

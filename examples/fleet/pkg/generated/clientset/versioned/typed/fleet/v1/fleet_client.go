@@ -12,12 +12,17 @@ import (
 
 type FleetV1Interface interface {
 	RESTClient() rest.Interface
+	PortsGetter
 	ShipsGetter
 }
 
 // FleetV1Client is used to interact with features provided by the fleet.example.com group.
 type FleetV1Client struct {
 	restClient rest.Interface
+}
+
+func (c *FleetV1Client) Ports() PortInterface {
+	return newPorts(c)
 }
 
 func (c *FleetV1Client) Ships(namespace string) ShipInterface {

@@ -2,4 +2,6 @@
 
 package v1
 
+type PortExpansion interface{}
+
 type ShipExpansion interface{}

@@ -39,6 +39,7 @@ type ShipInterface interface {
 	GetScale(ctx context.Context, shipName string, options v1.GetOptions) (*autoscalingv1.Scale, error)
 	UpdateScale(ctx context.Context, shipName string, scale *autoscalingv1.Scale, opts v1.UpdateOptions) (*autoscalingv1.Scale, error)
 
+	ShipHandlers
 	ShipExpansion
 }
 

@@ -12,6 +12,10 @@ type FakeFleetV1 struct {
 	*testing.Fake
 }
 
+func (c *FakeFleetV1) Ports() v1.PortInterface {
+	return newFakePorts(c)
+}
+
 func (c *FakeFleetV1) Ships(namespace string) v1.ShipInterface {
 	return newFakeShips(c, namespace)
 }
