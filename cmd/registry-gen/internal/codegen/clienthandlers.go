@@ -52,7 +52,7 @@ func (g *Generator) addClientHandlers(versions []apiVersion) error {
 	for _, v := range versions {
 		dir := path.Join(g.base, "generated/clientset/versioned/typed", strings.ToLower(path.Base(v.group.Dir)), v.Name)
 		for _, r := range v.group.Resources {
-			file, fakeFile := path.Join(dir, r.Singular), path.Join(dir, "fake", "fake_"+r.Singular)
+			file, fakeFile := path.Join(dir, r.Package()), path.Join(dir, "fake", "fake_"+r.Package())
 			code := g.files[file+".go"]
 			if len(r.Handlers) == 0 || code == nil {
 				continue
