@@ -77,6 +77,10 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 			m.selectPKIGroup(group)
 			continue
 		}
+		if m.importsCRDs(group) {
+			m.Groups, m.Served = append(m.Groups, group), append(m.Served, scheme.Served{Group: group.Group, As: group.GroupVersion()})
+			continue
+		}
 		if err := checkCRDConflict(ctx, client, group); err != nil {
 			return err
 		}
@@ -308,7 +312,7 @@ func checkCRDConflict(ctx context.Context, client dynamic.Interface, group regis
 		// Ignore a failed lookup, because a server that uses --tls-cert-file may lack permission to read APIServices.
 		if local, err := servedByCluster(ctx, client, gv); err == nil && local {
 			return fmt.Errorf("the cluster serves %s from CustomResourceDefinitions (APIService %s has no Service): "+
-				"use another group or version, or back up the custom resources and delete their definitions", gv, apiServiceName(gv))
+				"use another group or version, or move the custom resources to this server as docs/development/migrating-a-crd.md describes", gv, apiServiceName(gv))
 		}
 	}
 	return nil

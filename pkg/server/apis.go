@@ -26,6 +26,10 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		if !builtin {
 			restOptions = pinnacestorage.WithCopies(restOptions)
 		}
+		restOptions, err := c.withImporter(group, restOptions)
+		if err != nil {
+			return err
+		}
 		storage, err := group.Storage(registry.Deps{
 			Scheme:        c.Scheme.Scheme,
 			GroupVersion:  served.As,

@@ -23,6 +23,7 @@ import (
 	"k8s.io/component-base/metrics/prometheus/compatversion"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/audit"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
@@ -76,6 +77,7 @@ type Config struct {
 	writes    filters.InFlightWrites
 	inProcess loopback.Router
 	capacity  *capacity.Guard
+	importers []*crdimport.Importer
 	// certificates is nil if the server does not serve CSRs.
 	certificates *services.Services
 	components

@@ -43,6 +43,9 @@ func New(ctx context.Context, c CompletedConfig) (*Server, error) {
 	if err := c.installAPIs(generic); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}
+	if err := c.importCRDs(ctx); err != nil {
+		return nil, errors.Join(err, s.Close(ctx))
+	}
 	if err := s.installHooks(); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}

@@ -49,6 +49,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.Cluster.addFlags(sets.FlagSet("Cluster"))
 		addProjectionFlags(sets.FlagSet("Cluster"), &o.DaemonSetNamespaces)
+		o.addImportFlags(sets.FlagSet("Cluster"))
 	}
 	storage := sets.FlagSet("Storage")
 	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,
