@@ -90,12 +90,16 @@ test-all: ## Run all unit and integration tests and the coverage gate, and list 
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh all $(TEST_FLAGS)
 
 .PHONY: test-extended
-test-extended: ## Run the installation test, conformance and fuzzing, each of which needs a build of its own
-	$(MAKE) test-install conformance fuzz FUZZ_EACH=10s
+test-extended: ## Run the installation test, the custom server, conformance and fuzzing, each of which needs a build of its own
+	$(MAKE) test-install test-custom-server conformance fuzz FUZZ_EACH=10s
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
 	hack/test-install.sh
+
+.PHONY: test-custom-server
+test-custom-server: kube-binaries ## Generate a server, test its handlers, and move a CRD to it
+	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) hack/test-custom-server.sh $(TEST_FLAGS)
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
