@@ -27,7 +27,7 @@ import (
 
 type flags struct {
 	run
-	before, document string
+	program, before, document string
 	// formatSummary is optional. If it is set, the Markdown document gets its result instead of the full report.
 	formatSummary func(*result) (string, error)
 	// readme is the path of the README to update, if any. The headline function returns the text to write there.
@@ -60,6 +60,7 @@ func main() {
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"allocs":      verifyAllocs,
+		"crd":         compareWithCRD,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
 		"profile":     profileIssuance,
@@ -70,7 +71,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 func defaultRun() run { return run{rounds: 6, minRounds: 5, limit: 25 * time.Minute} }
 
 func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
-	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults}
+	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults, program: program}
 	set.IntVar(&f.rounds, "rounds", f.rounds, "number of times each server is measured; confidence intervals need at least 5")
 	set.Float64Var(&f.share, "share", 1, "scale factor for request counts; smaller is faster and less precise")
 	set.DurationVar(&f.limit, "limit", f.limit, "time limit; a measurement that would exceed it is not started")
@@ -146,7 +147,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		fmt.Printf("%6s  %s\n", time.Since(began).Round(time.Second), fmt.Sprintf(format, args...))
 	}
 
-	environment, err := describe(ctx, assets, program)
+	environment, err := describe(ctx, assets, f.program)
 	if err != nil {
 		return err
 	}

@@ -86,7 +86,8 @@ func setupRequests() []request {
 		{"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests", "certificatesigningrequests/approval", "certificatesigningrequests/status", "signers"],
 			"verbs": ["*"]},
 		{"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests/nodeclient"], "verbs": ["create"]},
-		{"apiGroups": ["apps"], "resources": ["daemonsets", "daemonsets/status"], "verbs": ["*"]}]}`)
+		{"apiGroups": ["apps"], "resources": ["daemonsets", "daemonsets/status"], "verbs": ["*"]},
+		{"apiGroups": ["existing.bench.example", "ordinary.bench.example"], "resources": ["webapps"], "verbs": ["*"]}]}`)
 	post(rbac+"clusterrolebindings", fmt.Sprintf(`{"metadata": {"name": "bench"},
 		"roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "bench"},
 		"subjects": [{"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": %q}]}`, userName))

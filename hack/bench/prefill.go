@@ -38,9 +38,8 @@ func prefill(ctx context.Context, seed, dir string, n int, prefixes ...string) (
 	if err := copyPrivate(seed, dir); err != nil {
 		return err
 	}
-	database := backend.NewDefaultBackend(zap.NewNop(), etcddir.ToBackendFileName(filepath.Join(dir, datadir.EtcdDir)))
-	store := mvcc.NewStore(zap.NewNop(), database, &lease.FakeLessor{}, mvcc.StoreConfig{})
-	defer func() { err = errors.Join(err, store.Close(), database.Close()) }()
+	store, closeStore := openDatabase(dir)
+	defer func() { err = errors.Join(err, closeStore()) }()
 	var originals [][]*mvccpb.KeyValue
 	for _, prefix := range prefixes {
 		found, err := store.Range(ctx, []byte(prefix), []byte(clientv3.GetPrefixRangeEnd(prefix)), mvcc.RangeOptions{})
@@ -59,6 +58,13 @@ func prefill(ctx context.Context, seed, dir string, n int, prefixes ...string) (
 		}
 	}
 	return nil
+}
+
+// openDatabase opens the embedded etcd's database in the data directory of a stopped server.
+func openDatabase(dir string) (_ mvcc.KV, closeStore func() error) {
+	database := backend.NewDefaultBackend(zap.NewNop(), etcddir.ToBackendFileName(filepath.Join(dir, datadir.EtcdDir)))
+	store := mvcc.NewStore(zap.NewNop(), database, &lease.FakeLessor{}, mvcc.StoreConfig{})
+	return store, func() error { return errors.Join(store.Close(), database.Close()) }
 }
 
 var uidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)

@@ -37,8 +37,10 @@ type server struct {
 	// user returns a client config with a certificate for the given user. It is nil if the server has no Kubernetes API.
 	user func(name string, groups ...string) (*rest.Config, error)
 	// etcd is the URL of the server's external etcd, if it has one.
-	etcd  string
-	close func(context.Context) error
+	etcd string
+	// webApps is set if the server has the kind that "bench crd" measures. Such a server may lack the built-in APIs.
+	webApps *collection
+	close   func(context.Context) error
 }
 
 func kubeAPIServer(assets string) contender {

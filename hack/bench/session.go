@@ -134,13 +134,18 @@ func (s *session) prepare(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.user.awaitRBAC(ctx)
+	if s.server.webApps != nil {
+		// This list is empty, and succeeds only once the watch cache is up to date.
+		return s.user.await(ctx, s.server.webApps.path+"?labelSelector=none")
+	}
+	return s.user.await(ctx, existingCSRs().path)
 }
 
-func (c *client) awaitRBAC(ctx context.Context) error {
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		err := c.do(ctx, request{method: http.MethodGet, path: existingCSRs().path})
-		if err == nil || time.Now().After(deadline) {
+// await waits until a path is served, and RBAC lets the client read it.
+func (c *client) await(ctx context.Context, path string) error {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+		err := c.do(ctx, request{method: http.MethodGet, path: path})
+		if err == nil || ctx.Err() != nil || time.Now().After(deadline) {
 			return err
 		}
 	}
