@@ -162,6 +162,11 @@ bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the pe
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (12 minutes)
 	bin/bench issuance --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 
+.PHONY: bench-crd
+bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)
+	hack/build-bench-server.sh
+	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
+
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)
 	bin/bench $(BENCH_FLAGS)
