@@ -37,6 +37,8 @@ func TestValuesAreFoundByType(t *testing.T) {
 
 	Provide(&s, time.Minute)
 	Provide[io.Writer](&s, nil)
+	Provide[io.Seeker](&s, (*strings.Reader)(nil))
+	checkError(t, s.Err(), "io.Seeker is nil")
 	checkError(t, s.Err(), "time.Duration is provided twice")
 	checkError(t, s.Err(), "io.Writer is nil")
 }

@@ -30,16 +30,27 @@ func Provide[T any](s *Set, value T) {
 	key, held := reflect.TypeFor[T](), reflect.ValueOf(&value).Elem()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch kind := key.Kind(); {
+	switch {
 	case s.values[key].IsValid():
 		s.invalid = append(s.invalid, fmt.Errorf("dependency %s is provided twice; give each value its own type", key))
-	case (kind == reflect.Pointer || kind == reflect.Interface || kind == reflect.Func) && held.IsNil():
+	case isNil(held):
 		s.invalid = append(s.invalid, fmt.Errorf("dependency %s is nil", key))
 	case s.values == nil:
 		s.values = map[reflect.Type]reflect.Value{key: held}
 	default:
 		s.values[key] = held
 	}
+}
+
+// isNil also finds a nil pointer in an interface, which is what a failed constructor leaves.
+func isNil(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Interface:
+		return v.IsNil() || isNil(v.Elem())
+	case reflect.Pointer, reflect.Func:
+		return v.IsNil()
+	}
+	return false
 }
 
 // Get returns the value that was provided under the type T. A nil Set is empty.
