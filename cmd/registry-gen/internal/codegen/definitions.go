@@ -69,7 +69,7 @@ func (g *Generator) findDefinitions(problems *problem.List) {
 		}
 	}
 	for _, k := range g.kinds {
-		g.adoptVersionStates(k.group)
+		g.adoptUnserved(k.group)
 	}
 }
 
@@ -146,6 +146,15 @@ func (g *Generator) contradiction(k *kind, key string, problems *problem.List, f
 	problems.Add(m.Pos, m.String(), "contradicts the CustomResourceDefinition, "+format, args...)
 }
 
+// chooses reports whether a kind's definition sets an argument of +kubebuilder:resource, as opposed to having its default.
+func (g *Generator) chooses(k *kind, argument string) bool {
+	return k.file != "" || slices.ContainsFunc(k.versions(), func(version string) bool {
+		return slices.ContainsFunc(g.kindTags(k, k.Packages[version]), func(t tag) bool {
+			return strings.HasPrefix(t.text, "kubebuilder:resource") && strings.Contains(t.text, argument+"=")
+		})
+	})
+}
+
 func (g *Generator) adoptNames(k *kind, problems *problem.List) {
 	spec, m := &k.definition.Spec, k.ResourceMarker
 	if group := k.group.GroupMarker; spec.Group != k.group.Name {
@@ -153,13 +162,15 @@ func (g *Generator) adoptNames(k *kind, problems *problem.List) {
 	}
 	if _, given := k.Given["resource"]; !given {
 		k.Plural = spec.Names.Plural
-	} else if k.Plural != spec.Names.Plural {
+	} else if k.Plural != spec.Names.Plural && g.chooses(k, "path") {
 		g.contradiction(k, "resource", problems, "whose plural is %q", spec.Names.Plural)
 	}
 	if _, given := k.Given["scope"]; !given {
 		k.Namespaced = spec.Scope == apiextensionsv1.NamespaceScoped
 	} else if k.Namespaced != (spec.Scope == apiextensionsv1.NamespaceScoped) {
-		g.contradiction(k, "scope", problems, "whose scope is %q", spec.Scope)
+		if g.chooses(k, "scope") {
+			g.contradiction(k, "scope", problems, "whose scope is %q", spec.Scope)
+		}
 		spec.Scope = map[bool]apiextensionsv1.ResourceScope{true: apiextensionsv1.NamespaceScoped, false: apiextensionsv1.ClusterScoped}[k.Namespaced]
 	}
 	if spec.Names.ListKind != k.Kind+"List" {
@@ -230,13 +241,12 @@ func (g *Generator) adoptVersions(k *kind, problems *problem.List) {
 	}
 }
 
-// adoptVersionStates marks the versions that the definitions deprecate or do not serve.
-func (g *Generator) adoptVersionStates(group *declaration.Group) {
+// adoptUnserved marks the versions that the definitions do not serve.
+func (g *Generator) adoptUnserved(group *declaration.Group) {
 	for i := range group.Versions {
 		version := &group.Versions[i]
 		declared := version.Marker.Key == "spokeVersion" || version.Marker.Key == "version"
 		var kinds, unserved int
-		var deprecated []*crd.Version
 		for _, k := range g.kinds {
 			if k.group != group || k.Packages[version.Name] == "" {
 				continue
@@ -251,20 +261,9 @@ func (g *Generator) adoptVersionStates(group *declaration.Group) {
 				defined.Served = true
 			} else if !defined.Served {
 				unserved++
-			} else if defined.Deprecated {
-				deprecated = append(deprecated, defined)
 			}
 		}
 		version.Unserved = version.Unserved || kinds > 0 && unserved == kinds
-		switch m := version.Marker; {
-		case len(deprecated) == 0 || version.Deprecated || version.Unserved:
-		case len(deprecated) < kinds-unserved:
-			g.warnings.Add(m.Pos, m.String(), "only some kinds deprecate %s, which has no effect; deprecate all with +pinnace:deprecatedVersion", version.Name)
-		case len(deprecated) == 1 && deprecated[0].DeprecationWarning != nil:
-			version.Deprecated, version.Warning = true, *deprecated[0].DeprecationWarning
-		default:
-			version.Deprecated = true
-		}
 	}
 }
 

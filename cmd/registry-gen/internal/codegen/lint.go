@@ -102,6 +102,8 @@ func (l *linter) checkAttached(at site, t tag, detached bool) string {
 	switch {
 	case unrelatedTag.MatchString(name):
 		return ""
+	case known && t.block && (l.derived[at.owner] || describesKind(t)):
+		return "has no effect; controller-tools reads only comments that start with //"
 	case known && describesKind(t):
 		return l.checkKindMarker(at)
 	case at.field >= 0 && jsonName(at.owner.Members[at.field]) == "-" && name != "optional":

@@ -71,6 +71,7 @@ func (g *Generator) completeSchema(k *kind, t *types.Type, s *crd.Schema) {
 		extra := (&schemaBuilder{Generator: g, rules: extraRules, validated: g.local[t.Name.Package] != nil}).schema(t)
 		var rules crd.Schema
 		_ = json.Unmarshal(difference(structure, extra), &rules) // the difference of two schemas is a schema
+		preferDerived(&rules, s)
 		mergeRules(s, rules)
 	}
 	m := k.ResourceMarker
@@ -81,6 +82,21 @@ func (g *Generator) completeSchema(k *kind, t *types.Type, s *crd.Schema) {
 	if len(conflicts) > 0 {
 		k.problems.Add(m.Pos, m.String(), "%s and the CustomResourceDefinition have different types for %s", t, list(conflicts))
 	}
+}
+
+// preferDerived removes the enums and defaults from rules that would replace those in the schema from controller-tools.
+func preferDerived(rules, derived *crd.Schema) {
+	if derived.Enum != nil {
+		rules.Enum = nil
+	}
+	if derived.Default != nil {
+		rules.Default = nil
+	}
+	children(rules, derived, func(_ string, child, counterpart *crd.Schema) {
+		if counterpart != nil {
+			preferDerived(child, counterpart)
+		}
+	})
 }
 
 // useCustomEncodings corrects the schema of json.RawMessage and similar types, which controller-tools describes as base64.
@@ -144,7 +160,7 @@ func (g *Generator) addUncheckedRules(k *kind) {
 		if t == nil {
 			continue
 		}
-		s, found := g.uncheckedSchema(t, !k.existing(version), statusConditions(k, t))
+		s, found := g.uncheckedSchema(t, schemaBuilder{validated: !k.existing(version), upstreamRules: !g.upstream(t.Name.Package), skip: statusConditions(k, t)})
 		if !found {
 			continue
 		}
@@ -182,9 +198,9 @@ func dropUnruled(s, structure *crd.Schema) {
 	children(s, structure, func(_ string, child, counterpart *crd.Schema) { dropUnruled(child, counterpart) })
 }
 
-// reportUnenforceable warns about the rules in a type that is not a stored kind, for which the server has no schema validation.
+// reportUnenforceable warns about the rules in a request that is not a stored kind, for which the server has no schema validation.
 func (g *Generator) reportUnenforceable(t *types.Type) {
-	s, found := g.uncheckedSchema(t, g.local[t.Name.Package] != nil, site{})
+	s, found := g.uncheckedSchema(t, schemaBuilder{validated: g.local[t.Name.Package] != nil})
 	if !found {
 		return
 	}

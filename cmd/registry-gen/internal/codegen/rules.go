@@ -4,6 +4,7 @@
 package codegen
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,11 +35,17 @@ func (b *schemaBuilder) addRules(at site, s *crd.Schema) {
 	if b.rules == noRules {
 		return
 	}
+	if b.upstream(at.owner.Name.Package) {
+		if b.upstreamRules {
+			b.addUpstreamRules(at, s)
+		}
+		return
+	}
 	tags, known := b.tags(at), len(s.XValidations)
 	// Other markers check the type, so +kubebuilder:validation:Type goes first.
 	tags = slices.Concat(slices.DeleteFunc(slices.Clone(tags), func(t tag) bool { return !strings.HasSuffix(t.name(), ":Type") }), tags)
 	for _, t := range tags {
-		if b.rules == extraRules && b.markers.Name(t.text, at.place()) != "" {
+		if b.rules == extraRules && b.markers.Name(t.text, at.place()) != "" && !strings.HasPrefix(t.text, "default=ref(") {
 			continue
 		}
 		changed := s.DeepCopy()
@@ -66,11 +73,17 @@ func (b *schemaBuilder) addRule(at site, t tag, s *crd.Schema) error {
 	switch name := t.name(); {
 	case name == "enum":
 		return b.addEnum(at, s)
+	case name == "default" && b.rules == extraRules:
+		return b.addDefault(at, t, s)
 	case name == "mapType" && b.rules == allRules && valuesOf(s) != nil:
 		return b.markers.Apply(t.text, at.place(), s) // openapi-gen ignores it above a map type
 	case strings.HasPrefix(name, "kubebuilder:validation:"):
+		goType := s.Type
 		if err := b.markers.Apply(t.text, at.place(), s); err != nil {
 			return fmt.Errorf("has no effect: %w", err)
+		}
+		if goType != "" && s.Type != goType {
+			return fmt.Errorf("has no effect: the Go type is encoded as %s", goType)
 		}
 		s.XEmbeddedResource = false // the linter reports it
 		if err := checkFormat(s.Format); err != nil {
@@ -176,6 +189,26 @@ func (b *schemaBuilder) addEnum(at site, s *crd.Schema) error {
 	return nil
 }
 
+// addDefault adds a +default that controller-tools ignores: one above a type, or one that refers to a constant.
+func (b *schemaBuilder) addDefault(at site, t tag, s *crd.Schema) error {
+	value := strings.TrimPrefix(t.text, "default=")
+	if reference, ok := strings.CutPrefix(value, "ref("); ok {
+		name := types.ParseFullyQualifiedName(strings.TrimSuffix(reference, ")"))
+		pkg := b.context.Universe[cmp.Or(name.Package, at.owner.Name.Package)]
+		if pkg == nil || pkg.Constants[name.Name] == nil {
+			return errors.New("has no effect: no package of the API types has this constant")
+		}
+		if value = *pkg.Constants[name.Name].ConstValue; s.Type == "string" {
+			value = string(marshal(value))
+		}
+	}
+	if !json.Valid([]byte(value)) {
+		return errors.New("has no effect: the value must be JSON")
+	}
+	s.Default = &apiextensionsv1.JSON{Raw: []byte(value)}
+	return nil
+}
+
 // required reports whether a field belongs in its parent's list of required fields.
 func (b *schemaBuilder) required(field site) bool {
 	if b.rules == noRules || b.rules == extraRules || b.hasTag(field, "default", "kubebuilder:default") || b.hasTag(site{field.valueType(), -1}, "default") {
@@ -251,7 +284,7 @@ func (b *schemaBuilder) addListType(at site, s *crd.Schema) {
 		value, _, _ = strings.Cut(value, " ")
 		switch value = strings.Trim(value, `"`); strings.TrimPrefix(t.name(), "k8s:") {
 		case "listType":
-			listType = &tag{t.pos, value}
+			listType = &tag{pos: t.pos, text: value}
 		case "listMapKey":
 			if !slices.Contains(keys, value) {
 				keys = append(keys, value)

@@ -36,7 +36,9 @@ type schemaBuilder struct {
 	shallow bool
 	// validated is set if the kind has code from validation-gen.
 	validated bool
-	// skip is a field whose list type is checked by other means.
+	// upstreamRules includes the rules of the types of Kubernetes.
+	upstreamRules bool
+	// skip is a field whose list type and items are checked by other means.
 	skip site
 
 	parents []*types.Type
@@ -121,7 +123,10 @@ func (b *schemaBuilder) addFields(t *types.Type, s *crd.Schema) {
 }
 
 func (b *schemaBuilder) field(field site) crd.Schema {
-	t, rules, unkeyed := field.valueType(), b.rules, b.unkeyed
+	t, rules, upstreamRules, unkeyed := field.valueType(), b.rules, b.upstreamRules, b.unkeyed
+	if field == b.skip || dereference(t).Name.String() == "k8s.io/apimachinery/pkg/apis/meta/v1.ObjectMeta" {
+		b.upstreamRules = false
+	}
 	if b.hasTag(field, "k8s:opaqueType") && rules != allRules {
 		b.rules = noRules
 	}
@@ -130,7 +135,7 @@ func (b *schemaBuilder) field(field site) crd.Schema {
 		b.unkeyed++
 	}
 	s := b.schema(t)
-	b.rules, b.unkeyed = rules, unkeyed
+	b.rules, b.upstreamRules, b.unkeyed = rules, upstreamRules, unkeyed
 	if hasJSONOption(field.owner.Members[field.field], "string") {
 		return crd.Schema{Type: "string"}
 	}
@@ -144,14 +149,16 @@ func (b *schemaBuilder) reportRecursion(t *types.Type) {
 		return
 	}
 	b.recursive[t] = true
-	if _, found := b.uncheckedSchema(t, b.validated, site{}); found {
+	if _, found := b.uncheckedSchema(t, schemaBuilder{validated: b.validated}); found {
 		b.warnings.Add(b.position(t, -1), t.Name.Name, "the type contains itself, so only the +k8s: validation tags of this module apply to nested values; check the other rules in a strategy")
 	}
 }
 
-// uncheckedSchema returns a schema with the rules of t that generated Go code does not check, or false if there are none.
-func (g *Generator) uncheckedSchema(t *types.Type, validated bool, skip site) (crd.Schema, bool) {
-	s := (&schemaBuilder{Generator: g, rules: uncheckedRules, validated: validated, skip: skip}).schema(t)
+// uncheckedSchema returns a schema with the rules of t that generated Go code does not check, or false if there are none. b holds
+// the options.
+func (g *Generator) uncheckedSchema(t *types.Type, b schemaBuilder) (crd.Schema, bool) {
+	b.Generator, b.rules = g, uncheckedRules
+	s := b.schema(t)
 	return s, !reflect.DeepEqual(s, g.structureOf(t))
 }
 

@@ -17,18 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// upstream reports whether a package belongs to Kubernetes or to the standard library. The markers of such packages describe
-// validation that kube-apiserver implements by hand, so they are neither enforced nor reported.
-func (g *Generator) upstream(importPath string) bool {
-	if _, own := g.Tree.Dir(importPath); own {
-		return false
-	}
-	first, _, _ := strings.Cut(importPath, "/")
-	return !strings.Contains(first, ".") || slices.ContainsFunc([]string{"api", "apimachinery", "apiextensions-apiserver"}, func(module string) bool {
-		return strings.HasPrefix(importPath, "k8s.io/"+module+"/")
-	})
-}
-
 // source parses a package of any module.
 func (g *Generator) source(importPath string) (pkg *source.Package, err error) {
 	if pkg := g.sources[importPath]; pkg != nil {
@@ -52,18 +40,27 @@ func (g *Generator) source(importPath string) (pkg *source.Package, err error) {
 type tag struct {
 	pos  token.Position
 	text string
+	// block is set for a tag between /* and */, where controller-tools does not look.
+	block bool
 }
 
-var tagLine = regexp.MustCompile(`^//\s*\+([A-Za-z].*?)\s*$`)
+var tagLine = regexp.MustCompile(`^(?://|/\*)?\s*\+([A-Za-z].*?)\s*$`)
 
 func tagsIn(pkg *source.Package, comment *ast.CommentGroup) []tag {
 	if comment == nil {
 		return nil
 	}
 	var tags []tag
-	for _, line := range comment.List {
-		if match := tagLine.FindStringSubmatch(line.Text); match != nil {
-			tags = append(tags, tag{pkg.Position(line.Pos()), match[1]})
+	for _, c := range comment.List {
+		pos, text, block := pkg.Position(c.Pos()), c.Text, strings.HasPrefix(c.Text, "/*")
+		if block {
+			text = strings.TrimSuffix(text, "*/")
+		}
+		for line := range strings.SplitSeq(text, "\n") {
+			if match := tagLine.FindStringSubmatch(line); match != nil {
+				tags = append(tags, tag{pos, match[1], block})
+			}
+			pos.Line++
 		}
 	}
 	return tags

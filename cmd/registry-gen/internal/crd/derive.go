@@ -4,6 +4,7 @@
 package crd
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"maps"
@@ -52,7 +53,14 @@ func (d *Deriver) Derive(kind schema.GroupKind, versions map[string]string, pos 
 	for version, importPath := range versions {
 		pkg := d.roots[slices.IndexFunc(d.roots, func(pkg *loader.Package) bool { return pkg.PkgPath == importPath })]
 		d.parser.NeedPackage(pkg)
+		if ident := (crd.TypeIdent{Package: pkg, Name: kind.Kind}); d.parser.Types[ident] != nil {
+			d.parser.NeedSchemaFor(ident)
+		}
 		groupVersions[pkg] = kind.WithVersion(version).GroupVersion()
+	}
+	for ident, s := range d.parser.Schemata {
+		crd.EditSchema(&s, stringSlices{d.parser, ident.Package})
+		d.parser.Schemata[ident] = s
 	}
 	// Loading a package sets its group and version from its markers. Here the declarations decide.
 	d.parser.GroupVersions = groupVersions
@@ -66,6 +74,26 @@ func (d *Deriver) Derive(kind schema.GroupKind, versions map[string]string, pos 
 		problems.Add(pos, "controller-tools", "finds no version of %s; check its name and the markers +kubebuilder:skip and +kubebuilder:skipversion", kind.Kind)
 	}
 	return definition, problems
+}
+
+// stringSlices corrects the references to slice types that are not encoded as arrays, such as json.RawMessage and net.IP.
+// controller-tools would fail on the conflict between the reference and its target.
+type stringSlices struct {
+	parser *crd.Parser
+	pkg    *loader.Package
+}
+
+func (v stringSlices) Visit(s *Schema) crd.SchemaVisitor {
+	if s == nil || s.Ref == nil || s.Type != "array" {
+		return v
+	}
+	name, importPath, _ := crd.RefParts(*s.Ref) // controller-tools wrote the reference
+	for ident, target := range v.parser.Schemata {
+		if ident.Name == name && ident.Package.PkgPath == cmp.Or(importPath, v.pkg.PkgPath) && target.Type != "array" {
+			s.Type = ""
+		}
+	}
+	return v
 }
 
 func (d *Deriver) load() (err error) {

@@ -58,8 +58,9 @@ func (g *Group) CheckRequired(problems *problem.List) {
 		problems.Add(pos, marker.Prefix+key, "is missing; every declaration requires %s", form.Form)
 	}
 	for _, r := range g.Resources {
+		_, defined := r.Given["crd"]
 		for _, key := range []string{"resource", "scope"} {
-			if _, given := r.Given[key]; !given && r.Manifest == "" {
+			if _, given := r.Given[key]; !given && !defined && r.Manifest == "" {
 				missing(r.Pos, key)
 			}
 		}
