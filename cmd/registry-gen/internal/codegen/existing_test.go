@@ -1,0 +1,45 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+func TestExistingTypesAreServed(t *testing.T) {
+	if os.Getenv("PINNACE_TEST_EXTENDED") == "" {
+		t.Skip(`not applicable: links a server; run "make test-extended"`)
+	}
+	dir := newModule(t, "existing")
+	out, err := generate(t, dir)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	var warnings strings.Builder
+	for line := range strings.Lines(out) {
+		if warning, ok := strings.CutPrefix(line, "registry-gen: warning: "); ok {
+			warnings.WriteString(strings.TrimPrefix(warning, dir))
+		}
+	}
+	want, err := os.ReadFile(filepath.Join(dir, "warnings"))
+	require.NoError(t, err)
+	if diff := cmp.Diff(string(want), warnings.String()); diff != "" {
+		t.Errorf("warnings (-want +got):\n%s", diff)
+	}
+	// Only a package without DeepCopy methods gets a file.
+	written, _ := filepath.Glob(filepath.Join(dir, "api/*/zz_*"))
+	if len(written) != 2 || strings.Contains(out, "wrote api/v2") || strings.Contains(out, "wrote other/") {
+		t.Errorf("existing packages were changed:\n%s", out)
+	}
+	if out, err := goCommand(t, dir, "test", "-vet=off", "-ldflags=-s -w", "./..."); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+}
