@@ -161,14 +161,16 @@ func (g *Generator) addSchemas(problems *problem.List) {
 			t := g.typeOf(k, version)
 			markReachable(t, users)
 			markReachable(g.lookup(k.Packages[version], k.Kind+"List"), users)
-			if t != nil && !k.enforceable() {
+			if _, computed := k.Given["computed"]; t != nil && !k.enforceable() && !computed {
 				g.reportUnenforceable(t)
 			}
 		}
 		for _, name := range payloadRoots(k.group, *k.Resource) {
 			if t := g.lookup(name.Package, name.Name); t != nil {
 				markReachable(t, g.withoutDefinition)
-				g.reportUnenforceable(t)
+				if slices.ContainsFunc(k.Handlers, func(h declaration.Handler) bool { return h.Input.Name == name.Name }) {
+					g.reportUnenforceable(t)
+				}
 			}
 		}
 	}

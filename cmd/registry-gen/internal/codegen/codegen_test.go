@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// newModule extracts the named archive from testdata. The result is a Go module that depends on this checkout.
+// newModule extracts the named archive from testdata. The result is a Go module that depends on this checkout. The archive's go.mod,
+// if any, holds additional lines.
 func newModule(t *testing.T, name string) string {
 	t.Helper()
 	require.Long(t)
@@ -27,6 +29,10 @@ func newModule(t *testing.T, name string) string {
 	require.NoError(t, err)
 	archive, err := txtar.ParseFile(filepath.Join("testdata", name+".txtar"))
 	require.NoError(t, err)
+	if i := slices.IndexFunc(archive.Files, func(f txtar.File) bool { return f.Name == "go.mod" }); i >= 0 {
+		files["go.mod"] = append(files["go.mod"], archive.Files[i].Data...)
+		archive.Files = slices.Delete(archive.Files, i, i+1)
+	}
 	archive.Files = append(archive.Files, txtar.File{Name: "go.mod", Data: files["go.mod"]}, txtar.File{Name: "go.sum", Data: files["go.sum"]})
 	tree, err := txtar.FS(archive)
 	require.NoError(t, err)
@@ -43,8 +49,8 @@ func goCommand(t *testing.T, dir string, args ...string) (string, error) {
 }
 
 // generate runs registry-gen in a subprocess, because the race detector makes loading types ten times slower.
-func generate(t *testing.T, dir string) (string, error) {
-	return goCommand(t, dir, "tool", "registry-gen", "--all", "./pkg/apis/...")
+func generate(t *testing.T, dir string, flags ...string) (string, error) {
+	return goCommand(t, dir, slices.Concat([]string{"tool", "registry-gen", "--all"}, flags, []string{"./pkg/apis/..."})...)
 }
 
 func TestGeneratedCodeWorks(t *testing.T) {
@@ -71,12 +77,12 @@ func TestGeneratedCodeWorks(t *testing.T) {
 }
 
 func TestProblemsHavePositions(t *testing.T) {
-	for _, name := range []string{"fields", "generators"} {
+	for _, name := range []string{"fields", "generators", "definitions", "markers"} {
 		t.Run(name, func(t *testing.T) {
 			dir := newModule(t, name)
 			want, err := os.ReadFile(filepath.Join(dir, "want"))
 			require.NoError(t, err)
-			out, err := generate(t, dir)
+			out, err := generate(t, dir, "--strict")
 			if err == nil {
 				t.Error("registry-gen succeeded, want an error")
 			}

@@ -10,7 +10,7 @@ import (
 
 func TestGeneratedServerWorks(t *testing.T) {
 	if os.Getenv("PINNACE_TEST_EXTENDED") == "" {
-		t.Skip(`links a server; run "make test-extended"`)
+		t.Skip(`not applicable: links a server; run "make test-extended"`)
 	}
 	dir := newModule(t, "served")
 	if out, err := generate(t, dir); err != nil {

@@ -124,7 +124,7 @@ func (b *Behavior) status(object *types.Type, r declaration.Resource, problems *
 		switch name := jsonName(member); name {
 		case "apiVersion", "kind", "", "-":
 		case "status":
-			if m := r.Subresources[i].Marker; member.Name != "Status" {
+			if m := r.Subresources[i].Marker; member.Name != "Status" && r.Manifest == "" {
 				problems.Add(m.Pos, m.String(), "the Go field %s of %s must be named Status", member.Name, r.Kind)
 			}
 		default:

@@ -99,7 +99,8 @@ func (t *Types) Check(r declaration.Resource, problems *problem.List) []Field {
 	checkPaths(object, r.ResetFields, problems)
 	for _, sub := range r.Subresources {
 		paths := sub.ResetFields
-		if sub.Name == "status" {
+		// A CustomResourceDefinition can have the subresource in some versions only, and even without the field.
+		if sub.Name == "status" && (r.Manifest == "" || sub.Marker.Pos != r.ResourceMarker.Pos) {
 			paths = append([]declaration.FieldPath{{Elements: []string{"status"}, Marker: sub.Marker}}, paths...)
 		}
 		checkPaths(object, paths, problems)
