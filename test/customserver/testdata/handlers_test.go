@@ -76,7 +76,12 @@ func TestAggregated(t *testing.T) {
 	admin, err := cluster.User("admin", "system:masters")
 	require.NoError(t, err)
 	testServer(t, &envtest.Environment{Cluster: admin}, func() {
-		require.NoError(t, cluster.StartControllerManager(t.Context(), "--controllers=garbagecollector,namespace,resourcequota"))
+		// Under its own name, the controller manager also sees the robots that the view hides.
+		manager, err := cluster.User("system:kube-controller-manager", "system:masters")
+		require.NoError(t, err)
+		kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+		require.NoError(t, kube.WriteKubeconfig(kubeconfig, manager))
+		require.NoError(t, cluster.StartControllerManager(t.Context(), "--kubeconfig="+kubeconfig, "--controllers=garbagecollector,namespace,resourcequota"))
 	})
 }
 
