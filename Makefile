@@ -105,6 +105,10 @@ test-custom-server: kube-binaries ## Generate a server, test its handlers, and m
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
 	go -C test/certlint test -vet=off -count=1 . $(TEST_FLAGS)
 
+.PHONY: test-crdparity
+test-crdparity: kube-binaries ## Compare a generated server with a kube-apiserver that has the same CRDs
+	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C test/crdparity test -vet=off -count=1 . $(TEST_FLAGS)
+
 .PHONY: kube-binaries
 kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need into bin/kube
 	hack/kube/build.sh
