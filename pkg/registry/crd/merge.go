@@ -81,7 +81,7 @@ func (c change) applyToMap(document, before, after map[string]any) map[string]an
 	return result
 }
 
-// applyToList matches the items by value, so that they can move. If none has moved, it matches the others by index.
+// applyToList matches the items by value, so that they can move. It matches the others by their keys or, if no item has moved, by index.
 func (c change) applyToList(document, before, after []any) []any {
 	unused := map[string][]int{}
 	for i, item := range before {
@@ -94,6 +94,7 @@ func (c change) applyToList(document, before, after []any) []any {
 	}
 	result, moved := make([]any, len(after)), len(before) != len(after)
 	var changed []int
+	taken := make([]bool, len(before))
 	for i, item := range after {
 		key := listKey(item)
 		if len(unused[key]) == 0 {
@@ -101,14 +102,49 @@ func (c change) applyToList(document, before, after []any) []any {
 			continue
 		}
 		moved = moved || unused[key][0] != i
+		taken[unused[key][0]] = true
 		result[i], unused[key] = document[unused[key][0]], unused[key][1:]
 	}
+	byID, from := map[string][]int{}, map[int]int{}
+	for j, item := range before {
+		if id := c.itemID(item); id != "" && !taken[j] {
+			byID[id] = append(byID[id], j)
+		}
+	}
 	for _, i := range changed {
-		if result[i] = replacement[i]; !moved {
-			result[i] = change{document[i], before[i], after[i], replacement[i], itemsOf(c.schema), c.hides}.apply()
+		if id := c.itemID(after[i]); len(byID[id]) == 1 {
+			from[i], moved = byID[id][0], moved || byID[id][0] != i
+			delete(byID, id)
+		}
+	}
+	for _, i := range changed {
+		j, found := from[i]
+		if !found {
+			j = i
+		}
+		if result[i] = replacement[i]; found || !moved {
+			result[i] = change{document[j], before[j], after[i], replacement[i], itemsOf(c.schema), c.hides}.apply()
 		}
 	}
 	return result
+}
+
+// itemID returns the values of the list's map keys in an item, or else its name or type. It returns "" if there is none.
+func (c change) itemID(item any) string {
+	fields, _ := item.(map[string]any)
+	if c.schema != nil && len(c.schema.XListMapKeys) > 0 {
+		var values []any
+		for _, key := range c.schema.XListMapKeys {
+			values = append(values, fields[key])
+		}
+		return listKey(values)
+	}
+	for _, key := range []string{"name", "type"} {
+		if !isZero(fields[key]) {
+			return key + listKey(fields[key])
+		}
+	}
+	return ""
 }
 
 // isZero reports whether a value is how Go encodes a zero value.
