@@ -96,7 +96,11 @@ func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 		merged, u.ignored = c.object(tree), m.ignored
 		merged.SetManagedFields(sent.GetManagedFields())
 	}
-	after, err := v.project(ctx, merged)
+	project := v.project
+	if !fitsGoType(merged) {
+		project = v.call // validation must reject the value, which would look like a field that the Go type lacks
+	}
+	after, err := project(ctx, merged)
 	if err != nil || !u.old.partial && !(after.visible && after.partial) {
 		return merged, err
 	}

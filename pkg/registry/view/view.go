@@ -54,8 +54,17 @@ type projection[T strategy.Object] struct {
 	visible, partial bool
 }
 
-// project calls the method.
-func (v View[T]) project(ctx context.Context, obj T) (p projection[T], err error) {
+// project returns what the user in ctx may see of obj.
+func (v View[T]) project(ctx context.Context, obj T) (projection[T], error) {
+	p, err := v.call(ctx, obj)
+	if err != nil || !p.visible || document.OriginOf(p.seen) == nil {
+		return p, err
+	}
+	return v.hideDocumentFields(ctx, p)
+}
+
+// call calls the method.
+func (v View[T]) call(ctx context.Context, obj T) (p projection[T], err error) {
 	u, ok := request.UserFrom(ctx)
 	if !ok {
 		return p, apierrors.NewInternalError(errors.New("a resource with a View cannot be accessed without a user"))
