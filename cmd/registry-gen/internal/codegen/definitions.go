@@ -59,6 +59,9 @@ func (g *Generator) findDefinitions(problems *problem.List) {
 		}
 		if k.definition == nil {
 			g.giveUpDefinition(k, problems)
+		} else if _, explicit := k.Given["crd"]; !explicit {
+			// Earlier releases ignored the kubebuilder markers, and stored every field of the Go type.
+			crd.CompleteEmbeddedMetadata(k.definition)
 		}
 	}
 	for _, k := range g.kinds {

@@ -4,8 +4,14 @@
 package crd_test
 
 import (
+	"maps"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/crd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -48,5 +54,26 @@ func TestValidate(t *testing.T) {
 		if errs := crd.Validate(t.Context(), d, d.Spec.Versions[0]); (len(errs) == 0) != valid {
 			t.Errorf("%s: got %v", schema, errs)
 		}
+	}
+}
+
+func TestCompleteEmbeddedMetadata(t *testing.T) {
+	const embedded = "{type: object, properties: {annotations: {}, finalizers: {}, labels: {}, name: {}, namespace: {}}}"
+	found, _, err := crd.Find([]byte(manifest("a.example", "{properties: {templates: {items: "+embedded+"}, owner: {properties: {name: {}}}}}")), "a.example", "Robot")
+	require.NoError(t, err)
+	crd.CompleteEmbeddedMetadata(found)
+
+	var want []string
+	for field := range reflect.TypeFor[metav1.ObjectMeta]().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		want = append(want, name)
+	}
+	slices.Sort(want)
+	properties := found.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties
+	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(properties["templates"].Items.Schema.Properties))); diff != "" {
+		t.Errorf("embedded metadata (-want +got):\n%s", diff)
+	}
+	if owner := properties["owner"].Properties; len(owner) != 1 {
+		t.Errorf("another object has the properties %v, want only its name", owner)
 	}
 }
