@@ -8,10 +8,12 @@ package unvalidated
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -47,6 +49,10 @@ func New(upstream managedfields.TypeConverter, objects map[schema.GroupVersionKi
 // ObjectToTyped implements managedfields.TypeConverter. It omits managedFields, because the field manager would decode them and
 // then discard them.
 func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
+	// An apply configuration, which comes without AllowDuplicates, must be validated as the client sent it.
+	if document, ok := object.(*unstructured.Unstructured); ok && slices.Contains(options, typed.AllowDuplicates) {
+		return c.TypeConverter.ObjectToTyped(documentWithoutManagedFields(document), options...)
+	}
 	empty, known := c.types[object.GetObjectKind().GroupVersionKind()]
 	_, isTyped := object.(metav1.ObjectMetaAccessor)
 	// Validate if the caller did not pass AllowDuplicates, because it then relies on validation to detect duplicate keys.
@@ -113,4 +119,15 @@ func withoutManagedFields(object runtime.Object) runtime.Object {
 	out.Elem().Set(reflect.ValueOf(object).Elem())
 	out.Interface().(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(nil)
 	return out.Interface().(runtime.Object)
+}
+
+func documentWithoutManagedFields(document *unstructured.Unstructured) *unstructured.Unstructured {
+	metadata, _ := document.Object["metadata"].(map[string]any)
+	if metadata["managedFields"] == nil {
+		return document
+	}
+	content, metadata := maps.Clone(document.Object), maps.Clone(metadata)
+	delete(metadata, "managedFields")
+	content["metadata"] = metadata
+	return &unstructured.Unstructured{Object: content}
 }
