@@ -82,31 +82,46 @@ func (c *compiled) split(data []byte, version string) (*metav1.ObjectMeta, []byt
 }
 
 // decodeStoredBody is like decodeStored, but does not prune and default a body again while another object has it, as the one in
-// the watch cache does.
+// the watch cache and the one in the request that wrote it do.
 func (c *compiled) decodeStoredBody(body []byte, metadata *metav1.ObjectMeta, v *version) (runtime.Object, error) {
-	key := maphash.Bytes(c.seed, body)
-	if known, ok := v.origins.Load(key); ok {
-		if o := known.(weak.Pointer[origin]).Value(); o != nil && bytes.Equal(o.body, body) {
-			object := c.newObject(c.hub.Version)
-			if err := utiljson.Unmarshal(body, object); err != nil {
-				return nil, err
-			}
-			*objectMeta(object) = *metadata
-			return object, c.adopt(object, o)
+	if o := c.knownOrigin(body, v); o != nil {
+		object := c.newObject(c.hub.Version)
+		if err := utiljson.Unmarshal(body, object); err != nil {
+			return nil, err
 		}
+		*objectMeta(object) = *metadata
+		return object, c.adopt(object, o)
 	}
 	document, err := parseBody(body)
 	if err != nil {
 		return nil, err
 	}
 	object, err := c.decodeStored(document, metadata, v)
-	// The result of a conversion can depend on the metadata.
-	if err == nil && c.types[v.Name] == c.types[c.hub.Version] && bytes.Equal(originOf(object).body, body) {
-		pointer := weak.Make(originOf(object))
-		v.origins.Store(key, pointer)
-		goruntime.AddCleanup(originOf(object), func(key uint64) { v.origins.CompareAndDelete(key, pointer) }, key)
+	if err == nil && bytes.Equal(originOf(object).body, body) {
+		c.shareOrigin(originOf(object), v)
 	}
 	return object, err
+}
+
+// knownOrigin returns the shared origin that has a body, or nil.
+func (c *compiled) knownOrigin(body []byte, v *version) *origin {
+	if known, ok := v.origins.Load(maphash.Bytes(c.seed, body)); ok {
+		if o := known.(weak.Pointer[origin]).Value(); o != nil && bytes.Equal(o.body, body) {
+			return o
+		}
+	}
+	return nil
+}
+
+// shareOrigin lets stored objects with the same body use an origin. The body must need no more pruning or defaults.
+func (c *compiled) shareOrigin(o *origin, v *version) {
+	// The result of a conversion can depend on the metadata.
+	if o.problem() != nil || c.types[v.Name] != c.types[c.hub.Version] || c.knownOrigin(o.body, v) != nil {
+		return
+	}
+	key, pointer := maphash.Bytes(c.seed, o.body), weak.Make(o)
+	v.origins.Store(key, pointer)
+	goruntime.AddCleanup(o, func(key uint64) { v.origins.CompareAndDelete(key, pointer) }, key)
 }
 
 // decodeStored prunes, defaults and decodes a stored document. If metadata is nil, it is taken from the document.

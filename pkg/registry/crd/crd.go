@@ -89,7 +89,9 @@ type version struct {
 	status     rest.RESTUpdateStrategy
 	attributes storage.AttrFunc
 	table      rest.TableConvertor
-	// origins maps the hashes of stored bodies that need no pruning or defaults to weak pointers to their origins.
+	// embedsResources is true if the schema uses x-kubernetes-embedded-resource.
+	embedsResources bool
+	// origins maps the hashes of bodies that need no pruning or defaults to weak pointers to their origins.
 	origins sync.Map
 }
 
@@ -177,6 +179,10 @@ func compileVersion(declared apiextensionsv1.CustomResourceDefinitionVersion, ki
 	main := customresource.NewStrategy(
 		nil, namespaced, kind.WithVersion(declared.Name), validator, statusValidator, structural, subresources.Status, subresources.Scale, declared.SelectableFields)
 	v := &version{CustomResourceDefinitionVersion: declared, structural: structural, main: main, attributes: main.GetAttrs, table: table}
+	(&structuralschema.Visitor{Structural: func(s *structuralschema.Structural) (changed bool) {
+		v.embedsResources = v.embedsResources || s.XEmbeddedResource
+		return false
+	}}).Visit(structural)
 	if subresources.Status != nil {
 		v.status = customresource.NewStatusStrategy(main)
 	}

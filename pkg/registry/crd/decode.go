@@ -46,10 +46,14 @@ func (k *Kind) Decode(decoder runtime.Decoder, data []byte, version string) (run
 		unknown, fatal = nil, field.Invalid(field.NewPath("apiVersion"), document.GetAPIVersion(), "must be "+apiVersion)
 	}
 	object, err := c.newHub(document.Object, metadata, version, fatal)
-	if err == nil {
-		err = c.applyGoDefaults(object, version)
-	}
 	if err != nil {
+		return nil, kind, err
+	}
+	// A default can add metadata to an embedded resource, which is pruned only when the object is read from storage.
+	if !v.embedsResources {
+		c.shareOrigin(originOf(object), v)
+	}
+	if err := c.applyGoDefaults(object, version); err != nil {
 		return nil, kind, err
 	}
 	for _, path := range unknown {
@@ -71,14 +75,17 @@ func (v *version) coerce(document map[string]any, options objectmeta.ObjectMetaO
 		metadata = &metav1.ObjectMeta{}
 	}
 	unknown = append(unknown, v.prune(document, options.ReturnUnknownFieldPaths)...)
-	embeddedErr, embedded := objectmeta.CoerceWithOptions(nil, document, v.structural, false, objectmeta.CoerceOptions{
-		DropInvalidFields: options.DropMalformedFields, ReturnUnknownFieldPaths: options.ReturnUnknownFieldPaths,
-	})
-	if embeddedErr != nil {
-		return nil, nil, embeddedErr
+	if v.embedsResources {
+		err, embedded := objectmeta.CoerceWithOptions(nil, document, v.structural, false, objectmeta.CoerceOptions{
+			DropInvalidFields: options.DropMalformedFields, ReturnUnknownFieldPaths: options.ReturnUnknownFieldPaths,
+		})
+		if err != nil {
+			return nil, nil, err
+		}
+		unknown = append(unknown, embedded...)
 	}
 	defaulting.Default(document, v.structural)
-	return metadata, append(unknown, embedded...), nil
+	return metadata, unknown, nil
 }
 
 func (v *version) prune(document map[string]any, track bool) []string {
