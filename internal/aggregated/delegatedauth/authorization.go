@@ -4,6 +4,9 @@
 package delegatedauth
 
 import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/authorization/path"
@@ -23,6 +26,8 @@ func (c Config) newAuthorizer() (authorizer.Authorizer, error) {
 	}
 	unlimited := rest.CopyConfig(c.ClientConfig)
 	unlimited.QPS, unlimited.Timeout = -1, o.ClientTimeout
+	// Unlike the generated clients, the authorizer does not prefer protobuf by itself.
+	unlimited.ContentType = cmp.Or(unlimited.ContentType, runtime.ContentTypeProtobuf)
 	client, err := authorizationclient.NewForConfig(unlimited)
 	if err != nil {
 		return nil, err
