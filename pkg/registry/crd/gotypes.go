@@ -89,7 +89,7 @@ func (t goTypes) decode(body []byte, metadata *metav1.ObjectMeta, version string
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			one, _ := json.Marshal(map[string]json.RawMessage{name: fields[name]})
 			if err := utiljson.Unmarshal(one, versioned); err != nil && o.misfit == nil {
-				o.misfit = field.Invalid(field.NewPath(name), field.OmitValueType{}, "does not fit the server's Go type: "+err.Error())
+				o.misfit = t.locateMisfit(version, name, fields[name], err)
 			}
 		}
 	}

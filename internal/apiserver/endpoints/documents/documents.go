@@ -7,6 +7,7 @@
 package documents
 
 import (
+	"net/http"
 	"reflect"
 	"slices"
 	"strings"
@@ -18,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/registry/rest"
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 
@@ -84,6 +87,7 @@ func (v Version) AdaptRoutes(container *restful.Container) {
 		if len(v.objects) == 0 || service.Version() != v.gv.String() {
 			continue
 		}
+		container.Filter(v.explainPatchTypes(service))
 		routes := service.Routes() // not a copy
 		for i := range routes {
 			route := &routes[i]
@@ -92,10 +96,32 @@ func (v Version) AdaptRoutes(container *restful.Container) {
 				response.Model = v.model(response.Model)
 				route.ResponseErrors[code] = response
 			}
-			if kind, _ := route.Metadata[genericapi.RouteMetaGVK].(metav1.GroupVersionKind); v.byKind[schema.GroupKind{Group: kind.Group, Kind: kind.Kind}] != nil {
+			if v.hasCRD(route) {
 				route.Consumes = slices.DeleteFunc(slices.Clone(route.Consumes), func(t string) bool { return t == string(types.StrategicMergePatchType) })
 			}
 		}
+	}
+}
+
+func (v Version) hasCRD(route *restful.Route) bool {
+	kind, _ := route.Metadata[genericapi.RouteMetaGVK].(metav1.GroupVersionKind)
+	return v.byKind[schema.GroupKind{Group: kind.Group, Kind: kind.Kind}] != nil
+}
+
+// explainPatchTypes returns a container filter that lists the accepted media types if the router has rejected the type of a patch.
+// kubectl sends a strategic merge patch by default, and the router's own message is only "415: Unsupported Media Type".
+func (v Version) explainPatchTypes(service *restful.WebService) restful.FilterFunction {
+	return func(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
+		if r.Request.Method == http.MethodPatch && r.SelectedRoute() == nil {
+			accepted := r.Request.Clone(r.Request.Context())
+			accepted.Header.Set("Content-Type", string(types.MergePatchType))
+			if _, route, err := (restful.CurlyRouter{}).SelectRoute([]*restful.WebService{service}, accepted); err == nil && v.hasCRD(route) {
+				status := responsewriters.ErrorToAPIStatus(negotiation.NewUnsupportedMediaTypeError(route.Consumes))
+				responsewriters.WriteRawJSON(http.StatusUnsupportedMediaType, status, w)
+				return
+			}
+		}
+		chain.ProcessFilter(r, w)
 	}
 }
 
