@@ -87,7 +87,8 @@ func (c command) create(files map[string][]byte) error {
 		case err != nil:
 			return err
 		case file != "README.md":
-			return fmt.Errorf("%s already exists; run registry-gen init in an empty directory", file)
+			return fmt.Errorf("%s already exists; run registry-gen init in an empty directory, "+
+				"or add a server to this module as Pinnace's docs/development/existing-types.md describes", file)
 		}
 	}
 	return write(".", changes, c.stdout)

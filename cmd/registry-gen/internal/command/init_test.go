@@ -31,7 +31,7 @@ func TestInitWritesNothingOnError(t *testing.T) {
 		"example.com/toys --kind=Status":  "conflicts with a name",
 		"example.com/toys --plural=Mice":  `--plural "Mice"`,
 		"example.com/toys --pinnace=none": "must be the directory of a Pinnace checkout",
-		"example.com/toys":                "main.go already exists",
+		"example.com/toys":                "main.go already exists; run registry-gen init in an empty directory, or add a server to this module",
 	} {
 		if _, stderr, code := run(t, append([]string{"init", "--pinnace=" + checkout}, strings.Fields(args)...)...); code == 0 || !strings.Contains(stderr, want) {
 			t.Errorf("init %s: got exit code %d and %q, want %q", args, code, stderr, want)

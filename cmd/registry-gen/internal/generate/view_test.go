@@ -51,9 +51,13 @@ func TestViewProblems(t *testing.T) {
 	t.Parallel()
 	both := withView("Handlers", "+pinnace:metadataView=Metadata")
 	both[resourceFile] += "\nfunc Metadata(w *Widget) *Widget { return w }\n"
+	mistyped := withView("Handlers")
+	mistyped[viewFile] = strings.Replace(mistyped[viewFile], "context.Context, ", "", 1)
 	checkProblems(t, map[string]problemCase{
-		"embedded": {files: withView("embedded"), want: []string{viewFile + ":7: " + resourceMarker +
-			": View is never called, so it hides nothing; declare it on the type Handlers itself, for a stored or computed resource"}},
+		"signature": {files: mistyped, want: []string{viewFile +
+			":7: View has the wrong parameters or results; expected func (Handlers) View(context.Context, user.Info, *v1.Widget) *v1.Widget"}},
+		"embedded": {files: withView("embedded"), want: []string{viewFile +
+			":7: View is never called, so it hides nothing; declare it on the type Handlers itself, for a stored or computed resource"}},
 		"metadataView": {files: both, want: []string{resourceFile + ":11: +pinnace:metadataView=Metadata: cannot be combined with the method Handlers.View"}},
 	})
 }

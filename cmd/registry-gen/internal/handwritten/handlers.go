@@ -36,13 +36,22 @@ type method struct {
 	params, results []string
 }
 
-// String returns the method as an author would write it.
+// String returns the method as an author would write it, but with import paths for packages that have the same name.
 func (m method) String() string {
+	ambiguous := func(name string) bool {
+		own := strings.TrimSuffix(name, path.Ext(name))
+		return slices.ContainsFunc(slices.Concat(m.params, m.results), func(t string) bool {
+			other := strings.TrimLeft(strings.TrimSuffix(t, path.Ext(t)), "[]*")
+			return other != own && path.Base(other) == path.Base(own)
+		})
+	}
 	short := func(types []string) string {
 		var names []string
 		for _, t := range types {
-			name := strings.TrimLeft(t, "[]*")
-			names = append(names, strings.TrimSuffix(t, name)+path.Base(name))
+			if name := strings.TrimLeft(t, "[]*"); !ambiguous(name) {
+				t = strings.TrimSuffix(t, name) + path.Base(name)
+			}
+			names = append(names, t)
 		}
 		return strings.Join(names, ", ")
 	}
@@ -74,12 +83,16 @@ func (c checker) handlers(r declaration.Resource) *Handlers {
 	}
 
 	check := func(m marker.Marker, want method) {
+		cause := m.String()
+		if want.name == "View" { // no marker asks for a view
+			cause = ""
+		}
 		f, ok := find(want.name)
 		switch {
 		case !ok || f.Name != want.name:
 			c.problems.Add(m.Pos, m.String(), "package %s has no method Handlers.%s; expected %s", c.pkg.Path, want.name, want)
 		case !c.sameTypes(f.Params, want.params, m) || !c.sameTypes(f.Results, want.results, m):
-			c.problems.Add(f.Pos, m.String(), "%s has the wrong parameters or results; expected %s", want.name, want)
+			c.problems.Add(f.Pos, cause, "%s has the wrong parameters or results; expected %s", want.name, want)
 		}
 	}
 	item := r.TypePackage + "." + r.Kind

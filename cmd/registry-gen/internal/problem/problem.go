@@ -16,7 +16,7 @@ import (
 type Problem struct {
 	// Pos is where to fix the error. Its Filename is relative to the module root.
 	Pos token.Position
-	// Marker is the marker comment that caused the error, as it is written in the source.
+	// Marker is the marker comment that caused the error, as it is written in the source. It is empty if no marker did.
 	Marker string
 	// Text describes the error and how to fix it.
 	Text string
@@ -24,6 +24,9 @@ type Problem struct {
 
 // Error implements error: "file:line: marker: text".
 func (p Problem) Error() string {
+	if p.Marker == "" {
+		return fmt.Sprintf("%s:%d: %s", p.Pos.Filename, p.Pos.Line, p.Text)
+	}
 	return fmt.Sprintf("%s:%d: %s: %s", p.Pos.Filename, p.Pos.Line, p.Marker, p.Text)
 }
 
