@@ -77,6 +77,8 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		apis.DurationVar(&o.EventTTL, "event-ttl", o.EventTTL, "Amount of time to retain Events after their last change. 0 retains them indefinitely.")
 	}
 	if o.Cluster == nil {
+		apis.BoolVar(&o.CustomResources, "enable-custom-resources", o.CustomResources,
+			"If true, serve CustomResourceDefinitions, admission webhooks and ServiceAccounts. The server then connects to the webhook URLs that they name.")
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+

@@ -70,6 +70,11 @@ type Options struct {
 	// also applies to transient kinds that set no TTL of their own.
 	EventTTL time.Duration
 
+	// CustomResources serves CustomResourceDefinitions and their custom resources, admission webhook configurations and
+	// ServiceAccounts. It is off by default, because webhooks make the process that holds the CA keys open connections.
+	// It must be false in aggregated mode.
+	CustomResources bool
+
 	// AllowPrivileged allows privileged containers in pod templates. It is process-wide: all servers in a process must use
 	// the same value.
 	AllowPrivileged bool

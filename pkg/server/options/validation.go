@@ -34,6 +34,9 @@ func (o *Options) validate() []error {
 	if o.EventTTL != 0 && o.EventTTL < time.Second { // etcd lease TTLs are in whole seconds
 		errs = append(errs, fmt.Errorf("--event-ttl must be 0 or at least 1s: %s", o.EventTTL))
 	}
+	if o.CustomResources && o.Cluster != nil {
+		errs = append(errs, errors.New("in aggregated mode CustomResources must be false: the cluster serves custom resources"))
+	}
 	errs = append(errs, o.Cluster.validate()...)
 	errs = append(errs, validateControllers(o)...)
 	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces)...)
