@@ -39,6 +39,8 @@ type discoveryHandler struct {
 	next   http.Handler
 	codecs runtime.NegotiatedSerializer
 	groups metav1.APIGroupList
+	// delegated holds the groups that can change at runtime.
+	delegated *DelegatedGroups
 	// apis serves /apis, including aggregated discovery.
 	apis http.Handler
 	// indexHandler serves /openapi/v3, and documentHandler serves the paths below it.
@@ -59,6 +61,8 @@ type documentList struct {
 type DiscoveryConfig struct {
 	Scheme *scheme.Scheme
 	Served []scheme.Served
+	// Delegated holds the groups of the server's delegate. It may be nil.
+	Delegated *DelegatedGroups
 	// Proxied is true if requests arrive through kube-aggregator.
 	Proxied bool
 }
@@ -67,6 +71,7 @@ type DiscoveryConfig struct {
 // aggregatedHandler.
 func WithDiscovery(next http.Handler, c DiscoveryConfig, aggregatedHandler http.Handler) http.Handler {
 	h := &discoveryHandler{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discoveryGroups(c.Served)}, proxied: c.Proxied}
+	h.delegated = c.Delegated
 	h.indexHandler, h.documentHandler = instrument("openapi/v3", h.serveDocuments), instrument("openapi/v3/", h.serveDocument)
 	h.apis = aggregated.WrapAggregatedDiscoveryToHandler(http.HandlerFunc(h.serveGroups), aggregatedHandler, nil)
 	return h
@@ -111,16 +116,18 @@ func (h *discoveryHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *discoveryHandler) serveGroups(w http.ResponseWriter, r *http.Request) {
-	h.write(w, r, h.groups.DeepCopy())
+	h.write(w, r, h.delegated.mergeInto(&h.groups))
 }
 
 // serveGroup serves /apis/<group>, with or without a trailing slash.
 func (h *discoveryHandler) serveGroup(w http.ResponseWriter, r *http.Request) {
 	name := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, genericapiserver.APIGroupPrefix+"/"), "/")
-	for i := range h.groups.Groups {
-		if h.groups.Groups[i].Name == name {
-			h.write(w, r, h.groups.Groups[i].DeepCopy())
-			return
+	if !strings.Contains(name, "/") {
+		for _, group := range h.delegated.mergeInto(&h.groups).Groups {
+			if group.Name == name {
+				h.write(w, r, &group)
+				return
+			}
 		}
 	}
 	h.next.ServeHTTP(w, r)

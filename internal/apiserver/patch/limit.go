@@ -11,6 +11,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"net/http"
 	"reflect"
 	"strings"
 
@@ -34,8 +35,6 @@ import (
 type patch struct {
 	kind types.PatchType
 	body bytes.Buffer
-	// checked is true once the patch's cost has been estimated for a stored object.
-	checked bool
 	// target is the kind that the endpoint serves.
 	target schema.GroupVersionKind
 	Limiter
@@ -43,7 +42,6 @@ type patch struct {
 
 // checkCost returns an API error if the patch is too expensive to apply to object.
 func (p *patch) checkCost(object runtime.Object) error {
-	p.checked = true
 	// The patch applies to the requested API version, whose fields can differ from those of the internal (hub) version.
 	if p.scheme.AllKnownTypes()[p.target] != reflect.TypeOf(object).Elem() {
 		// Ignore conversion errors. Conversion to a Scale always fails, but the full object is larger, so the estimate stays safe.
@@ -55,7 +53,24 @@ func (p *patch) checkCost(object runtime.Object) error {
 	return p.costs.Check(p.kind, p.body.Bytes(), object)
 }
 
-type patchKey struct{}
+// costCheck is the check of one request.
+type costCheck struct {
+	check func(stored runtime.Object) error
+	// done is true once the check has run.
+	done bool
+}
+
+func (c *costCheck) run(stored runtime.Object) error {
+	c.done = true
+	return c.check(stored)
+}
+
+type checkKey struct{}
+
+// WithCheck returns a request context in which WithCostLimit calls check before it updates an object. An error fails the request.
+func WithCheck(ctx context.Context, check func(stored runtime.Object) error) context.Context {
+	return context.WithValue(ctx, checkKey{}, &costCheck{check: check})
+}
 
 // Limiter records patches for WithCostLimit.
 type Limiter struct {
@@ -75,9 +90,9 @@ func (l Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.
 		target, _ := route.Metadata()[genericapi.RouteMetaGVK].(metav1.GroupVersionKind)
 		p := &patch{kind: types.PatchType(kind), target: schema.GroupVersionKind(target), Limiter: l}
 		if p.kind == types.StrategicMergePatchType {
-			defer l.recoverInvalidMergeKey(r, w)
+			defer RecoverInvalidMergeKey(l.scheme.Codecs, w, r.Request)
 		}
-		r.Request = r.Request.WithContext(context.WithValue(r.Request.Context(), patchKey{}, p))
+		r.Request = r.Request.WithContext(WithCheck(r.Request.Context(), p.checkCost))
 		r.Request.Body = &recordingBody{ReadCloser: r.Request.Body, recorded: &p.body}
 	}
 	chain.ProcessFilter(r, w)
@@ -95,9 +110,9 @@ func (b *recordingBody) Read(data []byte) (int, error) {
 	return n, err
 }
 
-// recoverInvalidMergeKey responds with 400 if a patch panics because its merge key cannot be compared. That panic happens before
-// anything is written. k8s.io/apiserver rethrows it as a string.
-func (l Limiter) recoverInvalidMergeKey(r *restful.Request, w *restful.Response) {
+// RecoverInvalidMergeKey responds with 400 if a patch panics because its merge key cannot be compared. That panic happens before
+// anything is written. k8s.io/apiserver rethrows it as a string. The function must be deferred.
+func RecoverInvalidMergeKey(codecs runtime.NegotiatedSerializer, w http.ResponseWriter, r *http.Request) {
 	reason := recover()
 	if reason == nil {
 		return
@@ -108,7 +123,7 @@ func (l Limiter) recoverInvalidMergeKey(r *restful.Request, w *restful.Response)
 		panic(reason)
 	}
 	err := apierrors.NewBadRequest("invalid strategic merge patch: a merge key must not be a list or a map")
-	responsewriters.ErrorNegotiated(err, l.scheme.Codecs, schema.GroupVersion{Version: "v1"}, w, r.Request)
+	responsewriters.ErrorNegotiated(err, codecs, schema.GroupVersion{Version: "v1"}, w, r)
 }
 
 type limitedStorage struct{ storage.Interface }
@@ -117,10 +132,10 @@ func (s limitedStorage) GuaranteedUpdate(
 	ctx context.Context, key string, destination runtime.Object, ignoreNotFound bool, preconditions *storage.Preconditions, update storage.UpdateFunc,
 	cached runtime.Object,
 ) error {
-	if p, ok := ctx.Value(patchKey{}).(*patch); ok {
+	if c, ok := ctx.Value(checkKey{}).(*costCheck); ok {
 		next := update
 		update = func(object runtime.Object, response storage.ResponseMeta) (runtime.Object, *uint64, error) {
-			if err := p.checkCost(object); err != nil {
+			if err := c.run(object); err != nil {
 				return nil, nil, err
 			}
 			return next(object, response)
@@ -135,8 +150,8 @@ func (s limitedStorage) Get(ctx context.Context, key string, options storage.Get
 	if err := s.Interface.Get(ctx, key, options, object); err != nil {
 		return err
 	}
-	if p, ok := ctx.Value(patchKey{}).(*patch); ok && !p.checked {
-		return p.checkCost(object)
+	if c, ok := ctx.Value(checkKey{}).(*costCheck); ok && !c.done {
+		return c.run(object)
 	}
 	return nil
 }

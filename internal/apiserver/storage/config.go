@@ -53,12 +53,10 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	}
 	config.MergedResourceConfig = enabled
 
-	etcdOptions := c.Etcd
+	etcdOptions := c.etcdOptions(config)
 	// Skip the default etcd health checks, because the backend has its own. This also skips the KMS checks, so they are added
 	// below.
 	etcdOptions.SkipHealthEndpoints = true
-	etcdOptions.StorageConfig.StorageObjectCountTracker = config.StorageObjectCountTracker
-	etcdOptions.StorageConfig.Transport.TracerProvider = config.TracerProvider
 	factory := serverstorage.NewDefaultStorageFactory(
 		etcdOptions.StorageConfig, etcdOptions.DefaultStorageMediaType, c.Scheme.Storage, encoding, enabled, c.groupKeyPrefixes())
 	c.shareStorage(factory)
@@ -90,6 +88,22 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	external, _ := c.Backend.(*etcd.External)
 	registeredEndpoints().external.Store(external)
 	return nil
+}
+
+func (c Config) etcdOptions(config *genericapiserver.Config) genericoptions.EtcdOptions {
+	o := c.Etcd
+	o.StorageConfig.StorageObjectCountTracker = config.StorageObjectCountTracker
+	o.StorageConfig.Transport.TracerProvider = config.TracerProvider
+	return o
+}
+
+// WithCodec returns the options of resources that are not in c.Scheme. They are stored under <group>/<resource> with a watch cache.
+// Call it after ApplyTo, which loads the encryption configuration.
+func (c Config) WithCodec(config *genericapiserver.Config, codec runtime.Codec, versioner runtime.GroupVersioner) generic.RESTOptionsGetter {
+	o := c.etcdOptions(config)
+	o.StorageConfig.Codec, o.StorageConfig.EncodeVersioner = codec, versioner
+	factory := &genericoptions.SimpleStorageFactory{StorageConfig: o.StorageConfig}
+	return restOptionsGetter{RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers), cached: c.Cached}
 }
 
 // withoutCache returns the resources that get no watch cache. IssuedCertificates and objects with a TTL are too numerous to keep

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/features"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/sharding"
@@ -32,35 +33,47 @@ type selectorErrorKey struct{}
 // ShardSelectorFilter removes a malformed shardSelector from the query and stores the parse error in the request context. All
 // storage must be decorated with WithShardSelectorErrors. Otherwise the request would run without its selector.
 func ShardSelectorFilter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
-	if err := checkShardSelector(r.Request, r.SelectedRoute()); err != nil {
-		r.Request = r.Request.Clone(context.WithValue(r.Request.Context(), selectorErrorKey{}, err))
-		query := r.Request.URL.Query()
-		query.Del(ShardSelectorParameter)
-		r.Request.URL.RawQuery = query.Encode()
+	if r.Request.URL.RawQuery != "" {
+		if route := r.SelectedRoute(); route != nil {
+			action, _ := route.Metadata()[genericapi.RouteMetaAction].(string)
+			r.Request = checkShardSelector(r.Request, action)
+		}
 	}
 	chain.ProcessFilter(r, w)
 }
 
-// checkShardSelector returns an error if the route uses the shard selector and the selector is malformed. The route argument is
-// nil if no route matched the request.
-func checkShardSelector(r *http.Request, route restful.RouteReader) error {
-	if r.URL.RawQuery == "" || route == nil || !utilfeature.DefaultFeatureGate.Enabled(features.ShardedListAndWatch) {
-		return nil
+// WithShardSelectorCheck is ShardSelectorFilter for a handler that does not use go-restful.
+func WithShardSelectorCheck(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if info, ok := request.RequestInfoFrom(r.Context()); ok && r.URL.RawQuery != "" {
+			r = checkShardSelector(r, info.Verb)
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// checkShardSelector returns r, unless the action uses the shard selector and the selector is malformed.
+func checkShardSelector(r *http.Request, action string) *http.Request {
+	if !utilfeature.DefaultFeatureGate.Enabled(features.ShardedListAndWatch) {
+		return r
 	}
-	switch route.Metadata()[genericapi.RouteMetaAction] {
+	switch action {
 	case "list", "watch", "watchlist", "deletecollection":
 	default:
-		return nil
+		return r
 	}
-	selector := r.URL.Query().Get(ShardSelectorParameter)
+	query := r.URL.Query()
+	selector := query.Get(ShardSelectorParameter)
 	if selector == "" {
-		return nil
+		return r
 	}
 	if _, err := sharding.Parse(selector); err != nil {
 		// The same message as in the generic registry.
-		return fmt.Errorf("invalid shard selector: %w", err)
+		r = r.Clone(context.WithValue(r.Context(), selectorErrorKey{}, fmt.Errorf("invalid shard selector: %w", err)))
+		query.Del(ShardSelectorParameter)
+		r.URL.RawQuery = query.Encode()
 	}
-	return nil
+	return r
 }
 
 // ShardSelectorError returns the error that ShardSelectorFilter found, if any.

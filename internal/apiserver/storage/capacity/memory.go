@@ -6,6 +6,7 @@ package capacity
 import (
 	"context"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -61,6 +62,13 @@ func (m *memorySource) add(s *guardedStorage) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.cached = append(m.cached, s)
+}
+
+func (m *memorySource) remove(s *guardedStorage) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	// Delete from a copy, because remeasure reads the slice without the lock.
+	m.cached = slices.DeleteFunc(slices.Clone(m.cached), func(other *guardedStorage) bool { return other == s })
 }
 
 func (m *memorySource) read(context.Context) (reading, bool) {

@@ -10,6 +10,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -62,16 +63,32 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 		return ordinary
 	}
 	_, isLease := obj.(*coordinationv1.Lease)
-	size, oldSize := heapSize(obj), heapSize(old)
+	old = old.DeepCopyObject()
 	if object, ok := old.(metav1.Object); ok { // ignore the resource version, which the storage has cleared in obj
-		oldSize -= int64(len(object.GetResourceVersion()))
+		object.SetResourceVersion("")
 	}
+	size, oldSize := heapSize(obj), heapSize(old)
 	// Give cleanup a higher priority than ordinary writes. Cleanup includes updates that shrink an object (removing a finalizer
 	// or an owner), and updates by the server that keep its size (clearing blockOwnerDeletion).
 	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && isServer(ctx) || isLease && size <= maxLeaseBytes {
 		return maintenance
 	}
+	if deletesDefinition(ctx, obj) {
+		return maintenance
+	}
 	return ordinary
+}
+
+// deletesDefinition reports whether an update comes from the controller that deletes a CustomResourceDefinition. That controller
+// reports its progress in the status, and calls the storage of the custom resources without a user.
+func deletesDefinition(ctx context.Context, obj runtime.Object) bool {
+	if object, ok := obj.(metav1.Object); !ok || object.GetDeletionTimestamp() == nil {
+		return false
+	}
+	_, isDefinition := obj.(*apiextensions.CustomResourceDefinition)
+	_, isCustom := obj.(runtime.Unstructured)
+	_, hasUser := request.UserFrom(ctx)
+	return isDefinition && isServer(ctx) || isCustom && !hasUser
 }
 
 // isServer reports whether a request comes from the server's own controllers.

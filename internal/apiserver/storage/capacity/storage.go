@@ -97,7 +97,10 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 			g.heap.add(s)
 		}
 		s.Interface, s.cached = inner, cached
-		return s, destroy, nil
+		return s, func() {
+			g.heap.remove(s) // the storage of a custom resource ends with its definition
+			destroy()
+		}, nil
 	}
 }
 
