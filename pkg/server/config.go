@@ -78,6 +78,7 @@ type Config struct {
 	capacity  *capacity.Guard
 	// certificates is nil if the server does not serve CSRs.
 	certificates *services.Services
+	delegation   delegation
 	components
 	resources
 }

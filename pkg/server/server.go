@@ -13,6 +13,8 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/util/notfoundhandler"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
 )
 
 // Server is an API server that is ready to Run.
@@ -30,7 +32,7 @@ type Server struct {
 // releases them on error.
 func New(ctx context.Context, c CompletedConfig) (*Server, error) {
 	notFound := notfoundhandler.New(c.Generic.Serializer, genericapifilters.NoMuxAndDiscoveryIncompleteKey)
-	generic, err := c.generic.New("pinnace", genericapiserver.NewEmptyDelegateWithCustomHandler(notFound))
+	generic, err := c.newGenericServer(ctx, notFound)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("creating the generic API server: %w", err), c.Close(ctx))
 	}
@@ -39,6 +41,9 @@ func New(ctx context.Context, c CompletedConfig) (*Server, error) {
 		for _, gv := range group.GroupVersions() {
 			s.groupVersions = append(s.groupVersions, gv.String())
 		}
+	}
+	if c.options.CustomResources {
+		s.groupVersions = append(s.groupVersions, customresources.GroupVersion)
 	}
 	if err := c.installAPIs(generic); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))

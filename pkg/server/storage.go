@@ -35,7 +35,7 @@ func (c *Config) applyStorage() error {
 		}
 		return d
 	}
-	return storage.Config{
+	c.delegation.storage = storage.Config{
 		Etcd:       *c.options.Etcd,
 		Scheme:     c.Scheme,
 		Served:     c.Served,
@@ -44,7 +44,8 @@ func (c *Config) applyStorage() error {
 		QuotaBytes: c.options.QuotaBytes,
 		Cached:     storage.WithSharedWatches(decorate(c.backend.Decorator())),
 		Uncached:   decorate(c.backend.Uncached()),
-	}.ApplyTo(c.Generic)
+	}
+	return c.delegation.storage.ApplyTo(c.Generic)
 }
 
 // openEtcd starts the embedded etcd or connects to the external one, and waits until it is ready.

@@ -4,6 +4,7 @@
 package app
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -42,13 +43,16 @@ func ignoreCancellation(handlers []utilruntime.ErrorHandler) utilruntime.ErrorHa
 	}
 }
 
+// unservedVersionWarning is logged at every startup with --enable-custom-resources. The version exists only for storage.
+const unservedVersionWarning = "] Skipping API apiextensions.k8s.io/v1beta1 because it has no resources.\n"
+
 // quietWriter drops entries of severity Info. klog writes an entry in one piece, and its first byte is the severity.
 type quietWriter struct {
 	out io.Writer
 }
 
 func (w quietWriter) Write(entry []byte) (int, error) {
-	if len(entry) > 0 && entry[0] == 'I' {
+	if len(entry) > 0 && entry[0] == 'I' || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
 		return len(entry), nil
 	}
 	return w.out.Write(entry)

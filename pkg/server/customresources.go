@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"net/http"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+)
+
+// delegation holds what the main server shares with the server of custom resources.
+type delegation struct {
+	storage storage.Config
+	groups  endpoints.DelegatedGroups
+}
+
+// newGenericServer creates the generic server. If custom resources are enabled, their server handles the paths that it does not
+// know. Destroying the generic server also destroys that delegate.
+func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Handler) (*genericapiserver.GenericAPIServer, error) {
+	if !c.options.CustomResources {
+		c.warnOfUnservedDefinitions(ctx)
+		return c.generic.New("pinnace", genericapiserver.NewEmptyDelegateWithCustomHandler(notFound))
+	}
+	delegate, err := customresources.New(customresources.Config{
+		Generic:      c.Generic,
+		Storage:      c.delegation.storage,
+		ClientConfig: c.controllerClientConfig(),
+		Discovery:    c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
+		NotFound:     notFound,
+	})
+	if err != nil {
+		return nil, err
+	}
+	generic, err := c.generic.New("pinnace", delegate)
+	if err == nil {
+		err = delegate.InstallInto(generic)
+	}
+	if err != nil {
+		delegate.Destroy()
+		return nil, err
+	}
+	return generic, nil
+}
+
+// warnOfUnservedDefinitions tells the user why stored custom resources seem to be gone.
+func (c *Config) warnOfUnservedDefinitions(ctx context.Context) {
+	backend, ok := c.backend.(revocation.Etcd)
+	if !ok || c.options.Cluster != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.options.Etcd.StorageConfig.HealthcheckTimeout)
+	defer cancel()
+	prefix := etcdkeys.Prefix(c.options.Etcd.StorageConfig.Prefix, customresources.DefinitionsPrefix)
+	if found, err := backend.KV().Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly()); err == nil && found.Count > 0 {
+		klog.FromContext(ctx).Error(nil, "Stored CustomResourceDefinitions and their objects are kept, but not served without --enable-custom-resources",
+			"count", found.Count)
+	}
+}
