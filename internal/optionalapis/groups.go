@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package optionalapis holds the built-in kinds that a standalone server serves only together with custom resources: webhook
+// configurations and ServiceAccounts.
+//
+// They are declared and generated like the kinds in pkg/apis and pkg/registry, but in a tree of their own. A server without
+// custom resources therefore has no scheme entry, schema or store for them.
+package optionalapis
+
+import (
+	"errors"
+	"maps"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/registry/rest"
+
+	"github.com/pinnace-io/pinnace/internal/optionalapis/openapi"
+	optional "github.com/pinnace-io/pinnace/internal/optionalapis/registry"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// AddTo returns groups with the optional kinds added. Those of the core group join that group.
+func AddTo(groups []registry.Group) []registry.Group {
+	groups = slices.Clone(groups)
+	for _, added := range optional.Groups() {
+		if at := slices.IndexFunc(groups, func(g registry.Group) bool { return g.Name == added.Name }); at >= 0 && added.Name == "" {
+			groups[at] = union{groups[at], added}.group()
+		} else {
+			// The server merges the definitions of all groups, so these also cover the kinds that joined another group.
+			added.Definitions = openapi.GetOpenAPIDefinitions
+			groups = append(groups, added)
+		}
+	}
+	return groups
+}
+
+// Provides reports whether the storage function of a group comes from AddTo.
+func Provides(group registry.Group) bool {
+	return slices.ContainsFunc(AddTo(registry.Groups()), func(ours registry.Group) bool {
+		return reflect.ValueOf(ours.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
+	})
+}
+
+// union holds two declarations of one API group that have different kinds.
+type union struct{ base, added registry.Group }
+
+func (u union) group() registry.Group {
+	group := u.base
+	group.Resources = slices.Concat(u.base.Resources, u.added.Resources)
+	group.Install, group.Storage = u.install, u.storage
+	return group
+}
+
+func (u union) install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
+	return errors.Join(u.base.Install(scheme, gv), u.added.Install(scheme, gv))
+}
+
+func (u union) storage(deps registry.Deps) (map[string]rest.Storage, error) {
+	endpoints, err := u.base.Storage(deps)
+	if err != nil {
+		return nil, err
+	}
+	added, err := u.added.Storage(deps)
+	if err != nil {
+		for _, endpoint := range endpoints {
+			endpoint.Destroy()
+		}
+		return nil, err
+	}
+	maps.Copy(endpoints, added)
+	return endpoints, nil
+}

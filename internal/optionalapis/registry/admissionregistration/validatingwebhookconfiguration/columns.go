@@ -1,0 +1,34 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package validatingwebhookconfiguration
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/pkg/registry/table"
+)
+
+// Columns prints configurations with kube-apiserver's columns.
+type Columns struct {
+	clock clock.PassiveClock
+}
+
+// NewColumns returns columns that compute ages from the given clock.
+func NewColumns(clock clock.PassiveClock) Columns { return Columns{clock: clock} }
+
+// Definitions implements table.Columns.
+func (Columns) Definitions() []metav1.TableColumnDefinition {
+	doc := metav1.ObjectMeta{}.SwaggerDoc()
+	return []metav1.TableColumnDefinition{
+		{Name: "Name", Type: "string", Format: "name", Description: doc["name"]},
+		{Name: "Webhooks", Type: "integer", Description: "Webhooks indicates the number of webhooks registered in this configuration"},
+		{Name: "Age", Type: "string", Description: doc["creationTimestamp"]},
+	}
+}
+
+// Cells implements table.Columns.
+func (c Columns) Cells(object *configuration) []any {
+	return []any{object.Name, int64(len(object.Webhooks)), table.Age(c.clock, object.CreationTimestamp)}
+}
