@@ -4,7 +4,7 @@
 // Package podtemplate applies kube-apiserver's pod template logic to the v1 type: defaulting, the effects of conversion,
 // dropping of disabled fields, validation and warnings.
 //
-// It is an adapter for k8s.io/kubernetes. Only this package and pkg/authz/rbac may import that module. Feature gates come from
+// It is an adapter for k8s.io/kubernetes. Only a few such adapters may import that module. Feature gates come from
 // k8s.io/apiserver/pkg/util/feature.DefaultFeatureGate.
 //
 // The upstream code works on the internal type. In v1.37 that type has the same memory layout as v1, so conversion is

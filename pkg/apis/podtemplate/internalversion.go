@@ -6,6 +6,7 @@ package podtemplate
 import (
 	"fmt"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -14,6 +15,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/kubernetes/pkg/apis/admissionregistration"
+	upstreamadmission "k8s.io/kubernetes/pkg/apis/admissionregistration/v1"
 	"k8s.io/kubernetes/pkg/apis/apps"
 	upstreamapps "k8s.io/kubernetes/pkg/apis/apps/v1"
 	"k8s.io/kubernetes/pkg/apis/authentication"
@@ -50,6 +53,12 @@ func NewInternal(hub runtime.Object) runtime.Object {
 		return &core.ConfigMap{}
 	case *corev1.Secret:
 		return &core.Secret{}
+	case *corev1.ServiceAccount:
+		return &core.ServiceAccount{}
+	case *admissionregistrationv1.MutatingWebhookConfiguration:
+		return &admissionregistration.MutatingWebhookConfiguration{}
+	case *admissionregistrationv1.ValidatingWebhookConfiguration:
+		return &admissionregistration.ValidatingWebhookConfiguration{}
 	case *coordinationv1.Lease:
 		return &coordination.Lease{}
 	case *rbacv1.Role:
@@ -96,6 +105,12 @@ func FromInternal(internal, hub runtime.Object) error {
 		return upstreamcore.Convert_core_ConfigMap_To_v1_ConfigMap(in, hub.(*corev1.ConfigMap), nil)
 	case *core.Secret:
 		return upstreamcore.Convert_core_Secret_To_v1_Secret(in, hub.(*corev1.Secret), nil)
+	case *core.ServiceAccount:
+		return upstreamcore.Convert_core_ServiceAccount_To_v1_ServiceAccount(in, hub.(*corev1.ServiceAccount), nil)
+	case *admissionregistration.MutatingWebhookConfiguration:
+		return upstreamadmission.Convert_admissionregistration_MutatingWebhookConfiguration_To_v1_MutatingWebhookConfiguration(in, hub.(*admissionregistrationv1.MutatingWebhookConfiguration), nil)
+	case *admissionregistration.ValidatingWebhookConfiguration:
+		return upstreamadmission.Convert_admissionregistration_ValidatingWebhookConfiguration_To_v1_ValidatingWebhookConfiguration(in, hub.(*admissionregistrationv1.ValidatingWebhookConfiguration), nil)
 	case *coordination.Lease:
 		return upstreamcoordination.Convert_coordination_Lease_To_v1_Lease(in, hub.(*coordinationv1.Lease), nil)
 	case *rbac.Role:
