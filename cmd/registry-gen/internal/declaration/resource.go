@@ -52,7 +52,9 @@ func (r *resourceReader) shortName(m marker.Marker) {
 }
 
 func (r *resourceReader) category(m marker.Marker) {
-	if r.checkName(m, m.Value) && r.checkUnique(m, r.resource.Categories, m.Value) {
+	// A category is never part of a Go name, so it can have hyphens between its words, as api-extensions does.
+	invalid := slices.ContainsFunc(strings.Split(m.Value, "-"), func(word string) bool { return !r.checkName(m, word) })
+	if !invalid && r.checkUnique(m, r.resource.Categories, m.Value) {
 		r.resource.Categories = append(r.resource.Categories, m.Value)
 	}
 }
