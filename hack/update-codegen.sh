@@ -7,6 +7,8 @@
 source "$(dirname "$0")/lib.sh"
 
 run go run ./cmd/registry-gen ./pkg/apis/...
+run go run ./cmd/registry-gen ./internal/optionalapis/apis/...
 run hack/generate-pki-types.sh
 run go run ./hack/closure defaults
 run go run ./hack/closure openapi
+run go run ./hack/closure openapi --apis internal/optionalapis/apis --output-dir internal/optionalapis/openapi

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
@@ -38,6 +39,8 @@ type BootstrapRoles struct {
 	// WaitForAggregation makes Ensure wait until the ClusterRoles "admin", "edit" and "view" have their aggregated rules. Set it
 	// if the aggregation controller runs.
 	WaitForAggregation bool
+	// Obsolete lists bootstrap roles of features that are turned off. Ensure deletes them.
+	Obsolete []rbacv1.ClusterRole
 }
 
 // Ensure reconciles the policy and waits until the authorizer has observed the result, or ctx is done.
@@ -53,6 +56,7 @@ func (b BootstrapRoles) Ensure(ctx context.Context) {
 	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 1.5, Steps: math.MaxInt, Cap: time.Second}
 	// The error can be ignored, because it only means that ctx is done.
 	_ = backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		b.deleteObsolete(ctx)
 		roles, err := b.observedRoles(ctx)
 		if err != nil {
 			logger.V(2).Info("Waiting for the authorizer to observe the bootstrap roles", "reason", err)
@@ -66,6 +70,20 @@ func (b BootstrapRoles) Ensure(ctx context.Context) {
 		}
 		return true, nil
 	})
+}
+
+// deleteObsolete deletes the obsolete roles, except those that an administrator has protected from automatic updates.
+func (b BootstrapRoles) deleteObsolete(ctx context.Context) {
+	for _, obsolete := range b.Obsolete {
+		role, err := b.Informers.ClusterRoles().Lister().Get(obsolete.Name)
+		if err != nil || role.Annotations[rbacv1.AutoUpdateAnnotationKey] != "true" {
+			continue
+		}
+		err = b.Client.ClusterRoles().Delete(ctx, role.Name, *metav1.NewPreconditionDeleteOptions(string(role.UID)))
+		if err != nil && !apierrors.IsNotFound(err) && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to delete an obsolete bootstrap role", "name", role.Name)
+		}
+	}
 }
 
 // observedRoles returns the stored bootstrap roles, or an error if the informers lag behind any role or binding.

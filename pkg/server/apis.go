@@ -13,6 +13,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/optionalapis"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -70,5 +71,5 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 func hasBuiltinStorage(group registry.Group) bool {
 	return slices.ContainsFunc(registry.Groups(), func(builtin registry.Group) bool {
 		return reflect.ValueOf(builtin.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
-	})
+	}) || optionalapis.Provides(group)
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/optionalapis"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -45,6 +46,9 @@ import (
 type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
+	if m.options.CustomResources {
+		available = optionalapis.AddTo(available)
+	}
 	m.Groups = available
 	for _, group := range available {
 		m.Served = append(m.Served, scheme.Served{Group: group.Group, As: group.GroupVersion()})
@@ -198,6 +202,11 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 		Client:             client.RbacV1(),
 		Informers:          m.Informers.Rbac().V1(),
 		WaitForAggregation: m.options.RunsController(roleaggregation.Name),
+	}
+	if m.options.CustomResources {
+		policy.ClusterRoles = append(policy.ClusterRoles, optionalapis.Roles()...)
+	} else {
+		roles.Obsolete = optionalapis.Roles()
 	}
 	bootstrapRoles := func(ctx genericapiserver.PostStartHookContext) error {
 		defer closeIdle()

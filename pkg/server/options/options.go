@@ -27,6 +27,7 @@ import (
 	"k8s.io/component-base/logs"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
+	"github.com/pinnace-io/pinnace/internal/optionalapis"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -195,6 +196,9 @@ type completedOptions struct {
 // Complete applies the feature gates and returns a copy of the options with the derived fields set. If --feature-gates is
 // invalid, the error also includes the validation errors, so that the user can fix all of them at once.
 func (o *Options) Complete() (CompletedOptions, error) {
+	if o.CustomResources && o.Admission != nil {
+		optionalapis.EnableWebhooks(o.Admission)
+	}
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
 		// The validate method reports the same feature gate error, so drop that duplicate.
 		others := slices.DeleteFunc(o.validate(), func(other error) bool { return other.Error() == err.Error() })
