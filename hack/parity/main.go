@@ -128,11 +128,14 @@ func selectScenarios(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, e
 		if f.mode == renamed && s.NeedsKubectl() {
 			continue // kubectl would resolve "ds" to the host cluster's DaemonSets
 		}
+		if f.mode != "" && s.Profile == parity.CustomResourcesProfile {
+			continue // the host cluster serves these kinds
+		}
 		out = append(out, s)
 		exchanges += corpus.Count(s)
 	}
 	if len(out) == 0 {
-		return nil, 0, fmt.Errorf("--only: %q selects kubectl scenarios, which are skipped with renamed groups", f.only)
+		return nil, 0, fmt.Errorf("--only: %q selects only scenarios that are skipped with --mode=%s", f.only, f.mode)
 	}
 	return out, exchanges, nil
 }

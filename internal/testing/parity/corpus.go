@@ -119,6 +119,8 @@ const (
 	DefaultProfile  = ""
 	UpstreamProfile = "upstream-gates"
 	CBORProfile     = "cbor"
+	// CustomResourcesProfile runs Pinnace with --enable-custom-resources, which only standalone mode has.
+	CustomResourcesProfile = "custom-resources"
 )
 
 // FeatureGates returns a profile's --feature-gates values for kube-apiserver (theirs) and for Pinnace (ours).
@@ -236,7 +238,7 @@ func (c *Corpus) loadScenario(file string) (*Scenario, error) {
 			problems = append(problems, fmt.Errorf("rows.yaml has no row %q", row))
 		}
 	}
-	if !slices.Contains([]string{DefaultProfile, UpstreamProfile, CBORProfile}, s.Profile) {
+	if !slices.Contains([]string{DefaultProfile, UpstreamProfile, CBORProfile, CustomResourcesProfile}, s.Profile) {
 		problems = append(problems, fmt.Errorf("unknown profile %q", s.Profile))
 	}
 	for i, step := range s.Steps {

@@ -148,6 +148,9 @@ func (p *Pinnace) Target(ctx context.Context, requirements parity.Requirements) 
 		target := &parity.Target{Name: "pinnace", Kubectl: p.Kubectl}
 		// Disable the controllers, because the reference kube-apiserver runs without kube-controller-manager.
 		args := []string{"--controllers="}
+		if requirements.Profile == parity.CustomResourcesProfile {
+			args = append(args, "--enable-custom-resources")
+		}
 		if requirements.Etcd {
 			client, stop, err := p.Etcd(ctx)
 			if err != nil {

@@ -2,7 +2,7 @@
 # Explanation in compare.go describes the fields.
 - id: go-type-names
   paths: [/message, /details/causes/0/message]
-  rewrite: {from: '\((\*?)(apps|authentication|authorization|certificates|coordination|core|rbac)\.', to: '(${1}v1.'}
+  rewrite: {from: '\((\*?)(admissionregistration|apps|authentication|authorization|certificates|coordination|core|rbac)\.', to: '(${1}v1.'}
   reason: Some messages print the Go type of the internal version, which in Pinnace is v1.
   better: The message names a version that clients know. The status code and reason are the same.
 - id: bundle-type-name

@@ -144,6 +144,13 @@
     content.in: request content types
     content.out: response content types, gzip
     content.table: as Table, as PartialObjectMetadata
+- section: Optional kinds
+  rows:
+    serviceaccount.write: ServiceAccount, create, replace, patch and delete
+    serviceaccount.read: ServiceAccount, representations and stored bytes
+    webhook.write: webhook configurations, defaults, validation and warnings
+    webhook.read: webhook configurations, representations and stored bytes
+    webhook.admission: selection of webhooks for a request
 - section: Definitions
   rows:
     definition.apiversions: APIVersions, discovery
