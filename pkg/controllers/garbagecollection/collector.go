@@ -9,15 +9,17 @@
 //   - The graph only selects candidates. The collector rereads from the API server before it deletes an object or a finalizer.
 //   - Every write is conditional on a UID or resourceVersion, so no leader election is needed.
 //   - A change to the graph enqueues every object that it may affect.
-//   - Workers start only after every kind has been listed.
+//   - Workers start only after every built-in kind has been listed. Custom kinds come and go, and nothing waits for their watches.
 //   - Before an owner's finalizer is removed, each kind whose watch has not reached the owner's resourceVersion is listed, so
 //     that no dependent is missed.
 //   - Cycles of blocking owner references are broken.
-//   - An owner is assumed to exist if its kind is not served, or is namespaced while the dependent is cluster-scoped.
+//   - An owner is assumed to exist if its kind is not served, or is namespaced while the dependent is cluster-scoped. The one
+//     exception is a custom object that the collector has seen, and that is no longer stored.
 package garbagecollection
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -36,6 +38,8 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/customkinds"
 )
 
 const (
@@ -60,15 +64,19 @@ type Collector struct {
 	discovery discovery.ServerResourcesInterfaceWithContext
 	metadata  metadata.Interface
 	client    corev1client.EventsGetter
+	// catalog is nil unless WithCustomResources was called.
+	catalog *customkinds.Catalog
 
 	// The fields below are initialized by Run.
-	events  record.EventRecorder
+	events record.EventRecorder
+	graph  *graph
+	// kinds and sources cover the built-in kinds, and never change.
 	kinds   kinds
-	graph   *graph
 	sources []*source
+	custom  customSources
 }
 
-// New returns a collector. Call Run to start it. The collector handles only the kinds that discovery reports at startup. It emits
+// New returns a collector. Call Run to start it. By default it handles the kinds that discovery reports at startup. It emits
 // an Event when it finds an owner reference that crosses namespaces.
 func New(discovery discovery.ServerResourcesInterfaceWithContext, metadata metadata.Interface, events corev1client.EventsGetter) *Collector {
 	return &Collector{discovery: discovery, metadata: metadata, client: events}
@@ -78,7 +86,7 @@ func New(discovery discovery.ServerResourcesInterfaceWithContext, metadata metad
 func (c *Collector) Run(ctx context.Context) {
 	err := wait.PollUntilContextCancel(ctx, discoveryPeriod, true, func(ctx context.Context) (bool, error) {
 		var err error
-		if c.kinds, err = discover(ctx, c.discovery); err != nil && ctx.Err() == nil {
+		if c.kinds, err = discover(ctx, c.discovery, c.catalog); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "API discovery failed; garbage collection is paused until it succeeds")
 		}
 		return err == nil, nil
@@ -105,7 +113,7 @@ func (c *Collector) Run(ctx context.Context) {
 	}
 	for range workers {
 		working.Go(func() {
-			for c.work(ctx, queue) {
+			for c.work(ctx, queue, &working) {
 			}
 		})
 	}
@@ -117,45 +125,72 @@ func (c *Collector) watch(ctx context.Context, working *sync.WaitGroup) {
 		if !kind.watched {
 			continue
 		}
-		client := c.metadata.Resource(kind.resource)
 		source := &source{graph: c.graph, kind: kind, listed: make(chan struct{})}
-		source.reflector = cache.NewReflectorWithOptions(&cache.ListWatch{
-			ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-				return client.List(ctx, options)
-			},
-			WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-				return client.Watch(ctx, options)
-			},
-		}, &metav1.PartialObjectMetadata{}, source, cache.ReflectorOptions{Name: Name, TypeDescription: kind.resource.GroupResource().String()})
+		var store cache.ReflectorStore = source
+		if c.catalog.Serving() && kind.resource == customkinds.DefinitionResource() {
+			store = c.followDefinitions(ctx, working, source)
+		}
+		c.addReflector(source, store, nil)
 		c.sources = append(c.sources, source)
 		working.Go(func() { source.reflector.RunWithContext(ctx) })
 	}
 }
 
-func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[types.UID]) bool {
+// addReflector gives a source a reflector that writes to store. A nil backoff selects the default.
+func (c *Collector) addReflector(source *source, store cache.ReflectorStore, backoff *wait.Backoff) {
+	client := c.metadata.Resource(source.kind.resource)
+	source.reflector = cache.NewReflectorWithOptions(&cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+			return client.List(ctx, options)
+		},
+		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+			return client.Watch(ctx, options)
+		},
+	}, &metav1.PartialObjectMetadata{}, store, cache.ReflectorOptions{Name: Name, TypeDescription: source.kind.resource.GroupResource().String(), Backoff: backoff})
+}
+
+func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[types.UID], working *sync.WaitGroup) bool {
 	uid, ended := queue.Get()
 	if ended {
 		return false
 	}
+	if !c.catalog.Serving() {
+		c.handle(ctx, queue, uid)
+		return true
+	}
+	// A webhook can hold a request for a long time. Let such an object finish in the background, and continue with the next.
+	done := make(chan struct{})
+	working.Go(func() {
+		defer close(done)
+		c.handle(ctx, queue, uid)
+	})
+	select {
+	case <-done:
+	case <-time.After(slowAfter):
+	}
+	return true
+}
+
+func (c *Collector) handle(ctx context.Context, queue workqueue.TypedRateLimitingInterface[types.UID], uid types.UID) {
 	defer queue.Done(uid)
 	object := c.graph.get(uid)
 	if object == nil {
 		if owner := c.graph.unwatchedOwner(uid); owner != nil && c.ownerMayExist(ctx, owner) {
 			queue.AddRateLimited(uid)
-			return true
+			return
 		}
 		queue.Forget(uid)
-		return true
+		return
 	}
 	err := c.process(ctx, object)
 	if err == nil {
 		queue.Forget(uid)
-		return true
+		return
 	}
-	// Do not log conflicts, which are expected when another client updates the object first.
-	if !apierrors.IsConflict(err) && ctx.Err() == nil {
+	// Do not log conflicts, which are expected when another client updates the object first. An unavailable kind is either
+	// changing, or the slow request for it is logged.
+	if !apierrors.IsConflict(err) && !errors.Is(err, errKindUnavailable) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to garbage collect object; retrying", "kind", object.kind.Kind, "object", object, "uid", uid)
 	}
 	queue.AddRateLimited(uid)
-	return true
 }

@@ -84,10 +84,14 @@ type graph struct {
 	// unwatchedOwners holds the owners whose kind is not watched, such as Events. They are not in the objects map, so the collector
 	// polls them.
 	unwatchedOwners map[types.UID]*object
+	former          map[types.UID]formerObject
 }
 
 func newGraph(enqueue func(types.UID)) *graph {
-	return &graph{enqueue: enqueue, objects: map[types.UID]*object{}, dependents: map[types.UID]map[types.UID]struct{}{}, unwatchedOwners: map[types.UID]*object{}}
+	return &graph{
+		enqueue: enqueue, objects: map[types.UID]*object{}, dependents: map[types.UID]map[types.UID]struct{}{},
+		unwatchedOwners: map[types.UID]*object{}, former: map[types.UID]formerObject{},
+	}
 }
 
 func (g *graph) get(uid types.UID) *object {
@@ -168,8 +172,9 @@ func (g *graph) inBlockingCycle(o *object) bool {
 func (g *graph) pollOwner(owner *object) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
-	if g.objects[owner.uid] == nil && g.unwatchedOwners[owner.uid] == nil {
+	if polled := g.unwatchedOwners[owner.uid]; g.objects[owner.uid] == nil && (polled == nil || polled.kind.retired.Load()) {
 		g.unwatchedOwners[owner.uid] = owner
+		g.remember(owner)
 		g.enqueue(owner.uid)
 	}
 }
@@ -194,12 +199,16 @@ func (g *graph) unwatchedOwnerGone(uid types.UID) {
 
 // put adds or replaces an object, and enqueues the objects that the change affects. The caller holds the lock.
 func (g *graph) put(updated *object) {
+	if updated.kind.retired.Load() {
+		return
+	}
 	before := g.objects[updated.uid]
 	if before != nil && before.phase == updated.phase && apiequality.Semantic.DeepEqual(before.owners, updated.owners) {
 		return
 	}
 	g.objects[updated.uid] = updated
 	delete(g.unwatchedOwners, updated.uid)
+	delete(g.former, updated.uid)
 	if before != nil {
 		g.unlink(before)
 	}
@@ -221,6 +230,7 @@ func (g *graph) put(updated *object) {
 func (g *graph) remove(uid types.UID) {
 	if before := g.objects[uid]; before != nil {
 		delete(g.objects, uid)
+		g.remember(before)
 		g.unlink(before)
 		g.enqueueDependents(uid)
 	}
@@ -253,6 +263,8 @@ type source struct {
 	// The listed channel is closed after the first complete list.
 	listed    chan struct{}
 	reflector *cache.Reflector
+	// stop ends the watch of a custom kind.
+	stop func()
 }
 
 // hasSyncedTo reports whether the graph contains every change to this source's kind up to the given resourceVersion. The

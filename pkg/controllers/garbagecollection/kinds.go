@@ -7,11 +7,13 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
 
+	"github.com/pinnace-io/pinnace/internal/customkinds"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -20,12 +22,18 @@ type kind struct {
 	resource   schema.GroupVersionResource
 	namespaced bool
 	watched    bool
+
+	// definition is nil for a built-in kind. If a CRD changes, a new kind replaces the old one, which is then retired.
+	definition *customkinds.Definition
+	retired    atomic.Bool
+	// slowRequests counts the requests for a custom kind that have been in flight for longer than slowAfter.
+	slowRequests atomic.Int32
 }
 
 type kinds map[schema.GroupVersionKind]*kind
 
-// discover returns the served kinds. Only the preferred version of each is watched.
-func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWithContext) (kinds, error) {
+// discover returns the served kinds, except custom ones. Only the preferred version of each is watched.
+func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWithContext, catalog *customkinds.Catalog) (kinds, error) {
 	_, all, err := client.ServerGroupsAndResourcesWithContext(ctx)
 	if err != nil {
 		return nil, err
@@ -35,10 +43,10 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 		return nil, err
 	}
 	found := kinds{}
-	if err := each(all, func(k *kind, _ metav1.Verbs) { found[k.GroupVersionKind] = k }); err != nil {
+	if err := each(all, catalog, func(k *kind, _ metav1.Verbs) { found[k.GroupVersionKind] = k }); err != nil {
 		return nil, err
 	}
-	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
+	return found, each(preferred, catalog, func(k *kind, verbs metav1.Verbs) {
 		k.watched = k.resource.Resource != "events" && // Events are numerous and expire on their own
 			k.Group != pkiv1alpha1.GroupName && // IssuedCertificates are numerous, and the server deletes them itself
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
@@ -46,11 +54,14 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 	})
 }
 
-func each(lists []*metav1.APIResourceList, do func(*kind, metav1.Verbs)) error {
+func each(lists []*metav1.APIResourceList, catalog *customkinds.Catalog, do func(*kind, metav1.Verbs)) error {
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
 			return err
+		}
+		if catalog.IsCustom(version.Group) {
+			continue
 		}
 		for _, resource := range list.APIResources {
 			if subresource := strings.Contains(resource.Name, "/"); !subresource {
@@ -59,8 +70,4 @@ func each(lists []*metav1.APIResourceList, do func(*kind, metav1.Verbs)) error {
 		}
 	}
 	return nil
-}
-
-func (k kinds) forReference(reference metav1.OwnerReference) *kind {
-	return k[schema.FromAPIVersionAndKind(reference.APIVersion, reference.Kind)]
 }

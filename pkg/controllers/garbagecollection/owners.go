@@ -38,9 +38,24 @@ func (c *Collector) newOwners(dependent *metav1.PartialObjectMetadata) *ownerRes
 }
 
 // find returns an owner, or nil if it does not exist.
-func (o *ownerResolver) find(ctx context.Context, reference metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
-	kind, namespace := o.collector.kinds.forReference(reference), o.dependent.Namespace
-	if kind == nil || kind.namespaced && namespace == "" {
+func (o *ownerResolver) find(ctx context.Context, reference metav1.OwnerReference) (*object, error) {
+	kind := o.collector.kindOf(reference)
+	if kind == nil {
+		return nil, o.collector.checkUnservedOwner(ctx, reference, o.dependent.Namespace)
+	}
+	found, err := o.read(ctx, kind, reference)
+	switch {
+	case found != nil:
+		return newObject(kind, found), nil
+	case err == nil && kind.definition != nil:
+		return nil, o.collector.confirmDefinition(ctx, kind)
+	}
+	return nil, err
+}
+
+func (o *ownerResolver) read(ctx context.Context, kind *kind, reference metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
+	namespace := o.dependent.Namespace
+	if kind.namespaced && namespace == "" {
 		return nil, errUnresolvable
 	}
 	if !kind.namespaced {
@@ -75,7 +90,7 @@ func (o *ownerResolver) list(ctx context.Context, kind *kind, namespace string) 
 	if total > references*listedPerGet {
 		return nil, nil // nil means that listing is not worthwhile
 	}
-	list, err := metadatalist.List(ctx, o.collector.metadata.Resource(kind.resource).Namespace(namespace))
+	list, err := metadatalist.List(ctx, o.collector.resource(&object{kind: kind, namespace: namespace}))
 	if err != nil {
 		return nil, err
 	}

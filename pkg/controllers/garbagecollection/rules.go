@@ -121,12 +121,19 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			}
 		}
 	}
+	synced, err := c.addCustomDependents(ctx, owner, dependents)
+	if err != nil {
+		return nil, err
+	}
 	// Read the graph only after the loop. Otherwise a watch could catch up between the read and hasSyncedTo: its kind would not
 	// be listed, and its new dependents would be missed.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {
 			dependents[dependent.uid] = dependent
 		}
+	}
+	if slices.ContainsFunc(synced, func(k *kind) bool { return k.retired.Load() }) {
+		return nil, staleGraphError(owner) // the objects of that kind may have left the graph before it was read
 	}
 	return dependents, nil
 }
@@ -163,11 +170,11 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 		case owner == nil:
 			c.reportCrossNamespaceOwner(o, reference)
 			dropped[reference.UID] = true
-		case phaseOf(owner) == deletingDependents:
+		case owner.phase == deletingDependents:
 			ownerWaits, dropped[reference.UID] = true, true
 		default:
 			remaining = append(remaining, reference)
-			c.graph.pollOwner(newObject(c.kinds.forReference(reference), owner))
+			c.graph.pollOwner(owner)
 		}
 	}
 	policy := metav1.DeletePropagationBackground
@@ -189,11 +196,13 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 	return c.delete(ctx, o, live, policy, contended)
 }
 
-// ownerMayExist reads an unwatched owner. If the owner is gone, it enqueues the owner's dependents and returns false.
+// ownerMayExist reads an unwatched owner. If the owner is gone or its kind has changed, it enqueues the owner's dependents
+// and returns false.
 func (c *Collector) ownerMayExist(ctx context.Context, owner *object) bool {
-	live, err := c.read(ctx, owner)
-	if live != nil || err != nil {
-		return true
+	if !owner.kind.retired.Load() {
+		if live, err := c.read(ctx, owner); live != nil || err != nil {
+			return true
+		}
 	}
 	c.graph.unwatchedOwnerGone(owner.uid)
 	return false
@@ -211,7 +220,11 @@ func (c *Collector) reportCrossNamespaceOwner(o *object, reference metav1.OwnerR
 }
 
 func (c *Collector) resource(o *object) metadata.ResourceInterface {
-	return c.metadata.Resource(o.kind.resource).Namespace(o.namespace)
+	client := c.metadata.Resource(o.kind.resource).Namespace(o.namespace)
+	if o.kind.definition != nil {
+		return customClient{client, o.kind}
+	}
+	return client
 }
 
 // read fetches an object from the server. It returns nil if the object is gone or was recreated with another UID.
@@ -273,6 +286,9 @@ func (c *Collector) unblock(ctx context.Context, o *object) error {
 
 // removeOwner removes one owner reference, regardless of concurrent changes to the object.
 func (c *Collector) removeOwner(ctx context.Context, o *object, owner types.UID) error {
+	if o.kind.definition != nil {
+		return c.removeCustomOwner(ctx, o, owner)
+	}
 	references := []map[string]any{{"$patch": "delete", "uid": owner}}
 	return c.patch(ctx, o, types.StrategicMergePatchType, map[string]any{"uid": o.uid, "ownerReferences": references})
 }

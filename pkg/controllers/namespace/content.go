@@ -43,21 +43,25 @@ func (c *Controller) deleteContents(ctx context.Context, namespace instance) *de
 			continue
 		}
 		for _, resource := range list.APIResources {
-			if !slices.Contains(resource.Verbs, "delete") {
-				continue
+			if slices.Contains(resource.Verbs, "delete") && !c.catalog.IsCustom(version.Group) {
+				c.deleteResource(ctx, namespace, version.WithResource(resource.Name), resource.Verbs, result)
 			}
-			name := version.WithResource(resource.Name)
-			left, err := c.purge(ctx, namespace, name, resource.Verbs)
-			if err == nil && len(left) > 0 && !slices.ContainsFunc(left, func(m metav1.PartialObjectMetadata) bool { return len(m.Finalizers) > 0 }) {
-				err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace.name, name)
-			}
-			if err != nil {
-				result.deleteErrs = append(result.deleteErrs, err)
-			}
-			result.count(name.GroupResource(), left)
 		}
 	}
+	c.deleteCustomResources(ctx, namespace, result)
 	return result
+}
+
+// deleteResource deletes the objects of one resource, and adds the outcome to result.
+func (c *Controller) deleteResource(ctx context.Context, namespace instance, resource schema.GroupVersionResource, verbs metav1.Verbs, result *deletionResult) {
+	left, err := c.purge(ctx, namespace, resource, verbs)
+	if err == nil && len(left) > 0 && !slices.ContainsFunc(left, func(m metav1.PartialObjectMetadata) bool { return len(m.Finalizers) > 0 }) {
+		err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace.name, resource)
+	}
+	if err != nil {
+		result.deleteErrs = append(result.deleteErrs, err)
+	}
+	result.count(resource.GroupResource(), left)
 }
 
 func (r *deletionResult) count(resource schema.GroupResource, left []metav1.PartialObjectMetadata) {

@@ -26,6 +26,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/customkinds"
 )
 
 const (
@@ -76,10 +78,14 @@ type instance struct {
 var errNamespaceGone = errors.New("the namespace no longer exists")
 
 // Controller empties namespaces.
-type Controller struct{ config Config }
+type Controller struct {
+	config Config
+	// catalog is nil unless WithCustomResources was called.
+	catalog *customkinds.Catalog
+}
 
 // New returns a controller. Call Run to start it.
-func New(config Config) *Controller { return &Controller{config} }
+func New(config Config) *Controller { return &Controller{config: config} }
 
 // Run processes namespaces until ctx is canceled, and waits for its workers to stop.
 func (c *Controller) Run(ctx context.Context) {
