@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/customkinds"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
@@ -31,6 +32,8 @@ type Config struct {
 	Informers informers.SharedInformerFactory
 	// Enabled reports whether the named controller should run.
 	Enabled func(name string) bool
+	// CustomKinds makes garbage collection and namespace deletion cover custom resources. It may be nil.
+	CustomKinds *customkinds.Catalog
 
 	// CSR holds the certificate controllers. It may be nil.
 	CSR *pkicontrollers.Controllers
@@ -135,11 +138,12 @@ func (c Config) newNamespaceController(client kubernetes.Interface, metadataClie
 		Metadata:   metadataClient,
 		Grace:      namespace.DefaultGrace,
 		Settle:     c.WaitForWrites,
-	}).Run
+	}).WithCustomResources(c.CustomKinds).Run
 }
 
 func (c Config) newGarbageCollector(client kubernetes.Interface, metadataClient metadata.Interface) runFunc {
-	return garbagecollection.New(discovery.ToServerResourcesInterfaceWithContext(client.Discovery()), metadataClient, client.CoreV1()).Run
+	return garbagecollection.New(discovery.ToServerResourcesInterfaceWithContext(client.Discovery()), metadataClient, client.CoreV1()).
+		WithCustomResources(c.CustomKinds).Run
 }
 
 func (c Config) newRoleAggregationController(client kubernetes.Interface, _ metadata.Interface) runFunc {

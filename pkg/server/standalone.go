@@ -256,6 +256,9 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.options.RunsController,
 		CSR: csr, LeaderElection: m.leaderElection("certificates"),
 	}
+	if config.CustomKinds, err = m.newCustomKinds(); err != nil {
+		return fmt.Errorf("configuring controllers: %w", err)
+	}
 	if election := config.LeaderElection; election == nil {
 		config.WaitForWrites = m.writes.Wait
 	} else {

@@ -23,11 +23,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// Values of member.kind. An empty kind means a ControllerRevision.
+// Values of member.kind. An empty kind means a ControllerRevision. The name of a CRD from defineWidgets is also a kind.
 const (
 	daemonSet = "daemonsets"
 	request   = "certificatesigningrequests" // cluster-scoped
 	revision  = "controllerrevisions"
+	account   = "serviceaccounts"
 	event     = "events" // not watched by the garbage collector
 )
 
@@ -94,7 +95,12 @@ func parse(t *testing.T, text string) *unstructured.Unstructured {
 
 func body(t *testing.T, kind string) *unstructured.Unstructured {
 	t.Helper()
+	if group, custom := strings.CutPrefix(kind, widgets); custom {
+		return parse(t, "{apiVersion: "+group+"/v1, kind: Widget}")
+	}
 	switch kind {
+	case account:
+		return parse(t, "{apiVersion: v1, kind: ServiceAccount}")
 	case daemonSet:
 		return parse(t, `{apiVersion: apps/v1, kind: DaemonSet,
 			spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`)
@@ -120,8 +126,11 @@ func (g *graph) resource(m member) dynamic.ResourceInterface {
 		m.kind = revision
 	}
 	group := "apps"
-	if m.kind == event {
+	if m.kind == event || m.kind == account {
 		group = ""
+	}
+	if custom, found := strings.CutPrefix(m.kind, widgets); found {
+		group, m.kind = custom, "widgets"
 	}
 	resource := g.client.Resource(schema.GroupVersionResource{Group: group, Version: "v1", Resource: m.kind})
 	if m.inOtherNamespace {
