@@ -62,7 +62,10 @@ func testFaults(t *testing.T, start topology, faults faults) {
 			t.Errorf("%d violations of %s:\n%s", len(violations), property, strings.Join(violations[:min(5, len(violations))], "\n"))
 		}
 	}()
-	r.Await("the controllers to finish", func(context.Context) error {
+	r.Await("the controllers to finish", func(ctx context.Context) error {
+		if err := r.traffic.ServeCustomResources(ctx); err != nil {
+			return err
+		}
 		if h.Final = r.listAll(r.Servers[0]); !h.Converged() {
 			time.Sleep(time.Second) // pause, because listing all objects continuously would slow down the controllers
 			return errors.New("objects remain to be signed or deleted")
@@ -122,7 +125,9 @@ type run struct {
 
 func startRun(t *testing.T, start topology) *run {
 	r := &run{t: t, random: rand.New(rand.NewPCG(*seed, 0))}
-	r.Cluster = start(t, clusterConfig(t))
+	config := clusterConfig(t)
+	config.Flags = []string{"--enable-custom-resources"}
+	r.Cluster = start(t, config)
 	// Disable logging, because client-go would log every interrupted response.
 	quiet := klog.NewContext(t.Context(), klog.Logger{})
 	var err error

@@ -15,7 +15,10 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-const namespacesPath = "/api/v1/namespaces"
+const (
+	namespacesPath        = "/api/v1/namespaces"
+	defaultConfigMapsPath = namespacesPath + "/default/configmaps"
+)
 
 // ownerDeleter returns a step that deletes owners and namespaces, to exercise the garbage collector and the namespace controller.
 // A failed request ends the step. Objects that the step created but did not try to delete must remain.
@@ -42,28 +45,15 @@ func (c *client) ownerDeleter() step {
 // deleteOwner creates an owner with two dependents, gives one dependent a second owner, and immediately deletes the first owner.
 // A garbage collector that relies on a stale cache would wrongly delete both dependents.
 func (c *client) deleteOwner(ctx context.Context, policy metav1.DeletionPropagation) error {
-	const path = namespacesPath + "/default/configmaps"
-	var err error
-	create := func(owners ...history.Object) (object history.Object) {
-		if err == nil {
-			object, err = c.do(ctx, history.ConfigMaps, c.rest.Post().AbsPath(path).Body(metadata(c.uniqueName(), owners...)))
-		}
-		return object
+	f := &family{client: c}
+	owner := f.configMap(ctx)
+	dependent, adopted, secondOwner := f.configMap(ctx, owner), f.configMap(ctx, owner), f.configMap(ctx)
+	if f.err == nil {
+		adopt := c.rest.Patch(types.MergePatchType).AbsPath(defaultConfigMapsPath, adopted.Name).Body(metadata(adopted.Name, owner, secondOwner))
+		_, f.err = c.do(ctx, history.ConfigMaps, adopt)
 	}
-	owner := create()
-	dependent, adopted, secondOwner := create(owner), create(owner), create()
-	if err != nil {
-		return err
-	}
-	adopt := c.rest.Patch(types.MergePatchType).AbsPath(path, adopted.Name).Body(metadata(adopted.Name, owner, secondOwner))
-	if _, err := c.do(ctx, history.ConfigMaps, adopt); err != nil {
-		return err
-	}
-	request := c.rest.Delete().AbsPath(path, owner.Name).Param("propagationPolicy", string(policy))
-	if policy == metav1.DeletePropagationOrphan {
-		return c.delete(ctx, request, owner)
-	}
-	return c.delete(ctx, request, owner, dependent)
+	f.deleteOwner(ctx, defaultConfigMapsPath, owner, policy, dependent)
+	return f.err
 }
 
 // deleteNamespace creates two namespaces with a ConfigMap each, and deletes the one whose name is a prefix of the other's name.
@@ -92,12 +82,21 @@ func (c *client) delete(ctx context.Context, request *rest.Request, affected ...
 	return err
 }
 
-// metadata returns the JSON of an object that has only a name and owner references. The owners must be ConfigMaps.
+// metadata returns the JSON of an object that has only a name and owner references.
 func metadata(name string, owners ...history.Object) []byte {
-	var references []string
+	return fmt.Appendf(nil, `{"metadata": {"name": %q, "ownerReferences": [%s]}}`, name, references(owners))
+}
+
+// references returns the items of an ownerReferences list. The owners must be ConfigMaps or widgets.
+func references(owners []history.Object) string {
+	var items []string
 	for _, owner := range owners {
-		references = append(references,
-			fmt.Sprintf(`{"apiVersion": "v1", "kind": "ConfigMap", "name": %q, "uid": %q, "blockOwnerDeletion": true}`, owner.Name, owner.UID))
+		apiVersion, kind := "v1", "ConfigMap"
+		if owner.Resource != history.ConfigMaps {
+			apiVersion, kind = string(owner.Resource)+"/v1", "Widget"
+		}
+		items = append(items,
+			fmt.Sprintf(`{"apiVersion": %q, "kind": %q, "name": %q, "uid": %q, "blockOwnerDeletion": true}`, apiVersion, kind, owner.Name, owner.UID))
 	}
-	return fmt.Appendf(nil, `{"metadata": {"name": %q, "ownerReferences": [%s]}}`, name, strings.Join(references, ","))
+	return strings.Join(items, ",")
 }

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,7 +27,8 @@ type Config struct {
 	Seed uint64
 	// Endpoints are client configs for servers that share the same data. Each endpoint gets its own clients.
 	Endpoints []*rest.Config
-	// GroupSuffix is set in aggregated mode, where Pinnace has no ConfigMaps and no garbage collector.
+	// GroupSuffix is set in aggregated mode, where Pinnace has no ConfigMaps and no garbage collector. Standalone servers must
+	// serve custom resources.
 	GroupSuffix string
 	// SignerName names a signer that is enabled on the servers and issues client certificates.
 	SignerName string
@@ -41,6 +44,8 @@ type Traffic struct {
 	cancel    context.CancelFunc
 	running   sync.WaitGroup
 	bursts    atomic.Int32
+	// webhook responds to every conversion with 404, which must not make an object look deleted.
+	webhook *httptest.Server
 
 	mu       sync.Mutex
 	history  history.History
@@ -77,6 +82,7 @@ func Start(ctx context.Context, config Config) (*Traffic, error) {
 		}
 		t.endpoints = append(t.endpoints, restClient)
 	}
+	t.webhook = httptest.NewTLSServer(http.NotFoundHandler())
 	ctx, t.cancel = context.WithCancel(ctx)
 	for endpoint := range t.endpoints {
 		t.startClients(ctx, endpoint)
@@ -99,6 +105,8 @@ func (t *Traffic) startClients(ctx context.Context, endpoint int) {
 	start(100*time.Millisecond, (*client).lister)
 	if slices.Contains(t.resources, history.ConfigMaps) {
 		start(300*time.Millisecond, (*client).ownerDeleter)
+		start(700*time.Millisecond, (*client).definitionHider)
+		start(700*time.Millisecond, (*client).definitionRemover)
 	}
 	for _, resource := range t.resources {
 		start(100*time.Millisecond, func(c *client) step { return c.watcher(resource, false) })
@@ -132,6 +140,7 @@ func (t *Traffic) Burst(duration time.Duration) {
 func (t *Traffic) Stop() *history.History {
 	t.cancel()
 	t.running.Wait()
+	t.webhook.Close()
 	return &t.history
 }
 
