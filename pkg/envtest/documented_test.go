@@ -11,6 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
@@ -68,5 +71,22 @@ func TestUserWithoutRoles(t *testing.T) {
 	_, err = kubernetes.NewForConfigOrDie(config).AppsV1().DaemonSets("default").List(t.Context(), metav1.ListOptions{})
 	if !apierrors.IsForbidden(err) {
 		t.Errorf("got error %v, want Forbidden", err)
+	}
+}
+
+func TestCustomResource(t *testing.T) {
+	t.Parallel()
+	config := start(t, &envtest.Environment{
+		CRDDirectoryPaths:     []string{"../../examples/node-agent/config/crd/bases"},
+		ErrorIfCRDPathMissing: true,
+	})
+	agents := dynamic.NewForConfigOrDie(config).Resource(schema.GroupVersionResource{Group: "example.com", Version: "v1", Resource: "nodeagents"})
+	_, err := agents.Create(t.Context(), &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "example.com/v1", "kind": "NodeAgent",
+		"metadata": map[string]any{"name": "logs"},
+		"spec":     map[string]any{"image": "registry.example/logs:1.0"},
+	}}, metav1.CreateOptions{})
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -3,8 +3,8 @@
 
 // Package envtest runs a Pinnace server for a Go test. It starts the production server with embedded etcd on a free
 // loopback port, either in the test process or as a subprocess. The server runs in standalone mode, or in aggregated
-// mode with a kube-apiserver that the test started, such as the one from controller-runtime's envtest. See
-// docs/reference/envtest.md.
+// mode with a kube-apiserver that the test started, such as the one from controller-runtime's envtest. In
+// standalone mode, it can install CustomResourceDefinitions and webhooks. See docs/reference/envtest.md.
 //
 //	env := &envtest.Environment{}
 //	config, err := env.Start(ctx)
@@ -23,6 +23,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -69,6 +71,20 @@ type Environment struct {
 	// StartTimeout and StopTimeout limit how long Start and Stop wait. Zero selects the default.
 	StartTimeout, StopTimeout time.Duration
 
+	// CRDDirectoryPaths and CRDs are added to Paths and CRDs of CRDInstallOptions. Start sets CRDs to copies of all installed CRDs.
+	// Setting either, CRDInstallOptions or WebhookInstallOptions implies --enable-custom-resources, and requires standalone mode.
+	CRDDirectoryPaths []string
+	CRDs              []*apiextensionsv1.CustomResourceDefinition
+	// ErrorIfCRDPathMissing makes a CRD path that does not exist an error, instead of a warning.
+	ErrorIfCRDPathMissing bool
+	// CRDInstallOptions holds further settings for installing CRDs.
+	CRDInstallOptions CRDInstallOptions
+	// WebhookInstallOptions selects admission webhooks. After Start, it says where the test must serve them.
+	WebhookInstallOptions WebhookInstallOptions
+	// Scheme determines which CRDs get a conversion webhook: those whose types implement controller-runtime's conversion.Hub and
+	// conversion.Convertible. The conversion settings of other CRDs are removed. It defaults to client-go's scheme.Scheme.
+	Scheme *runtime.Scheme
+
 	// Config is an admin client config, set by Start. In aggregated mode it is a copy of Cluster.
 	Config *rest.Config
 	// KubeconfigPath is the path of a kubeconfig file equivalent to Config, set by Start.
@@ -78,10 +94,14 @@ type Environment struct {
 	temporary bool         // Start created DataDir, so Stop removes it
 	host      *hostCluster // nil in standalone mode
 	instance  *instance    // nil when no server runs
+
+	webhookCertDir string // created by Start, so Stop removes it
+	cleanUpCRDs    bool   // Stop must delete the CRDs
 }
 
-// Start starts the server and waits until it is ready. On error, it stops the server and removes any temporary
-// directory. Start can be called only once. The server runs until Stop, even if ctx is canceled.
+// Start starts the server and waits until it is ready, the CRDs are served and the webhooks are in effect. On error, it stops
+// the server and removes any temporary directory. Start can be called only once. The server runs until Stop, even if ctx is
+// canceled.
 func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	if e.started {
 		return nil, errors.New("the environment has already been started")
@@ -100,6 +120,11 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	}()
 	ctx, cancel := context.WithTimeout(ctx, orDefault(e.StartTimeout, DefaultStartTimeout))
 	defer cancel()
+	if e.installs() {
+		if err := e.prepareInstall(ctx); err != nil {
+			return nil, err
+		}
+	}
 	start, cluster, err := e.prepareStart()
 	if err != nil {
 		return nil, err
@@ -132,6 +157,11 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	// Disable client-side rate limiting. The test is the server's only client.
 	config.QPS, config.Burst = -1, 0
 	e.Config, e.KubeconfigPath = config, found.kubeconfig
+	if e.installs() {
+		if err := e.install(ctx, config); err != nil {
+			return nil, err
+		}
+	}
 	return config, nil
 }
 
@@ -147,6 +177,12 @@ func (e *Environment) Stop(ctx context.Context) error {
 		errs = append(errs, e.host.unregister(unregisterCtx))
 		cancel()
 	}
+	if e.cleanUpCRDs {
+		e.cleanUpCRDs = false
+		uninstallCtx, cancel := context.WithTimeout(ctx, orDefault(e.StopTimeout, DefaultStopTimeout))
+		errs = append(errs, e.CRDInstallOptions.uninstall(uninstallCtx, e.Config, e.CRDs))
+		cancel()
+	}
 	if e.instance != nil {
 		closeIdleConnections(e.Config)
 		e.instance.stop()
@@ -160,6 +196,10 @@ func (e *Environment) Stop(ctx context.Context) error {
 	if e.temporary {
 		e.temporary = false
 		errs = append(errs, os.RemoveAll(e.DataDir))
+	}
+	if e.webhookCertDir != "" {
+		errs = append(errs, os.RemoveAll(e.webhookCertDir))
+		e.webhookCertDir = ""
 	}
 	return errors.Join(errs...)
 }
@@ -205,6 +245,9 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 		mode, preset, args = "aggregated", options.NewAggregated, append(args,
 			"--kubeconfig="+kubeconfig, "--api-group-suffix="+DefaultGroupSuffix, "--bind-address=127.0.0.1", "--shutdown-delay-duration=0s")
 	}
+	if e.installs() {
+		args = append(args, "--enable-custom-resources")
+	}
 	args = append(args, e.Args...)
 	o, err := preset()
 	if err != nil {
@@ -230,7 +273,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 	if err != nil {
 		return nil, nil, err
 	}
-	return func(ctx context.Context) (*instance, error) { return serve(ctx, completed, e.Groups) }, completed.Cluster, completed.Validate()
+	return func(ctx context.Context) (*instance, error) { return serve(ctx, completed, e.Groups, e.installs()) }, completed.Cluster, completed.Validate()
 }
 
 // parse applies args to the options. If e.Program is set, it parses only the cluster flags, and the subprocess parses the others.

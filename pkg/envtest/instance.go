@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -59,11 +60,14 @@ func (i *instance) awaitReady(ctx context.Context) (serverInfo, error) {
 }
 
 // serve starts a server in this process. The server keeps running after ctx is canceled, because callers of Start often pass a
-// short-lived context.
-func serve(ctx context.Context, o options.CompletedOptions, groups []registry.Group) (*instance, error) {
+// short-lived context. If explainUnserved is false, all responses are those of the production server.
+func serve(ctx context.Context, o options.CompletedOptions, groups []registry.Group, explainUnserved bool) (*instance, error) {
 	config, err := server.NewConfig(ctx, o, groups...)
 	if err != nil {
 		return nil, err
+	}
+	if explainUnserved {
+		unserved.Explain(config.Generic, config.Served)
 	}
 	s, err := server.New(ctx, config.Complete())
 	if err != nil {
