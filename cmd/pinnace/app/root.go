@@ -101,6 +101,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))
 	root.AddCommand(newBackupHelper(o))
 	root.AddCommand(newPrepareEtcdMember())
+	root.AddCommand(newSetupEnvtest(o), newEnvtestStandIn(o))
 	if !o.OmitBuiltinAPIs {
 		root.AddCommand(newCertificate(o), newCA(o))
 	}

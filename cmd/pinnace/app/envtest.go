@@ -1,0 +1,172 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/standin"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+	"github.com/pinnace-io/pinnace/pkg/version"
+)
+
+func newSetupEnvtest(o Options) *cobra.Command {
+	var assets standin.Assets
+	var controllers string
+	command := &cobra.Command{
+		Use:   "setup-envtest [-- SERVER-FLAGS]",
+		Short: "Print a directory for KUBEBUILDER_ASSETS, to run envtest suites on Pinnace",
+		Long: `Print a directory for KUBEBUILDER_ASSETS, and create it if necessary. With it,
+controller-runtime's envtest starts Pinnace instead of etcd and kube-apiserver.
+
+Suites that need Pods, Deployments or Services still need kube-apiserver.
+Flags after -- are those of "pinnace standalone".`,
+		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test ./...
+
+  # Without garbage collection and namespace deletion, like kube-apiserver alone
+  KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers=)" go test ./...`,
+		SuggestFor: []string{"envtest"},
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if len(args) > 0 && cmd.ArgsLenAtDash() != 0 {
+				return usageError{fmt.Errorf("unexpected argument %q: this command prints the path by default, and has only one Kubernetes version", args[0])}
+			}
+			if cmd.Flags().Changed("controllers") {
+				args = append(args, "--controllers="+controllers)
+			}
+			if assets.ServerFlags, err = checkServerFlags(o, args); err != nil {
+				return usageError{err}
+			}
+			if err := completeAssets(&assets, cmp.Or(o.Name, "pinnace")); err != nil {
+				return err
+			}
+			dir, err := assets.Write()
+			if err != nil {
+				return fmt.Errorf("writing the stand-ins: %w", err)
+			}
+			if assets.Kubectl == "" {
+				cmd.PrintErrln("warning: kubectl is not in PATH; tests that run it will fail")
+			}
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), dir)
+			return err
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to pinnace in the user's cache directory.")
+	flags.StringVar(&controllers, "controllers", "*", `Controllers to run, as for "pinnace standalone". An empty value runs none.`)
+	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in PATH.")
+	return command
+}
+
+// checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs
+// in the directory of its package.
+func checkServerFlags(o Options, args []string) (checked []string, err error) {
+	defaults, err := customDefaults(options.NewStandalone, o)
+	if err != nil {
+		return nil, err
+	}
+	server := standin.NewAPIServer(defaults)
+	sets := server.Flags()
+	all := pflag.NewFlagSet("", pflag.ContinueOnError)
+	for _, flags := range sets.FlagSets {
+		all.AddFlagSet(flags)
+	}
+	err = all.ParseAll(args, func(flag *pflag.Flag, value string) (err error) {
+		if slices.Contains([]string{"bind-address", "cert-dir", "data-dir", "etcd-servers", "secure-port"}, flag.Name) {
+			return fmt.Errorf("--%s cannot be set, because envtest chooses it", flag.Name)
+		}
+		if flag.Value.Type() == "string" && pathFlag.MatchString(flag.Name) && value != "" && value != "-" {
+			if value, err = expandHome(value); err == nil {
+				value, err = filepath.Abs(value)
+			}
+		}
+		checked = append(checked, "--"+flag.Name+"="+value)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if all.NArg() > 0 {
+		return nil, fmt.Errorf("unexpected arguments: %q", all.Args())
+	}
+	_, err = parseFlags(sets, checked)
+	return checked, errors.Join(err, server.Check())
+}
+
+func completeAssets(assets *standin.Assets, name string) (err error) {
+	if assets.BaseDir == "" {
+		cache, err := os.UserCacheDir()
+		if err != nil {
+			return fmt.Errorf("%w; set --bin-dir", err)
+		}
+		assets.BaseDir = filepath.Join(cache, name)
+	}
+	if assets.Executable, err = os.Executable(); err != nil {
+		return err
+	}
+	kubectl, err := exec.LookPath(cmp.Or(assets.Kubectl, "kubectl"))
+	switch {
+	case err == nil:
+		assets.Kubectl, err = filepath.Abs(kubectl)
+		return err
+	case assets.Kubectl != "":
+		return fmt.Errorf("--kubectl-path: %w", err)
+	}
+	return nil
+}
+
+// newEnvtestStandIn returns the command that the scripts of setup-envtest run.
+func newEnvtestStandIn(o Options) *cobra.Command {
+	return &cobra.Command{
+		Use:    standin.Command + " etcd|kube-apiserver PARENT-PID [FLAGS]",
+		Hidden: true,
+		Short:  "Act as the etcd or kube-apiserver of an envtest suite",
+		Long: `Act as the etcd or kube-apiserver of an envtest suite, until the parent process
+exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
+		Example:            `  "$(pinnace setup-envtest)/kube-apiserver" --version`,
+		DisableFlagParsing: true,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) < 2 || args[0] != standin.RoleEtcd && args[0] != standin.RoleAPIServer {
+				return cmd.Help()
+			}
+			parent, err := strconv.Atoi(args[1])
+			if err != nil {
+				return usageError{fmt.Errorf("invalid process ID: %w", err)}
+			}
+			// The templates of envtest's deprecated DefaultKubeAPIServerFlags produce an empty argument.
+			role, args := args[0], slices.DeleteFunc(args[2:], func(arg string) bool { return arg == "" })
+			if slices.Contains(args, "--version") {
+				info := version.Get()
+				cmd.Println(map[string]string{standin.RoleEtcd: "etcd Version: " + strings.TrimPrefix(info.Etcd, "v"), standin.RoleAPIServer: "Kubernetes " + info.Kubernetes}[role])
+				return nil
+			}
+			ctx := standin.WithParent(cmd.Context(), parent)
+			configureProcess(ctx) // the output is a pipe that closes with the test, and must not end the process before it has cleaned up
+			if role == standin.RoleEtcd {
+				return standin.RunEtcd(ctx, args)
+			}
+			defaults, err := customDefaults(options.NewStandalone, o)
+			if err != nil {
+				return err
+			}
+			server := standin.NewAPIServer(defaults)
+			_, err = parseFlags(server.Flags(), args)
+			return server.Run(ctx, err, cmd.ErrOrStderr(), func() error {
+				rest.SetDefaultWarningHandler(rest.NoWarnings{})
+				return applyLogs(defaults.Logs, cmd.ErrOrStderr())
+			})
+		},
+	}
+}

@@ -1,0 +1,49 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+func TestSetupEnvtestRejectsFlags(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"use -- --v=2":                                              `unexpected argument "use"`,
+		"--controllers=garbage":                                     `"garbage" is not a known controller`,
+		"-- --no-such-flag":                                         `unknown flag: --no-such-flag`,
+		"-- --secure-port=1":                                        `--secure-port cannot be set`,
+		"-- --insecure-port=8080":                                   `--insecure-port is not supported`,
+		"-- --authorization-mode=RBAC,ABAC":                         `--authorization-mode=ABAC is not supported`,
+		"-- --enable-admission-plugins=AlwaysDeny":                  `--enable-admission-plugins=AlwaysDeny is not supported`,
+		"-- --disable-admission-plugins=Typo":                       `"Typo" is unknown`,
+		"-- --runtime-config=api/all=false":                         `--runtime-config=api/all=false is not supported`,
+		"-- --runtime-config=/v1/secrets=false":                     `--runtime-config=/v1/secrets=false is not supported`,
+		"-- --runtime-config=admissionregistration.k8s.io/v1=false": `admissionregistration.k8s.io/v1=false is not supported`,
+	} {
+		var stdout, stderr output
+		if code := Execute(t.Context(), strings.Fields("setup-envtest --bin-dir="+t.TempDir()+" "+line), &stdout, &stderr); code != exitUsage {
+			t.Errorf("%s: exit code is %d, want %d", line, code, exitUsage)
+		}
+		checkOutput(t, line, stdout.String(), "")
+		checkOutput(t, line, stderr.String(), want)
+	}
+}
+
+func TestSetupEnvtestNormalizesFlags(t *testing.T) {
+	t.Parallel()
+	log, err := filepath.Abs("audit.log")
+	require.NoError(t, err)
+	got, err := checkServerFlags(Options{}, strings.Fields("-v 2 --profiling --audit-log-path audit.log --runtime-config=batch/v1=false,api/alpha"))
+	require.NoError(t, err)
+	if diff := cmp.Diff([]string{"--v=2", "--profiling=true", "--audit-log-path=" + log, "--runtime-config=batch/v1=false,api/alpha"}, got); diff != "" {
+		t.Errorf("flags (-want +got):\n%s", diff)
+	}
+}

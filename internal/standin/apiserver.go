@@ -1,0 +1,172 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package standin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	cliflag "k8s.io/component-base/cli/flag"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
+	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/optionalapis"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/pkg/server"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// APIServer is the stand-in for kube-apiserver. Parse its Flags, and then call Check or Run.
+type APIServer struct {
+	options *options.Options
+	flags   kubeFlags
+	// tempDir holds the server's certificates if etcd is a real one.
+	tempDir string
+	// started is true once envtest's health check has been able to pass.
+	started bool
+}
+
+// NewAPIServer takes ownership of the default options of standalone mode.
+func NewAPIServer(o *options.Options) *APIServer {
+	o.CustomResources = true
+	return &APIServer{options: o, flags: kubeFlags{runtimeConfig: cliflag.ConfigurationMap{}}}
+}
+
+// groups returns the API groups that the server serves, except the group of CRDs.
+func (s *APIServer) groups() []registry.Group {
+	return optionalapis.AddTo(s.options.Extension().AllGroups())
+}
+
+// Check validates the flags without starting a server.
+func (s *APIServer) Check() error {
+	_, err := s.complete(s.translate())
+	return err
+}
+
+// complete adds the validation errors to those found earlier.
+func (s *APIServer) complete(earlier error) (options.CompletedOptions, error) {
+	completed, err := s.options.Complete()
+	if err == nil {
+		err = completed.Validate()
+	}
+	return completed, errors.Join(earlier, err)
+}
+
+// Run serves until ctx is done or the stand-in for etcd stops. The caller must exit when Run returns, because the server may
+// still be running. flagErr is the result of parsing the flags, and configureProcess is called if they are valid.
+//
+// If the server cannot start and stderr is discarded, Run answers the test's requests with the error until ctx is done.
+func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, configureProcess func() error) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	completed, err := s.complete(errors.Join(flagErr, s.translate(), s.selectStorage(ctx, stop)))
+	if err == nil {
+		err = configureProcess()
+	}
+	if err == nil {
+		err = s.serve(ctx, completed)
+	}
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		err = nil
+	}
+	if err != nil && !s.started {
+		err = fmt.Errorf("Pinnace cannot replace kube-apiserver in this test: %w", err) //nolint:staticcheck // a proper name
+		if isDiscarded(stderr) {
+			err = errors.Join(err, s.serveError(ctx, err))
+		}
+	}
+	if s.tempDir != "" {
+		err = errors.Join(err, os.RemoveAll(s.tempDir))
+	}
+	// After a failed start, envtest tries again with the same directory.
+	if s.started || errors.Is(context.Cause(ctx), errTestExited) {
+		err = errors.Join(err, removeIfTemporary(s.flags.certDir))
+	}
+	return err
+}
+
+// selectStorage uses embedded etcd in the directory of the stand-in for etcd, unless --etcd-servers names a real etcd.
+func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) {
+	transport := &s.options.Etcd.StorageConfig.Transport
+	dataDir, err := attach(ctx, distinct(transport.ServerList), stop)
+	if dataDir != "" {
+		s.options.DataDir, transport.ServerList = dataDir, nil
+	}
+	if dataDir != "" || err != nil {
+		return err
+	}
+	if s.tempDir, err = os.MkdirTemp("", "pinnace-envtest-"); err != nil {
+		return err
+	}
+	s.options.DataDir = filepath.Join(s.tempDir, "pinnace")
+	// The encoding is visible only in a real etcd.
+	if mediaType := s.flags.storageMediaType; !s.options.Embedded() && mediaType != "" && mediaType != runtime.ContentTypeProtobuf {
+		return fmt.Errorf("--storage-media-type=%s is not supported", mediaType)
+	}
+	return nil
+}
+
+func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error {
+	config, err := server.NewConfig(ctx, o)
+	if err != nil {
+		return err
+	}
+	unserved.Explain(config.Generic, config.Served)
+	ready := make(chan struct{})
+	holdHealthCheck(config.Generic, ready)
+	instance, err := server.New(ctx, config.Complete())
+	if err != nil {
+		return err
+	}
+
+	// A graceful shutdown waits for the test's connections, and only an audit log needs it: etcd has synced every write.
+	graceful := o.Audit.LogOptions.Path != "" || o.Audit.WebhookOptions.ConfigFile != ""
+	running := ctx
+	if !graceful {
+		running = context.WithoutCancel(ctx)
+	}
+	waiting, cancel := context.WithCancel(ctx)
+	defer cancel()
+	exited := make(chan error, 1)
+	go func() {
+		defer cancel()
+		exited <- instance.Run(running)
+	}()
+	if instance.WaitReady(waiting) == nil {
+		s.started = true
+		close(ready)
+		gctuner.Start()
+	}
+	<-waiting.Done()
+	if graceful || ctx.Err() == nil {
+		return <-exited
+	}
+	return nil
+}
+
+// holdHealthCheck delays the response to /healthz, which envtest polls, until the server is ready. /healthz alone passes earlier
+// than /readyz, and after a failure envtest would sleep before it asks again.
+func holdHealthCheck(config *genericapiserver.Config, ready <-chan struct{}) {
+	build := config.BuildHandlerChainFunc
+	config.BuildHandlerChainFunc = func(handler http.Handler, config *genericapiserver.Config) http.Handler {
+		next := build(handler, config)
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/healthz" {
+				select {
+				case <-ready:
+				case <-config.ShutdownInitiatedNotify():
+				case <-r.Context().Done():
+				}
+			}
+			next.ServeHTTP(w, r)
+		})
+	}
+}

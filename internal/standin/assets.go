@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package standin
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
+)
+
+// Command is the subcommand that the scripts run. Its arguments are the role, the ID of the test process, and the role's flags.
+const Command = "envtest-stand-in"
+
+// The roles are also the names of the scripts.
+const (
+	RoleEtcd      = "etcd"
+	RoleAPIServer = "kube-apiserver"
+)
+
+// Assets describes a directory for KUBEBUILDER_ASSETS.
+type Assets struct {
+	// BaseDir is the directory under which Write creates it.
+	BaseDir string
+	// Executable is the pinnace binary. It is copied, because "go run" deletes it and a rebuild changes it.
+	Executable string
+	// ServerFlags are passed to the server after the flags from envtest.
+	ServerFlags []string
+	// Kubectl is the absolute path of kubectl, or "" if there is none.
+	Kubectl string
+}
+
+// Write creates the directory if necessary and returns its absolute path. Concurrent calls are safe.
+//
+// The path contains digests of the binary and the scripts. A running test therefore never sees them change, and the cached results
+// of "go test", which depend on KUBEBUILDER_ASSETS, are not reused for a different server.
+func (a Assets) Write() (string, error) {
+	base, err := filepath.Abs(a.BaseDir)
+	if err != nil {
+		return "", err
+	}
+	binary, err := os.ReadFile(a.Executable)
+	if err != nil {
+		return "", err
+	}
+	program := filepath.Join(base, "envtest-"+digest(binary), "server")
+	if err := writeExecutable(program, binary); err != nil {
+		return "", err
+	}
+	etcd, server, kubectl := roleScript(program, RoleEtcd, nil), roleScript(program, RoleAPIServer, a.ServerFlags), a.kubectlScript()
+	dir := filepath.Join(filepath.Dir(program), digest([]byte(etcd+server+kubectl)))
+	return dir, errors.Join(
+		writeExecutable(filepath.Join(dir, RoleEtcd), []byte(etcd)),
+		writeExecutable(filepath.Join(dir, RoleAPIServer), []byte(server)),
+		writeExecutable(filepath.Join(dir, "kubectl"), []byte(kubectl)),
+	)
+}
+
+// roleScript answers --help without starting the binary, because envtest asks for it before each start. The text must not list
+// --insecure-port, or envtest would pass that flag.
+func roleScript(program, role string, flags []string) string {
+	var quoted strings.Builder
+	for _, flag := range flags {
+		quoted.WriteString(" " + shellQuote(flag))
+	}
+	return fmt.Sprintf(`#!/bin/sh
+case "$1" in -h | --help)
+	echo "This is Pinnace's stand-in for %[1]s, for use by controller-runtime's envtest."
+	exit 0
+esac
+exec %[2]s %[3]s %[1]s "$PPID" "$@"%[4]s
+`, role, shellQuote(program), Command, &quoted)
+}
+
+func (a Assets) kubectlScript() string {
+	if a.Kubectl != "" {
+		return "#!/bin/sh\nexec " + shellQuote(a.Kubectl) + " \"$@\"\n"
+	}
+	return `#!/bin/sh
+echo "error: Pinnace does not include kubectl: install it and run setup-envtest again, or set TEST_ASSET_KUBECTL" >&2
+exit 127
+`
+}
+
+func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+func digest(content []byte) string {
+	sum := sha256.Sum256(content)
+	return hex.EncodeToString(sum[:6])
+}
+
+// writeExecutable leaves an intact file alone, and replaces one that is damaged or has lost its mode in a CI cache.
+func writeExecutable(path string, content []byte) error {
+	if info, err := os.Stat(path); err == nil && info.Mode()&0o100 != 0 {
+		if existing, err := os.ReadFile(path); err == nil && bytes.Equal(existing, content) {
+			return nil
+		}
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return atomicfile.Write(path, content, 0o755)
+}

@@ -1,0 +1,162 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package envtest
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega" //nolint:staticcheck // as in the suites that this module runs
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/klog/v2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+)
+
+const (
+	binDir = "../../bin"
+	// testTimeout is long because the machine may be busy.
+	testTimeout = 2 * time.Minute
+)
+
+func TestMain(m *testing.M) {
+	log.SetLogger(klog.Background())
+	os.Exit(m.Run())
+}
+
+// newEnvironment returns an environment with one CRD that uses the stand-ins.
+func newEnvironment(t *testing.T, setupArgs ...string) (*envtest.Environment, *WithT) {
+	t.Helper()
+	t.Parallel()
+	g := NewWithT(t)
+	g.SetDefaultEventuallyTimeout(testTimeout)
+	setup := exec.Command(binDir+"/pinnace", append([]string{"setup-envtest", "--bin-dir=" + binDir + "/envtest", "--kubectl-path=" + binDir + "/kube/kubectl"}, setupArgs...)...)
+	setup.Stderr = os.Stderr
+	output, err := setup.Output()
+	g.Expect(err).NotTo(HaveOccurred())
+	dir := strings.TrimSpace(string(output))
+	env := &envtest.Environment{
+		ControlPlane: envtest.ControlPlane{
+			APIServer: &envtest.APIServer{Path: dir + "/kube-apiserver"}, Etcd: &envtest.Etcd{Path: dir + "/etcd"}, KubectlPath: dir + "/kubectl",
+		},
+		CRDDirectoryPaths: []string{"../../examples/node-agent/config/crd/bases"}, ErrorIfCRDPathMissing: true,
+		UseExistingCluster: new(false), ControlPlaneStartTimeout: testTimeout, ControlPlaneStopTimeout: testTimeout,
+	}
+	t.Cleanup(func() { g.Expect(env.Stop()).To(Succeed()) })
+	return env, g
+}
+
+func start(g *WithT, env *envtest.Environment) client.Client {
+	config, err := env.Start()
+	g.Expect(err).NotTo(HaveOccurred())
+	c, err := client.New(config, client.Options{})
+	g.Expect(err).NotTo(HaveOccurred())
+	return c
+}
+
+func TestUsersAndKinds(t *testing.T) {
+	env, g := newEnvironment(t)
+	env.ControlPlane.APIServer.Configure().
+		Append("feature-gates", "MutatingAdmissionPolicy=true").Append("runtime-config", "api/all=true").
+		Append("disable-admission-plugins", "NamespaceLifecycle").Append("enable-admission-plugins", "MutatingAdmissionWebhook,ResourceQuota").
+		Set("authorization-mode", "Node,RBAC").Set("service-cluster-ip-range", "10.1.0.0/16").Set("max-requests-inflight", "800").Set("v", "2")
+	c := start(g, env)
+
+	ada, err := env.AddUser(envtest.User{Name: "ada", Groups: []string{"developers"}}, nil)
+	g.Expect(err).NotTo(HaveOccurred())
+	_, err = kubernetes.NewForConfigOrDie(ada.Config()).CoreV1().Secrets("default").List(t.Context(), metav1.ListOptions{})
+	g.Expect(err).To(MatchError(apierrors.IsForbidden, "IsForbidden"))
+	kubectl, err := ada.Kubectl()
+	g.Expect(err).NotTo(HaveOccurred())
+	stdout, _, err := kubectl.Run("auth", "whoami", "--cache-dir="+t.TempDir())
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(io.ReadAll(stdout)).To(ContainSubstring("developers"))
+
+	g.Expect(c.List(t.Context(), &appsv1.DeploymentList{})).To(MatchError(ContainSubstring(`kind "Deployment"`)))
+	_, err = kubernetes.NewForConfigOrDie(env.Config).CoreV1().Pods("default").Create(t.Context(), &corev1.Pod{}, metav1.CreateOptions{})
+	g.Expect(err).To(MatchError(ContainSubstring("Pinnace does not serve pods")))
+}
+
+func TestDeprecatedFlagTemplates(t *testing.T) {
+	env, g := newEnvironment(t)
+	env.ControlPlane.APIServer.Args = append(slices.Clone(envtest.DefaultKubeAPIServerFlags), "--service-account-issuer", "https://example.com")
+	g.Expect(start(g, env).List(t.Context(), &corev1.ServiceAccountList{})).To(Succeed())
+}
+
+func TestUnsupportedFlags(t *testing.T) {
+	env, g := newEnvironment(t)
+	env.ControlPlane.APIServer.Configure().Set("oidc-client-id", "a").Append("enable-admission-plugins", "AlwaysDeny")
+	env.ControlPlane.Etcd.Configure().Set("max-request-bytes", "1")
+	_, err := env.Start()
+	g.Expect(err).To(MatchError(And(ContainSubstring("--oidc-client-id"), ContainSubstring("AlwaysDeny"), ContainSubstring("--max-request-bytes"))))
+}
+
+func TestUnsupportedFlagWithOnlyWebhooks(t *testing.T) {
+	env, g := newEnvironment(t)
+	env.CRDDirectoryPaths = nil
+	env.WebhookInstallOptions.ValidatingWebhooks = []*admissionv1.ValidatingWebhookConfiguration{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}
+	env.ControlPlane.APIServer.Configure().Set("no-such-flag", "a")
+	_, err := env.Start()
+	g.Expect(err).To(MatchError(ContainSubstring("--no-such-flag")))
+}
+
+func TestUnsupportedFlagWithOutput(t *testing.T) {
+	env, g := newEnvironment(t)
+	var output bytes.Buffer
+	env.ControlPlane.APIServer.Err, env.ControlPlane.APIServer.CertDir = &output, t.TempDir()
+	env.ControlPlane.APIServer.Configure().Set("no-such-flag", "a")
+	_, err := env.Start()
+	g.Expect(err).To(HaveOccurred())
+	g.Expect(output.String()).To(ContainSubstring("--no-such-flag"))
+}
+
+func TestControllers(t *testing.T) {
+	for controllers, collects := range map[string]bool{"*": true, "": false} {
+		t.Run("--controllers="+controllers, func(t *testing.T) {
+			env, g := newEnvironment(t, "--controllers="+controllers)
+			c := start(g, env)
+			dependent := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "dependent",
+				OwnerReferences: []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "NodeAgent", Name: "fake", UID: "1"}}}}
+			g.Expect(c.Create(t.Context(), dependent)).To(Succeed())
+			get := func() error { return c.Get(t.Context(), client.ObjectKeyFromObject(dependent), dependent) }
+			if collects {
+				g.Eventually(get).Should(MatchError(apierrors.IsNotFound, "IsNotFound"))
+			} else {
+				g.Consistently(get, time.Second).Should(Succeed())
+			}
+		})
+	}
+}
+
+func TestRestartKeepsData(t *testing.T) {
+	for name, etcd := range map[string]string{"stand-in": "", "real etcd": filepath.Join(binDir, "kube", "etcd")} {
+		t.Run(name, func(t *testing.T) {
+			env, g := newEnvironment(t)
+			if etcd != "" {
+				env.ControlPlane.Etcd.Path = etcd
+			}
+			server := env.ControlPlane.APIServer
+			server.CertDir = t.TempDir()
+			c := start(g, env)
+			kept := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "kept"}}
+			g.Expect(c.Create(t.Context(), kept)).To(Succeed())
+			g.Expect(server.Stop()).To(Succeed())
+			g.Expect(server.Start()).To(Succeed())
+			g.Expect(c.Get(t.Context(), client.ObjectKeyFromObject(kept), kept)).To(Succeed())
+		})
+	}
+}
