@@ -60,6 +60,7 @@ func main() {
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"allocs":      verifyAllocs,
+		"envtest":     measureEnvtest,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
 		"profile":     profileIssuance,
