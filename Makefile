@@ -90,12 +90,17 @@ test-all: ## Run all unit and integration tests and the coverage gate, and list 
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh all $(TEST_FLAGS)
 
 .PHONY: test-extended
-test-extended: ## Run the installation test, conformance and fuzzing, each of which needs a build of its own
-	$(MAKE) test-install conformance fuzz FUZZ_EACH=10s
+test-extended: ## Run the installation test, envtest suites, conformance and fuzzing, each of which needs a build of its own
+	$(MAKE) test-install test-envtest conformance fuzz FUZZ_EACH=10s
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
 	hack/test-install.sh
+
+.PHONY: test-envtest
+test-envtest: build kube-binaries ## Run controller-runtime's envtest and trust-manager's suites on "pinnace setup-envtest"
+	assets=$$(bin/pinnace setup-envtest --bin-dir=bin/envtest --kubectl-path=bin/kube/kubectl) && KUBEBUILDER_ASSETS=$$assets \
+	  go -C test/envtest test -vet=off -count=1 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle}
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
@@ -126,6 +131,7 @@ test-examples: kube-binaries ## Test the example modules
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/certificate-issuer test $(TEST_FLAGS) ./...
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/fleet test $(TEST_FLAGS) ./...
 	go -C examples/mtls test $(TEST_FLAGS) ./...
+	go -C examples/node-agent test $(TEST_FLAGS) ./...
 
 .PHONY: conformance
 conformance: kube-binaries ## Run the upstream CSR, DaemonSet and ControllerRevision tests
@@ -157,6 +163,11 @@ bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the pe
 .PHONY: bench-issuance
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (12 minutes)
 	bin/bench issuance --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
+
+.PHONY: bench-envtest
+bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (6 minutes)
+	go -C hack/bench build -ldflags='-s -w' -o ../../bin/envtestsuite ./envtestsuite
+	bin/bench envtest --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)
