@@ -40,8 +40,8 @@ import (
 const (
 	// smallBytes is the size up to which a JSON document cannot have too many items, because each takes at least two bytes.
 	smallBytes = 2 * patchcost.MaxKeyed
-	// cachedEstimators is the number of CRD versions whose schemas are kept. Only large writes need one.
-	cachedEstimators = 32
+	// cachedSchemas is the number of CRD versions whose schemas are kept. Only large writes need one.
+	cachedSchemas = 32
 )
 
 // limiter rejects writes that would take too much CPU time. See ADR 0012. The built-in kinds accept an object with too many list
@@ -50,18 +50,19 @@ const (
 type limiter struct {
 	definitions  listers.CustomResourceDefinitionLister
 	maxBodyBytes int64
-	// estimators maps an estimatorKey to a *patchcost.Estimator.
+	// estimators maps a schemaKey to a *patchcost.Estimator.
 	estimators *lru.Cache
 }
 
-type estimatorKey struct {
+// schemaKey identifies the schema of one version of a CRD.
+type schemaKey struct {
 	uid        types.UID
 	generation int64
 	version    string
 }
 
 func newLimiter(definitions listers.CustomResourceDefinitionLister, maxBodyBytes int64) limiter {
-	return limiter{definitions: definitions, maxBodyBytes: maxBodyBytes, estimators: lru.New(cachedEstimators)}
+	return limiter{definitions: definitions, maxBodyBytes: maxBodyBytes, estimators: lru.New(cachedSchemas)}
 }
 
 // filter checks a create at once. It leaves the check of an update or a patch to the storage, which has the current object.
@@ -128,7 +129,7 @@ func (l limiter) estimatorFor(info *request.RequestInfo) *patchcost.Estimator {
 	if err != nil || !apihelpers.HasServedCRDVersion(crd, info.APIVersion) {
 		return estimator
 	}
-	key := estimatorKey{crd.UID, crd.Generation, info.APIVersion}
+	key := schemaKey{crd.UID, crd.Generation, info.APIVersion}
 	if found, ok := l.estimators.Get(key); ok {
 		return found.(*patchcost.Estimator)
 	}

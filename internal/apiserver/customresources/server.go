@@ -25,6 +25,7 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/rest"
+	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 )
@@ -68,7 +69,8 @@ func New(c Config) (*Server, error) {
 	generic := c.genericConfig()
 	generic.RESTOptionsGetter = s.storages.forDefinitions()
 	generic.OpenAPIV3Config = s.openAPI.v3Config
-	plugins := []admission.Interface{reserved, c.Generic.AdmissionControl}
+	errorLimit := &errorLimiter{validators: lru.New(cachedSchemas)}
+	plugins := []admission.Interface{reserved, c.Generic.AdmissionControl, errorLimit}
 	if c.Storage.Embedded {
 		plugins = slices.Insert(plugins, 0, admission.Interface(establishedTimeRestorer{}))
 	}
@@ -99,7 +101,7 @@ func New(c Config) (*Server, error) {
 		s.Destroy()
 		return nil, err
 	}
-	s.openAPI.definitions = definitions.Lister()
+	s.openAPI.definitions, errorLimit.definitions = definitions.Lister(), definitions.Lister()
 
 	apis := newLimiter(definitions.Lister(), c.Generic.MaxRequestBodyBytes).filter(s.upstream.GenericAPIServer.UnprotectedHandler())
 	apis = storage.WithShardSelectorCheck(apis)
@@ -132,6 +134,8 @@ func (c Config) genericConfig() *genericapiserver.RecommendedConfig {
 	config.MergedResourceConfig = apiserver.DefaultAPIResourceConfigSource()
 	config.LoopbackClientConfig = rest.CopyConfig(c.ClientConfig)
 	config.LoopbackClientConfig.ContentType = runtime.ContentTypeProtobuf
+	// The first part names the field manager of a CRD's status, which must not depend on the name of the program.
+	config.LoopbackClientConfig.UserAgent = "kube-apiserver/pinnace"
 	return config
 }
 
