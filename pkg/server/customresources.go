@@ -6,9 +6,12 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
 	genericapiserver "k8s.io/apiserver/pkg/server"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
@@ -16,6 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
 // delegation holds what the main server shares with the server of custom resources.
@@ -50,6 +54,17 @@ func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Han
 		return nil, err
 	}
 	return generic, nil
+}
+
+// admissionOptions returns the options from which the admission chain is built.
+func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
+	o := c.options.Admission
+	if o != nil && c.options.CustomResources {
+		o = new(*o)
+		own := slices.DeleteFunc(admission.Order(), func(name string) bool { return name == lifecycle.PluginName })
+		o.Decorators = append(slices.Clip(o.Decorators), customresources.QualifyResourceNames(own, c.Served))
+	}
+	return o
 }
 
 // warnOfUnservedDefinitions tells the user why stored custom resources seem to be gone.
