@@ -81,7 +81,8 @@ func isSameDatabase(restored, replaced string) (same bool) {
 // the source database is damaged or unrelated to the restored one.
 func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (complete bool, _ error) {
 	dir, sourceDir := filepath.Join(m.restored, datadir.EtcdDir), filepath.Join(sourceDataDir, datadir.EtcdDir)
-	isKept := func(key string) bool { return resourceOf(key) != "" }
+	custom := readCustomPrefixes(dir, sourceDir)
+	isKept := func(key string) bool { return resourceOf(key) != "" && !custom.contains(key) }
 	sameDatabase := isSameDatabase(dir, sourceDir)
 	archived, unpublished, archivedKeys := map[string]*mvccpb.KeyValue{}, map[string]bool{}, map[string]bool{}
 	if err := dbfile.Read(dir, isKept, func(kv *mvccpb.KeyValue) {

@@ -249,7 +249,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
-	err = o.Admission.ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion, loopbackInitializer{c})
+	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion, loopbackInitializer{c})
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
 	}
