@@ -487,10 +487,14 @@ func servedGroups() map[string][]string {
 	return groups
 }
 
+// definedGroup matches a request for the group of CustomResourceDefinitions, or for a group that a scenario defines with one.
+var definedGroup = regexp.MustCompile(`/apis/(apiextensions\.k8s\.io|s[0-9a-f]{8}\.example\.com)`)
+
 // servedKinds removes the kinds that Pinnace does not serve from discovery and OpenAPI documents.
 func (n *normalizer) servedKinds() {
 	served := servedGroups()
-	n.documents(func(document *Value) {
+	builtin := &normalizer{exchanges: slices.DeleteFunc(slices.Clone(n.exchanges), func(e Exchange) bool { return definedGroup.MatchString(e.Request) })}
+	builtin.documents(func(document *Value) {
 		switch kind := document.Field("kind").orEmpty(); {
 		case kind == "APIGroupList":
 			keep(document.Field("groups"), func(group *Value) bool { return served[group.Field("name").orEmpty()] != nil })

@@ -144,6 +144,12 @@
     content.in: request content types
     content.out: response content types, gzip
     content.table: as Table, as PartialObjectMetadata
+- section: Custom resources
+  rows:
+    crd.definition: CustomResourceDefinition, validation, status and deletion
+    crd.published: discovery, OpenAPI and kubectl explain
+    customresource.write: custom resources, validation, CEL, patches and subresources
+    customresource.read: custom resources, lists, watches, tables and versions
 - section: Optional kinds
   rows:
     serviceaccount.write: ServiceAccount, create, replace, patch and delete
