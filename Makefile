@@ -134,7 +134,7 @@ test-examples: kube-binaries ## Test the example modules
 	go -C examples/node-agent test $(TEST_FLAGS) ./...
 
 .PHONY: conformance
-conformance: kube-binaries ## Run the upstream CSR, DaemonSet and ControllerRevision tests
+conformance: kube-binaries ## Run the upstream CSR, DaemonSet, ControllerRevision and CRD tests
 	hack/conformance.sh
 
 .PHONY: e2e

@@ -2,8 +2,9 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Builds the upstream CertificateSigningRequest, DaemonSet and ControllerRevision end-to-end tests and runs them against
-# Pinnace in takeover mode. The arguments select suites: certificates, apps.
+# Builds upstream's end-to-end tests and runs them against Pinnace: those for CertificateSigningRequests, DaemonSets and
+# ControllerRevisions in takeover mode, and those for custom resources in standalone mode. The arguments select suites:
+# certificates, apps, custom-resources.
 
 source "$(dirname "$0")/lib.sh"
 

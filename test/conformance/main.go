@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command conformance runs upstream end-to-end tests, unchanged, against API groups that Pinnace has taken over.
+// Command conformance runs upstream end-to-end tests, unchanged, against a standalone server and against API groups that
+// Pinnace has taken over.
 // The arguments select suites by name; the default is all of them.
 package main
 
@@ -12,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
@@ -30,6 +32,8 @@ const (
 
 type suite struct {
 	name string
+	// standalone runs the tests against a standalone server that serves custom resources, instead of a cluster.
+	standalone bool
 	// apiServerArgs disables the tested API group in kube-apiserver, so that only Pinnace can serve it.
 	apiServerArgs []string
 	controllers   string
@@ -51,6 +55,18 @@ func suites() []suite {
 			"serviceaccount-controller,root-ca-certificate-publisher-controller",
 		// Skip the surge test, because it needs running containers and the nodes are simulated.
 		ginkgoArgs: []string{`-ginkgo.focus=\[sig-apps\] (Daemon set|ControllerRevision) `, "-ginkgo.skip=should surge pods"},
+	}, {
+		name:       "custom-resources",
+		standalone: true,
+		ginkgoArgs: []string{
+			`-ginkgo.focus=\[sig-api-machinery\] (CustomResourceDefinition |CustomResourcePublishOpenAPI |CustomResourceValidationRules |` +
+				`CRDValidationRatcheting |FieldValidation |AggregatedDiscovery .* CRDs|OpenAPIV3 .* CustomResourceDefinition|` +
+				`Discovery Custom resource |ServerSideApply .* CRDs|Garbage collector .* cascading deletion of custom resources)`,
+			// Skip the tests that need Deployments or Services. The suites for conversion and field selectors run webhooks in pods.
+			"-ginkgo.skip=of a typed object|same resource name as built-in object",
+			// A standalone server has no nodes, and creates no default ServiceAccount.
+			"-allowed-not-ready-nodes=-1", "-e2e-verify-service-account=false",
+		},
 	}}
 }
 
@@ -91,6 +107,9 @@ func (s suite) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if s.standalone {
+		return s.runStandalone(ctx, assets)
+	}
 	fmt.Printf("%s: starting kube-apiserver without the group\n", s.name)
 	cluster := &kube.Cluster{Assets: assets, Args: s.apiServerArgs}
 	if err := cluster.Start(ctx); err != nil {
@@ -117,9 +136,22 @@ func (s suite) run(ctx context.Context) (err error) {
 	if err := cluster.StartControllerManager(ctx, s.controllers); err != nil {
 		return err
 	}
+	return s.test(ctx, "-kubeconfig="+cluster.Kubeconfig())
+}
 
-	args := append([]string{"-kubeconfig=" + cluster.Kubeconfig(), "-ginkgo.v", "-ginkgo.fail-on-empty", "-ginkgo.no-color", "-ginkgo.silence-skips"}, s.ginkgoArgs...)
-	tests := exec.CommandContext(ctx, suiteFile, args...)
+func (s suite) runStandalone(ctx context.Context, assets string) (err error) {
+	fmt.Printf("%s: starting Pinnace in standalone mode\n", s.name)
+	server := &envtest.Environment{Args: []string{"--enable-custom-resources"}, StartTimeout: startTimeout}
+	if _, err := server.Start(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, server.Stop(context.WithoutCancel(ctx))) }()
+	return s.test(ctx, "-kubeconfig="+server.KubeconfigPath, "-kubectl-path="+filepath.Join(assets, "kubectl"))
+}
+
+func (s suite) test(ctx context.Context, args ...string) error {
+	args = append(args, "-ginkgo.v", "-ginkgo.fail-on-empty", "-ginkgo.no-color", "-ginkgo.silence-skips")
+	tests := exec.CommandContext(ctx, suiteFile, append(args, s.ginkgoArgs...)...)
 	tests.Stdout, tests.Stderr = os.Stdout, os.Stderr
 	if err := tests.Run(); err != nil {
 		return fmt.Errorf("the tests failed: %w", err)

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package conformance runs the tests in k8s.io/kubernetes/test/e2e/{apps,auth} that -ginkgo.focus selects. Select only tests that
-// need no running containers.
+// Package conformance runs the tests in k8s.io/kubernetes/test/e2e/{apimachinery,apps,auth} that -ginkgo.focus selects. Select
+// only tests that need no running containers.
 package conformance
 
 import (
@@ -13,8 +13,9 @@ import (
 	"github.com/onsi/ginkgo/v2"
 	"github.com/onsi/gomega"
 	"k8s.io/component-base/logs"
-	_ "k8s.io/kubernetes/test/e2e/apps" // the tests
-	_ "k8s.io/kubernetes/test/e2e/auth" // the tests
+	_ "k8s.io/kubernetes/test/e2e/apimachinery" // the tests
+	_ "k8s.io/kubernetes/test/e2e/apps"         // the tests
+	_ "k8s.io/kubernetes/test/e2e/auth"         // the tests
 	"k8s.io/kubernetes/test/e2e/framework"
 	"k8s.io/kubernetes/test/e2e/framework/config"
 	_ "k8s.io/kubernetes/test/e2e/framework/debug/init"   // dumps debug information when a test fails
