@@ -61,6 +61,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"allocs":      verifyAllocs,
 		"crd":         compareWithCRD,
+		"envtest":     measureEnvtest,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
 		"profile":     profileIssuance,

@@ -80,6 +80,7 @@ type Config struct {
 	importers []*crdimport.Importer
 	// certificates is nil if the server does not serve CSRs.
 	certificates *services.Services
+	delegation   delegation
 	components
 	resources
 }
@@ -250,7 +251,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
-	err = o.Admission.ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion, loopbackInitializer{c})
+	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion, loopbackInitializer{c})
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
 	}
