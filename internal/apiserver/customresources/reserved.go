@@ -26,6 +26,8 @@ type reservedGroups map[string]bool
 func newReservedGroups(served []scheme.Served) reservedGroups {
 	// Replicas exchange their CA keys under keyrings.pinnace.dev.
 	groups := reservedGroups{apiextensions.GroupName: true, pkiv1alpha1.GroupVersion.Group: true, "keyrings.pinnace.dev": true}
+	// If this group were in discovery, the CLI would assign pki.pinnace.dev to it, and could no longer revoke certificates.
+	groups["certificates.pinnace.dev"] = true
 	for _, group := range served {
 		groups[group.As.Group] = true
 	}

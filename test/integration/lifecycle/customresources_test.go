@@ -312,7 +312,7 @@ func testBuiltinNames(t *testing.T, w widgets) {
 }
 
 func testReservedGroups(t *testing.T, w widgets) {
-	for _, group := range []string{"pki.pinnace.dev", "keyrings.pinnace.dev", "certificates.k8s.io", "apiextensions.k8s.io"} {
+	for _, group := range []string{"pki.pinnace.dev", "keyrings.pinnace.dev", "certificates.pinnace.dev", "certificates.k8s.io", "apiextensions.k8s.io"} {
 		crd := ts.Mutate(t, widgets{group: group}.definition(t), ts.Metadata(`{annotations: {api-approved.kubernetes.io: unapproved}}`))
 		wantText(t, w.send(t, http.MethodPost, definitionsPath, crd), http.StatusUnprocessableEntity, "is built into this server")
 		wantText(t, w.patch(t, ts.ApplyPatch, definitionsPath+"/widgets."+group+"?fieldManager=test", crd), http.StatusUnprocessableEntity, "is built into this server")
