@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
@@ -33,8 +34,11 @@ func ApplyServing(ctx context.Context, o genericoptions.SecureServingOptions, co
 		sni = append(sni, provider)
 	}
 	o.SNICertKeys = nil
-	if err := o.WithLoopback().ApplyToConfig(config); err != nil || config.SecureServing == nil {
+	if err := o.ApplyTo(&config.SecureServing); err != nil || config.SecureServing == nil {
 		return err
+	}
+	if err := applyLoopback(config, time.Now); err != nil {
+		return fmt.Errorf("configuring the loopback client: %w", err)
 	}
 	// Append, so that the loopback certificate stays first in the list and takes precedence.
 	config.SecureServing.SNICerts = append(config.SecureServing.SNICerts, sni...)
