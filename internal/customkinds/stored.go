@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	cbor "k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 	"k8s.io/apimachinery/pkg/types"
@@ -30,8 +31,23 @@ const (
 	readTimeout = time.Minute
 )
 
+const webhookGroup = "admissionregistration.k8s.io"
+
+// OptionalResources returns the built-in resources that are served only together with custom resources.
+func OptionalResources() []schema.GroupResource {
+	return []schema.GroupResource{
+		DefinitionResource().GroupResource(),
+		{Resource: "serviceaccounts"},
+		{Group: webhookGroup, Resource: "mutatingwebhookconfigurations"},
+		{Group: webhookGroup, Resource: "validatingwebhookconfigurations"},
+	}
+}
+
 // prefix returns the common prefix of the keys of a resource's objects. An empty namespace selects all of them.
 func (c *Catalog) prefix(resource schema.GroupResource, namespace string) string {
+	if resource.Group == webhookGroup { // as in kube-apiserver, the keys of a built-in resource lack the group
+		resource.Group = ""
+	}
 	return path.Join("/", c.Prefix, resource.Group, resource.Resource, namespace) + "/"
 }
 
@@ -117,6 +133,15 @@ func (c *Catalog) decodeIfMentions(ctx context.Context, resource schema.GroupRes
 	}
 	if !bytes.Contains(data, []byte(uid)) {
 		return nil, nil
+	}
+	if envelope, isProtobuf := bytes.CutPrefix(data, []byte("k8s\x00")); isProtobuf {
+		var unknown runtime.Unknown
+		if err := unknown.Unmarshal(envelope); err != nil {
+			return nil, err
+		}
+		object := &metav1.PartialObjectMetadata{} // every kind has its metadata in the same field
+		err := object.Unmarshal(unknown.Raw)
+		return object, err
 	}
 	unmarshal := cbor.Unmarshal
 	if bytes.HasPrefix(data, []byte("{")) {

@@ -4,15 +4,24 @@
 package garbagecollection
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
+	"k8s.io/apiserver/pkg/storage/value"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/pinnace-io/pinnace/internal/customkinds"
@@ -47,6 +56,61 @@ func TestOnlyAMissingCustomOwnerIsDeleted(t *testing.T) {
 				err := f.process(t.Context(), f.graph.get("dependent"))
 				if deleted := accepted.Preconditions != nil; !errors.Is(err, test.want) || deleted != (test.want == nil) {
 					t.Errorf("deleted: %t, error: %v; want error %v", deleted, err, test.want)
+				}
+			})
+		})
+	}
+}
+
+// singleKV holds one object, and answers only reads of a range.
+type singleKV struct {
+	clientv3.KV
+	key, value string
+}
+
+func (s singleKV) Get(_ context.Context, prefix string, _ ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	if !strings.HasPrefix(s.key, prefix) {
+		return &clientv3.GetResponse{}, nil
+	}
+	return &clientv3.GetResponse{Kvs: []*mvccpb.KeyValue{{Key: []byte(s.key), Value: []byte(s.value)}}}, nil
+}
+
+// A dependent that kept its reference would be deleted once --enable-custom-resources is set again.
+func TestOrphaningWaitsForKindsThatAreTurnedOff(t *testing.T) {
+	account := &corev1.ServiceAccount{
+		ObjectMeta: metav1.ObjectMeta{Name: "kept", OwnerReferences: []metav1.OwnerReference{{UID: "owner"}}},
+		Secrets:    []corev1.ObjectReference{{Name: "secret"}},
+	}
+	var binary strings.Builder
+	require.NoError(t, protobuf.NewSerializer(nil, nil).Encode(account, &binary))
+	const crd = `{"metadata": {"name": "kept", "ownerReferences": [{"uid": "owner"}]}}`
+	for key, test := range map[string]struct {
+		value string
+		waits bool
+	}{
+		"/serviceaccounts/here/kept":                           {binary.String(), true},
+		"/validatingwebhookconfigurations/kept":                {binary.String(), true},
+		"/apiextensions.k8s.io/customresourcedefinitions/kept": {crd, true},
+		"/serviceaccounts/here/unrelated":                      {"{}", false},
+	} {
+		t.Run(key, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newRaceFixture(t)
+				f.catalog = &customkinds.Catalog{
+					KV: singleKV{key: key, value: test.value}, Compiled: func(string) bool { return false },
+					Transformers: func() value.ResourceTransformers { return nil },
+				}
+				owner := f.store("Owner", "owner", metav1.FinalizerOrphanDependents)
+				require.NoError(t, f.client.Tracker().Delete(resourceOf("Owner"), owner.Namespace, owner.Name))
+				owner.Namespace = "" // only a cluster-scoped object can own all of these kinds
+				require.NoError(t, f.client.Tracker().Create(resourceOf("Owner"), owner, ""))
+				err := f.process(t.Context(), newObject(f.sources[0].kind, owner))
+				if test.waits && !strings.Contains(fmt.Sprint(err), `waiting for the dependent "kept"`) || !test.waits && err != nil {
+					t.Errorf("got error %v, want a wait: %t", err, test.waits)
+				}
+				patched := slices.ContainsFunc(f.client.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() == "patch" })
+				if patched == test.waits {
+					t.Errorf("removed the finalizer: %t, want %t", patched, !test.waits)
 				}
 			})
 		})

@@ -90,11 +90,36 @@ func (c *Collector) addCustomDependents(ctx context.Context, owner *object, depe
 			if source != nil {
 				dependents[m.UID] = newObject(source.kind, m)
 			} else if dependent := newObject(nil, m); owner.phase == orphaning || dependent.blocks(owner.uid) {
-				return nil, fmt.Errorf("waiting for the dependent %q of the resource %s, because %s", dependent, resource, c.catalog.WhyNotServed())
+				return nil, c.unservedDependentError(dependent, resource)
 			}
 		}
 	}
 	return synced, nil
+}
+
+// checkOptionalDependents fails if an owner has a dependent of a built-in kind that is turned off. Such a dependent cannot be
+// orphaned. It would keep its reference, and be collected as soon as its kind is served again.
+func (c *Collector) checkOptionalDependents(ctx context.Context, owner *object) error {
+	if c.catalog == nil || c.catalog.Serving() {
+		return nil
+	}
+	for _, resource := range customkinds.OptionalResources() {
+		if slices.ContainsFunc(c.sources, func(s *source) bool { return s.kind.resource.GroupResource() == resource }) {
+			continue // a custom server has compiled it in
+		}
+		stored, err := c.catalog.Dependents(ctx, resource, owner.namespace, owner.uid)
+		if err != nil {
+			return err
+		}
+		if len(stored) > 0 {
+			return c.unservedDependentError(newObject(nil, stored[0]), resource)
+		}
+	}
+	return nil
+}
+
+func (c *Collector) unservedDependentError(dependent *object, resource schema.GroupResource) error {
+	return fmt.Errorf("waiting for the dependent %q of the resource %s, because %s", dependent, resource, c.catalog.WhyNotServed())
 }
 
 // removeCustomOwner removes an owner reference from a custom object, which does not accept strategic merge patches. The patch

@@ -75,7 +75,7 @@ func (c *Collector) orphan(ctx context.Context, owner *object) error {
 	if err != nil {
 		return err
 	}
-	var errs []error
+	errs := []error{c.checkOptionalDependents(ctx, owner)}
 	for _, dependent := range dependents {
 		errs = append(errs, c.removeOwner(ctx, dependent, owner.uid))
 	}
