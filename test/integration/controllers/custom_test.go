@@ -20,6 +20,7 @@ import (
 
 	admissionv1 "k8s.io/api/admission/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -351,6 +352,10 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	g.add(member{name: "of-a", owners: []owner{{name: "a"}}})
 	g.add(member{name: "of-b", kind: g.widgetKind(), owners: []owner{{name: "b"}}})
 	emptied.add(member{name: "a", kind: emptied.defineWidgets()})
+	withAccount := newGraph(t, config)
+	_, err := kubernetes.NewForConfigOrDie(config).CoreV1().ServiceAccounts(withAccount.here).Create(t.Context(),
+		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "a"}}, metav1.CreateOptions{})
+	require.NoError(t, err)
 	stop()
 
 	config, stop = start(false)
@@ -359,8 +364,11 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	remove("b", orphan)(g)
 	remove("c", orphan)(g)
 	g.want(map[string]string{"a": "gone", "of-a": "present, owned by a", "b": "terminating", "of-b": "gone", "c": "gone"})
-	require.NoError(t, namespaces(g.client).Delete(t.Context(), emptied.here, metav1.DeleteOptions{}))
-	emptied.wantNamespaceBlocked("the server runs without --enable-custom-resources")
+	withAccount.connect(config)
+	for _, blocked := range []*graph{emptied, withAccount} {
+		require.NoError(t, namespaces(g.client).Delete(t.Context(), blocked.here, metav1.DeleteOptions{}))
+		blocked.wantNamespaceBlocked("the server runs without --enable-custom-resources")
+	}
 	stop()
 
 	config, stop = start(true)
@@ -369,4 +377,6 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	emptied.connect(config)
 	g.want(map[string]string{"a": "present", "of-a": "present, owned by a", "b": "gone", "of-b": "present", "c": "gone"})
 	emptied.wantGone()
+	withAccount.connect(config)
+	withAccount.wantGone()
 }
