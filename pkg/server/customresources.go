@@ -32,7 +32,7 @@ type delegation struct {
 // know. Destroying the generic server also destroys that delegate.
 func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Handler) (*genericapiserver.GenericAPIServer, error) {
 	if !c.options.CustomResources {
-		c.warnOfUnservedDefinitions(ctx)
+		c.reportUnservedObjects(ctx)
 		return c.generic.New("pinnace", genericapiserver.NewEmptyDelegateWithCustomHandler(notFound))
 	}
 	delegate, err := customresources.New(customresources.Config{
@@ -67,17 +67,22 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 	return o
 }
 
-// warnOfUnservedDefinitions tells the user why stored custom resources seem to be gone.
-func (c *Config) warnOfUnservedDefinitions(ctx context.Context) {
+// reportUnservedObjects tells the user why stored custom resources seem to be gone, and that stored webhooks have no effect.
+func (c *Config) reportUnservedObjects(ctx context.Context) {
 	backend, ok := c.backend.(revocation.Etcd)
 	if !ok || c.options.Cluster != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.options.Etcd.StorageConfig.HealthcheckTimeout)
 	defer cancel()
-	prefix := etcdkeys.Prefix(c.options.Etcd.StorageConfig.Prefix, customresources.DefinitionsPrefix)
-	if found, err := backend.KV().Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly()); err == nil && found.Count > 0 {
-		klog.FromContext(ctx).Error(nil, "Stored CustomResourceDefinitions and their objects are kept, but not served without --enable-custom-resources",
-			"count", found.Count)
+	for _, stored := range []struct{ prefix, message string }{
+		{customresources.DefinitionsPrefix, "Stored CustomResourceDefinitions and their objects are kept, but not served without --enable-custom-resources"},
+		{"mutatingwebhookconfigurations", "Stored mutating webhooks are not called without --enable-custom-resources"},
+		{"validatingwebhookconfigurations", "Stored validating webhooks are not called without --enable-custom-resources"},
+	} {
+		prefix := etcdkeys.Prefix(c.options.Etcd.StorageConfig.Prefix, stored.prefix)
+		if found, err := backend.KV().Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly()); err == nil && found.Count > 0 {
+			klog.FromContext(ctx).Error(nil, stored.message, "count", found.Count)
+		}
 	}
 }
