@@ -56,7 +56,9 @@ func (b BootstrapRoles) Ensure(ctx context.Context) {
 	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 1.5, Steps: math.MaxInt, Cap: time.Second}
 	// The error can be ignored, because it only means that ctx is done.
 	_ = backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
-		b.deleteObsolete(ctx)
+		if !b.deleteObsolete(ctx) {
+			return false, nil
+		}
 		roles, err := b.observedRoles(ctx)
 		if err != nil {
 			logger.V(2).Info("Waiting for the authorizer to observe the bootstrap roles", "reason", err)
@@ -72,18 +74,22 @@ func (b BootstrapRoles) Ensure(ctx context.Context) {
 	})
 }
 
-// deleteObsolete deletes the obsolete roles, except those that an administrator has protected from automatic updates.
-func (b BootstrapRoles) deleteObsolete(ctx context.Context) {
+// deleteObsolete deletes the obsolete roles, except those that an administrator has protected from automatic updates. It
+// reports whether the authorizer has observed that they are gone.
+func (b BootstrapRoles) deleteObsolete(ctx context.Context) (gone bool) {
+	gone = true
 	for _, obsolete := range b.Obsolete {
 		role, err := b.Informers.ClusterRoles().Lister().Get(obsolete.Name)
 		if err != nil || role.Annotations[rbacv1.AutoUpdateAnnotationKey] != "true" {
 			continue
 		}
+		gone = false
 		err = b.Client.ClusterRoles().Delete(ctx, role.Name, *metav1.NewPreconditionDeleteOptions(string(role.UID)))
 		if err != nil && !apierrors.IsNotFound(err) && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete an obsolete bootstrap role", "name", role.Name)
 		}
 	}
+	return gone
 }
 
 // observedRoles returns the stored bootstrap roles, or an error if the informers lag behind any role or binding.
