@@ -107,7 +107,12 @@ func TestCRDsAndWebhooks(t *testing.T) {
 	scheme := runtime.NewScheme()
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "Widget"}, &hubWidget{})
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: "example.com", Version: "v2", Kind: "Widget"}, &spokeWidget{})
-	paths := []string{writeFiles(t, map[string]string{"all.yaml": crdYAML("Widget") + webhookYAML("Mutating") + webhookYAML("Validating")})}
+	ingresses := strings.NewReplacer(
+		"name: ingresss.example.com", "name: ingresses.networking.k8s.io\n  annotations: {api-approved.kubernetes.io: unapproved}",
+		"ingresss", "ingresses", "example.com", "networking.k8s.io").Replace(crdYAML("Ingress"))
+	paths := []string{writeFiles(t, map[string]string{
+		"all.yaml": crdYAML("Widget") + webhookYAML("Mutating") + webhookYAML("Validating"), "ingresses.yaml": ingresses,
+	})}
 	e := &Environment{CRDDirectoryPaths: paths, Scheme: scheme, WebhookInstallOptions: WebhookInstallOptions{Paths: paths}}
 	config := startEnvironment(t, e)
 
@@ -135,6 +140,7 @@ func TestCRDsAndWebhooks(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		"/api/v1/namespaces/default/pods/a/log":              "Pinnace does not serve pods (kind Pod)",
+		"/apis/networking.k8s.io/v1/ingresses/a":             `ingresses.networking.k8s.io "a" not found`,
 		"/apis/apps/v1/deployments":                          "Pinnace does not serve deployments.apps (kind Deployment)",
 		"/api/v1/namespaces/default/serviceaccounts/a/token": "Pinnace does not serve serviceaccounts/token",
 		"/api/v1/namespaces/default/serviceaccounts/a":       `serviceaccounts "a" not found`,

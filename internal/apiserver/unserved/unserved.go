@@ -5,11 +5,13 @@
 package unserved
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
+	apiextensionsclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/typed/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,6 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -38,7 +41,7 @@ func Explain(config *genericapiserver.Config, served []scheme.Served) {
 			if missing[name] == "" && info.Subresource != "" {
 				name.Resource += "/" + info.Subresource
 			}
-			if missing[name] == "" {
+			if missing[name] == "" || hasDefinition(r.Context(), config.LoopbackClientConfig, name) {
 				next.ServeHTTP(w, r)
 				return
 			}
@@ -49,6 +52,15 @@ func Explain(config *genericapiserver.Config, served []scheme.Served) {
 			responsewriters.ErrorNegotiated(err, config.Serializer, schema.GroupVersion{Version: "v1"}, w, r)
 		}), config)
 	}
+}
+
+// hasDefinition reports whether a test has installed a CRD in place of a built-in resource, such as ingresses.networking.k8s.io.
+func hasDefinition(ctx context.Context, loopback *rest.Config, name schema.GroupResource) bool {
+	client, err := apiextensionsclient.NewForConfig(loopback)
+	if err == nil {
+		_, err = client.CustomResourceDefinitions().Get(ctx, name.String(), metav1.GetOptions{})
+	}
+	return err == nil
 }
 
 // missingResources returns the kinds of the built-in resources that are not served.
