@@ -90,8 +90,8 @@ test-all: ## Run all unit and integration tests and the coverage gate, and list 
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh all $(TEST_FLAGS)
 
 .PHONY: test-extended
-test-extended: ## Run the installation test, the custom server, conformance and fuzzing, each of which needs a build of its own
-	$(MAKE) test-install test-custom-server conformance fuzz FUZZ_EACH=10s
+test-extended: ## Run the suites that each need a build of their own, and fuzzing
+	$(MAKE) test-install test-custom-server test-crdparity test-envtest conformance fuzz FUZZ_EACH=10s
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
@@ -100,6 +100,11 @@ test-install: ## Install from an archive and a git URL, then sign a CSR and appl
 .PHONY: test-custom-server
 test-custom-server: kube-binaries ## Generate a server, test its handlers, and move a CRD to it
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) hack/test-custom-server.sh $(TEST_FLAGS)
+
+.PHONY: test-envtest
+test-envtest: build kube-binaries ## Run controller-runtime's envtest and trust-manager's suites on "pinnace setup-envtest"
+	assets=$$(bin/pinnace setup-envtest --bin-dir=bin/envtest --kubectl-path=bin/kube/kubectl) && KUBEBUILDER_ASSETS=$$assets \
+	  go -C test/envtest test -vet=off -count=1 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle}
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
@@ -134,9 +139,10 @@ test-examples: kube-binaries ## Test the example modules
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/certificate-issuer test $(TEST_FLAGS) ./...
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/fleet test $(TEST_FLAGS) ./...
 	go -C examples/mtls test $(TEST_FLAGS) ./...
+	go -C examples/node-agent test $(TEST_FLAGS) ./...
 
 .PHONY: conformance
-conformance: kube-binaries ## Run the upstream CSR, DaemonSet and ControllerRevision tests
+conformance: kube-binaries ## Run the upstream CSR, DaemonSet, ControllerRevision and CRD tests
 	hack/conformance.sh
 
 .PHONY: e2e
@@ -170,6 +176,11 @@ bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)
 	hack/build-bench-server.sh
 	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
+
+.PHONY: bench-envtest
+bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (6 minutes)
+	go -C hack/bench build -ldflags='-s -w' -o ../../bin/envtestsuite ./envtestsuite
+	bin/bench envtest --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)

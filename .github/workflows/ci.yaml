@@ -35,7 +35,7 @@ jobs:
 
   extended:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
     - uses: actions/checkout@v5
       with:

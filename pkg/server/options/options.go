@@ -27,6 +27,7 @@ import (
 	"k8s.io/component-base/logs"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
+	"github.com/pinnace-io/pinnace/internal/optionalapis"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -69,6 +70,11 @@ type Options struct {
 	// EventTTL is how long Events are retained after their last change, in whole seconds. 0 retains them indefinitely. It
 	// also applies to transient kinds that set no TTL of their own.
 	EventTTL time.Duration
+
+	// CustomResources serves CustomResourceDefinitions and their custom resources, admission webhook configurations and
+	// ServiceAccounts. It is off by default, because webhooks make the process that holds the CA keys open connections.
+	// It must be false in aggregated mode.
+	CustomResources bool
 
 	// AllowPrivileged allows privileged containers in pod templates. It is process-wide: all servers in a process must use
 	// the same value.
@@ -190,6 +196,9 @@ type completedOptions struct {
 // Complete applies the feature gates and returns a copy of the options with the derived fields set. If --feature-gates is
 // invalid, the error also includes the validation errors, so that the user can fix all of them at once.
 func (o *Options) Complete() (CompletedOptions, error) {
+	if o.CustomResources && o.Admission != nil {
+		optionalapis.EnableWebhooks(o.Admission)
+	}
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
 		// The validate method reports the same feature gate error, so drop that duplicate.
 		others := slices.DeleteFunc(o.validate(), func(other error) bool { return other.Error() == err.Error() })
