@@ -128,7 +128,7 @@ func attach(ctx context.Context, endpoints []string, stop func()) (dataDir strin
 		return "", fmt.Errorf("--etcd-servers: %w", err)
 	}
 	transport := &http.Transport{DisableKeepAlives: true, DialContext: (&net.Dialer{Timeout: detachTimeout}).DialContext, ResponseHeaderTimeout: detachTimeout}
-	response, err := transport.RoundTrip(request) //nolint:bodyclose // stays open, see above
+	response, err := transport.RoundTrip(request)
 	if err != nil {
 		return "", fmt.Errorf("--etcd-servers: %w", err)
 	}

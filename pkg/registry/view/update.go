@@ -101,7 +101,7 @@ func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 		project = v.call // validation must reject the value, which would look like a field that the Go type lacks
 	}
 	after, err := project(ctx, merged)
-	if err != nil || !u.old.partial && !(after.visible && after.partial) {
+	if err != nil || !u.old.partial && (!after.visible || !after.partial) {
 		return merged, err
 	}
 	if after.visible && after.partial {
