@@ -6,12 +6,14 @@ package handlers
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/operation"
@@ -126,4 +128,86 @@ func TestStreamFlushesAndEnds(t *testing.T) {
 	require.NoError(t, err)
 	cancel()
 	<-ended
+}
+
+func TestActionBodyAndResponse(t *testing.T) {
+	named := func(name string) *corev1.Secret { return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}} }
+	for name, c := range map[string]struct {
+		bodyName string
+		response *corev1.Secret
+		err      error
+		want     runtime.Object
+		code     int
+	}{
+		"name from the URL": {response: named("result"), want: named("result")},
+		"other name":        {bodyName: "hidden", code: http.StatusBadRequest},
+		"no response":       {bodyName: "shown", want: &corev1.Secret{}},
+		"hidden response":   {response: &corev1.Secret{Type: "hidden"}, want: &metav1.Status{Status: metav1.StatusSuccess}},
+		"failure":           {response: named("result"), err: io.EOF, code: http.StatusInternalServerError},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, parent := newParent(t)
+			action := NewAction(parent, func(_ context.Context, _, body *corev1.Secret) (*corev1.Secret, error) {
+				if body.Name != "shown" {
+					t.Errorf("the method got a body with the name %q", body.Name)
+				}
+				return c.response, c.err
+			}, ActionOptions{})
+			body := action.New().(*corev1.Secret)
+			body.Name = c.bodyName
+			got, err := action.(rest.NamedCreater).Create(ctx, "shown", body, nil, &metav1.CreateOptions{})
+			if diff := cmp.Diff(c.want, got); diff != "" || statusCode(err) != c.code {
+				t.Errorf("got %v, want status %d; -want +got:\n%s", err, c.code, diff)
+			}
+		})
+	}
+}
+
+func TestStreamServesTheViewUntilItsContextEnds(t *testing.T) {
+	ctx, parent := newParent(t)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	recorder := httptest.NewRecorder()
+	stream := NewStream(parent, func(_ context.Context, s *corev1.Secret, _ *corev1.PodLogOptions) (http.Handler, error) {
+		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusAccepted)
+			if !recorder.Flushed {
+				t.Error("the header was not sent before the first write")
+			}
+			fmt.Fprintf(w, "%s type=%s", s.Name, s.Type)
+			cancel()
+			if _, err := io.WriteString(w, "late"); !errors.Is(err, context.Canceled) {
+				t.Errorf("a write after the end returned %v", err)
+			}
+		}), nil
+	}).(rest.Connecter)
+	options, _, _ := stream.NewConnectOptions()
+	handler, err := stream.Connect(ctx, "shown", options, nil)
+	require.NoError(t, err)
+	handler.ServeHTTP(recorder, httptest.NewRequest(http.MethodGet, "/", nil))
+	if recorder.Code != http.StatusAccepted || recorder.Body.String() != "shown type=" || recorder.Header().Get("X-Content-Type-Options") != "nosniff" {
+		t.Errorf("got %d, %v, %q", recorder.Code, recorder.Header(), recorder.Body)
+	}
+}
+
+func TestStreamClosesHijackedConnection(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		serveStream(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			conn, _, err := http.NewResponseController(w).Hijack()
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			fmt.Fprint(conn, "HTTP/1.1 200 OK\r\n\r\nraw") // the body ends when the connection closes
+		}), w, r)
+	}))
+	defer server.Close()
+	client := server.Client()
+	client.Timeout = require.Timeout
+	response, err := client.Get(server.URL)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	if body, err := io.ReadAll(response.Body); err != nil || string(body) != "raw" {
+		t.Errorf("got %q, %v", body, err)
+	}
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestViewGuarantees in examples/fleet tests Store on a server, and TestView in pkg/registry/crd does so with a CRD schema.
+// TestViewGuarantees in examples/fleet also tests Store on a server, and TestView in pkg/registry/crd does so with a CRD schema.
 
 func newView(t *testing.T, method func(*corev1.ConfigMap) *corev1.ConfigMap) View[*corev1.ConfigMap] {
 	scheme := runtime.NewScheme()
@@ -150,5 +150,36 @@ func TestVisibleCauses(t *testing.T) {
 		if !apierrors.IsInvalid(err) || err.Error() != `Ship "vega" is invalid: `+test.want || strings.Contains(string(status), "secret") {
 			t.Errorf("got %s, want %s", status, test.want)
 		}
+	}
+}
+
+func TestApplyHidesListItemsInMetadata(t *testing.T) {
+	v := newView(t, func(m *corev1.ConfigMap) *corev1.ConfigMap {
+		m.Finalizers, m.OwnerReferences = m.Finalizers[:1], m.OwnerReferences[:1]
+		return m
+	})
+	stored := &corev1.ConfigMap{}
+	stored.Finalizers, stored.OwnerReferences = []string{"open", "secret"}, []metav1.OwnerReference{{UID: "open"}, {UID: "secret"}}
+	for _, test := range []struct{ list, paths, want string }{
+		{"finalizers", `"v:\"open\"":{},"v:\"secret\"":{}`, `"v:\"open\"":{}`},
+		{"finalizers", `"i:0":{},"i:1":{}`, `"i:0":{}`},
+		{"ownerReferences", `"k:{\"uid\":\"open\"}":{},"k:{\"uid\":\"secret\"}":{}`, `"k:{\"uid\":\"open\"}":{}`},
+	} {
+		wrap := func(paths string) string { return `{"f:metadata":{"f:` + test.list + `":{` + paths + `}}}` }
+		stored.ManagedFields = []metav1.ManagedFieldsEntry{{APIVersion: "v1", FieldsV1: &metav1.FieldsV1{}}}
+		stored.ManagedFields[0].FieldsV1.SetRawBytes([]byte(wrap(test.paths)))
+		seen, _, err := v.Apply(as(t, "guest"), stored)
+		require.NoError(t, err)
+		got, err := json.Marshal(seen.ManagedFields)
+		require.NoError(t, err)
+		wantEqual(t, `[{"apiVersion":"v1","fieldsV1":`+wrap(test.want)+`}]`, string(got))
+	}
+	for finalizers, want := range map[string]string{`["open"]`: `"finalizers":["open"]`, `["secret"]`: "", `["open","secret"]`: ""} {
+		const start = `{"apiVersion":"v1","kind":"ConfigMap","metadata":{`
+		setLastApplied(stored, start+`"finalizers":`+finalizers+"}}", true)
+		seen, _, err := v.Apply(as(t, "guest"), stored)
+		require.NoError(t, err)
+		got, _ := lastApplied(seen)
+		wantEqual(t, start+want+"}}", strings.TrimSpace(got))
 	}
 }
