@@ -7,7 +7,8 @@ package serverlog
 
 import "regexp"
 
-var machineWarning = regexp.MustCompile(`(?m)^E\d{4} [^"\n]*"[^"\n]*(took too long|slow fdatasync|disk is too small for the etcd quota).*\n`)
+var machineWarning = regexp.MustCompile(`(?m)^E\d{4} [^"\n]*"[^"\n]*(took too long|slow fdatasync|disk is too small for the etcd quota|` +
+	`Still waiting to be ready|Post-timeout activity".* path="/readyz").*\n`)
 
 // WithoutMachineWarnings removes warnings about a slow machine or a small disk from a server's log. Tests cannot control those.
 func WithoutMachineWarnings(log string) string { return machineWarning.ReplaceAllString(log, "") }
