@@ -193,16 +193,16 @@ func testServedVersions(g *graph) {
 
 	g.serve(false, false)
 	require.NoError(g, namespaces(g.client).Delete(g.Context(), g.here, metav1.DeleteOptions{}))
-	g.wantNamespaceBlocked("its CustomResourceDefinition serves no version")
+	g.wantNamespaceBlocked(g.widgetKind(), "its CustomResourceDefinition serves no version")
 	g.serve(false, true)
 	g.wantGone()
 }
 
-func (g *graph) wantNamespaceBlocked(reason string) {
+func (g *graph) wantNamespaceBlocked(resource, reason string) {
 	g.Helper()
 	g.wantNamespaceConditions(namespaceConditions{
-		contentFailure: "True ContentDeletionFailed: Failed to delete all resource types, 1 remaining: " + g.widgetKind() + " cannot be deleted, because " + reason,
-		contentRemains: "True SomeResourcesRemain: Some resources are remaining: " + g.widgetKind() + " has 1 resource instances",
+		contentFailure: "True ContentDeletionFailed: Failed to delete all resource types, 1 remaining: " + resource + " cannot be deleted, because " + reason,
+		contentRemains: "True SomeResourcesRemain: Some resources are remaining: " + resource + " has 1 resource instances",
 	})
 }
 
@@ -365,9 +365,9 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	remove("c", orphan)(g)
 	g.want(map[string]string{"a": "gone", "of-a": "present, owned by a", "b": "terminating", "of-b": "gone", "c": "gone"})
 	withAccount.connect(config)
-	for _, blocked := range []*graph{emptied, withAccount} {
+	for resource, blocked := range map[string]*graph{emptied.widgetKind(): emptied, "serviceaccounts": withAccount} {
 		require.NoError(t, namespaces(g.client).Delete(t.Context(), blocked.here, metav1.DeleteOptions{}))
-		blocked.wantNamespaceBlocked("the server runs without --enable-custom-resources")
+		blocked.wantNamespaceBlocked(resource, "the server runs without --enable-custom-resources")
 	}
 	stop()
 
