@@ -18,7 +18,7 @@ import (
 
 // importsCRDs reports whether --import-crds names the group.
 func (c *Config) importsCRDs(group registry.Group) bool {
-	return c.options.Cluster != nil && slices.Contains(c.options.Cluster.ImportCRDs, group.Name)
+	return c.options.Cluster != nil && slices.Contains(c.options.ImportCRDs, group.Name)
 }
 
 // withImporter returns the options for a group's storage. If --import-crds names the group, it adds an importer that observes them.

@@ -47,8 +47,6 @@ type Cluster struct {
 	// AnyProxy allows any certificate from the front proxy CA to assert an identity if the cluster's
 	// requestheader-allowed-names is empty.
 	AnyProxy bool
-	// ImportCRDs names groups of the Extension whose objects are copied from the cluster's CustomResourceDefinitions at startup.
-	ImportCRDs []string
 
 	// Authentication and Authorization configure delegation to the host cluster. Both connect with the Kubeconfig file.
 	Authentication *genericoptions.DelegatingAuthenticationOptions

@@ -26,7 +26,7 @@ func (e Extension) importableGroups() []string {
 
 func (o *Options) addImportFlags(flags *pflag.FlagSet) {
 	if len(o.extension.importableGroups()) > 0 {
-		flags.StringSliceVar(&o.Cluster.ImportCRDs, "import-crds", o.Cluster.ImportCRDs,
+		flags.StringSliceVar(&o.ImportCRDs, "import-crds", o.ImportCRDs,
 			"API groups to take over from the cluster's CustomResourceDefinitions. Until a group's APIService refers to a Service, "+
 				"each startup copies its custom resources with their UIDs and status. See docs/development/migrating-a-crd.md.")
 	}
@@ -38,7 +38,7 @@ func (o *Options) validateImport() []error {
 	}
 	var errs []error
 	groups := o.extension.importableGroups()
-	for _, name := range o.Cluster.ImportCRDs {
+	for _, name := range o.ImportCRDs {
 		if !slices.Contains(groups, name) {
 			errs = append(errs, fmt.Errorf("--import-crds: %q is not one of this server's stored groups, %q", name, groups))
 		}

@@ -75,6 +75,9 @@ type Options struct {
 	// ServiceAccounts. It is off by default, because webhooks make the process that holds the CA keys open connections.
 	// It must be false in aggregated mode.
 	CustomResources bool
+	// ImportCRDs names groups of the Extension whose objects are copied from the cluster's CustomResourceDefinitions at startup.
+	// It applies only in aggregated mode.
+	ImportCRDs []string
 
 	// AllowPrivileged allows privileged containers in pod templates. It is process-wide: all servers in a process must use
 	// the same value.
