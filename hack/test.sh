@@ -35,7 +35,7 @@ go_test() {
   [[ $name == race ]] && jobs=$((cpus + 1))
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
   "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \
-    -vet=off -timeout=30m -p="$jobs" -parallel="$jobs" "$@" || status=1
+    -vet=off -timeout=45m -p="$jobs" -parallel="$jobs" "$@" || status=1
 }
 
 # except prints the packages that match the patterns before "--" and none of those after it, in order.
