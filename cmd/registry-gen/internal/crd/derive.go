@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/go/packages"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-tools/pkg/crd"
+	crdmarkers "sigs.k8s.io/controller-tools/pkg/crd/markers"
 	"sigs.k8s.io/controller-tools/pkg/loader"
 	"sigs.k8s.io/controller-tools/pkg/markers"
 
@@ -67,6 +68,7 @@ func (d *Deriver) Derive(kind schema.GroupKind, versions map[string]string, pos 
 	d.parser.NeedCRDFor(kind, nil)
 	if derived, ok := d.parser.CustomResourceDefinitions[kind]; ok {
 		crd.FixTopLevelMetadata(derived)
+		d.mergeNames(&derived)
 		definition = &derived
 	}
 	problems = d.problems(slices.Collect(maps.Keys(groupVersions)), pos)
@@ -74,6 +76,28 @@ func (d *Deriver) Derive(kind schema.GroupKind, versions map[string]string, pos 
 		problems.Add(pos, "controller-tools", "finds no version of %s; check its name and the markers +kubebuilder:skip and +kubebuilder:skipversion", kind.Kind)
 	}
 	return definition, problems
+}
+
+// mergeNames applies the resource markers of all versions in a fixed order, and keeps every short name and category.
+// controller-tools lets a random version overwrite them.
+func (d *Deriver) mergeNames(definition *Definition) {
+	spec, versions := &definition.Spec, d.parser.GroupVersions
+	var shortNames, categories []string
+	for _, pkg := range slices.SortedFunc(maps.Keys(versions), func(a, b *loader.Package) int { return cmp.Compare(versions[a].Version, versions[b].Version) }) {
+		info := d.parser.Types[crd.TypeIdent{Package: pkg, Name: spec.Names.Kind}]
+		if info == nil {
+			continue
+		}
+		for _, value := range info.Markers["kubebuilder:resource"] {
+			if resource, ok := value.(crdmarkers.Resource); ok {
+				_ = resource.ApplyToCRD(spec, "") // never fails
+				shortNames, categories = append(shortNames, resource.ShortName...), append(categories, resource.Categories...)
+			}
+		}
+	}
+	// The caller removes duplicates when it adopts the names.
+	spec.Names.ShortNames, spec.Names.Categories = shortNames, categories
+	definition.Name = spec.Names.Plural + "." + spec.Group
 }
 
 // stringSlices corrects the references to slice types that are not encoded as arrays, such as json.RawMessage and net.IP.
