@@ -8,7 +8,8 @@ import (
 	"net/http"
 	"slices"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
@@ -17,8 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/internal/customkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -69,20 +69,22 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 
 // reportUnservedObjects tells the user why stored custom resources seem to be gone, and that stored webhooks have no effect.
 func (c *Config) reportUnservedObjects(ctx context.Context) {
-	backend, ok := c.backend.(revocation.Etcd)
-	if !ok || c.options.Cluster != nil {
+	catalog, err := c.newCustomKinds()
+	if err != nil || catalog == nil || c.options.Cluster != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.options.Etcd.StorageConfig.HealthcheckTimeout)
 	defer cancel()
-	for _, stored := range []struct{ prefix, message string }{
-		{customresources.DefinitionsPrefix, "Stored CustomResourceDefinitions and their objects are kept, but not served without --enable-custom-resources"},
-		{"mutatingwebhookconfigurations", "Stored mutating webhooks are not called without --enable-custom-resources"},
-		{"validatingwebhookconfigurations", "Stored validating webhooks are not called without --enable-custom-resources"},
+	for _, stored := range []struct {
+		resource schema.GroupResource
+		message  string
+	}{
+		{customkinds.DefinitionResource().GroupResource(), "Stored CustomResourceDefinitions and their objects are kept, but not served without --enable-custom-resources"},
+		{admissionregistrationv1.Resource("mutatingwebhookconfigurations"), "Stored mutating webhooks are not called without --enable-custom-resources"},
+		{admissionregistrationv1.Resource("validatingwebhookconfigurations"), "Stored validating webhooks are not called without --enable-custom-resources"},
 	} {
-		prefix := etcdkeys.Prefix(c.options.Etcd.StorageConfig.Prefix, stored.prefix)
-		if found, err := backend.KV().Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly()); err == nil && found.Count > 0 {
-			klog.FromContext(ctx).Error(nil, stored.message, "count", found.Count)
+		if count, err := catalog.Count(ctx, stored.resource, ""); err == nil && count > 0 {
+			klog.FromContext(ctx).Error(nil, stored.message, "count", count)
 		}
 	}
 }
