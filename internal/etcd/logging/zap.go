@@ -93,6 +93,8 @@ func isExpectedWarning(message string, err error) bool {
 		return true // etcd retries publishing its member attributes while it replays the WAL
 	case strings.HasSuffix(message, "since there are still pending configuration changes to apply"):
 		return true // logged by Raft, also during WAL replay
+	case strings.HasPrefix(message, "ignored out-of-date read index response"):
+		return true // etcd repeats a pending read after its election or a delay, and warns about the delay separately
 	}
 	switch message {
 	case "Running http and grpc server on single port. This is not recommended for production.", // etcd opens no TCP port

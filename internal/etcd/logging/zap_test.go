@@ -40,6 +40,9 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 		"an expected warning": {0, func(l *zap.Logger) {
 			l.Warn("Running http and grpc server on single port. This is not recommended for production.")
 		}, ``},
+		"the second response to a repeated read": {0, func(l *zap.Logger) {
+			l.Warn("ignored out-of-date read index response; local node read indexes queueing up and waiting to be in sync with leader")
+		}, ``},
 		"a warning about a canceled context": {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(fmt.Errorf("x: %w", context.Canceled))) }, ``},
 		"a warning about etcd's ErrCanceled": {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(etcderrors.ErrCanceled)) }, ``},
 		"the error of every first start": {0, func(l *zap.Logger) {
