@@ -42,3 +42,20 @@ type CertificateRevocation = v1alpha1.CertificateRevocation
 // +pinnace:garbageCollection=Unsupported
 // +pinnace:columns
 type CertificateAuthority = v1alpha1.CertificateAuthority
+
+// CertificateIssuance returns a certificate in its response.
+//
+// +pinnace:resource=certificateissuances
+// +pinnace:scope=Cluster
+// +pinnace:review
+type CertificateIssuance = v1alpha1.CertificateIssuance
+
+// EnrollmentToken lets a machine without credentials get one certificate.
+//
+// +pinnace:resource=enrollmenttokens
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:printColumn=Signer,path=spec.signerName
+// +pinnace:printColumn=Subject,path=spec.subject
+type EnrollmentToken = v1alpha1.EnrollmentToken

@@ -28,6 +28,9 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&pkiv1alpha1.CertificateRevocationList{},
 			&pkiv1alpha1.CertificateAuthority{},
 			&pkiv1alpha1.CertificateAuthorityList{},
+			&pkiv1alpha1.CertificateIssuance{},
+			&pkiv1alpha1.EnrollmentToken{},
+			&pkiv1alpha1.EnrollmentTokenList{},
 		)
 	}
 	metav1.AddToGroupVersion(scheme, gv)
@@ -47,6 +50,8 @@ func Group() resource.Group {
 			issuedCertificateResource(),
 			certificateRevocationResource(),
 			certificateAuthorityResource(),
+			certificateIssuanceResource(),
+			enrollmentTokenResource(),
 		},
 	}
 }
@@ -103,5 +108,28 @@ func certificateAuthorityResource() resource.Resource {
 		},
 		New:     func() runtime.Object { return &pkiv1alpha1.CertificateAuthority{} },
 		NewList: func() runtime.Object { return &pkiv1alpha1.CertificateAuthorityList{} },
+	}
+}
+
+// certificateIssuanceResource describes certificateissuances.
+func certificateIssuanceResource() resource.Resource {
+	return resource.Resource{
+		Kind:     "CertificateIssuance",
+		Plural:   "certificateissuances",
+		Singular: "certificateissuance",
+		Verbs:    []string{"create"},
+		New:      func() runtime.Object { return &pkiv1alpha1.CertificateIssuance{} },
+	}
+}
+
+// enrollmentTokenResource describes enrollmenttokens.
+func enrollmentTokenResource() resource.Resource {
+	return resource.Resource{
+		Kind:     "EnrollmentToken",
+		Plural:   "enrollmenttokens",
+		Singular: "enrollmenttoken",
+		Verbs:    []string{"create", "delete", "get", "list", "patch", "update", "watch"},
+		New:      func() runtime.Object { return &pkiv1alpha1.EnrollmentToken{} },
+		NewList:  func() runtime.Object { return &pkiv1alpha1.EnrollmentTokenList{} },
 	}
 }

@@ -33,15 +33,24 @@ func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenA
 		v1alpha1.CertificateAuthorityList{}.OpenAPIModelName():                 schema_pkg_apis_pki_v1alpha1_CertificateAuthorityList(ref),
 		v1alpha1.CertificateAuthoritySpec{}.OpenAPIModelName():                 schema_pkg_apis_pki_v1alpha1_CertificateAuthoritySpec(ref),
 		v1alpha1.CertificateAuthorityStatus{}.OpenAPIModelName():               schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref),
+		v1alpha1.CertificateIssuance{}.OpenAPIModelName():                      schema_pkg_apis_pki_v1alpha1_CertificateIssuance(ref),
+		v1alpha1.CertificateIssuanceSpec{}.OpenAPIModelName():                  schema_pkg_apis_pki_v1alpha1_CertificateIssuanceSpec(ref),
+		v1alpha1.CertificateIssuanceStatus{}.OpenAPIModelName():                schema_pkg_apis_pki_v1alpha1_CertificateIssuanceStatus(ref),
 		v1alpha1.CertificateRevocation{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_CertificateRevocation(ref),
 		v1alpha1.CertificateRevocationList{}.OpenAPIModelName():                schema_pkg_apis_pki_v1alpha1_CertificateRevocationList(ref),
 		v1alpha1.CertificateRevocationSpec{}.OpenAPIModelName():                schema_pkg_apis_pki_v1alpha1_CertificateRevocationSpec(ref),
 		v1alpha1.CertificateRevocationStatus{}.OpenAPIModelName():              schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref),
+		v1alpha1.EnrollmentToken{}.OpenAPIModelName():                          schema_pkg_apis_pki_v1alpha1_EnrollmentToken(ref),
+		v1alpha1.EnrollmentTokenList{}.OpenAPIModelName():                      schema_pkg_apis_pki_v1alpha1_EnrollmentTokenList(ref),
+		v1alpha1.EnrollmentTokenSpec{}.OpenAPIModelName():                      schema_pkg_apis_pki_v1alpha1_EnrollmentTokenSpec(ref),
+		v1alpha1.EnrollmentTokenStatus{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_EnrollmentTokenStatus(ref),
 		v1alpha1.IssuedCertificate{}.OpenAPIModelName():                        schema_pkg_apis_pki_v1alpha1_IssuedCertificate(ref),
 		v1alpha1.IssuedCertificateList{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_IssuedCertificateList(ref),
 		v1alpha1.IssuedCertificateSpec{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_IssuedCertificateSpec(ref),
 		v1alpha1.IssuedCertificateStatus{}.OpenAPIModelName():                  schema_pkg_apis_pki_v1alpha1_IssuedCertificateStatus(ref),
 		v1alpha1.RequestReference{}.OpenAPIModelName():                         schema_pkg_apis_pki_v1alpha1_RequestReference(ref),
+		v1alpha1.Requester{}.OpenAPIModelName():                                schema_pkg_apis_pki_v1alpha1_Requester(ref),
+		v1alpha1.SelfRenewal{}.OpenAPIModelName():                              schema_pkg_apis_pki_v1alpha1_SelfRenewal(ref),
 		v1.ControllerRevision{}.OpenAPIModelName():                             schema_k8sio_api_apps_v1_ControllerRevision(ref),
 		v1.ControllerRevisionList{}.OpenAPIModelName():                         schema_k8sio_api_apps_v1_ControllerRevisionList(ref),
 		v1.DaemonSet{}.OpenAPIModelName():                                      schema_k8sio_api_apps_v1_DaemonSet(ref),
@@ -620,6 +629,154 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 	}
 }
 
+func schema_pkg_apis_pki_v1alpha1_CertificateIssuance(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateIssuance requests a certificate, which the server returns in its response. It is not stored; the certificate's IssuedCertificate is. The request must match an approval rule of the signer, or come from a user who may approve for that signer, from an enrollment token, or from the holder of a certificate that renews itself.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata. The name is optional, and is copied to the record.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec describes the requested certificate.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.CertificateIssuanceSpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status holds the certificate. The server sets it.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.CertificateIssuanceStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.CertificateIssuanceSpec{}.OpenAPIModelName(), v1alpha1.CertificateIssuanceStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateIssuanceSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateIssuanceSpec describes a requested certificate. Its fields mean what those of a CertificateSigningRequest do.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"request": {
+						SchemaProps: spec.SchemaProps{
+							Description: "request is a PKCS #10 certificate request in a PEM block of type \"CERTIFICATE REQUEST\".",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
+					"signerName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "signerName is the signer, which must be one that this server runs.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"usages": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "usages are the key usages of the certificate.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+										Enum:   []interface{}{"any", "cert sign", "client auth", "code signing", "content commitment", "crl sign", "data encipherment", "decipher only", "digital signature", "email protection", "encipher only", "ipsec end system", "ipsec tunnel", "ipsec user", "key agreement", "key encipherment", "microsoft sgc", "netscape sgc", "ocsp signing", "s/mime", "server auth", "signing", "timestamping"},
+									},
+								},
+							},
+						},
+					},
+					"expirationSeconds": {
+						SchemaProps: spec.SchemaProps{
+							Description: "expirationSeconds is the requested lifetime, at least 600. The signer's limits apply.",
+							Type:        []string{"integer"},
+							Format:      "int32",
+						},
+					},
+					"requireApprovalRule": {
+						SchemaProps: spec.SchemaProps{
+							Description: "requireApprovalRule makes the server ignore the requester's permission to approve.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+				},
+				Required: []string{"request", "signerName", "usages"},
+			},
+		},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateIssuanceStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateIssuanceStatus holds an issued certificate. It is empty after a dry run.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"certificate": {
+						SchemaProps: spec.SchemaProps{
+							Description: "certificate is the certificate and its intermediate CAs, in PEM form.",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
+					"serialNumber": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serialNumber is the serial number in lowercase hexadecimal, with an even number of digits.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"selfRenewal": {
+						SchemaProps: spec.SchemaProps{
+							Description: "selfRenewal is true if the certificate's key is sufficient to renew it.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+				},
+			},
+		},
+	}
+}
+
 func schema_pkg_apis_pki_v1alpha1_CertificateRevocation(ref common.ReferenceCallback) common.OpenAPIDefinition {
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
@@ -838,6 +995,240 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.Referen
 	}
 }
 
+func schema_pkg_apis_pki_v1alpha1_EnrollmentToken(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "EnrollmentToken lets a machine without credentials get one certificate from a standalone server. The machine presents the token's name and a secret, of which the server stores only a hash. Creating a token approves its certificate, and so needs the approve verb on the signer.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec describes the token and its certificate. It is immutable.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.EnrollmentTokenSpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status reports who created the token and whether it has been used. The server sets it.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.EnrollmentTokenStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.EnrollmentTokenSpec{}.OpenAPIModelName(), v1alpha1.EnrollmentTokenStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_EnrollmentTokenList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "EnrollmentTokenList is a list of EnrollmentTokens.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items is the list of EnrollmentTokens.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.EnrollmentToken{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.EnrollmentToken{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_EnrollmentTokenSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "EnrollmentTokenSpec describes a token and the certificate that it yields.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"secretHash": {
+						SchemaProps: spec.SchemaProps{
+							Description: "secretHash is the SHA-256 hash of the token's secret, in lowercase hexadecimal.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"expirationTime": {
+						SchemaProps: spec.SchemaProps{
+							Description: "expirationTime is when the token expires.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"signerName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "signerName is the certificate's signer.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"subject": {
+						SchemaProps: spec.SchemaProps{
+							Description: "subject is the certificate's subject in RFC 4514 form.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"subjectAltNames": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "subjectAltNames are the certificate's subject alternative names, such as \"DNS:web.example.com\".",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"usages": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "usages are the key usages that the certificate may have.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+										Enum:   []interface{}{"any", "cert sign", "client auth", "code signing", "content commitment", "crl sign", "data encipherment", "decipher only", "digital signature", "email protection", "encipher only", "ipsec end system", "ipsec tunnel", "ipsec user", "key agreement", "key encipherment", "microsoft sgc", "netscape sgc", "ocsp signing", "s/mime", "server auth", "signing", "timestamping"},
+									},
+								},
+							},
+						},
+					},
+					"expirationSeconds": {
+						SchemaProps: spec.SchemaProps{
+							Description: "expirationSeconds is the longest lifetime of the certificate. The default is the signer's limit.",
+							Type:        []string{"integer"},
+							Format:      "int32",
+						},
+					},
+					"selfRenewal": {
+						SchemaProps: spec.SchemaProps{
+							Description: "selfRenewal lets the certificate renew itself until it is revoked or expires.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+				},
+				Required: []string{"secretHash", "expirationTime", "signerName", "usages"},
+			},
+		},
+		Dependencies: []string{
+			metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_EnrollmentTokenStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "EnrollmentTokenStatus reports the origin and the use of a token.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"creator": {
+						SchemaProps: spec.SchemaProps{
+							Description: "creator is the user who created the token. The signer's rules see this user as the requester.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.Requester{}.OpenAPIModelName()),
+						},
+					},
+					"useTime": {
+						SchemaProps: spec.SchemaProps{
+							Description: "useTime is when the token was used. It is unset if the token has not been used.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"serialNumber": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serialNumber is the serial number of the certificate that the token yielded.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.Requester{}.OpenAPIModelName(), metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
 func schema_pkg_apis_pki_v1alpha1_IssuedCertificate(ref common.ReferenceCallback) common.OpenAPIDefinition {
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
@@ -1035,12 +1426,18 @@ func schema_pkg_apis_pki_v1alpha1_IssuedCertificateSpec(ref common.ReferenceCall
 							Ref:         ref(v1alpha1.RequestReference{}.OpenAPIModelName()),
 						},
 					},
+					"selfRenewal": {
+						SchemaProps: spec.SchemaProps{
+							Description: "selfRenewal is set if the certificate's key is sufficient to renew it.",
+							Ref:         ref(v1alpha1.SelfRenewal{}.OpenAPIModelName()),
+						},
+					},
 				},
 				Required: []string{"serialNumber", "signerName", "request"},
 			},
 		},
 		Dependencies: []string{
-			v1alpha1.RequestReference{}.OpenAPIModelName(), metav1.Time{}.OpenAPIModelName()},
+			v1alpha1.RequestReference{}.OpenAPIModelName(), v1alpha1.SelfRenewal{}.OpenAPIModelName(), metav1.Time{}.OpenAPIModelName()},
 	}
 }
 
@@ -1102,10 +1499,132 @@ func schema_pkg_apis_pki_v1alpha1_RequestReference(ref common.ReferenceCallback)
 							Format:      "",
 						},
 					},
+					"direct": {
+						SchemaProps: spec.SchemaProps{
+							Description: "direct is true if the request was a CertificateIssuance, and not a CSR.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
 				},
 				Required: []string{"name"},
 			},
 		},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_Requester(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "Requester is an authenticated user, as a signer's rules see it.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"username": {
+						SchemaProps: spec.SchemaProps{
+							Description: "username is the user's name.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"uid": {
+						SchemaProps: spec.SchemaProps{
+							Description: "uid is the user's UID.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"groups": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "groups are the user's groups.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"extra": {
+						SchemaProps: spec.SchemaProps{
+							Description: "extra holds the user's other attributes.",
+							Type:        []string{"object"},
+							AdditionalProperties: &spec.SchemaOrBool{
+								Allows: true,
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type: []string{"array"},
+										Items: &spec.SchemaOrArray{
+											Schema: &spec.Schema{
+												SchemaProps: spec.SchemaProps{
+													Type:   []string{"string"},
+													Format: "",
+												},
+											},
+										},
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"username"},
+			},
+		},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_SelfRenewal(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "SelfRenewal holds what a certificate's renewals inherit from the request for the first certificate.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"origin": {
+						SchemaProps: spec.SchemaProps{
+							Description: "origin is the serial number of the first certificate. All of its renewals have the same origin.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"renews": {
+						SchemaProps: spec.SchemaProps{
+							Description: "renews is the serial number of the certificate that this one renewed. It is empty in the first certificate.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"token": {
+						SchemaProps: spec.SchemaProps{
+							Description: "token is the name of the EnrollmentToken that yielded the first certificate. If it is empty, the signer must allow self-renewal.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"requester": {
+						SchemaProps: spec.SchemaProps{
+							Description: "requester is the user whom the signer's rules see in a renewal.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.Requester{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"origin", "requester"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.Requester{}.OpenAPIModelName()},
 	}
 }
 

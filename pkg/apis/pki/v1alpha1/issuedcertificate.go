@@ -66,6 +66,23 @@ type IssuedCertificateSpec struct {
 	IssuedBy string `json:"issuedBy,omitempty"`
 	// request identifies the CSR, which may no longer exist.
 	Request RequestReference `json:"request"`
+	// selfRenewal is set if the certificate's key is sufficient to renew it.
+	// +optional
+	SelfRenewal *SelfRenewal `json:"selfRenewal,omitempty"`
+}
+
+// SelfRenewal holds what a certificate's renewals inherit from the request for the first certificate.
+type SelfRenewal struct {
+	// origin is the serial number of the first certificate. All of its renewals have the same origin.
+	Origin string `json:"origin"`
+	// renews is the serial number of the certificate that this one renewed. It is empty in the first certificate.
+	// +optional
+	Renews string `json:"renews,omitempty"`
+	// token is the name of the EnrollmentToken that yielded the first certificate. If it is empty, the signer must allow self-renewal.
+	// +optional
+	Token string `json:"token,omitempty"`
+	// requester is the user whom the signer's rules see in a renewal.
+	Requester Requester `json:"requester"`
 }
 
 // RequestReference identifies a CertificateSigningRequest.
@@ -78,6 +95,9 @@ type RequestReference struct {
 	// native is true if the CSR is in the host cluster's certificates.k8s.io API, and not in this server.
 	// +optional
 	Native bool `json:"native,omitempty"`
+	// direct is true if the request was a CertificateIssuance, and not a CSR.
+	// +optional
+	Direct bool `json:"direct,omitempty"`
 }
 
 // IssuedCertificateStatus mirrors the certificate's CertificateRevocation. Changing it has no effect on the revocation.

@@ -34,6 +34,21 @@ func (in CertificateAuthorityStatus) OpenAPIModelName() string {
 }
 
 // OpenAPIModelName returns the OpenAPI model name for this type.
+func (in CertificateIssuance) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.CertificateIssuance"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in CertificateIssuanceSpec) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.CertificateIssuanceSpec"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in CertificateIssuanceStatus) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.CertificateIssuanceStatus"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
 func (in CertificateRevocation) OpenAPIModelName() string {
 	return "dev.pinnace.pki.v1alpha1.CertificateRevocation"
 }
@@ -51,6 +66,26 @@ func (in CertificateRevocationSpec) OpenAPIModelName() string {
 // OpenAPIModelName returns the OpenAPI model name for this type.
 func (in CertificateRevocationStatus) OpenAPIModelName() string {
 	return "dev.pinnace.pki.v1alpha1.CertificateRevocationStatus"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in EnrollmentToken) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.EnrollmentToken"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in EnrollmentTokenList) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.EnrollmentTokenList"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in EnrollmentTokenSpec) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.EnrollmentTokenSpec"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in EnrollmentTokenStatus) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.EnrollmentTokenStatus"
 }
 
 // OpenAPIModelName returns the OpenAPI model name for this type.
@@ -76,4 +111,14 @@ func (in IssuedCertificateStatus) OpenAPIModelName() string {
 // OpenAPIModelName returns the OpenAPI model name for this type.
 func (in RequestReference) OpenAPIModelName() string {
 	return "dev.pinnace.pki.v1alpha1.RequestReference"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in Requester) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.Requester"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in SelfRenewal) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.SelfRenewal"
 }

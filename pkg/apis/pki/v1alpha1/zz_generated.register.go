@@ -51,8 +51,11 @@ func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(SchemeGroupVersion,
 		&CertificateAuthority{},
 		&CertificateAuthorityList{},
+		&CertificateIssuance{},
 		&CertificateRevocation{},
 		&CertificateRevocationList{},
+		&EnrollmentToken{},
+		&EnrollmentTokenList{},
 		&IssuedCertificate{},
 		&IssuedCertificateList{},
 	)

@@ -20,8 +20,12 @@ import (
 
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateauthority"
 	certificateauthoritystorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateauthority/storage"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
+	certificateissuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation"
 	certificaterevocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken"
+	enrollmenttokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate"
 	issuedcertificatestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate/storage"
 )
@@ -49,6 +53,8 @@ func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Sto
 		p.issuedCertificateStorage,
 		p.certificateRevocationStorage,
 		p.certificateAuthorityStorage,
+		p.certificateIssuanceStorage,
+		p.enrollmentTokenStorage,
 	} {
 		added, err := resource(getter)
 		if err != nil {
@@ -109,5 +115,32 @@ func (p Provider) certificateAuthorityStorage(getter generic.RESTOptionsGetter) 
 	return map[string]rest.Storage{
 		"certificateauthorities":        storage.CertificateAuthority,
 		"certificateauthorities/status": storage.Status,
+	}, nil
+}
+
+// certificateIssuanceStorage returns the endpoint of certificateissuances.
+func (p Provider) certificateIssuanceStorage(generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	return map[string]rest.Storage{
+		"certificateissuances": certificateissuancestorage.NewREST(certificateissuancestorage.Config{
+			Scheme:       p.Scheme,
+			GroupVersion: p.GroupVersion,
+			Strategy:     certificateissuance.NewStrategy(),
+		}),
+	}, nil
+}
+
+// enrollmentTokenStorage returns the endpoints of enrollmenttokens.
+func (p Provider) enrollmentTokenStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := enrollmenttokenstorage.NewStorage(getter, enrollmenttokenstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     enrollmenttoken.NewStrategy(),
+		Clock:        p.Clock,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"enrollmenttokens": storage.EnrollmentToken,
 	}, nil
 }

@@ -7,6 +7,10 @@ package v1alpha1
 
 type CertificateAuthorityExpansion interface{}
 
+type CertificateIssuanceExpansion interface{}
+
 type CertificateRevocationExpansion interface{}
+
+type EnrollmentTokenExpansion interface{}
 
 type IssuedCertificateExpansion interface{}

@@ -16,7 +16,9 @@ import (
 type PKIV1alpha1Interface interface {
 	RESTClient() rest.Interface
 	CertificateAuthoritiesGetter
+	CertificateIssuancesGetter
 	CertificateRevocationsGetter
+	EnrollmentTokensGetter
 	IssuedCertificatesGetter
 }
 
@@ -29,8 +31,16 @@ func (c *PKIV1alpha1Client) CertificateAuthorities() CertificateAuthorityInterfa
 	return newCertificateAuthorities(c)
 }
 
+func (c *PKIV1alpha1Client) CertificateIssuances() CertificateIssuanceInterface {
+	return newCertificateIssuances(c)
+}
+
 func (c *PKIV1alpha1Client) CertificateRevocations() CertificateRevocationInterface {
 	return newCertificateRevocations(c)
+}
+
+func (c *PKIV1alpha1Client) EnrollmentTokens() EnrollmentTokenInterface {
+	return newEnrollmentTokens(c)
 }
 
 func (c *PKIV1alpha1Client) IssuedCertificates() IssuedCertificateInterface {

@@ -19,8 +19,16 @@ func (c *FakePKIV1alpha1) CertificateAuthorities() v1alpha1.CertificateAuthority
 	return newFakeCertificateAuthorities(c)
 }
 
+func (c *FakePKIV1alpha1) CertificateIssuances() v1alpha1.CertificateIssuanceInterface {
+	return newFakeCertificateIssuances(c)
+}
+
 func (c *FakePKIV1alpha1) CertificateRevocations() v1alpha1.CertificateRevocationInterface {
 	return newFakeCertificateRevocations(c)
+}
+
+func (c *FakePKIV1alpha1) EnrollmentTokens() v1alpha1.EnrollmentTokenInterface {
+	return newFakeEnrollmentTokens(c)
 }
 
 func (c *FakePKIV1alpha1) IssuedCertificates() v1alpha1.IssuedCertificateInterface {
