@@ -14,7 +14,11 @@ import (
 )
 
 // Interface is the typed client.
-type Interface = typed.PKIV1alpha1Interface
+type Interface interface {
+	typed.PKIV1alpha1Interface
+	typed.CertificateIssuancesGetter
+	typed.EnrollmentTokensGetter
+}
 
 // New returns a client without a rate limit. group is the name under which the server serves pki.pinnace.dev.
 func New(config *rest.Config, group string) (Interface, error) {
@@ -22,6 +26,8 @@ func New(config *rest.Config, group string) (Interface, error) {
 		&pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.IssuedCertificateList{},
 		&pkiv1alpha1.CertificateRevocation{}, &pkiv1alpha1.CertificateRevocationList{},
 		&pkiv1alpha1.CertificateAuthority{}, &pkiv1alpha1.CertificateAuthorityList{},
+		&pkiv1alpha1.EnrollmentToken{}, &pkiv1alpha1.EnrollmentTokenList{},
+		&pkiv1alpha1.CertificateIssuance{},
 	)
 	if err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
 
 const (
@@ -52,7 +52,7 @@ type server struct {
 func connect(config *rest.Config) server {
 	config = rest.CopyConfig(config)
 	config.QPS, config.ContentType, config.AcceptContentTypes = -1, "", ""
-	return server{config, kubernetes.NewForConfigOrDie(config), clientset.NewForConfigOrDie(config).PKIV1alpha1()}
+	return server{config, kubernetes.NewForConfigOrDie(config), typed.NewForConfigOrDie(config)}
 }
 
 func start(t *testing.T, env *envtest.Environment) server {

@@ -23,11 +23,11 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
 
 // Name is the controller's name in User-Agent headers.
@@ -54,7 +54,7 @@ type Controller struct {
 	// Changed is signaled when the Catalog changes.
 	Changed <-chan struct{}
 	// API and TrustBundles connect to this server.
-	API          pkiclient.Interface
+	API          typed.PKIV1alpha1Interface
 	TrustBundles certificatesclient.ClusterTrustBundleInterface
 	// PublishPodSigners publishes a CA's roots in the host cluster. It is needed only if there are pod signers.
 	PublishPodSigners func(ctx context.Context, authority string) error

@@ -16,9 +16,7 @@ import (
 type PKIV1alpha1Interface interface {
 	RESTClient() rest.Interface
 	CertificateAuthoritiesGetter
-	CertificateIssuancesGetter
 	CertificateRevocationsGetter
-	EnrollmentTokensGetter
 	IssuedCertificatesGetter
 }
 
