@@ -9,9 +9,9 @@
 
 source "$(dirname "$0")/lib.sh"
 
-# The generator's own tests that build a server.
-run env PINNACE_TEST_EXTENDED=1 go test -vet=off -timeout=20m "$@" -run 'TestGeneratedServerWorks|TestExistingTypesAreServed' \
-  ./cmd/registry-gen/internal/codegen
+# The tests of the root module that build a server.
+run env PINNACE_TEST_EXTENDED=1 PATH="$PATH:$KUBEBUILDER_ASSETS" go test -vet=off -timeout=45m "$@" \
+  -run 'TestGeneratedServerWorks|TestExistingTypesAreServed|TestAddingAResource' ./cmd/registry-gen/internal/codegen ./test/integration/docs
 
 module=github.com/pinnace-io/pinnace
 checkout=$PWD

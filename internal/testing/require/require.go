@@ -6,6 +6,7 @@ package require
 
 import (
 	"errors"
+	"os"
 	"testing"
 	"time"
 )
@@ -18,6 +19,14 @@ func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("too slow for -short")
+	}
+}
+
+// Extended skips a test that builds a server of its own, unless "make test-extended" runs it.
+func Extended(t testing.TB) {
+	t.Helper()
+	if os.Getenv("PINNACE_TEST_EXTENDED") == "" {
+		t.Skip(`not applicable: builds a server; run "make test-extended"`)
 	}
 }
 

@@ -31,7 +31,7 @@ var file = regexp.MustCompile("(?m)^`([^`]+\\.go)`\n```go\n((?s:.*?))^```$")
 
 func TestAddingAResource(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.Extended(t)
 	ts.SkipIfExternal(t, "the test builds a server")
 	requireTools(t, "bash", "kubectl", "make")
 	root := filepath.Join("..", "..", "..")

@@ -15,9 +15,7 @@ import (
 )
 
 func TestExistingTypesAreServed(t *testing.T) {
-	if os.Getenv("PINNACE_TEST_EXTENDED") == "" {
-		t.Skip(`not applicable: links a server; run "make test-extended"`)
-	}
+	require.Extended(t)
 	dir := newModule(t, "existing")
 	out, err := generate(t, dir)
 	if err != nil {

@@ -4,14 +4,13 @@
 package codegen_test
 
 import (
-	"os"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestGeneratedServerWorks(t *testing.T) {
-	if os.Getenv("PINNACE_TEST_EXTENDED") == "" {
-		t.Skip(`not applicable: links a server; run "make test-extended"`)
-	}
+	require.Extended(t)
 	dir := newModule(t, "served")
 	if out, err := generate(t, dir); err != nil {
 		t.Fatalf("%v\n%s", err, out)
