@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certfiles reads and replaces the files NAME.key, NAME.crt and NAME-ca.crt. Even if the process is killed, each file is
-// complete and the key matches the certificate. Files keep their permissions, encoding, links and bind mounts.
+// Package certfiles reads and replaces the files NAME.key, NAME.crt and NAME-ca.crt, and the keystores and CRLs next to them. Even
+// if the process is killed, each file is complete and the key matches the certificate. Files keep their permissions, encoding, links
+// and bind mounts.
 package certfiles
 
 import (
@@ -179,21 +180,32 @@ func (s Set) RemoveNextKey(ctx context.Context) error {
 	return s.withLock(ctx, func() error { return os.RemoveAll(s.NextKey()) })
 }
 
-// WriteCertificate replaces the certificate file. If the certificate was issued for NAME.key.new, that key replaces NAME.key in
-// the same atomic step.
+// WriteCertificate replaces the certificate file and the saved keystores in one atomic step. If the certificate was issued for
+// NAME.key.new, that key replaces NAME.key in the same step. Call UpdateKeystores afterwards, for those that could not take part.
 func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
-	content := encodeLike(s.Certificate(), chain)
+	certificate := s.certificateFile(encodeLike(s.Certificate(), chain))
 	return s.withLock(ctx, func() error {
 		if err := s.finishSwap(); err != nil {
 			return err
 		}
 		if next, err := ReadKey(s.NextKey()); err == nil && SameKey(next.Public(), chain[0].PublicKey) {
-			return s.swap(content)
+			key, err := s.keyFile(next)
+			if err := errors.Join(err, s.CanSwap()); err != nil {
+				return err
+			}
+			return s.swap(append(s.keystoreFiles(next, chain), key, certificate))
 		}
-		if key, err := ReadKey(s.Key()); err == nil && !SameKey(key.Public(), chain[0].PublicKey) {
-			return fmt.Errorf("%s has changed, and does not match the issued certificate", s.Key())
+		if key, err := ReadKey(s.Key()); err == nil {
+			if !SameKey(key.Public(), chain[0].PublicKey) {
+				return fmt.Errorf("%s has changed, and does not match the issued certificate", s.Key())
+			}
+			// With the same key, each file is usable on its own. They can therefore be replaced one by one where a swap fails, such
+			// as on a file system without links.
+			if stores := s.keystoreFiles(key, chain); len(stores) > 0 && s.swap(append(stores, certificate)) == nil {
+				return nil
+			}
 		}
-		return replace(s.Certificate(), content)
+		return replace(s.Certificate(), certificate.content)
 	})
 }
 

@@ -51,15 +51,27 @@ func listing(t *testing.T, s Set) map[string]os.FileMode {
 	return modes
 }
 
+var swapStepCount = len(Set("").swapSteps(make([]swapFile, 2)))
+
+// filesFor returns the files that a swap to the given pair replaces.
+func filesFor(t *testing.T, s Set, pair pki.KeyPair) []swapFile {
+	t.Helper()
+	next, _, err := userfile.PrivateKey(pair.KeyPEM)
+	require.NoError(t, err)
+	key, err := s.keyFile(next)
+	require.NoError(t, err)
+	return append(s.keystoreFiles(next, chainOf(t, pair)), key, s.certificateFile(pair.CertPEM))
+}
+
 func TestSwapInterruptedAtEachStep(t *testing.T) {
 	t.Parallel()
 	before, after := newPair(t), newPair(t)
-	for done := range len(Set("").swapSteps(nil)) + 1 {
+	for done := range swapStepCount + 1 {
 		s := Set(filepath.Join(t.TempDir(), "web"))
 		write(t, s.Key(), before.KeyPEM, 0o640)
 		write(t, s.Certificate(), before.CertPEM, 0o664)
 		write(t, s.NextKey(), after.KeyPEM, 0o600)
-		for _, step := range s.swapSteps(after.CertPEM)[:done] {
+		for _, step := range s.swapSteps(filesFor(t, s, after))[:done] {
 			require.NoError(t, step())
 		}
 		interrupted, err := userfile.ReadKeyPair(s.Certificate(), s.Key())

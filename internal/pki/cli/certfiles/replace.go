@@ -68,10 +68,15 @@ func replace(path string, content []byte) error {
 }
 
 func replaceWithMode(path string, content []byte, mode fs.FileMode) error {
+	return replaceLike(path, content, path, mode)
+}
+
+// replaceLike is like replace, but takes the permissions from modelPath, as writeLike does.
+func replaceLike(path string, content []byte, modelPath string, mode fs.FileMode) error {
 	if path = resolve(path); isMounted(path) {
 		return overwrite(path, content)
 	}
-	return writeLike(path, content, path, mode)
+	return writeLike(path, content, modelPath, mode)
 }
 
 // overwrite rewrites a file in place to keep its inode. It pads the new content to the old length and then truncates the file. A

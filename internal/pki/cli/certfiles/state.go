@@ -35,6 +35,15 @@ type Pending struct {
 	UID   string `json:"uid"`
 }
 
+// Server is the server at which a certificate renews itself.
+type Server struct {
+	URL string `json:"url"`
+	// Name is the name to verify in the serving certificate, if it differs from the URL's host.
+	Name string `json:"name,omitempty"`
+	// Roots holds the server's root certificates in PEM form. If it is empty, the system's roots are used.
+	Roots string `json:"roots,omitempty"`
+}
+
 // stateFile is the content of .NAME.state.
 type stateFile struct {
 	State
@@ -43,6 +52,9 @@ type stateFile struct {
 	// Roots holds the hash of each root certificate that came from a trust bundle, as opposed to being added by the user.
 	Roots   []string `json:"roots,omitempty"`
 	Pending Pending  `json:"pending,omitzero"`
+	Extras  Extras   `json:"extras,omitzero"`
+	// Server is not part of State, because it must survive an interruption between writing the certificate and its state.
+	Server Server `json:"server,omitzero"`
 }
 
 func (f stateFile) stateOf(certificate *x509.Certificate) State {

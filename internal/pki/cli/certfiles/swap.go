@@ -5,6 +5,7 @@ package certfiles
 
 import (
 	"bytes"
+	"crypto"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,7 +23,9 @@ import (
 //	NAME.crt -> .NAME.swap/current/NAME.crt
 //	.NAME.swap/current -> old, and then new
 //
-// Afterwards both paths become regular files again. If a path was originally a symbolic link or a bind-mounted file, the original
+// Keystores take part in the same way.
+//
+// Afterwards the paths become regular files again. If a path was originally a symbolic link or a bind-mounted file, the original
 // is saved in .NAME.swap/keep. After the switch, the new content is written to the original, which is then moved back.
 
 func (s Set) swapDir() string { return s.hidden(".swap") }
@@ -35,17 +38,24 @@ func (s Set) inSwap(dir, path string) string {
 // CanSwap fails if the key cannot be replaced together with the certificate.
 func (s Set) CanSwap() error {
 	for _, path := range []string{s.Key(), s.Certificate()} {
-		if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-			return fmt.Errorf("%s is not a regular file, so the key and the certificate cannot be replaced together", path)
-		}
-		if !isLink(path) && isMountPoint(resolve(path)) {
-			return fmt.Errorf("%s is a mount point, so the key and the certificate cannot be replaced together: mount their directory instead", path)
+		if err := canSwapFile(path); err != nil {
+			return err
 		}
 	}
 	if key, _ := os.ReadFile(s.Key()); bytes.Contains(key, []byte("ENCRYPTED PRIVATE KEY-----")) || bytes.Contains(key, []byte("4,ENCRYPTED")) {
 		return fmt.Errorf("%s is encrypted, but a new key would not be: use --csr, or remove that file", s.Key())
 	}
 	return s.refuseSharedKey()
+}
+
+func canSwapFile(path string) error {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("%s is not a regular file, so the key and the certificate cannot be replaced together", path)
+	}
+	if !isLink(path) && isMountPoint(resolve(path)) {
+		return fmt.Errorf("%s is a mount point, so the key and the certificate cannot be replaced together: mount their directory instead", path)
+	}
+	return nil
 }
 
 // refuseSharedKey fails if another certificate uses the same key through a symbolic link. A new key would break that certificate.
@@ -70,9 +80,25 @@ func isLink(path string) bool {
 	return err == nil
 }
 
-// swap atomically replaces the key file with NextKey and the certificate file with the given certificate.
-func (s Set) swap(certificate []byte) error {
-	for _, step := range s.swapSteps(certificate) {
+// swapFile is the new content of a file, with the arguments for writeLike.
+type swapFile struct {
+	path, model string
+	content     []byte
+	mode        fs.FileMode
+}
+
+func (s Set) certificateFile(content []byte) swapFile {
+	return swapFile{path: s.Certificate(), model: s.Certificate(), content: content, mode: certificateMode}
+}
+
+func (s Set) keyFile(key crypto.Signer) (swapFile, error) {
+	content, err := encodeKeyLike(s.Key(), key)
+	return swapFile{path: s.Key(), model: s.Key(), content: content, mode: keyMode}, err
+}
+
+// swap atomically replaces the files.
+func (s Set) swap(files []swapFile) error {
+	for _, step := range s.swapSteps(files) {
 		if err := step(); err != nil {
 			return errors.Join(err, s.finishSwap())
 		}
@@ -80,30 +106,24 @@ func (s Set) swap(certificate []byte) error {
 	return nil
 }
 
-// swapSteps returns the steps of a swap. The key matches the certificate after each one.
-func (s Set) swapSteps(certificate []byte) []func() error {
-	return []func() error{
-		s.CanSwap,
-		func() error { return s.stage(certificate) },
-		func() error { return s.link("old", filepath.Join(s.swapDir(), "current")) },
-		func() error { return s.link(s.linkTarget(s.Key()), s.Key()) },
-		func() error { return s.link(s.linkTarget(s.Certificate()), s.Certificate()) },
-		func() error { return s.link("new", filepath.Join(s.swapDir(), "current")) },
-		func() error { return s.unlink(s.Key()) },
-		func() error { return s.unlink(s.Certificate()) },
-		s.finishSwap,
+// swapSteps returns the steps of a swap. After each one, the files are either all old or all new.
+func (s Set) swapSteps(files []swapFile) []func() error {
+	current := filepath.Join(s.swapDir(), "current")
+	steps := []func() error{
+		func() error { return s.stage(files) },
+		func() error { return s.link("old", current) },
 	}
+	for _, file := range files {
+		steps = append(steps, func() error { return s.link(s.linkTarget(file.path), file.path) })
+	}
+	steps = append(steps, func() error { return s.link("new", current) })
+	for _, file := range files {
+		steps = append(steps, func() error { return s.unlink(file.path) })
+	}
+	return append(steps, s.finishSwap)
 }
 
-func (s Set) stage(certificate []byte) error {
-	next, err := ReadKey(s.NextKey())
-	if err != nil {
-		return err
-	}
-	key, err := encodeKeyLike(s.Key(), next)
-	if err != nil {
-		return err
-	}
+func (s Set) stage(files []swapFile) error {
 	oldDir, newDir, keepDir := filepath.Join(s.swapDir(), "old"), filepath.Join(s.swapDir(), "new"), filepath.Join(s.swapDir(), "keep")
 	for _, dir := range []string{s.swapDir(), oldDir, newDir, keepDir} {
 		// Make the directories traversable regardless of the umask, so that programs that read the files keep their access. The
@@ -112,16 +132,12 @@ func (s Set) stage(certificate []byte) error {
 			return err
 		}
 	}
-	for _, path := range []string{s.Key(), s.Certificate()} {
-		if err := s.stageOld(path); err != nil {
+	for _, file := range files {
+		if err := errors.Join(s.stageOld(file.path), writeLike(s.inSwap("new", file.path), file.content, file.model, file.mode)); err != nil {
 			return err
 		}
 	}
-	return errors.Join(
-		writeLike(s.inSwap("new", s.Key()), key, s.Key(), keyMode),
-		writeLike(s.inSwap("new", s.Certificate()), certificate, s.Certificate(), certificateMode),
-		datadir.Sync(oldDir), datadir.Sync(keepDir),
-	)
+	return errors.Join(datadir.Sync(oldDir), datadir.Sync(keepDir))
 }
 
 func (s Set) stageOld(path string) error {
@@ -176,13 +192,10 @@ func (s Set) restoreOriginal(path string) error {
 		if err != nil {
 			return err
 		}
-		switch old := s.inSwap("old", path); {
-		case !isLink(old):
+		if old := s.inSwap("old", path); isLink(old) {
+			err = replaceLike(old, content, path, keyMode) // the staged file has the right permissions
+		} else {
 			err = overwrite(old, content)
-		case path == s.Key():
-			err = replaceWithMode(old, content, keyMode)
-		default:
-			err = replace(old, content)
 		}
 		if err != nil {
 			return err
@@ -196,16 +209,22 @@ func (s Set) isSwitched() bool {
 	return current == "new"
 }
 
+func (s Set) nextKeyIsInstalled() bool {
+	key, keyErr := ReadKey(s.Key())
+	next, nextErr := ReadKey(s.NextKey())
+	return keyErr == nil && nextErr == nil && SameKey(key.Public(), next.Public())
+}
+
 // finishSwap completes a swap if the "current" link already points to the new files, and otherwise rolls it back. It then removes
 // the temporary files.
 func (s Set) finishSwap() error {
 	if !datadir.Exists(s.swapDir()) {
 		return nil
 	}
-	if err := errors.Join(s.unlink(s.Key()), s.unlink(s.Certificate())); err != nil {
+	if err := errors.Join(s.unlink(s.Key()), s.unlink(s.Certificate()), s.unlink(s.PEM()), s.unlink(s.PKCS12())); err != nil {
 		return err
 	}
-	if s.isSwitched() {
+	if s.isSwitched() && s.nextKeyIsInstalled() {
 		if err := os.RemoveAll(s.NextKey()); err != nil {
 			return err
 		}

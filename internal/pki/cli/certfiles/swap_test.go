@@ -17,7 +17,7 @@ import (
 func TestSwapOfLinksInterruptedAtEachStep(t *testing.T) {
 	t.Parallel()
 	before, after := newPair(t), newPair(t)
-	for done := range len(Set("").swapSteps(nil)) + 1 {
+	for done := range swapStepCount + 1 {
 		s, targets := Set(filepath.Join(t.TempDir(), "web")), Set(filepath.Join(t.TempDir(), "target"))
 		write(t, targets.Key(), before.KeyPEM, 0o640)
 		write(t, targets.Certificate(), before.CertPEM, 0o644)
@@ -27,7 +27,7 @@ func TestSwapOfLinksInterruptedAtEachStep(t *testing.T) {
 		for path, target := range links {
 			err = errors.Join(err, os.Symlink(target, path))
 		}
-		for _, step := range s.swapSteps(after.CertPEM)[:done] {
+		for _, step := range s.swapSteps(filesFor(t, s, after))[:done] {
 			err = errors.Join(err, step())
 		}
 		interrupted, pairErr := userfile.ReadKeyPair(s.Certificate(), s.Key())

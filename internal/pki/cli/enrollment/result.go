@@ -29,6 +29,8 @@ type Result struct {
 	CertificateFile string `json:"certificateFile"`
 	CAFile          string `json:"caFile,omitempty"`
 
+	ExtraFiles []ExtraFile `json:"extraFiles,omitempty"`
+
 	// untrusted is set if a renewed certificate cannot be verified with its signer's root certificates.
 	untrusted bool
 }

@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certfiles
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+)
+
+// Extras selects the files that are kept current in addition to the key, the certificate and the roots.
+type Extras struct {
+	// PEM selects NAME.pem.
+	PEM bool `json:"pem,omitempty"`
+	// PasswordFile selects NAME.p12. It is the absolute path of the file with the password.
+	PasswordFile string `json:"pkcs12PasswordFile,omitempty"`
+	// CRL selects NAME-ca.crl.
+	CRL bool `json:"crl,omitempty"`
+	// PeerSigners select NAME-peers.crt and NAME-peers.crl.
+	PeerSigners []string `json:"peerSigners,omitempty"`
+}
+
+// PEM is the path of the certificate, its intermediate CAs and the private key in one PEM file.
+func (s Set) PEM() string { return string(s) + ".pem" }
+
+// PKCS12 is the path of the certificate, its intermediate CAs and the private key in PKCS #12 form.
+func (s Set) PKCS12() string { return string(s) + ".p12" }
+
+// CRL is the path of the CRLs of the signer's CA.
+func (s Set) CRL() string { return string(s) + "-ca.crl" }
+
+// PeerRoots is the path of the roots of the signers that issue the peers' certificates.
+func (s Set) PeerRoots() string { return string(s) + "-peers.crt" }
+
+// PeerCRL is the path of the CRLs for PeerRoots.
+func (s Set) PeerCRL() string { return string(s) + "-peers.crl" }
+
+// Extras returns the selection that was last saved. It applies to every certificate of the set.
+func (s Set) Extras() Extras {
+	file, _ := s.readState()
+	return file.Extras
+}
+
+// UpdateExtras calls the given function to modify the saved selection.
+func (s Set) UpdateExtras(ctx context.Context, change func(*Extras)) error {
+	return s.updateState(ctx, func(file *stateFile) { change(&file.Extras) })
+}
+
+// readOptional returns no content for a missing file.
+func readOptional(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return content, err
+}
