@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package authn authenticates requests to a standalone server. It combines the authenticators of k8s.io/apiserver in
-// kube-apiserver's order: front proxy headers, client certificate, static token, JWT, and finally anonymous.
+// kube-apiserver's order: front proxy headers, client certificate, static token, bootstrap token, JWT, and finally anonymous.
 package authn
 
 import (
@@ -44,6 +44,8 @@ type Config struct {
 	// TokenFile is the path of an optional static token file in kube-apiserver's CSV format: token, user, UID and an optional quoted
 	// list of groups. Run reloads it when it changes.
 	TokenFile string
+	// BootstrapTokens, if set, authenticates Kubernetes bootstrap tokens. Its results are not cached.
+	BootstrapTokens authenticator.Token
 	// ConfigurationFile is the path of an optional AuthenticationConfiguration, which configures JWT issuers and anonymous access. Run
 	// reloads it when it changes.
 	ConfigurationFile string
@@ -92,6 +94,9 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 		// Unlike kube-apiserver, do not cache static tokens. A cache would not be faster, and would keep removed tokens valid.
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
 		a.watchers = append(a.watchers, watcher)
+	}
+	if config.BootstrapTokens != nil {
+		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, config.BootstrapTokens))
 	}
 	anonymousConfig := apiserver.AnonymousAuthConfig{Enabled: config.Anonymous}
 	if config.ConfigurationFile != "" {

@@ -31,6 +31,8 @@ type Authentication struct {
 	ClientCert genericoptions.ClientCertAuthenticationOptions
 	// TokenFile is the path of a bearer token file in kube-apiserver's CSV format.
 	TokenFile string
+	// BootstrapTokens enables the Kubernetes bootstrap tokens that are stored as Secrets in kube-system.
+	BootstrapTokens bool
 	// ConfigurationFile is the path of an AuthenticationConfiguration.
 	ConfigurationFile string
 	// RequestHeader configures an authenticating front proxy: its CA, its allowed names and its identity headers.
@@ -65,6 +67,9 @@ func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 			"Issuers are reloaded when the file changes.")
 	flags.StringVar(&a.TokenFile, "token-auth-file", a.TokenFile,
 		"CSV file of static bearer tokens. Each line is token,user,uid and optionally \"group1,group2\"; # starts a comment. Reloaded when it changes.")
+	flags.BoolVar(&a.BootstrapTokens, "enable-bootstrap-token-auth", a.BootstrapTokens,
+		"If true, Secrets of type bootstrap.kubernetes.io/token in kube-system are accepted as bearer tokens. The server then also binds "+
+			"the roles that kubelets need for TLS bootstrapping.")
 	pick(flags, a.ClientCert.AddFlags, "client-ca-file")
 	flags.Lookup("client-ca-file").Usage = "PEM bundle of additional CAs for client certificates. A certificate's common name is the user, and its " +
 		"organizations are the groups. The server's own CA is always trusted. Reloaded when it changes."

@@ -1,0 +1,89 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/spf13/pflag"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+)
+
+// bootstrapFlags are the flags with which "token create" creates a Kubernetes bootstrap token.
+type bootstrapFlags struct{ bootstrap, printKubeconfig bool }
+
+func (f *bootstrapFlags) addFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.bootstrap, "bootstrap", false, "Create a Kubernetes bootstrap token for kubelets instead, and print it. "+
+		"It works for any number of nodes until it expires. The server needs --enable-bootstrap-token-auth.")
+	flags.BoolVar(&f.printKubeconfig, "print-kubeconfig", false, "With --bootstrap, print a file for the kubelet's --bootstrap-kubeconfig.")
+}
+
+func (f *bootstrapFlags) selected() bool { return f.bootstrap || f.printKubeconfig }
+
+func (f *bootstrapFlags) validate(c *clientCommand, ttl time.Duration, address string) error {
+	if !f.bootstrap {
+		return errors.New("--print-kubeconfig requires --bootstrap")
+	}
+	var errs []error
+	allowed := []string{"bootstrap", "print-kubeconfig", "server-address", "ttl", "output", "timeout"}
+	c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		if flag.Changed && flag.Annotations[connectionAnnotation] == nil && !slices.Contains(allowed, flag.Name) {
+			errs = append(errs, fmt.Errorf("--%s cannot be combined with --bootstrap, because a bootstrap token names no certificate", flag.Name))
+		}
+	})
+	if ttl < time.Second {
+		errs = append(errs, errors.New("--ttl must be at least 1s"))
+	}
+	if server, err := url.Parse(address); address != "" && (err != nil || server.Scheme != "https" || server.Host == "" || !f.printKubeconfig) {
+		errs = append(errs, errors.New("with --bootstrap, --server-address must be an https URL, and requires --print-kubeconfig"))
+	}
+	return errors.Join(errs...)
+}
+
+func (f *bootstrapFlags) create(ctx context.Context, c *clientCommand, ttl time.Duration) error {
+	address, _ := c.Flags().GetString("server-address")
+	if err := f.validate(c, ttl, address); err != nil {
+		return usageError{err}
+	}
+	client, err := c.connect(ctx)
+	if err != nil {
+		return err
+	}
+	var cluster *clientcmdapi.Cluster
+	if f.printKubeconfig {
+		if cluster, err = enrollment.BootstrapCluster(ctx, client, address, c.report); err != nil {
+			return err
+		}
+	}
+	var result struct {
+		caclient.BootstrapToken
+		Token      string `json:"token"`
+		Kubeconfig string `json:"kubeconfig,omitempty"`
+	}
+	if result.Token, result.BootstrapToken, err = client.CreateBootstrapToken(ctx, ttl); err != nil {
+		return err
+	}
+	output := result.Token + "\n"
+	if cluster != nil {
+		content, err := enrollment.BootstrapKubeconfig(cluster, result.Token)
+		if err != nil {
+			return err
+		}
+		output, result.Kubeconfig = string(content), string(content)
+	}
+	if c.json {
+		return printJSON(c.OutOrStdout(), result)
+	}
+	c.report("Created bootstrap token %s, valid until %s", result.ID, formatTime(result.Expires))
+	_, err = fmt.Fprint(c.OutOrStdout(), output)
+	return err
+}

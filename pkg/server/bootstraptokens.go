@@ -1,0 +1,28 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"k8s.io/apiserver/pkg/authentication/authenticator"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/internal/bootstraptoken"
+	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+)
+
+// bootstrapTokens returns the authenticator for bootstrap tokens, or nil if they are disabled.
+func (m standaloneMode) bootstrapTokens(client kubernetes.Interface) authenticator.Token {
+	if !m.options.Authentication.BootstrapTokens {
+		return nil
+	}
+	return bootstraptoken.NewAuthenticator(client.CoreV1())
+}
+
+// addNodeBindings adds the bindings for kubelets if bootstrap tokens are enabled. Other servers do not get them, because their
+// static tokens or certificates may use the same groups.
+func (m standaloneMode) addNodeBindings(policy *rbac.Policy) {
+	if m.options.Authentication.BootstrapTokens {
+		policy.ClusterRoleBindings = append(policy.ClusterRoleBindings, bootstraptoken.NodeBindings()...)
+	}
+}
