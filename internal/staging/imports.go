@@ -8,7 +8,6 @@ package staging
 import (
 	_ "k8s.io/cli-runtime"
 	_ "k8s.io/cloud-provider/api"
-	_ "k8s.io/cluster-bootstrap"
 	_ "k8s.io/cri-api"
 	_ "k8s.io/cri-client/pkg/util"
 	_ "k8s.io/cri-streaming"

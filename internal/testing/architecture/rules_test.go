@@ -67,7 +67,7 @@ func (l layers) checkImport(from, to string) string {
 		return ""
 	}
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
-	if adapters := []string{"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/optionalapis/apis/admissionregistration"}; isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
+	if adapters := []string{"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/optionalapis/apis/admissionregistration"}; isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))
 	}
 	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "pkg/pki") || isWithin(source, "pkg/etcd")) {

@@ -45,7 +45,7 @@ func wantFlags() map[string][]string {
 		},
 		"Authentication": {
 			"allow-any-proxy-name=false", "anonymous-auth=true", "api-audiences=[https://kubernetes.default.svc]", "authentication-config=",
-			"client-ca-file=", "requestheader-allowed-names=[]", "requestheader-client-ca-file=",
+			"client-ca-file=", "enable-bootstrap-token-auth=false", "requestheader-allowed-names=[]", "requestheader-client-ca-file=",
 			"requestheader-extra-headers-prefix=[X-Remote-Extra-]", "requestheader-group-headers=[X-Remote-Group]",
 			"requestheader-uid-headers=[X-Remote-Uid]", "requestheader-username-headers=[X-Remote-User]", "token-auth-file=",
 		},
