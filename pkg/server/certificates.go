@@ -42,6 +42,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		EmbeddedEtcd: c.options.Embedded(),
 		Retention:    o.RecordRetention,
 		Clock:        configClock{c},
+		Scheme:       c.Scheme,
 	})
 	if err != nil {
 		return err

@@ -44,6 +44,9 @@ rules:
 - apiGroups: [certificates.pinnace.dev]
   resources: [certificatesigningrequests]
   verbs: [create, get, list, watch]
+- apiGroups: [pki.pinnace.dev]
+  resources: [certificateissuances]
+  verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

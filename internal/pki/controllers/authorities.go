@@ -15,6 +15,7 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -59,11 +60,16 @@ type AuthoritiesConfig struct {
 	Client func(userAgent string) (pkiclient.Interface, error)
 	// Recorder records the certificates of the host cluster's CSRs, which do not pass through this server's /status endpoint.
 	Recorder certrecords.Recorder
+	// Serve, if set, receives the signers for CertificateIssuances, which every replica signs.
+	Serve func(*issuance.Signers)
 }
 
-// addAuthorities adds the controller that publishes and rotates the CAs. In the controller argument, the caller must set the
-// fields that differ between standalone and aggregated mode.
+// addAuthorities adds the controller that publishes and rotates the CAs, and lets this replica sign CertificateIssuances. In the
+// controller argument, the caller must set the fields that differ between standalone and aggregated mode.
 func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
+	if config.Serve != nil {
+		config.Serve(&issuance.Signers{Current: c.signers.current.Load, Refresh: c.signers.Refresh, AutoApprove: c.approves})
+	}
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err
 	}

@@ -39,7 +39,9 @@ type Controllers struct {
 	informer cache.SharedIndexInformer
 	// ownsInformer is true if Controllers must start the informer itself, because it does not come from an informer factory.
 	ownsInformer bool
-	events       corev1client.EventsGetter
+	// approves is true if the approving controller is enabled.
+	approves bool
+	events   corev1client.EventsGetter
 	// controllers holds one function per controller. Each function creates and runs its controller, once per leadership term.
 	controllers []func(context.Context, record.EventBroadcaster)
 }
@@ -76,7 +78,7 @@ func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccess
 }
 
 func newCSRControllers(ctx context.Context, config csrConfig) (_ *Controllers, err error) {
-	c := &Controllers{informer: config.informer, signers: config.signers}
+	c := &Controllers{informer: config.informer, signers: config.signers, approves: config.enabled(certificateapproval.Name)}
 	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.StripManagedFields)); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/util/dryrun"
@@ -21,11 +22,8 @@ import (
 
 // WithRecording wraps the CSR /status endpoint so that it creates an IssuedCertificate record before it stores a certificate from
 // any signer. If the record cannot be written, the CSR update fails. If the CSR update fails afterwards, the record remains.
-// For checkKey, see Recorder.CheckKey.
-func WithRecording(
-	status certificatesigningrequest.StatusEndpoint, records Client, checkKey func(context.Context, *x509.Certificate) error,
-) certificatesigningrequest.StatusEndpoint {
-	return recordingEndpoint{StatusEndpoint: status, recorder: Recorder{Records: records, CheckKey: checkKey}}
+func WithRecording(status certificatesigningrequest.StatusEndpoint, recorder Recorder) certificatesigningrequest.StatusEndpoint {
+	return recordingEndpoint{StatusEndpoint: status, recorder: recorder}
 }
 
 type recordingEndpoint struct {
@@ -65,7 +63,12 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 	if signer, ok := request.UserFrom(ctx); ok {
 		issuedBy = signer.GetName()
 	}
-	if err := e.recorder.record(ctx, certificates[0], newRecord(certificates[0], csr, issuedBy)); err != nil {
+	record := newRecord(certificates[0], csr, issuedBy)
+	// An external signer can store any certificate, so only the server's own signers grant self-renewal.
+	if allows := e.recorder.SelfRenewal; issuedBy == user.APIServerUser && allows != nil && allows(csr.Spec.SignerName) {
+		allowSelfRenewal(record, csr)
+	}
+	if err := e.recorder.record(ctx, certificates[0], record); err != nil {
 		// Always return 503. If an error such as NotFound were passed on, the client would assume that it refers to the CSR.
 		return apierrors.NewServiceUnavailable(err.Error())
 	}

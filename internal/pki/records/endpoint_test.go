@@ -60,7 +60,10 @@ func TestWithRecording(t *testing.T) {
 		})
 		status := validatingEndpoint{csr: &certificatesv1.CertificateSigningRequest{}, old: &certificatesv1.CertificateSigningRequest{}}
 		status.csr.Status.Certificate, status.old.Status.Certificate = test.certificate, test.old
-		_, _, err := WithRecording(status, c, func(context.Context, *x509.Certificate) error { return test.keyErr }).Update(
+		recorder := Recorder{
+			Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return test.keyErr }, SelfRenewal: func(string) bool { return true },
+		}
+		_, _, err := WithRecording(status, recorder).Update(
 			request.WithUser(t.Context(), &user.DefaultInfo{Name: test.signer}), "", nil, nil,
 			func(context.Context, runtime.Object, runtime.Object) error { return test.admissionErr }, false, &metav1.UpdateOptions{DryRun: test.dryRun})
 		if (err == nil) != (test.wantError == "") || err != nil && !strings.Contains(err.Error(), test.wantError) {
@@ -68,6 +71,8 @@ func TestWithRecording(t *testing.T) {
 		}
 		if list, err := c.API.List(t.Context(), metav1.ListOptions{}); err != nil || len(list.Items) != test.wantRecords {
 			t.Errorf("%s: got %v, %v; want %d records", name, list, err, test.wantRecords)
+		} else if test.wantRecords > 0 && (list.Items[0].Spec.SelfRenewal != nil) != (test.signer == user.APIServerUser) {
+			t.Errorf("%s: spec.selfRenewal is %v; want it only from the built-in signer", name, list.Items[0].Spec.SelfRenewal)
 		}
 	}
 }

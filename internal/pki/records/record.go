@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"fmt"
 	"strings"
 	"time"
@@ -15,6 +16,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
@@ -74,18 +76,45 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 		IssuedBy:     truncate(issuedBy),
 		Request:      pkiv1alpha1.RequestReference{Name: truncate(csr.Name), UID: csr.UID},
 	}
-	sans, _, _ := x509name.ParseSANs(certificate.Extensions) // record the certificate even if its SANs are malformed
+	sans := AltNames(certificate.Extensions)
 	for _, san := range sans[:min(len(sans), maxSANs)] {
-		text := san.String()
-		if san.IsStandard() {
-			text = san.Type + ":" + text
-		}
-		spec.SubjectAltNames = append(spec.SubjectAltNames, truncate(text))
+		spec.SubjectAltNames = append(spec.SubjectAltNames, truncate(san))
 	}
 	if len(certificate.Raw) <= maxCertificateBytes {
 		spec.Certificate = certificate.Raw
 	}
 	return &pkiv1alpha1.IssuedCertificate{Spec: spec}
+}
+
+// Direct returns the record of a certificate that was issued for the CertificateIssuance with the given name.
+func Direct(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, name string, selfRenewal bool) *pkiv1alpha1.IssuedCertificate {
+	record := newRecord(certificate, csr, user.APIServerUser)
+	record.Name, record.Spec.Request = certid.RecordNames(certificate)[0], pkiv1alpha1.RequestReference{Name: truncate(name), Direct: true}
+	if selfRenewal {
+		allowSelfRenewal(record, csr)
+	}
+	return record
+}
+
+// allowSelfRenewal makes a certificate the first of a series of renewals.
+func allowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, csr *certificatesv1.CertificateSigningRequest) {
+	record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{
+		Origin:    record.Spec.SerialNumber,
+		Requester: pkiv1alpha1.Requester{Username: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: csr.Spec.Extra},
+	}
+}
+
+// AltNames formats the subject alternative names in extensions as they appear in records, but does not truncate them.
+func AltNames(extensions []pkix.Extension) (names []string) {
+	sans, _, _ := x509name.ParseSANs(extensions) // record a certificate even if its SANs are malformed
+	for _, san := range sans {
+		text := san.String()
+		if san.IsStandard() {
+			text = san.Type + ":" + text
+		}
+		names = append(names, text)
+	}
+	return names
 }
 
 // Name formats a DER-encoded name as it appears in records.

@@ -1,18 +1,20 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package services assembles the components that back the pki.pinnace.dev API on every replica: certificate records,
+// Package services assembles the components that back the pki.pinnace.dev API on every replica: issuance, records,
 // revocations and CRLs. Package controllers has the components that run only on the leader.
 package services
 
 import (
 	"context"
 	"crypto"
+	"errors"
 	"net"
 	"net/http"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
@@ -24,9 +26,13 @@ import (
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
+	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
 )
 
@@ -42,6 +48,7 @@ type Config struct {
 	// Retention is how long records and revocations are kept after their certificate expires.
 	Retention time.Duration
 	Clock     clock.PassiveClock
+	Scheme    *scheme.Scheme
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -56,6 +63,16 @@ type Services struct {
 	// authenticates clients.
 	enforcer *revocation.Enforcer
 	clientCA dynamiccertificates.CAContentProvider
+	// signers is nil if this server does not run the signing controller.
+	signers *issuance.Signers
+	// enrollment is nil in aggregated mode.
+	enrollment enrollmentService
+}
+
+// enrollmentService provides enrollment tokens and self-renewal.
+type enrollmentService interface {
+	issuance.Grants
+	ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error
 }
 
 // New creates the services. The caller must also call ExtendEndpoints, register PostStartHook and start RunCleaner.
@@ -80,9 +97,19 @@ func (s *Services) client(userAgent string) (pkiclient.Interface, error) {
 // Authorities returns the configuration that the signing controllers need to expose their CAs in the pki.pinnace.dev API.
 func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
 	return pkicontrollers.AuthoritiesConfig{
-		Catalog: s.catalog, Client: s.client, Recorder: certrecords.Recorder{Records: s.records, CheckKey: s.revocations.CheckKey},
+		Catalog: s.catalog, Client: s.client, Recorder: s.recorder(), Serve: func(signers *issuance.Signers) { s.signers = signers },
 	}
 }
+
+func (s *Services) recorder() certrecords.Recorder {
+	return certrecords.Recorder{Records: s.records, CheckKey: s.revocations.CheckKey, SelfRenewal: func(name string) bool {
+		signer := s.findSigner(name)
+		return signer != nil && signer.SelfRenewal()
+	}}
+}
+
+// findSigner returns nil if this server does not run the named signer.
+func (s *Services) findSigner(name string) *signing.Signer { return s.signers.Find(name) }
 
 // HasCA reports whether the named CA is loaded.
 func (s *Services) HasCA(name string) bool {
@@ -116,13 +143,13 @@ func (s *Services) Filter(handler http.Handler, config *genericapiserver.Config)
 	return s.enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
 }
 
-// ExtendEndpoints adds certificate recording, revocation and CRLs to the matching endpoints in storage, if there are any. These
+// ExtendEndpoints adds issuance, recording, revocation and CRLs to the matching endpoints in storage, if there are any. These
 // features cannot be part of a strategy, because they perform I/O.
 func (s *Services) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {
 	const status, revocations = "certificatesigningrequests/status", "certificaterevocations"
 	c := s.config
 	if endpoint, ok := storage[status].(certificatesigningrequest.StatusEndpoint); ok {
-		storage[status] = certificatesigningrequest.CountIssued(certrecords.WithRecording(endpoint, s.records, s.revocations.CheckKey))
+		storage[status] = certificatesigningrequest.CountIssued(certrecords.WithRecording(endpoint, s.recorder()))
 	}
 	if endpoint, ok := storage[revocations].(*revocationstorage.REST); ok {
 		options, err := config.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: c.Group, Resource: revocations}, endpoint.New())
@@ -136,6 +163,34 @@ func (s *Services) ExtendEndpoints(storage map[string]rest.Storage, config *gene
 		}.Endpoint(endpoint)
 		storage["certificateauthorities/crl"] = s.crls.Subresource(c.Group)
 	}
+	if err := s.extendIssuances(storage, config); err != nil || s.enrollment == nil {
+		return err
+	}
+	return s.enrollment.ExtendEndpoints(storage, config)
+}
+
+func (s *Services) extendIssuances(storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	const issuances = "certificateissuances"
+	endpoint, ok := storage[issuances].(*issuancestorage.REST)
+	if !ok {
+		return nil
+	}
+	records, hasRecords := storage["issuedcertificates"].(issuance.RecordStore)
+	authorities, hasAuthorities := storage["certificateauthorities"].(rest.Getter)
+	if !hasRecords || !hasAuthorities {
+		return errors.New(issuances + " need the storage of issuedcertificates and certificateauthorities")
+	}
+	c := s.config
+	objects := &admission.RuntimeObjectInterfaces{
+		ObjectCreater: c.Scheme, ObjectTyper: c.Scheme, ObjectDefaulter: c.Scheme, ObjectConvertor: c.Scheme.Convertor,
+		EquivalentResourceMapper: config.EquivalentResourceRegistry,
+	}
+	storage[issuances] = issuance.Config{
+		CSRGroup: c.CSRGroup, Authorizer: config.Authorization.Authorizer,
+		Admission: issuance.Admission{Chain: admission.WithAudit(config.AdmissionControl), Objects: objects},
+		Signers:   s.signers, Authorities: authorities, SingleReplica: c.EmbeddedEtcd,
+		Records: records, Revocations: s.revocations, Grants: s.enrollment,
+	}.Endpoint(endpoint)
 	return nil
 }
 

@@ -150,23 +150,23 @@ func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 	}
 }
 
-// issue signs a template for a public key, and returns the PEM chain. Every error is a *Refusal: the CA's key is in memory and
+// issue signs a template for a public key. Every error is a *Refusal: the CA's key is in memory and
 // already validated, so only the request can cause an error. If the strict argument is true, the certificate must also pass
 // verifyStrictly.
-func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) ([]byte, error) {
+func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) (Result, error) {
 	certificate, err := a.Sign(template, public)
 	if err != nil {
-		return nil, refuse("the request cannot be encoded as a certificate: %v", err)
+		return Result{}, refuse("the request cannot be encoded as a certificate: %v", err)
 	}
 	if err = a.verify(certificate, now); err == nil && strict {
 		err = a.verifyStrictly(certificate)
 	}
 	if err != nil {
-		return nil, refuse("the certificate would not verify under CA %q: %v", a.name, err)
+		return Result{}, refuse("the certificate would not verify under CA %q: %v", a.name, err)
 	}
 	chain := append(userfile.EncodeCertificates(certificate), a.intermediatesPEM...)
 	if len(chain) > maxChainBytes {
-		return nil, refuse("the certificate would have %d bytes, above the TLS limit of %d; request fewer names", len(chain), maxChainBytes)
+		return Result{}, refuse("the certificate would have %d bytes, above the TLS limit of %d; request fewer names", len(chain), maxChainBytes)
 	}
-	return chain, nil
+	return Result{Chain: chain, Certificate: certificate}, nil
 }

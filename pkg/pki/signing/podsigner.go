@@ -179,12 +179,12 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	if template.SerialNumber, err = certgen.SerialNumber(nil); err != nil {
 		return PodCertificate{}, err
 	}
-	chain, err := s.authority.issue(template, public, now, true)
+	issued, err := s.authority.issue(template, public, now, true)
 	if err != nil {
 		return PodCertificate{}, s.classifyFailure(err, *template, public, now)
 	}
 	return PodCertificate{
-		Chain: chain, ID: id.String(), DNSNames: dnsNames, NotBefore: template.NotBefore, NotAfter: template.NotAfter,
+		Chain: issued.Chain, ID: id.String(), DNSNames: dnsNames, NotBefore: template.NotBefore, NotAfter: template.NotAfter,
 		// Refresh at half of the lifetime, so that the pod can survive a signer outage during the other half.
 		BeginRefreshAt: template.NotBefore.Add(template.NotAfter.Sub(template.NotBefore) / 2),
 	}, nil

@@ -52,6 +52,12 @@ func (s *Signer) Name() string { return s.config.SignerName }
 // Authority returns the name of the CA that signs.
 func (s *Signer) Authority() string { return s.config.Authority }
 
+// KeyID identifies the CA key that signs.
+func (s *Signer) KeyID() string { return s.authority.ID() }
+
+// SelfRenewal reports whether the signer's certificates may renew themselves.
+func (s *Signer) SelfRenewal() bool { return s.config.SelfRenewal }
+
 // Approvals returns the auto-approval rules in order. A CSR needs to match only one of them.
 func (s *Signer) Approvals() []Approval { return s.approvals }
 
@@ -59,6 +65,8 @@ func (s *Signer) Approvals() []Approval { return s.approvals }
 type Result struct {
 	// Chain is the certificate followed by the intermediate CAs, as PEM.
 	Chain []byte
+	// Certificate is the first certificate of Chain.
+	Certificate *x509.Certificate
 	// DroppedNames is a readable list of the requested subject attributes and SANs that the certificate omits, if any.
 	DroppedNames string
 }
@@ -72,6 +80,10 @@ func (s *Signer) Sign(csr *certificatesv1.CertificateSigningRequest) ([]byte, er
 // Issue signs a CSR. The caller must check that it is approved. A *Refusal is final: this configuration will never sign the CSR. Other
 // errors, such as an expired CA, are temporary.
 func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, error) {
+	return s.issue(csr, s.authority)
+}
+
+func (s *Signer) issue(csr *certificatesv1.CertificateSigningRequest, ca *authority) (Result, error) {
 	if name := csr.Spec.SignerName; name != s.config.SignerName && domainOf(name) != s.config.SignerName {
 		return Result{}, fmt.Errorf("signer %q does not handle %q", s.config.SignerName, name)
 	}
@@ -108,9 +120,10 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 	if template.SerialNumber, err = certgen.SerialNumber(nil); err != nil {
 		return Result{}, err
 	}
-	chain, err := s.authority.issue(template, request.PublicKey, now, !signers.IsKubernetes(s.config.SignerName))
+	result, err := ca.issue(template, request.PublicKey, now, !signers.IsKubernetes(s.config.SignerName))
 	if err != nil {
 		return Result{}, err
 	}
-	return Result{Chain: chain, DroppedNames: parsed.identity.droppedNames()}, nil
+	result.DroppedNames = parsed.identity.droppedNames()
+	return result, nil
 }

@@ -40,6 +40,9 @@ rules:
 - apiGroups: [{{ $certificates }}]
   resources: [certificatesigningrequests]
   verbs: [create, get, list, watch]
+- apiGroups: [{{ $pki }}]
+  resources: [certificateissuances]
+  verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,0 +1,174 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package issuance serves CertificateIssuances. In one request, it takes a CSR that is never stored through the steps of a stored
+// one: admission, approval, signing and recording. See ADR 0025.
+package issuance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/audit"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/util/dryrun"
+	"k8s.io/apiserver/pkg/warning"
+
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
+)
+
+// The keys of the audit annotations.
+const (
+	signerAnnotation   = "pki.pinnace.dev/signer"
+	approvalAnnotation = "pki.pinnace.dev/approved-by"
+	serialAnnotation   = "pki.pinnace.dev/serial-number"
+)
+
+// Config configures the endpoint.
+type Config struct {
+	// CSRGroup is the name under which certificates.k8s.io is served.
+	CSRGroup   string
+	Authorizer authorizer.UnconditionalAuthorizer
+	Admission  Admission
+	// Signers is nil if this server does not run the signing controller.
+	Signers *Signers
+	// Authorities reads CertificateAuthorities. SingleReplica is true if no other process can change a CA.
+	Authorities   rest.Getter
+	SingleReplica bool
+	Records       RecordStore
+	Revocations   Revocations
+	// Grants is nil in aggregated mode.
+	Grants Grants
+}
+
+// Endpoint adds signing to the generated endpoint, which validates and admits the CertificateIssuance itself.
+func (c Config) Endpoint(generated *issuancestorage.REST) rest.Storage {
+	initMetrics()
+	return &endpoint{REST: generated, config: &c}
+}
+
+type endpoint struct {
+	*issuancestorage.REST
+	config *Config
+}
+
+// Create implements rest.Creater.
+func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
+	obj, err := e.REST.Create(ctx, obj, validate, options)
+	if err != nil {
+		return nil, err
+	}
+	a := &attempt{Config: e.config, request: obj.(*pkiv1alpha1.CertificateIssuance), dryRun: dryrun.IsDryRun(options.DryRun), began: time.Now()}
+	err = a.run(ctx)
+	if !a.dryRun {
+		a.count(err)
+	}
+	if err != nil {
+		return nil, statusError(ctx, a.request.Name, err)
+	}
+	return a.request, nil
+}
+
+// attempt is the state of one request.
+type attempt struct {
+	*Config
+	request *pkiv1alpha1.CertificateIssuance
+	dryRun  bool
+	began   time.Time
+
+	// The steps set the remaining fields. The grant is nil for an ordinary user, and the rule is empty unless one approved.
+	grant     Grant
+	requester user.Info
+	signer    *signing.Signer
+	rule      string
+	result    signing.Result
+}
+
+func (a *attempt) run(ctx context.Context) error {
+	if err := a.identify(ctx); err != nil {
+		return err
+	}
+	csr, err := a.admitCreate(ctx)
+	if err != nil {
+		return err
+	}
+	audit.AddAuditAnnotation(ctx, signerAnnotation, csr.Spec.SignerName)
+	if a.signer, err = a.findSigner(ctx, csr.Spec.SignerName); err != nil {
+		return err
+	}
+	if csr, err = a.approve(ctx, csr); err != nil {
+		return err
+	}
+	if err := a.sign(ctx, csr); err != nil {
+		return err
+	}
+	record := certrecords.Direct(a.result.Certificate, csr, a.request.Name, a.signer.SelfRenewal())
+	if a.grant != nil {
+		if err := a.grant.Complete(ctx, a.result.Certificate, record); err != nil {
+			return err
+		}
+	}
+	if a.dryRun {
+		err = a.checkRevocations(ctx)
+	} else if err = a.store(ctx, record); err == nil {
+		audit.AddAuditAnnotation(ctx, serialAnnotation, record.Spec.SerialNumber)
+		a.request.Status = pkiv1alpha1.CertificateIssuanceStatus{
+			Certificate: a.result.Chain, SerialNumber: record.Spec.SerialNumber, SelfRenewal: record.Spec.SelfRenewal != nil,
+		}
+	}
+	if err == nil && a.result.DroppedNames != "" {
+		warning.AddWarning(ctx, "", fmt.Sprintf("the certificate omits names that signer %s does not allow: %s", a.signer.Name(), a.result.DroppedNames))
+	}
+	return err
+}
+
+// identify finds the grant, if there is one, and the user for whom the certificate is requested.
+func (a *attempt) identify(ctx context.Context) (err error) {
+	var found bool
+	if a.requester, found = request.UserFrom(ctx); !found {
+		return errors.New("the request has no user")
+	}
+	if a.Grants != nil {
+		a.grant, err = a.Grants.Find(ctx, a.request)
+	}
+	if err != nil || a.grant == nil {
+		return err
+	}
+	r := a.grant.Requester()
+	extra := make(map[string][]string, len(r.Extra))
+	for key, values := range r.Extra {
+		extra[key] = values
+	}
+	a.requester = &user.DefaultInfo{Name: r.Username, UID: r.UID, Groups: r.Groups, Extra: extra}
+	return nil
+}
+
+func (a *attempt) sign(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) (err error) {
+	if a.dryRun {
+		a.result, err = a.signer.DryRun(csr)
+	} else {
+		a.result, err = a.signer.Issue(csr)
+	}
+	if err != nil {
+		return err
+	}
+	issued := csr.DeepCopy()
+	issued.Status.Certificate = a.result.Chain
+	return a.admitUpdate(ctx, serverUser(), "status", issued, csr)
+}
+
+// serverUser returns the user of the loopback client, as whom the controllers approve, sign and record.
+func serverUser() user.Info {
+	return &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.AllAuthenticated, user.SystemPrivilegedGroup}}
+}

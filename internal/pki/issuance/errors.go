@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package issuance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// refusal is a 403 whose cause tells the client whether a CSR could succeed.
+type refusal struct {
+	cause   metav1.CauseType
+	message string
+}
+
+func (r *refusal) Error() string { return r.message }
+
+// statusError turns the error of a step into a response. Whatever is neither a refusal nor an API error is temporary.
+func statusError(ctx context.Context, name string, err error) error {
+	var causes []metav1.StatusCause
+	if r, ok := errors.AsType[*refusal](err); ok {
+		causes = []metav1.StatusCause{{Type: r.cause, Message: r.message}}
+	} else if r, ok := errors.AsType[*signing.Refusal](err); ok {
+		causes = []metav1.StatusCause{{Type: pkiv1alpha1.CauseRefusedBySigner, Message: r.Message}, {Type: metav1.CauseType(r.Reason), Message: r.Message}}
+	} else if status, ok := err.(apierrors.APIStatus); ok { //nolint:errorlint // a wrapped error may be about another object
+		return &apierrors.StatusError{ErrStatus: status.Status()}
+	} else {
+		return apierrors.NewServiceUnavailable("no certificate was issued: " + err.Error())
+	}
+	resource := schema.GroupResource{Resource: "certificateissuances"}
+	if info, ok := request.RequestInfoFrom(ctx); ok {
+		resource.Group = info.APIGroup
+	}
+	forbidden := apierrors.NewForbidden(resource, name, err)
+	forbidden.ErrStatus.Details.Causes = causes
+	return forbidden
+}
+
+// storageError keeps the status of a full database or of an overload, and makes every other error temporary.
+func storageError(action string, err error) error {
+	if status, ok := errors.AsType[*apierrors.StatusError](err); ok {
+		if code := status.Status().Code; code == http.StatusInsufficientStorage || code == http.StatusTooManyRequests {
+			return status
+		}
+	}
+	return fmt.Errorf("%s: %w", action, err)
+}

@@ -1,0 +1,26 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"crypto/x509"
+	"slices"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+)
+
+// DryRun gives the same verdict as Issue without using the CA's key. Some checks need a signed certificate, so a key that is
+// generated for this call signs it. No client accepts that certificate.
+func (s *Signer) DryRun(csr *certificatesv1.CertificateSigningRequest) (Result, error) {
+	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
+	if err != nil {
+		return Result{}, err
+	}
+	standIn, certificate := *s.authority, *s.authority.Certificate()
+	certificate.PublicKey, certificate.PublicKeyAlgorithm = key.Public(), x509.Ed25519
+	standIn.CA = certgen.CA{Chain: slices.Concat([]*x509.Certificate{&certificate}, s.authority.Chain[1:]), Signer: key}
+	return s.issue(csr, &standIn)
+}
