@@ -103,6 +103,9 @@ type Signer struct {
 
 	// Approval lists the auto-approval rules. A CSR is approved if any rule matches. Default: manual approval only.
 	Approval []Approval `json:"approval,omitempty"`
+	// SelfRenewal lets the certificates of this signer renew themselves with their key, without a new approval, until they are
+	// revoked or expire. It is supported only in standalone mode. Default: false.
+	SelfRenewal bool `json:"selfRenewal,omitempty"`
 	// Retention is how long CSRs for this signer are kept. Unset fields default to the top-level retention.
 	Retention Retention `json:"retention,omitzero"`
 }

@@ -63,10 +63,11 @@ clusterRoles:
   - nonResourceURLs: [/flagz, /healthz, /healthz/*, /livez, /livez/*, /metrics, /metrics/slis, /readyz, /readyz/*, /statusz]
     verbs: [get]
 
-# Roles for requesting, approving, signing and revoking certificates. The first four apply to every signer.
+# Roles for requesting, approving, signing and revoking certificates. The first five apply to every signer.
 - metadata: {name: "pinnace:certificate-requester"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}
+  - {apiGroups: [pki.pinnace.dev], resources: [certificateissuances], verbs: [create]}
 - metadata: {name: "pinnace:certificate-approver"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [get, list, watch]}
@@ -83,6 +84,12 @@ clusterRoles:
   - {apiGroups: [pki.pinnace.dev], resources: [certificaterevocations], verbs: [create, get, list]}
   - {apiGroups: [pki.pinnace.dev], resources: [issuedcertificates], verbs: [get, list]}
   - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [revoke]}
+- metadata: {name: "pinnace:enrollment-token-issuer"}
+  rules:
+  - {apiGroups: [pki.pinnace.dev], resources: [enrollmenttokens], verbs: [create, delete, get, list, watch]}
+  - {apiGroups: [pki.pinnace.dev], resources: [certificateissuances], verbs: [create]}
+  - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests/approval], verbs: [update]}
+  - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [approve]}
 - metadata: {name: "system:node-bootstrapper"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}
