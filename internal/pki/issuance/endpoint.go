@@ -99,6 +99,10 @@ func (a *attempt) run(ctx context.Context) error {
 	if err := a.identify(ctx); err != nil {
 		return err
 	}
+	if a.grant != nil && a.grant.Previous() != nil {
+		a.respond(ctx, *a.grant.Previous())
+		return nil
+	}
 	csr, err := a.admitCreate(ctx)
 	if err != nil {
 		return err
@@ -121,16 +125,27 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 	if a.dryRun {
 		err = a.checkRevocations(ctx)
-	} else if err = a.store(ctx, record); err == nil {
-		audit.AddAuditAnnotation(ctx, serialAnnotation, record.Spec.SerialNumber)
-		a.request.Status = pkiv1alpha1.CertificateIssuanceStatus{
-			Certificate: a.result.Chain, SerialNumber: record.Spec.SerialNumber, SelfRenewal: record.Spec.SelfRenewal != nil,
-		}
+	} else {
+		err = a.store(ctx, record)
 	}
-	if err == nil && a.result.DroppedNames != "" {
+	if err != nil {
+		return err
+	}
+	if a.result.DroppedNames != "" {
 		warning.AddWarning(ctx, "", fmt.Sprintf("the certificate omits names that signer %s does not allow: %s", a.signer.Name(), a.result.DroppedNames))
 	}
-	return err
+	a.respond(ctx, pkiv1alpha1.CertificateIssuanceStatus{
+		Certificate: a.result.Chain, SerialNumber: record.Spec.SerialNumber, SelfRenewal: record.Spec.SelfRenewal != nil,
+	})
+	return nil
+}
+
+// respond releases a certificate, except in a dry run.
+func (a *attempt) respond(ctx context.Context, status pkiv1alpha1.CertificateIssuanceStatus) {
+	if !a.dryRun {
+		audit.AddAuditAnnotation(ctx, serialAnnotation, status.SerialNumber)
+		a.request.Status = status
+	}
 }
 
 // identify finds the grant, if there is one, and the user for whom the certificate is requested.

@@ -24,6 +24,9 @@ type Grants interface {
 type Grant interface {
 	// Requester returns the user whom admission and the signer's rules see.
 	Requester() pkiv1alpha1.Requester
+	// Previous returns the response to an earlier copy of this request, which the client may not have received. If it is not nil,
+	// it is returned again and nothing is signed.
+	Previous() *pkiv1alpha1.CertificateIssuanceStatus
 	// Check takes the place of approval. It may lower spec.expirationSeconds.
 	Check(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec, signer *signing.Signer) error
 	// Complete checks the signed certificate, and sets spec.selfRenewal in its record. It also runs in a dry run.

@@ -25,7 +25,7 @@ const otherSigners = "other"
 var issuances = sync.OnceValue(func() *metrics.CounterVec {
 	counter := metrics.NewCounterVec(&metrics.CounterOpts{
 		Namespace: "pinnace", Name: "certificate_issuances_total", StabilityLevel: metrics.ALPHA,
-		Help: "Number of valid CertificateIssuances, by signer and result: Issued, ApprovalRequired, SignerNotServed, RefusedBySigner, Denied or Error",
+		Help: "Number of valid CertificateIssuances, by signer and result: Issued, Repeated, ApprovalRequired, SignerNotServed, RefusedBySigner, Denied or Error",
 	}, []string{"signer", "result"})
 	legacyregistry.MustRegister(counter)
 	return counter
@@ -41,7 +41,9 @@ func (a *attempt) count(err error) {
 	if found := a.Signers.Find(a.request.Spec.SignerName); found != nil {
 		signer = found.Name()
 	}
-	if err == nil {
+	if err == nil && a.signer == nil {
+		result = "Repeated"
+	} else if err == nil {
 		result = "Issued"
 		shared.Issued(a.signer, a.result.Certificate, time.Since(a.began))
 		if a.rule != "" {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
+	"slices"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -60,13 +61,15 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 		return apierrors.NewBadRequest("status.certificate does not start with a certificate")
 	}
 	var issuedBy string
+	var byServer bool
 	if signer, ok := request.UserFrom(ctx); ok {
 		issuedBy = signer.GetName()
+		byServer = issuedBy == user.APIServerUser && slices.Contains(signer.GetGroups(), user.SystemPrivilegedGroup)
 	}
 	record := newRecord(certificates[0], csr, issuedBy)
 	// An external signer can store any certificate, so only the server's own signers grant self-renewal.
-	if allows := e.recorder.SelfRenewal; issuedBy == user.APIServerUser && allows != nil && allows(csr.Spec.SignerName) {
-		allowSelfRenewal(record, csr)
+	if allows := e.recorder.SelfRenewal; byServer && allows != nil && allows(csr.Spec.SignerName) {
+		allowSelfRenewal(record, certificates[0], csr)
 	}
 	if err := e.recorder.record(ctx, certificates[0], record); err != nil {
 		// Always return 503. If an error such as NotFound were passed on, the client would assume that it refers to the CSR.

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
@@ -60,10 +61,7 @@ func TestWithRecording(t *testing.T) {
 		})
 		status := validatingEndpoint{csr: &certificatesv1.CertificateSigningRequest{}, old: &certificatesv1.CertificateSigningRequest{}}
 		status.csr.Status.Certificate, status.old.Status.Certificate = test.certificate, test.old
-		recorder := Recorder{
-			Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return test.keyErr }, SelfRenewal: func(string) bool { return true },
-		}
-		_, _, err := WithRecording(status, recorder).Update(
+		_, _, err := WithRecording(status, Recorder{Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return test.keyErr }}).Update(
 			request.WithUser(t.Context(), &user.DefaultInfo{Name: test.signer}), "", nil, nil,
 			func(context.Context, runtime.Object, runtime.Object) error { return test.admissionErr }, false, &metav1.UpdateOptions{DryRun: test.dryRun})
 		if (err == nil) != (test.wantError == "") || err != nil && !strings.Contains(err.Error(), test.wantError) {
@@ -71,8 +69,37 @@ func TestWithRecording(t *testing.T) {
 		}
 		if list, err := c.API.List(t.Context(), metav1.ListOptions{}); err != nil || len(list.Items) != test.wantRecords {
 			t.Errorf("%s: got %v, %v; want %d records", name, list, err, test.wantRecords)
-		} else if test.wantRecords > 0 && (list.Items[0].Spec.SelfRenewal != nil) != (test.signer == user.APIServerUser) {
-			t.Errorf("%s: spec.selfRenewal is %v; want it only from the built-in signer", name, list.Items[0].Spec.SelfRenewal)
+		}
+	}
+}
+
+func TestRecordingGrantsSelfRenewal(t *testing.T) {
+	ca, masters := newCA(t), []string{user.SystemPrivilegedGroup}
+	leaf, err := ca.Issue(&x509.Certificate{NotAfter: ca.NotAfter()}, ca.Signer.Public(), nil)
+	require.NoError(t, err)
+	for name, test := range map[string]struct {
+		certificate  *x509.Certificate
+		writer       user.DefaultInfo
+		signer       string
+		wantRenewals bool
+	}{
+		"the server":                    {leaf, user.DefaultInfo{Name: user.APIServerUser, Groups: masters}, "renewing", true},
+		"a signer that does not allow":  {leaf, user.DefaultInfo{Name: user.APIServerUser, Groups: masters}, "other", false},
+		"a CA certificate":              {ca.Certificate(), user.DefaultInfo{Name: user.APIServerUser, Groups: masters}, "renewing", false},
+		"an external signer":            {leaf, user.DefaultInfo{Name: "external", Groups: masters}, "renewing", false},
+		"a user with the server's name": {leaf, user.DefaultInfo{Name: user.APIServerUser}, "renewing", false},
+	} {
+		c, _ := newClient()
+		status := validatingEndpoint{csr: &certificatesv1.CertificateSigningRequest{}, old: &certificatesv1.CertificateSigningRequest{}}
+		status.csr.Spec.SignerName, status.csr.Status.Certificate = test.signer, userfile.EncodeCertificates(test.certificate)
+		_, _, err := WithRecording(status, Recorder{
+			Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return nil }, SelfRenewal: func(name string) bool { return name == "renewing" },
+		}).Update(request.WithUser(t.Context(), &test.writer), "", nil, nil, nil, false, &metav1.UpdateOptions{})
+		require.NoError(t, err)
+		record, err := c.Find(t.Context(), test.certificate)
+		require.NoError(t, err)
+		if got := record.Spec.SelfRenewal; (got != nil) != test.wantRenewals {
+			t.Errorf("%s: spec.selfRenewal is %+v", name, got)
 		}
 	}
 }

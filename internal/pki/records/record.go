@@ -91,13 +91,16 @@ func Direct(certificate *x509.Certificate, csr *certificatesv1.CertificateSignin
 	record := newRecord(certificate, csr, user.APIServerUser)
 	record.Name, record.Spec.Request = certid.RecordNames(certificate)[0], pkiv1alpha1.RequestReference{Name: truncate(name), Direct: true}
 	if selfRenewal {
-		allowSelfRenewal(record, csr)
+		allowSelfRenewal(record, certificate, csr)
 	}
 	return record
 }
 
-// allowSelfRenewal makes a certificate the first of a series of renewals.
-func allowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, csr *certificatesv1.CertificateSigningRequest) {
+// allowSelfRenewal makes a certificate the first of a series of renewals, unless it is a CA.
+func allowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest) {
+	if certificate.IsCA {
+		return
+	}
 	record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{
 		Origin:    record.Spec.SerialNumber,
 		Requester: pkiv1alpha1.Requester{Username: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: csr.Spec.Extra},
