@@ -112,6 +112,10 @@ func (c AggregatedConfig) validate(config *apissigners.Configuration) field.Erro
 			errs = append(errs, field.Invalid(field.NewPath("signers").Index(i).Child("signerName"), signer.SignerName,
 				"kube-controller-manager serves this signer in certificates.k8s.io; use a domain of your own"))
 		}
+		if signer.SelfRenewal {
+			errs = append(errs, field.Forbidden(field.NewPath("signers").Index(i).Child("selfRenewal"),
+				"only a standalone server can renew a certificate without a login, because kube-apiserver authenticates the clients of this one"))
+		}
 	}
 	return errs
 }

@@ -56,7 +56,7 @@ func (s *Signer) Authority() string { return s.config.Authority }
 func (s *Signer) KeyID() string { return s.authority.ID() }
 
 // SelfRenewal reports whether the signer's certificates may renew themselves.
-func (s *Signer) SelfRenewal() bool { return false }
+func (s *Signer) SelfRenewal() bool { return s.config.SelfRenewal }
 
 // Approvals returns the auto-approval rules in order. A CSR needs to match only one of them.
 func (s *Signer) Approvals() []Approval { return s.approvals }
