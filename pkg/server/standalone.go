@@ -99,7 +99,7 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 
 	m.failFast = !m.options.Embedded()
 	m.applyFlowControl()
-	if err := m.applyAuthentication(ctx); err != nil {
+	if err := m.applyAuthentication(ctx, client); err != nil {
 		return err
 	}
 	if err := m.applyAuthorization(); err != nil {
@@ -127,7 +127,7 @@ func (m standaloneMode) applyFlowControl() {
 }
 
 // applyAuthentication accepts client certificates from the local CA, and the credentials that the options enable.
-func (m standaloneMode) applyAuthentication(ctx context.Context) error {
+func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernetes.Interface) error {
 	o, config := m.options.Authentication, m.Generic
 	localCA, err := m.pki.ClientCA(ctx)
 	if err != nil {
@@ -158,6 +158,7 @@ func (m standaloneMode) applyAuthentication(ctx context.Context) error {
 		ClientCAs:         clientCAs,
 		FrontProxy:        frontProxy,
 		TokenFile:         o.TokenFile,
+		BootstrapTokens:   m.bootstrapTokens(client),
 		ConfigurationFile: o.ConfigurationFile,
 		Anonymous:         o.Anonymous,
 		Audiences:         o.APIAudiences,
@@ -197,6 +198,7 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	if err != nil {
 		return err
 	}
+	m.addNodeBindings(policy)
 	roles := controllermanager.BootstrapRoles{
 		Policy:             policy,
 		Client:             client.RbacV1(),
