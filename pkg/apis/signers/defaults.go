@@ -28,14 +28,24 @@ const (
 	ServingAuthority  = "pinnace-serving"
 )
 
+// These constants name the signer for the certificates of TLS clients and its generated CA. Both are part of the Standalone
+// configuration.
+const (
+	ClientSignerName = "pinnace.dev/client"
+	ClientAuthority  = "pinnace-client"
+)
+
 // Standalone returns the configuration for standalone mode if --signers-config is not set. It extends the result of Default with
-// a signer for TLS servers. That signer's CA is not trusted for client authentication.
+// a signer for TLS servers and one for their clients. Each has its own CA, whose certificates cannot log in to this server.
 func Standalone() *Configuration {
 	config := Default()
-	config.Authorities = []Authority{{Name: ServingAuthority}}
+	config.Authorities = []Authority{{Name: ServingAuthority}, {Name: ClientAuthority}}
 	config.Signers = append(config.Signers, Signer{
 		SignerName: ServingSignerName, Authority: ServingAuthority, MaxDuration: duration(90 * 24 * time.Hour),
 		Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment, certificatesv1.UsageServerAuth},
+	}, Signer{
+		SignerName: ClientSignerName, Authority: ClientAuthority, MaxDuration: duration(90 * 24 * time.Hour),
+		Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment, certificatesv1.UsageClientAuth},
 	})
 	return config
 }

@@ -5,6 +5,7 @@ package manifests
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,7 +34,8 @@ func TestChartDefaultSignerMatchesStandalone(t *testing.T) {
 	standalone := signers.WithDefaults(signers.Standalone())
 	out := renderChart(t)
 	sameLength := cmp.Comparer(func(a, b signers.Duration) bool { return a.Duration == b.Duration })
-	if diff := cmp.Diff(standalone.Signers[len(standalone.Signers)-1:], signersOf(t, out), sameLength); diff != "" {
+	serving := slices.DeleteFunc(standalone.Signers, func(signer signers.Signer) bool { return signer.SignerName != signers.ServingSignerName })
+	if diff := cmp.Diff(serving, signersOf(t, out), sameLength); diff != "" {
 		t.Errorf("signers (-standalone +chart):\n%s", diff)
 	}
 	if !bytes.Contains(out, []byte("pinnace-ca-"+signers.ServingAuthority)) {
