@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certfiles
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+func noop() error { return nil }
+
+func wantError(t *testing.T, err error, text string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), text) {
+		t.Errorf("got %v, want an error with %q", err, text)
+	}
+}
+
+// withKeystores installs a pair and both keystores.
+func withKeystores(t *testing.T, pair pki.KeyPair) Set {
+	t.Helper()
+	s, password := Set(filepath.Join(t.TempDir(), "web")), filepath.Join(t.TempDir(), "password")
+	write(t, password, []byte("sesame\r\nignored\n"), 0o600)
+	write(t, s.Key(), pair.KeyPEM, 0o640)
+	write(t, s.Certificate(), pair.CertPEM, 0o644)
+	require.NoError(t, s.UpdateExtras(t.Context(), func(e *Extras) { e.PEM, e.PasswordFile = true, password }))
+	wantKeystoreUpdates(t, s, s.PEM(), s.PKCS12())
+	return s
+}
+
+func wantKeystoreUpdates(t *testing.T, s Set, want ...string) {
+	t.Helper()
+	got, err := s.UpdateKeystores(t.Context(), s.Key(), noop)
+	require.NoError(t, err)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("updated keystores (-want +got):\n%s", diff)
+	}
+}
+
+func TestKeystoresAreSwappedWithTheCertificate(t *testing.T) {
+	t.Parallel()
+	before, after := newPair(t), newPair(t)
+	for done := range len(Set("").swapSteps(make([]swapFile, 4))) + 1 {
+		s := withKeystores(t, before)
+		require.NoError(t, os.Chmod(s.PKCS12(), 0o400))
+		write(t, s.NextKey(), after.KeyPEM, 0o600)
+		for _, step := range s.swapSteps(filesFor(t, s, after))[:done] {
+			require.NoError(t, step())
+		}
+		wantKeystoreUpdates(t, s)
+		require.NoError(t, s.Prepare(t.Context()))
+		wantKeystoreUpdates(t, s)
+		if got := listing(t, s); got["web.pem"] != 0o640 || got["web.p12"] != 0o400 {
+			t.Errorf("after %d steps and recovery, the modes are %v", done, got)
+		}
+	}
+}
+
+func TestKeystoresAreRepaired(t *testing.T) {
+	t.Parallel()
+	s := withKeystores(t, newPair(t))
+	require.NoError(t, os.Remove(s.PKCS12()))
+	write(t, s.PEM(), nil, 0o666)
+	wantKeystoreUpdates(t, s, s.PEM(), s.PKCS12())
+	if got := listing(t, s); got["web.pem"] != 0o640 || got["web.p12"] != 0o640 {
+		t.Errorf("the modes are %v, want that of the key", got)
+	}
+	write(t, s.Extras().PasswordFile, []byte("changed"), 0o600)
+	wantKeystoreUpdates(t, s, s.PKCS12())
+}
+
+func TestRenewalWithoutThePassword(t *testing.T) {
+	t.Parallel()
+	pair := newPair(t)
+	s := withKeystores(t, pair)
+	require.NoError(t, os.Remove(s.Extras().PasswordFile))
+	// An unrelated NAME.key.new belongs to a pending request, and must survive a swap with the same key.
+	write(t, s.NextKey(), newPair(t).KeyPEM, 0o600)
+	chain := append(chainOf(t, pair), chainOf(t, newPair(t))...)
+	require.NoError(t, s.WriteCertificate(t.Context(), chain))
+	if stored, err := ReadCertificates(s.PEM()); err != nil || len(stored) != 2 || listing(t, s)["web.key.new"] != 0o600 {
+		t.Errorf("web.pem has %d certificates, and the files are %v: %v", len(stored), listing(t, s), err)
+	}
+	_, err := s.UpdateKeystores(t.Context(), s.Key(), noop)
+	wantError(t, err, "cannot write "+s.PKCS12())
+}
+
+func TestCheckKeystores(t *testing.T) {
+	t.Parallel()
+	pair, s := newPair(t), Set(filepath.Join(t.TempDir(), "web"))
+	write(t, s.Key(), pair.KeyPEM, 0o600)
+	for _, foreign := range [][]byte{pair.CertPEM, newPair(t).KeyPEM} {
+		write(t, s.PEM(), foreign, 0o644)
+		wantError(t, s.CheckKeystores(Extras{PEM: true}, s.Key()), "would be overwritten")
+	}
+	write(t, s.PEM(), append(pair.KeyPEM, pair.CertPEM...), 0o600)
+	require.NoError(t, s.CheckKeystores(Extras{PEM: true}, s.Key()))
+	wantError(t, s.CheckKeystores(Extras{PEM: true}, s.PEM()), "is also the file of the key")
+
+	path := string(s) + ".password"
+	for password, want := range map[string]string{"\nsecond": "has no password", "pässword": "printable ASCII", "\ufeffpassword": "byte order mark"} {
+		write(t, path, []byte(password), 0o600)
+		wantError(t, s.CheckKeystores(Extras{PasswordFile: path}, s.Key()), want)
+	}
+}
