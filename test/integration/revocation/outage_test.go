@@ -97,13 +97,15 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 	}
 	link := startLink(t, strings.TrimPrefix(etcd, "http://"))
 	tokens := "--token-auth-file=" + writeFile(t, []byte("secret,carol,1\n"))
-	b := connect(ts.StartProcess(t, dirs[1], "--etcd-servers=http://"+link.Addr().String(), tokens).Config)
+	b := connect(ts.StartProcess(t, dirs[1], "--etcd-servers=http://"+link.Addr().String(), tokens, "--enable-bootstrap-token-auth").Config)
+	kubelet := b.withBootstrapToken(t)
 	withToken := rest.AnonymousClientConfig(b.config)
 	withToken.BearerToken = "secret"
 	carol, watchEnded := connect(withToken), b.withCredential(bob).openWatch(t)
 
 	link.down()
 	a.mustRevoke(t, ada)
+	kubelet.wantUnauthorized(t)
 	if _, err := carol.get(t, crlPath); !apierrors.IsServiceUnavailable(err) {
 		t.Errorf("CRL during the outage: got %v, want 503", err)
 	}
