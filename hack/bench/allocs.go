@@ -74,7 +74,7 @@ func countAllocs(ctx context.Context) (*allocs, error) {
 	if err := found.add(ctx, pinnace("Pinnace", program), all()); err != nil {
 		return nil, err
 	}
-	return found, found.add(ctx, issuingPinnace("Pinnace", program), [][]workload{{allocsIssuance()}})
+	return found, found.add(ctx, issuingPinnace("Pinnace", program, viaCSR), [][]workload{{allocsIssuance()}})
 }
 
 // add runs the workloads and appends their allocation counts. It skips workloads that do not measure allocations, such as

@@ -37,7 +37,7 @@ func kubernetesStack(assets string) contender {
 		if err != nil {
 			return nil, errors.Join(err, cluster.Stop(context.WithoutCancel(ctx)))
 		}
-		return withCSRIssuer(ctx, &server{processes: cluster.Processes(), user: cluster.User, etcd: cluster.EtcdEndpoint(), close: cluster.Stop})
+		return withIssuer(ctx, &server{processes: cluster.Processes(), user: cluster.User, etcd: cluster.EtcdEndpoint(), close: cluster.Stop}, viaCSR)
 	}}
 }
 
@@ -52,7 +52,8 @@ signers:
   - {name: nodes, subresource: nodeclient}
 `
 
-func issuingPinnace(name, program string) contender {
+// issuingPinnace runs all controllers, whichever path its clients use.
+func issuingPinnace(name, program string, path issuancePath) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		signers := filepath.Join(dir, "signers.yaml")
 		if err := os.WriteFile(signers, []byte(nodeSigners), 0o600); err != nil {
@@ -62,18 +63,20 @@ func issuingPinnace(name, program string) contender {
 		if err != nil {
 			return nil, err
 		}
-		return withCSRIssuer(ctx, s)
+		return withIssuer(ctx, s, path)
 	}}
 }
 
-// withCSRIssuer configures the server's benchmark client to obtain certificates through the CSR API. It closes the server on
-// error.
-func withCSRIssuer(ctx context.Context, s *server) (*server, error) {
+// withIssuer configures the server's benchmark client to obtain certificates by the given path. It closes the server on error.
+func withIssuer(ctx context.Context, s *server, path issuancePath) (*server, error) {
 	config, err := s.user(userName)
 	if err != nil {
 		return nil, errors.Join(err, s.close(context.WithoutCancel(ctx)))
 	}
-	s.issuer = csrIssuer{config, protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)}
+	csrs := csrIssuer{config, protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)}
+	if s.issuer = csrs; path == directly {
+		s.issuer = directIssuer{csrs}
+	}
 	return s, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
@@ -37,20 +38,26 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 	}
 }
 
-// measureIssuance compares the cost of issuing a certificate in Pinnace, Kubernetes and step-ca. It then measures how Pinnace's
-// cost changes when it already stores many certificates.
+// measureIssuance compares the cost of issuing a certificate in Kubernetes, step-ca and both of Pinnace's paths. It then measures
+// how the cost of a CertificateIssuance changes when the server already stores many records.
 func measureIssuance(ctx context.Context, args []string) (err error) {
 	set, f := newFlags("bench issuance", run{rounds: 3, minRounds: 3, limit: 15 * time.Minute, allowNoisy: true, extraTimeout: 2 * time.Minute})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
+	csr := set.Bool("csr", false, "with --before, request the certificates with CSRs instead of CertificateIssuances")
+	burst := set.Bool("burst", true, "measure the burst of 5,000 clients, which takes half of the time")
 	_ = set.Parse(args) // exits on error
 	nodes := new(nodeRequests)
-	f.parts = [][]workload{issuanceWorkloads(nodes)}
+	workloads := issuanceWorkloads(nodes)
+	if !*burst {
+		workloads = workloads[:len(workloads)-1]
+	}
+	f.parts = [][]workload{workloads}
 	if f.before != "" {
 		if f.document != "" || f.readme != "" {
 			return errors.New("--before cannot be combined with --write or --readme")
 		}
-		f.contenders = []contender{issuingPinnace("Pinnace before", f.before), issuingPinnace("Pinnace", program)}
+		f.contenders = []contender{issuingPinnace("Pinnace before", f.before, pathFor(*csr)), issuingPinnace("Pinnace", program, pathFor(*csr))}
 		return f.publish(ctx, issuanceCommand)
 	}
 	assets, err := kube.Assets()
@@ -61,7 +68,9 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	f.contenders = []contender{kubernetesStack(assets), stepCA(stepCAProgram), issuingPinnace("Pinnace", program)}
+	peers := []contender{kubernetesStack(assets), stepCA(stepCAProgram)}
+	ours := []contender{issuingPinnace("Pinnace, "+string(directly), program, directly), issuingPinnace("Pinnace, "+string(viaCSR), program, viaCSR)}
+	f.contenders = slices.Concat(peers, ours)
 	f.peerVersions = "- step-ca: " + stepCAVersion + "\n"
 	var stored string
 	f.followUp = func(ctx context.Context) (_ string, err error) {
@@ -69,28 +78,35 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 		return stored, err
 	}
 	f.formatSummary = func(out *result) (string, error) {
-		return out.issuanceTable(f.contenders, f.workloads()) + "\n" + stored, nil
+		return out.issuanceTable(peers, ours, f.workloads()) + "\n" + stored, nil
 	}
-	f.headline = func(out *result) string { return out.issuanceRatios(f.contenders) }
+	f.headline = func(out *result) string { return out.issuanceRatios(peers, ours) }
 	return f.publish(ctx, issuanceCommand)
 }
 
-// issuanceTable returns a table with a row for each workload and server. Its ratios compare the last server with the others.
-func (out *result) issuanceTable(contenders []contender, workloads []workload) string {
-	rows := [][]string{{"Load", "Server", "CPU per certificate (ms)", "Pinnace's CPU ratio", "Certificates/s", "p50 (ms)", "p99 (ms)", "Memory (MiB)"}, nil}
-	ours := contenders[len(contenders)-1].name
+// issuanceTable returns a table with a row for each workload and server. Its ratios compare the CPU time of ours with each peer's.
+func (out *result) issuanceTable(peers, ours []contender, workloads []workload) string {
+	header := []string{"Load", "Server", "CPU per certificate (ms)"}
+	for _, peer := range peers {
+		header = append(header, "Ratio to "+peer.name)
+	}
+	rows := [][]string{append(header, "Certificates/s", "p50 (ms)", "p99 (ms)", "Memory (MiB)"), nil}
 	for _, w := range workloads {
 		cpu := out.samples[point{w.name, cpuPerRequest}]
 		if cpu == nil {
 			continue
 		}
-		for i, c := range contenders {
-			row := []string{"", c.name, medianAndRange(cpu[c.name], 1e-3), ""}
+		for i, c := range slices.Concat(peers, ours) {
+			row := []string{"", c.name, medianAndRange(cpu[c.name], 1e-3)}
 			if i == 0 {
 				row[0] = w.name
 			}
-			if c.name != ours {
-				row[3] = digits(median(cpu[ours]) / median(cpu[c.name]))
+			for _, peer := range peers {
+				if i < len(peers) {
+					row = append(row, "")
+				} else {
+					row = append(row, digits(median(cpu[c.name])/median(cpu[peer.name])))
+				}
 			}
 			for _, f := range []figure{requestRate, issuanceMedian, issuanceTail, anonymousMiB} {
 				row = append(row, digits(median(out.samples[point{w.name, f}][c.name])))
@@ -101,20 +117,22 @@ func (out *result) issuanceTable(contenders []contender, workloads []workload) s
 	return markdown(rows)
 }
 
-func (out *result) issuanceRatios(contenders []contender) string {
-	peers, ours := contenders[:len(contenders)-1], contenders[len(contenders)-1].name
-	header := []string{"Issuing certificates to " + headlineIssuance}
-	for _, c := range peers {
-		header = append(header, "Ratio to "+c.name)
+// issuanceRatios returns a table with a row for each of ours, and a column for each figure. A cell has one ratio for each peer.
+func (out *result) issuanceRatios(peers, ours []contender) string {
+	var names []string
+	for _, peer := range peers {
+		names = append(names, peer.name)
 	}
-	rows := [][]string{header, nil}
-	for _, measure := range []struct {
-		label string
-		figure
-	}{{"CPU time per certificate", cpuPerRequest}, {"Median time to a certificate", issuanceMedian}, {"Anonymous memory", anonymousMiB}} {
-		row, samples := []string{measure.label}, out.samples[point{headlineIssuance, measure.figure}]
-		for _, c := range peers {
-			row = append(row, digits(median(samples[ours])/median(samples[c.name])))
+	rows := [][]string{{"Ratio to " + strings.Join(names, " / ") + ", " + headlineIssuance, "CPU per certificate", "Median wait", "Anonymous memory"}, nil}
+	for _, c := range ours {
+		row := []string{c.name}
+		for _, f := range []figure{cpuPerRequest, issuanceMedian, anonymousMiB} {
+			var ratios []string
+			samples := out.samples[point{headlineIssuance, f}]
+			for _, peer := range names {
+				ratios = append(ratios, digits(median(samples[c.name])/median(samples[peer])))
+			}
+			row = append(row, strings.Join(ratios, " / "))
 		}
 		rows = append(rows, row)
 	}

@@ -24,25 +24,42 @@ import (
 func TestIssuanceTables(t *testing.T) {
 	t.Parallel()
 	out := &result{samples: map[point]map[string][]float64{
-		{headlineIssuance, cpuPerRequest}:  {"peer": {2100, 1900, 2000}, "ours": {5000, 5500, 4500}},
-		{headlineIssuance, requestRate}:    {"peer": {900}, "ours": {300}},
-		{headlineIssuance, issuanceMedian}: {"peer": {10}, "ours": {40}},
-		{headlineIssuance, issuanceTail}:   {"peer": {20}, "ours": {80}},
-		{headlineIssuance, anonymousMiB}:   {"peer": {200}, "ours": {100}},
+		{headlineIssuance, cpuPerRequest}:  {"a": {2100, 1900, 2000}, "b": {10000}, "one": {5000, 5500, 4500}, "two": {1000}},
+		{headlineIssuance, requestRate}:    {"a": {900}, "b": {100}, "one": {300}, "two": {2000}},
+		{headlineIssuance, issuanceMedian}: {"a": {10}, "b": {50}, "one": {40}, "two": {5}},
+		{headlineIssuance, issuanceTail}:   {"a": {20}, "b": {90}, "one": {80}, "two": {15}},
+		{headlineIssuance, anonymousMiB}:   {"a": {200}, "b": {400}, "one": {100}, "two": {80}},
 	}}
-	contenders := []contender{{name: "peer"}, {name: "ours"}}
-	const want = `| Load       | Server | CPU per certificate (ms) | Pinnace's CPU ratio | Certificates/s | p50 (ms) | p99 (ms) | Memory (MiB) |
-|------------|-------:|-------------------------:|--------------------:|---------------:|---------:|---------:|-------------:|
-| 16 clients |   peer |      2.00 (1.90 to 2.10) |                2.50 |            900 |     10.0 |     20.0 |          200 |
-|            |   ours |      5.00 (4.50 to 5.50) |                     |            300 |     40.0 |     80.0 |          100 |
-| Issuing certificates to 16 clients | Ratio to peer |
-|------------------------------------|--------------:|
-| CPU time per certificate           |          2.50 |
-| Median time to a certificate       |          4.00 |
-| Anonymous memory                   |          0.50 |
+	peers, ours := []contender{{name: "a"}, {name: "b"}}, []contender{{name: "one"}, {name: "two"}}
+	const want = `| Load       | Server | CPU per certificate (ms) | Ratio to a | Ratio to b | Certificates/s | p50 (ms) | p99 (ms) | Memory (MiB) |
+|------------|-------:|-------------------------:|-----------:|-----------:|---------------:|---------:|---------:|-------------:|
+| 16 clients |      a |      2.00 (1.90 to 2.10) |            |            |            900 |     10.0 |     20.0 |          200 |
+|            |      b |                     10.0 |            |            |            100 |     50.0 |     90.0 |          400 |
+|            |    one |      5.00 (4.50 to 5.50) |       2.50 |       0.50 |            300 |     40.0 |     80.0 |          100 |
+|            |    two |                     1.00 |       0.50 |       0.10 |           2000 |     5.00 |     15.0 |         80.0 |
+| Ratio to a / b, 16 clients | CPU per certificate | Median wait | Anonymous memory |
+|----------------------------|--------------------:|------------:|-----------------:|
+| one                        |         2.50 / 0.50 | 4.00 / 0.80 |      0.50 / 0.25 |
+| two                        |         0.50 / 0.10 | 0.50 / 0.10 |      0.40 / 0.20 |
 `
-	if diff := cmp.Diff(want, out.issuanceTable(contenders, issuanceWorkloads(nil))+out.issuanceRatios(contenders)); diff != "" {
+	if diff := cmp.Diff(want, out.issuanceTable(peers, ours, issuanceWorkloads(nil))+out.issuanceRatios(peers, ours)); diff != "" {
 		t.Errorf("tables (-want +got):\n%s", diff)
+	}
+}
+
+func TestStoredTable(t *testing.T) {
+	t.Parallel()
+	got := storedTable([]*storedServer{
+		{label: "few", records: 10, live: 5000, database: 30_000, samples: map[figure][]float64{cpuPerRequest: {1000}, requestRate: {900}, anonymousMiB: {100}}},
+		{label: "many", records: 110, live: 25_000, database: 230_000, samples: map[figure][]float64{cpuPerRequest: {1100}, requestRate: {800}, anonymousMiB: {500}}},
+	})
+	const want = `| Records at the start | CPU per CertificateIssuance (ms) | Ratio | Certificates/s | Memory (MiB) | Live heap per record (bytes) | Database per record (bytes) |
+|----------------------|---------------------------------:|------:|---------------:|-------------:|-----------------------------:|----------------------------:|
+| few                  |                             1.00 |  1.00 |            900 |          100 |                              |                             |
+| many                 |                             1.10 |  1.10 |            800 |          500 |                          200 |                        2000 |
+`
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("table (-want +got):\n%s", diff)
 	}
 }
 

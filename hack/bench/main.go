@@ -64,6 +64,8 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"envtest":     measureEnvtest,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
+		"memory":      measureMemory,
+		"pgo":         recordPGO,
 		"profile":     profileIssuance,
 		"summary":     summarize,
 	}

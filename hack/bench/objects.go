@@ -86,6 +86,7 @@ func setupRequests() []request {
 		{"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests", "certificatesigningrequests/approval", "certificatesigningrequests/status", "signers"],
 			"verbs": ["*"]},
 		{"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests/nodeclient"], "verbs": ["create"]},
+		{"apiGroups": ["pki.pinnace.dev"], "resources": ["certificateissuances"], "verbs": ["create"]},
 		{"apiGroups": ["apps"], "resources": ["daemonsets", "daemonsets/status"], "verbs": ["*"]},
 		{"apiGroups": ["existing.bench.example", "ordinary.bench.example"], "resources": ["webapps"], "verbs": ["*"]}]}`)
 	post(rbac+"clusterrolebindings", fmt.Sprintf(`{"metadata": {"name": "bench"},

@@ -21,8 +21,9 @@ func profileIssuance(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench profile", flag.ExitOnError)
 	binary := set.String("binary", program, "path of the pinnace binary")
 	clients := set.Int("clients", 16, "number of concurrent clients")
-	count := set.Int("count", 4000, "number of certificates; the load should last longer than --seconds")
-	stored := set.Int("stored", 0, "number of CSRs, each with a record, that the server stores beforehand")
+	csr := set.Bool("csr", false, "request the certificates with CSRs instead of CertificateIssuances")
+	count := set.Int("count", 12000, "number of certificates; the load should last longer than --seconds")
+	stored := set.Int("stored", 0, "number of records, and with --csr of CSRs, that the server stores beforehand")
 	seconds := set.Int("seconds", 8, "duration of the profiles")
 	_ = set.Parse(args) // exits on error
 	if *clients < 1 || *count < 1 || *seconds < 1 {
@@ -34,10 +35,14 @@ func profileIssuance(ctx context.Context, args []string) (err error) {
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 	nodes, seed, data := new(nodeRequests), filepath.Join(dir, "seed"), filepath.Join(dir, "data")
-	if err := issueSeed(ctx, seed, nodes); err != nil {
+	c, prefixes := issuingPinnace("Pinnace", *binary, pathFor(*csr)), []string{recordKeys}
+	if *csr {
+		prefixes = append(prefixes, csrKeys)
+	}
+	if err := issueSeed(ctx, c, seed, nodes); err != nil {
 		return err
 	}
-	s, err := newSession(ctx, prefilledPinnace("Pinnace", *binary, seed, *stored), data, 1)
+	s, err := newSession(ctx, prefilled(c, seed, *stored, prefixes...), data, 1)
 	if err != nil {
 		return err
 	}

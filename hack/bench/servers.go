@@ -152,7 +152,7 @@ func startServer(ctx context.Context, port *kube.Port, logPath string, env []str
 var errExited = errors.New("the process exited")
 
 func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	for {
 		if _, err := os.Stat(path); err == nil {

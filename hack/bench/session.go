@@ -29,6 +29,7 @@ const (
 	readyAfter
 	readyCPU
 	anonymousMiB
+	residentMiB
 	memoryPerWatch
 	livePerWatch
 	figures // the number of figures
@@ -60,6 +61,8 @@ func (f figure) heading() (title, unit string) {
 		return "CPU seconds until ready", "ready-cpu-s"
 	case anonymousMiB:
 		return "Anonymous memory, MiB", "anon-MiB"
+	case residentMiB:
+		return "Resident memory, MiB", "rss-MiB"
 	case memoryPerWatch:
 		return "Anonymous memory per watch, KiB", "anon-KiB/watch"
 	case livePerWatch:
@@ -143,7 +146,7 @@ func (s *session) prepare(ctx context.Context) error {
 
 // await waits until a path is served, and RBAC lets the client read it.
 func (c *client) await(ctx context.Context, path string) error {
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(5 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		err := c.do(ctx, request{method: http.MethodGet, path: path})
 		if err == nil || ctx.Err() != nil || time.Now().After(deadline) {
 			return err

@@ -45,6 +45,8 @@ func summaryRows() (rows []summaryRow) {
 	return append(rows,
 		summaryRow{point{"watch DaemonSets", cpuPerRequest}, "CPU: event for one of 500 watchers", "µs"},
 		summaryRow{point{"idle", anonymousMiB}, "Memory: idle", "MiB"},
+		summaryRow{point{"after the updates", anonymousMiB}, "Memory: right after the updates", "MiB"},
+		summaryRow{point{"after the updates", residentMiB}, "Resident memory at that time", "MiB"},
 		summaryRow{point{"after the read workloads", anonymousMiB}, "Memory: right after the LISTs", "MiB"},
 		summaryRow{point{"5,000 idle watches", memoryPerWatch}, "Memory: per idle watch, 5,000 open", "KiB"},
 		summaryRow{point{"startup", readyAfter}, "Time to ready", "s"},

@@ -87,6 +87,7 @@ func updateWorkloads() []workload {
 			count: 1000, prepare: applied, request: func(i int) request { return apply(i % 100) }}.run},
 		{"PUT DaemonSet status", "A status update like the DaemonSet controller's.", change{
 			method: http.MethodPut, contentType: jsonType, suffix: "/status", body: status}.run},
+		{"after the updates", "Directly after the updates. Resident memory includes the executable and etcd's mapped database.", afterUpdates},
 	}
 }
 
@@ -296,3 +297,9 @@ func (s *session) recordMemory() error {
 }
 
 func afterReads(_ context.Context, s *session) error { return s.recordMemory() }
+
+func afterUpdates(_ context.Context, s *session) error {
+	resident, err := sumKilobytes(s.server.processes, "status", "VmRSS")
+	s.record(residentMiB, resident/(1<<20))
+	return errors.Join(err, s.recordMemory())
+}

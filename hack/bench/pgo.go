@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/pprof/profile"
+)
+
+const (
+	// pgoProfile guides the compiler in release builds. It is not cmd/pinnace/default.pgo, because every build of that package, also
+	// for tests, would then recompile all dependencies.
+	pgoProfile = "hack/release.pgo"
+	// requestsProfile has the complete stacks, for "go tool pprof".
+	requestsProfile = "bin/requests-cpu.pprof"
+)
+
+// recordPGO profiles Pinnace while it serves single-object requests and issues certificates.
+func recordPGO(ctx context.Context, args []string) (err error) {
+	set := flag.NewFlagSet("bench pgo", flag.ExitOnError)
+	binary := set.String("binary", program, "path of the pinnace binary")
+	share := set.Float64("share", 3, "scale factor for request counts")
+	output := set.String("output", pgoProfile, "path of the profile for the compiler")
+	_ = set.Parse(args) // exits on error
+	dir, remove, err := dataDir()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, remove()) }()
+
+	single := slices.Concat(selectWorkloads(func(name string) bool { return slices.Contains(singleObjectWorkloads(), name) })...)
+	requests, err := profileWorkloads(ctx, pinnace("requests", *binary), dir, *share, single)
+	if err != nil {
+		return err
+	}
+	if err := writeProfile(requestsProfile, requests); err != nil {
+		return err
+	}
+	issue := []workload{{"issuance", "", enrollment{new(nodeRequests), 16, 1500}.measure}}
+	issuance, err := profileWorkloads(ctx, issuingPinnace("CSRs", *binary, viaCSR), dir, *share, issue)
+	if err != nil {
+		return err
+	}
+	merged, err := profile.Merge([]*profile.Profile{requests, issuance})
+	if err != nil {
+		return err
+	}
+	return writeProfile(*output, trimProfile(merged))
+}
+
+// profileWorkloads starts a server in a subdirectory of dir, and returns its CPU profile while it runs the workloads.
+func profileWorkloads(ctx context.Context, c contender, dir string, share float64, workloads []workload) (_ *profile.Profile, err error) {
+	dir = filepath.Join(dir, c.name)
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return nil, err
+	}
+	s, err := newSession(ctx, c, dir, share)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, s.close(ctx)) }()
+	s.skipLatency = true
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		for _, w := range workloads {
+			fmt.Printf("profiling %s: %s\n", c.name, w.name)
+			if err = w.run(ctx, s); err != nil {
+				break
+			}
+		}
+		done <- err
+	}()
+	// The server needs a profile's duration in advance, so request short ones until the workloads end.
+	var parts []*profile.Profile
+	for len(parts) == 0 || len(done) == 0 {
+		data, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/debug/pprof/profile?seconds=5"})
+		if err != nil {
+			return nil, errors.Join(err, <-done)
+		}
+		part, err := profile.ParseData(data)
+		if err != nil {
+			return nil, errors.Join(err, <-done)
+		}
+		parts = append(parts, part)
+	}
+	if err := <-done; err != nil {
+		return nil, err
+	}
+	return profile.Merge(parts)
+}
+
+// trimProfile keeps what the compiler reads: the names and lines of the two innermost frames of each sample. It modifies p.
+func trimProfile(p *profile.Profile) *profile.Profile {
+	for _, sample := range p.Sample {
+		sample.Location, sample.Label = sample.Location[:min(2, len(sample.Location))], nil
+	}
+	for _, location := range p.Location {
+		location.Address, location.Mapping = 0, nil
+	}
+	for _, function := range p.Function {
+		function.Filename, function.SystemName = "", ""
+	}
+	p.Mapping = nil
+	return p.Compact()
+}
+
+func writeProfile(path string, p *profile.Profile) error {
+	var encoded bytes.Buffer
+	if err := p.Write(&encoded); err != nil {
+		return err
+	}
+	fmt.Println("writing", path)
+	return os.WriteFile(path, encoded.Bytes(), 0o644)
+}
