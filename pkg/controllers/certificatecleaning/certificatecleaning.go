@@ -14,7 +14,6 @@ package certificatecleaning
 
 import (
 	"context"
-	"crypto/x509"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -22,7 +21,6 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -131,14 +129,14 @@ func deletionTime(csr *certificatesv1.CertificateSigningRequest, retention signi
 	if len(csr.Status.Conditions) == 0 {
 		state = certificaterequests.Pending // never approved, so the pending retention applies
 	}
-	chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
-	if err != nil {
+	notBefore, notAfter, ok := certificaterequests.ValidityOf(csr)
+	if !ok {
 		return since.Add(kept[state]), string(state) // the time of issuance is unknown
 	}
-	since = estimateIssuance(chain[0], since, now)
+	since = estimateIssuance(notBefore, since, now)
 	end := since.Add(kept[state])
-	if end.After(now) && chain[0].NotAfter.Before(end) {
-		return chain[0].NotAfter, reasonExpired
+	if end.After(now) && notAfter.Before(end) {
+		return notAfter, reasonExpired
 	}
 	return end, string(state)
 }
@@ -159,13 +157,12 @@ func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
 // estimateIssuance estimates when a certificate was issued, erring on the late side. Normally the estimate is notBefore plus
 // usualBackdate, but not earlier than the approval. If notBefore is long after the approval, the estimate is notBefore plus
 // maxBackdate.
-func estimateIssuance(certificate *x509.Certificate, approved, now time.Time) time.Time {
-	begin := certificate.NotBefore
-	switch issued := begin.Add(usualBackdate); {
-	case begin.After(now.Add(maxClockSkew)), !issued.After(approved):
+func estimateIssuance(notBefore, approved, now time.Time) time.Time {
+	switch issued := notBefore.Add(usualBackdate); {
+	case notBefore.After(now.Add(maxClockSkew)), !issued.After(approved):
 		return approved
-	case begin.After(approved.Add(usualBackdate)):
-		return begin.Add(maxBackdate)
+	case notBefore.After(approved.Add(usualBackdate)):
+		return notBefore.Add(maxBackdate)
 	default:
 		return issued
 	}

@@ -37,6 +37,8 @@ func decided(kind certificatesv1.RequestConditionType, when time.Time) gen.CSROp
 	return gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: kind, Status: "True", LastUpdateTime: metav1.NewTime(when)})
 }
 
+var summarize = certificaterequests.Summarize(func() *signing.Signers { return new(signing.Signers) })
+
 func TestDeletionTime(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
@@ -82,9 +84,13 @@ func TestDeletionTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			end, reason := deletionTime(gen.CSR("robot", append(test.of, createdBy(now, "ann"))...), test.retention, now)
-			if !end.Equal(test.end) || reason != test.reason {
-				t.Errorf("%s because of %s, want %s because of %s", end, reason, test.end, test.reason)
+			whole := gen.CSR("robot", append(test.of, createdBy(now, "ann"))...)
+			summary, err := summarize(whole.DeepCopy())
+			require.NoError(t, err)
+			for form, csr := range map[string]*certificatesv1.CertificateSigningRequest{"whole": whole, "summary": summary.(*certificatesv1.CertificateSigningRequest)} {
+				if end, reason := deletionTime(csr, test.retention, now); !end.Equal(test.end) || reason != test.reason {
+					t.Errorf("%s: %s because of %s, want %s because of %s", form, end, reason, test.end, test.reason)
+				}
 			}
 		})
 	}
@@ -185,6 +191,7 @@ func TestLimit(t *testing.T) {
 	flood(75)
 	factory := informers.NewSharedInformerFactory(client, 0)
 	informer := factory.Certificates().V1().CertificateSigningRequests().Informer()
+	require.NoError(t, informer.SetTransform(summarize))
 	factory.StartWithContext(t.Context())
 	controller := New(Config{Limit: 100, Config: certificaterequests.Config{
 		Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: informer, Signers: func() *signing.Signers { return made },

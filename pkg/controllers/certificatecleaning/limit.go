@@ -13,7 +13,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -60,7 +59,9 @@ func (c *Controller) enforceLimit(ctx context.Context) {
 	}
 }
 
-func weight(csr *certificatesv1.CertificateSigningRequest) int { return 1 + csr.Size()/bytesPerWeight }
+func weight(csr *certificatesv1.CertificateSigningRequest) int {
+	return 1 + certificaterequests.SizeOf(csr)/bytesPerWeight
+}
 
 // count stores the total weight of all CSRs in lastCount, and returns the amount by which that total exceeds the limit.
 func (c *Controller) count() int {
@@ -143,14 +144,14 @@ func selectVictims(requests []*certificatesv1.CertificateSigningRequest, targetW
 }
 
 // recentlyIssuedLate reports whether a CSR's certificate was issued long after approval, and so recently that the requestor may
-// not have fetched it yet. Call it only for eviction candidates, because parsing all certificates would take about a second.
+// not have fetched it yet. Call it only for eviction candidates, because it may parse the certificate.
 func recentlyIssuedLate(csr *certificatesv1.CertificateSigningRequest, now time.Time) bool {
 	state, since := certificaterequests.StateOf(csr)
 	if state != certificaterequests.Issued {
 		return false
 	}
-	chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
-	return err == nil && chain[0].NotBefore.After(since.Add(usualBackdate)) && now.Sub(estimateIssuance(chain[0], since, now)) < fetchGrace
+	notBefore, _, ok := certificaterequests.ValidityOf(csr)
+	return ok && notBefore.After(since.Add(usualBackdate)) && now.Sub(estimateIssuance(notBefore, since, now)) < fetchGrace
 }
 
 // awaitObserved waits until the informer cache shows that a CSR was deleted or, after a conflict, that it has changed. Without

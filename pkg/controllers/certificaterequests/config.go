@@ -14,7 +14,7 @@ import (
 // Config holds the dependencies that the CSR controllers share. All fields but Native are required, except that the cleaner
 // does not need the Events field.
 type Config struct {
-	// Requests is the client for updating and deleting CSRs.
+	// Requests is the client for reading, updating and deleting CSRs.
 	Requests certificatesclient.CertificateSigningRequestInterface
 	// Informer caches the CSRs. The caller starts it.
 	Informer cache.SharedInformer
@@ -35,8 +35,9 @@ func (c Config) Queue(controller string, state State) Queue {
 	if c.Native {
 		controller = "native-" + controller
 	}
-	return Queue{Name: controller, Informer: c.Informer, Again: c.Changed, Concerns: func(csr *certificatesv1.CertificateSigningRequest) bool {
+	concerns := func(csr *certificatesv1.CertificateSigningRequest) bool {
 		current, _ := StateOf(csr)
 		return current == state && (!c.Native || c.Signers().FindNative(csr.Spec.SignerName) != nil)
-	}}
+	}
+	return Queue{Name: controller, Informer: c.Informer, Again: c.Changed, Concerns: concerns, restore: c.restore}
 }

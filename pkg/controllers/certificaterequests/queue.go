@@ -50,6 +50,9 @@ type Queue struct {
 	Workers int
 	// The Again channel triggers a resync. Whenever it receives a value, all CSRs are requeued.
 	Again <-chan struct{}
+
+	// restore, if set, replaces a cached summary that is not enough for Handle; see Summarize.
+	restore func(context.Context, *certificatesv1.CertificateSigningRequest) (*certificatesv1.CertificateSigningRequest, error)
 }
 
 type run struct {
@@ -138,7 +141,7 @@ func (r *run) work(ctx context.Context) bool {
 	if !known {
 		firstQueued = time.Now()
 	}
-	again, err := r.Handle(ctx, Work{CSR: csr, Noticed: firstQueued})
+	again, err := r.handle(ctx, Work{CSR: csr, Noticed: firstQueued})
 	if err == nil || apierrors.IsNotFound(err) {
 		r.forget(name)
 		if again > 0 {
@@ -152,6 +155,15 @@ func (r *run) work(ctx context.Context) bool {
 	}
 	r.queue.AddRateLimited(name)
 	return true
+}
+
+func (r *run) handle(ctx context.Context, work Work) (again time.Duration, err error) {
+	if r.restore != nil {
+		if work.CSR, err = r.restore(ctx, work.CSR); err != nil || !r.Concerns(work.CSR) {
+			return 0, err
+		}
+	}
+	return r.Handle(ctx, work)
 }
 
 // StripManagedFields is an informer transform that drops managedFields. They make up a third of a CSR's size, and the controllers
