@@ -56,6 +56,5 @@ type CertificateIssuance = v1alpha1.CertificateIssuance
 // +pinnace:scope=Cluster
 // +pinnace:verbs=create,delete,get,list,patch,update,watch
 // +pinnace:garbageCollection=Unsupported
-// +pinnace:printColumn=Signer,path=spec.signerName
-// +pinnace:printColumn=Subject,path=spec.subject
+// +pinnace:columns
 type EnrollmentToken = v1alpha1.EnrollmentToken

@@ -974,6 +974,13 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.Referen
 							Format:      "",
 						},
 					},
+					"origin": {
+						SchemaProps: spec.SchemaProps{
+							Description: "origin is spec.selfRenewal.origin of the certificate's record. No certificate with that origin can renew itself, and the server revokes them all. It is empty if the reason is \"superseded\".",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
 					"notAfter": {
 						SchemaProps: spec.SchemaProps{
 							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the last certificate for that key can expire.",
@@ -999,7 +1006,7 @@ func schema_pkg_apis_pki_v1alpha1_EnrollmentToken(ref common.ReferenceCallback) 
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
 			SchemaProps: spec.SchemaProps{
-				Description: "EnrollmentToken lets a machine without credentials get one certificate from a standalone server. The machine presents the token's name and a secret, of which the server stores only a hash. Creating a token approves its certificate, and so needs the approve verb on the signer.",
+				Description: "EnrollmentToken lets a machine without credentials get one certificate from a standalone server. The machine presents the token's name and a secret, of which the server stores only a hash. Creating a token approves its certificate, and so needs the permissions to approve CSRs for the signer. The server deletes a token an hour after it expires.",
 				Type:        []string{"object"},
 				Properties: map[string]spec.Schema{
 					"kind": {
@@ -1113,7 +1120,7 @@ func schema_pkg_apis_pki_v1alpha1_EnrollmentTokenSpec(ref common.ReferenceCallba
 					},
 					"expirationTime": {
 						SchemaProps: spec.SchemaProps{
-							Description: "expirationTime is when the token expires.",
+							Description: "expirationTime is when the token expires, at most 30 days after its creation.",
 							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
 						},
 					},

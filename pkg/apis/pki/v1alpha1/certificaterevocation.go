@@ -90,6 +90,10 @@ type CertificateRevocationStatus struct {
 	// certificates for this key, because renewing the administrator's certificate keeps its key.
 	// +optional
 	AdminKeyID string `json:"adminKeyID,omitempty"`
+	// origin is spec.selfRenewal.origin of the certificate's record. No certificate with that origin can renew itself, and the
+	// server revokes them all. It is empty if the reason is "superseded".
+	// +optional
+	Origin string `json:"origin,omitempty"`
 	// notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the
 	// last certificate for that key can expire.
 	// +optional

@@ -15,7 +15,7 @@ import (
 
 // EnrollmentToken lets a machine without credentials get one certificate from a standalone server. The machine presents the
 // token's name and a secret, of which the server stores only a hash. Creating a token approves its certificate, and so needs
-// the approve verb on the signer.
+// the permissions to approve CSRs for the signer. The server deletes a token an hour after it expires.
 type EnrollmentToken struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.
@@ -33,7 +33,7 @@ type EnrollmentToken struct {
 type EnrollmentTokenSpec struct {
 	// secretHash is the SHA-256 hash of the token's secret, in lowercase hexadecimal.
 	SecretHash string `json:"secretHash"`
-	// expirationTime is when the token expires.
+	// expirationTime is when the token expires, at most 30 days after its creation.
 	ExpirationTime metav1.Time `json:"expirationTime"`
 
 	// signerName is the certificate's signer.

@@ -135,7 +135,7 @@ func (p Provider) enrollmentTokenStorage(getter generic.RESTOptionsGetter) (map[
 		Scheme:       p.Scheme,
 		GroupVersion: p.GroupVersion,
 		Strategy:     enrollmenttoken.NewStrategy(),
-		Clock:        p.Clock,
+		Columns:      enrollmenttoken.NewColumns(p.Clock),
 	})
 	if err != nil {
 		return nil, err

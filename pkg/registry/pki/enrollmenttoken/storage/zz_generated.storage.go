@@ -21,7 +21,6 @@ import (
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage/names"
-	"k8s.io/utils/clock"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken"
@@ -37,8 +36,8 @@ type Config struct {
 	GroupVersion schema.GroupVersion
 	// Strategy is the strategy for the main resource.
 	Strategy enrollmenttoken.Strategy
-	// Clock provides the ages in table output.
-	Clock clock.PassiveClock
+	// Columns defines the table output.
+	Columns enrollmenttoken.Columns
 }
 
 // Storage has one endpoint for the resource.
@@ -63,7 +62,7 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		UpdateStrategy: adapter,
 		DeleteStrategy: adapter,
 
-		TableConvertor: table.NewConvertor(table.FieldColumns(c.Clock, printColumns()...)),
+		TableConvertor: table.NewConvertor[*pkiv1alpha1.EnrollmentToken](c.Columns),
 	}
 	options := &generic.StoreOptions{
 		RESTOptions: getter,
@@ -242,22 +241,4 @@ func (r *REST) DeleteReturnsDeletedObject() bool {
 // GetCorruptObjDeleter implements rest.CorruptObjectDeleterProvider.
 func (r *REST) GetCorruptObjDeleter() rest.GracefulDeleter {
 	return r.store.GetCorruptObjDeleter()
-}
-
-// printColumns returns the table columns between Name and Age.
-func printColumns() []table.Field[*pkiv1alpha1.EnrollmentToken] {
-	return []table.Field[*pkiv1alpha1.EnrollmentToken]{
-		{
-			Definition: metav1.TableColumnDefinition{Name: "Signer", Type: "string", Description: "signerName is the certificate's signer."},
-			Value: func(obj *pkiv1alpha1.EnrollmentToken) any {
-				return string(obj.Spec.SignerName)
-			},
-		},
-		{
-			Definition: metav1.TableColumnDefinition{Name: "Subject", Type: "string", Description: "subject is the certificate's subject in RFC 4514 form."},
-			Value: func(obj *pkiv1alpha1.EnrollmentToken) any {
-				return string(obj.Spec.Subject)
-			},
-		},
-	}
 }
