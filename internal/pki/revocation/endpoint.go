@@ -4,6 +4,7 @@
 package revocation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -41,6 +43,8 @@ const (
 	// compromiseSuffix is appended to the name of a second revocation, which adds keyCompromise to a certificate that was
 	// already revoked for another reason.
 	compromiseSuffix = ".key-compromise"
+	// renewalsSuffix is appended to the name of a second revocation, which reaches the renewals of a superseded certificate.
+	renewalsSuffix = ".renewals"
 )
 
 // Config configures the endpoint of CertificateRevocations.
@@ -75,6 +79,8 @@ type creation struct {
 	options  *metav1.CreateOptions
 	// names lists the revocations that this request has created or found so far.
 	names []string
+	// origins holds status.origin of those revocations.
+	origins sets.Set[string]
 }
 
 // Create implements rest.Creater. It returns success or AlreadyExists only after this replica enforces the revocation.
@@ -88,7 +94,7 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	if dryrun.IsDryRun(options.DryRun) {
 		return e.REST.Create(ctx, revocation, validate, options)
 	}
-	c := &creation{endpoint: e, validate: validate, options: options}
+	c := &creation{endpoint: e, validate: validate, options: options, origins: sets.New[string]()}
 	defer func() {
 		if len(c.names) > 0 {
 			audit.AddAuditAnnotation(ctx, auditAnnotation, strings.Join(c.names, ","))
@@ -98,10 +104,17 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, err
 	}
-	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise {
-		if err := c.revokeKey(ctx, target); err != nil {
-			return nil, err
+	var keyErr error
+	reason := revocation.Spec.Reason
+	if reason == pkiv1alpha1.ReasonKeyCompromise {
+		// Renewals for other keys are not known to be compromised.
+		keyErr, reason = c.revokeKey(ctx, target), pkiv1alpha1.ReasonPrivilegeWithdrawn
+		if keyErr != nil && !apierrors.IsForbidden(keyErr) {
+			return nil, keyErr
 		}
+	}
+	if err := cmp.Or(c.revokeRenewals(ctx, reason), keyErr); err != nil {
+		return nil, err
 	}
 	return created, err
 }
@@ -128,9 +141,16 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 	if err != nil {
 		return nil, err
 	}
-	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise && !stored.compromised() && !strings.HasSuffix(revocation.Name, compromiseSuffix) {
+	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise && !stored.compromised() && !strings.Contains(revocation.Name, compromiseSuffix) {
 		revocation.Name += compromiseSuffix
 		return c.revoke(ctx, revocation, t)
+	}
+	if origin := revocation.Status.Origin; origin != "" {
+		if stored.Status.Origin != origin && !strings.HasSuffix(revocation.Name, renewalsSuffix) {
+			revocation.Name += renewalsSuffix
+			return c.revoke(ctx, revocation, t)
+		}
+		c.origins.Insert(origin)
 	}
 	if t.record != nil && (t.record.Status.RevocationTime == nil || stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason) {
 		if err := c.config.Records.MarkRevoked(ctx, t.record.Name, stored.CertificateRevocation); err != nil && !apierrors.IsNotFound(err) {

@@ -22,9 +22,9 @@ import (
 // Set is this replica's copy of all revocations, which a Mirror maintains. It is safe for concurrent use.
 type Set struct {
 	mu sync.RWMutex
-	// byName holds all entries. bySerial and byKey are secondary indexes of the same entries.
-	byName          map[string]*entry
-	bySerial, byKey index
+	// byName holds all entries. The secondary indexes refer to the same entries.
+	byName                    map[string]*entry
+	bySerial, byKey, byOrigin index
 	// The changed channel is closed and replaced after each change.
 	changed chan struct{}
 }
@@ -80,7 +80,7 @@ func (i index) remove(key string, e *entry) {
 }
 
 func newSet() *Set {
-	return &Set{changed: make(chan struct{}), byName: map[string]*entry{}, bySerial: index{}, byKey: index{}}
+	return &Set{changed: make(chan struct{}), byName: map[string]*entry{}, bySerial: index{}, byKey: index{}, byOrigin: index{}}
 }
 
 // Changed returns a channel that is closed by the next change.
@@ -150,6 +150,13 @@ func (s *Set) Compromised(key crypto.PublicKey) bool {
 	return err == nil && slices.ContainsFunc(s.byKey[certid.Hash(der)], (*entry).compromised)
 }
 
+// OriginRevoked reports whether a revocation has ended the self-renewal of the certificates with the given origin.
+func (s *Set) OriginRevoked(origin string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.byOrigin[origin]) > 0
+}
+
 func (s *Set) update(stored []*entry, removed []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -161,6 +168,7 @@ func (s *Set) update(stored []*entry, removed []string) {
 		s.byName[e.Name] = e
 		s.bySerial.add(e.Status.SerialNumber, e)
 		s.byKey.add(e.keyID, e)
+		s.byOrigin.add(e.Status.Origin, e)
 	}
 	close(s.changed)
 	s.changed = make(chan struct{})
@@ -171,5 +179,6 @@ func (s *Set) remove(name string) {
 		delete(s.byName, name)
 		s.bySerial.remove(old.Status.SerialNumber, old)
 		s.byKey.remove(old.keyID, old)
+		s.byOrigin.remove(old.Status.Origin, old)
 	}
 }

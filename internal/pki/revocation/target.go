@@ -118,7 +118,9 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	case spec.Authority == "":
 		return invalid("no record has this serial number; give the certificate itself or, if you are sure of the number, name the authority that issued it")
 	}
-	return c.unknownCertificate(authority, spec.SerialNumber), nil
+	t := c.unknownCertificate(authority, spec.SerialNumber)
+	t.addRenewals(c.findRenewal(ctx, t, spec.Reason))
+	return t, nil
 }
 
 // unknownCertificate returns the target for a serial number that has no IssuedCertificate record. The revocation applies to that
@@ -186,16 +188,18 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 			t.status.NotAfter = metav1.NewTime(last)
 		}
 	}
-	// A compromised key can be revoked even after its certificate has expired or its CA was removed.
-	compromised := reason == pkiv1alpha1.ReasonKeyCompromise
-	if now.After(t.status.NotAfter.Time) && !compromised {
+	renewal := c.findRenewal(ctx, t, reason)
+	// A compromised key and later renewals can be revoked even after the certificate has expired or its CA was removed.
+	reachesOthers := reason == pkiv1alpha1.ReasonKeyCompromise || renewal != nil
+	if now.After(t.status.NotAfter.Time) && !reachesOthers {
 		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if t.status.Authority == "" {
 		issuer := c.clientIssuer(chain)
 		if issuer == nil && t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
-			if compromised {
+			if reachesOthers {
 				t.nameSuffix, t.signers = certid.Hash(certificate.RawIssuer), []string{t.record.Spec.SignerName}
+				t.addRenewals(renewal)
 				return t, nil
 			}
 			return invalid("the key of its issuer %q was retired or removed from the configuration, so the server no longer trusts it or signs its CRL",
@@ -212,6 +216,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	if t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
 		t.signers = []string{t.record.Spec.SignerName}
 	}
+	t.addRenewals(renewal)
 	return t, nil
 }
 
