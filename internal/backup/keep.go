@@ -45,8 +45,9 @@ func (m *trustMerger) warnf(format string, args ...any) {
 	m.Warnings = append(m.Warnings, fmt.Sprintf(format, args...))
 }
 
-// keepTrust ensures that a restore does not undo a certificate revocation or a CA key retirement. The caller must have locked
-// dataDir. Unreadable data in dataDir causes only a warning, because damaged data is a common reason to restore.
+// keepTrust ensures that a restore does not undo a certificate revocation, a CA key retirement or the use of an enrollment token.
+// The caller must have locked dataDir. Unreadable data in dataDir causes only a warning, because damaged data is a common
+// reason to restore.
 func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, error) {
 	m := &trustMerger{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
@@ -77,6 +78,11 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		if source == dataDir && needDatabase {
 			m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
 				`was replaced. Revoke them again`)
+		}
+	}
+	if restoresDatabase {
+		if err := m.removeTokens(); err != nil {
+			return CarriedOver{}, fmt.Errorf("removing the enrollment tokens of the backup: %w", err)
 		}
 	}
 	return m.CarriedOver, context.Cause(ctx)
