@@ -1,0 +1,139 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package grants
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/warning"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// renewableRecord returns the record of a proof's certificate, if that certificate may renew itself now.
+func (s *Service) renewableRecord(ctx context.Context, proof enrollauth.Proof) (*pkiv1alpha1.IssuedCertificate, error) {
+	// Like TLS, use the real time and not s.Clock, because this compares the clocks of two machines.
+	if err := proof.CheckTime(time.Now()); err != nil {
+		return nil, unauthorized("%v", err)
+	}
+	certificate := proof.Certificate
+	record, err := s.Records.Find(ctx, certificate)
+	if err == nil {
+		err = s.Revocations.Confirm(ctx)
+	}
+	if err != nil {
+		return nil, unavailable(err)
+	}
+	if err := s.checkCertificate(certificate, record); err != nil {
+		return nil, err
+	}
+	grant := record.Spec.SelfRenewal
+	if grant == nil || record.Spec.IssuedBy != user.APIServerUser || certificate.IsCA {
+		return nil, s.forbidden("certificate %s was not issued with the right to renew itself", record.Spec.SerialNumber)
+	}
+	if signer := s.FindSigner(record.Spec.SignerName); grant.Token == "" && (signer == nil || !signer.SelfRenewal()) {
+		return nil, s.forbidden("signer %q no longer allows self-renewal", record.Spec.SignerName)
+	}
+	return record, nil
+}
+
+// checkCertificate fails if a certificate has expired, is revoked or has no record. The caller must have confirmed the revocations.
+func (s *Service) checkCertificate(certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
+	serial := certid.Serial(certificate.SerialNumber)
+	switch {
+	case s.Clock.Now().After(certificate.NotAfter):
+		return unauthorized("certificate %s expired at %s", serial, formatTime(certificate.NotAfter))
+	case s.Revocations.Lookup(certificate) != nil:
+		return unauthorized("certificate %s is revoked", serial)
+	case s.Revocations.Compromised(certificate.PublicKey):
+		return unauthorized("the key of certificate %s is revoked", serial)
+	case record == nil:
+		return unauthorized("certificate %s has no record", serial)
+	case record.Spec.SelfRenewal != nil && s.Revocations.OriginRevoked(record.Spec.SelfRenewal.Origin):
+		return unauthorized("certificate %s is revoked together with an earlier or later renewal", serial)
+	}
+	return nil
+}
+
+// renewalGrant yields a certificate that allows no more than the old one.
+type renewalGrant struct {
+	*Service
+	old    *x509.Certificate
+	record *pkiv1alpha1.IssuedCertificate
+}
+
+func (g *renewalGrant) Previous() *pkiv1alpha1.CertificateIssuanceStatus { return nil }
+
+func (g *renewalGrant) Requester() pkiv1alpha1.Requester { return g.record.Spec.SelfRenewal.Requester }
+
+func (g *renewalGrant) Check(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec, _ *signing.Signer) error {
+	if spec.SignerName != g.record.Spec.SignerName {
+		return g.forbidden("the certificate is from signer %q", g.record.Spec.SignerName)
+	}
+	request, err := certificates.ParseRequest(spec.Request)
+	if err != nil {
+		return g.forbidden("parsing spec.request: %v", err)
+	}
+	if limit, requested := requestedSeconds(g.old), spec.ExpirationSeconds; requested == nil || *requested > limit {
+		if requested != nil && time.Duration(*requested)*time.Second > validity(g.old) {
+			warning.AddWarning(ctx, "", fmt.Sprintf("a self-renewal keeps the old certificate's lifetime, %s", time.Duration(limit)*time.Second))
+		}
+		spec.ExpirationSeconds = &limit
+	}
+	return g.checkOldNames(names{request.RawSubject, request.Extensions})
+}
+
+func (g *renewalGrant) checkOldNames(got names) error {
+	return g.checkNames("a self-renewal", got, names{g.old.RawSubject, g.old.Extensions})
+}
+
+// Complete compares the certificates themselves, because a signer can add to what was requested.
+func (g *renewalGrant) Complete(_ context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
+	switch {
+	case certificate.IsCA || gainsUsage(certificate, g.old):
+		return g.forbidden("a self-renewal cannot have a usage that the old certificate lacks")
+	case !maps.Equal(copiedExtensions(certificate), copiedExtensions(g.old)):
+		return g.forbidden("a self-renewal must have the same extensions as the old certificate")
+	case validity(certificate) > validity(g.old):
+		return g.forbidden("a self-renewal cannot have a longer lifetime than the old certificate, but the signer's minDuration is longer")
+	}
+	inherited := *g.record.Spec.SelfRenewal
+	inherited.Renews = g.record.Spec.SerialNumber
+	record.Spec.SelfRenewal = &inherited
+	return g.checkOldNames(names{certificate.RawSubject, certificate.Extensions})
+}
+
+// Commit runs after the new record is stored. A concurrent revocation therefore either finds that record, or is seen here.
+func (g *renewalGrant) Commit(ctx context.Context, _ *pkiv1alpha1.IssuedCertificate) error {
+	if err := g.checkCertificate(g.old, g.record); err != nil {
+		return err
+	}
+	authority, key, trusted := g.issuerOf(g.old)
+	if !trusted {
+		return unauthorized("the CA key of certificate %s was retired", g.record.Spec.SerialNumber)
+	} else if g.SingleReplica {
+		return nil
+	}
+	// This replica may not have noticed yet that the leader has retired the key.
+	obj, err := g.authorities.Get(asServer(ctx), authority, &metav1.GetOptions{})
+	if err != nil {
+		return unavailable(err)
+	}
+	if !slices.ContainsFunc(obj.(*pkiv1alpha1.CertificateAuthority).Status.Keys, func(k pkiv1alpha1.AuthorityKey) bool { return k.ID == key.ID() }) {
+		return unavailable(fmt.Errorf("the leader does not report key %s of CA %q", key.ID(), authority))
+	}
+	return nil
+}

@@ -1,0 +1,154 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package grants lets machines without a login get certificates from a standalone server: the first one with an EnrollmentToken,
+// and later ones with the key of the previous certificate. Package enrollauth defines their credentials.
+package grants
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"golang.org/x/time/rate"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/utils/clock"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
+)
+
+// The resources of the pki.pinnace.dev group.
+const (
+	tokensResource      = "enrollmenttokens"
+	issuancesResource   = "certificateissuances"
+	recordsResource     = "issuedcertificates"
+	authoritiesResource = "certificateauthorities"
+)
+
+// Config configures a Service. All fields are required.
+type Config struct {
+	// Group and CSRGroup are the names under which pki.pinnace.dev and certificates.k8s.io are served.
+	Group, CSRGroup string
+	Catalog         *cacontroller.Catalog
+	Records         certrecords.Client
+	Revocations     *revocation.Mirror
+	// FindSigner returns nil for a signer that this server does not run.
+	FindSigner func(name string) *signing.Signer
+	// SingleReplica is true if no other process can change a CA.
+	SingleReplica bool
+	Clock         clock.PassiveClock
+}
+
+// Service authenticates and authorizes the holders of tokens and certificates, and limits what they are issued.
+type Service struct {
+	Config
+	// ExtendEndpoints sets tokens and authorities.
+	tokens      *tokenstorage.REST
+	authorities rest.Getter
+	// uncachedLookups limits the reads from etcd that unknown tokens can cause.
+	uncachedLookups *rate.Limiter
+}
+
+// New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call ExtendEndpoints, and start Run.
+func New(c Config) *Service { return &Service{Config: c, uncachedLookups: rate.NewLimiter(20, 100)} }
+
+// ExtendEndpoints adds the checks for new EnrollmentTokens, if storage has that resource.
+func (s *Service) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	generated, ok := storage[tokensResource].(*tokenstorage.REST)
+	if !ok {
+		return nil
+	}
+	if s.authorities, ok = storage[authoritiesResource].(rest.Getter); !ok {
+		return errors.New(tokensResource + " need the storage of " + authoritiesResource)
+	}
+	s.tokens = generated
+	storage[tokensResource] = &tokenEndpoint{REST: generated, check: func(ctx context.Context, token *pkiv1alpha1.EnrollmentToken) error {
+		return s.checkNewToken(ctx, token, config.Authorization.Authorizer)
+	}}
+	return nil
+}
+
+// Find implements issuance.Grants.
+func (s *Service) Find(ctx context.Context, issuanceRequest *pkiv1alpha1.CertificateIssuance) (issuance.Grant, error) {
+	switch h := holderFrom(ctx); {
+	case h == nil:
+		return nil, nil
+	case h.token != nil:
+		return s.findTokenGrant(ctx, h.token, issuanceRequest)
+	case h.record != nil:
+		return &renewalGrant{Service: s, old: h.proof.Certificate, record: h.record}, nil
+	}
+	return nil, errors.New("the credential has not been checked")
+}
+
+// WithRoots serves the roots of a CA to a client that knows the fingerprint of one. It runs before authentication, because the
+// client may send its token only after it has verified the server. Other requests go to next.
+func (s *Service) WithRoots(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if fingerprint, found := strings.CutPrefix(r.URL.Path, enrollauth.RootsPath); found && r.Method == http.MethodGet {
+			for _, authority := range s.Catalog.All() {
+				roots := authority.Ring.Roots()
+				if slices.ContainsFunc(roots, func(root *x509.Certificate) bool { return enrollauth.Fingerprint(root) == fingerprint }) {
+					w.Header().Set("Content-Type", "application/x-pem-file")
+					w.Header().Set("Cache-Control", "no-cache, private")
+					w.Header().Set("Connection", "close")                 // as for anonymous HTTP/2 clients
+					_, _ = w.Write(userfile.EncodeCertificates(roots...)) // fails only if the client is gone
+					return
+				}
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// issuerOf returns the CA and the key that signed a certificate. Keys that were retired or replaced are not found.
+func (s *Service) issuerOf(certificate *x509.Certificate) (authority string, _ keyring.Key, found bool) {
+	for _, authority := range s.Catalog.All() {
+		for _, key := range authority.Ring.Keys {
+			if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
+				return authority.Name, key, true
+			}
+		}
+	}
+	return "", keyring.Key{}, false
+}
+
+// asServer returns a context for direct calls to the storage.
+func asServer(ctx context.Context) context.Context {
+	server := &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}}
+	return request.WithNamespace(request.WithUser(ctx, server), metav1.NamespaceNone)
+}
+
+// forbidden refuses an issuance that goes beyond its grant.
+func (s *Service) forbidden(format string, args ...any) error {
+	return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: issuancesResource}, "", fmt.Errorf(format, args...))
+}
+
+// unauthorized tells a client that has proven its credential why that is no longer valid.
+func unauthorized(format string, args ...any) error {
+	return apierrors.NewUnauthorized(fmt.Sprintf(format, args...))
+}
+
+func unavailable(err error) error {
+	return apierrors.NewServiceUnavailable("the credential cannot be checked now: " + err.Error())
+}

@@ -1,0 +1,166 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package grants
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
+)
+
+const (
+	// maxTokenLifetime includes a margin for the creator's clock.
+	maxTokenLifetime = 30*24*time.Hour + 5*time.Minute
+	// tokenRetention is how long an expired token is kept, so that its holder and its creator can see what happened.
+	tokenRetention = time.Hour
+	cleanupPeriod  = time.Minute
+)
+
+// RefuseTokens makes the creation of EnrollmentTokens fail on a server without a Service.
+func RefuseTokens(storage map[string]rest.Storage) {
+	if generated, ok := storage[tokensResource].(*tokenstorage.REST); ok {
+		storage[tokensResource] = &tokenEndpoint{REST: generated, check: func(context.Context, *pkiv1alpha1.EnrollmentToken) error {
+			return &apierrors.StatusError{ErrStatus: metav1.Status{
+				Status: metav1.StatusFailure, Code: http.StatusMethodNotAllowed, Reason: metav1.StatusReasonMethodNotAllowed,
+				Message: "enrollment tokens need a standalone server; in aggregated mode, the cluster authenticates all requests",
+			}}
+		}}
+	}
+}
+
+// tokenEndpoint checks each new token after validation, whether create or server-side apply makes it. This is not an admission
+// plugin, because plugins can be disabled.
+type tokenEndpoint struct {
+	*tokenstorage.REST
+	check func(context.Context, *pkiv1alpha1.EnrollmentToken) error
+}
+
+// Create implements rest.Creater.
+func (e *tokenEndpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
+	return e.REST.Create(ctx, obj, e.withCheck(validate), options)
+}
+
+// Update implements rest.Updater.
+func (e *tokenEndpoint) Update(
+	ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc,
+	forceAllowCreate bool, options *metav1.UpdateOptions,
+) (runtime.Object, bool, error) {
+	return e.REST.Update(ctx, name, info, e.withCheck(validateCreate), validateUpdate, forceAllowCreate, options)
+}
+
+func (e *tokenEndpoint) withCheck(validate rest.ValidateObjectFunc) rest.ValidateObjectFunc {
+	return func(ctx context.Context, obj runtime.Object) error {
+		if err := e.check(ctx, obj.(*pkiv1alpha1.EnrollmentToken)); err != nil || validate == nil {
+			return err
+		}
+		return validate(ctx, obj)
+	}
+}
+
+func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.EnrollmentToken, a authorizer.Authorizer) error {
+	spec, path := token.Spec, field.NewPath("spec")
+	creator, _ := request.UserFrom(ctx) // every request has one after authentication
+	if err := issuance.MayApprove(ctx, a, creator, s.CSRGroup, spec.SignerName); err != nil {
+		return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: tokensResource}, token.Name, fmt.Errorf("a token approves its certificate: %w", err))
+	}
+	var errs field.ErrorList
+	if now := s.Clock.Now(); !spec.ExpirationTime.After(now) || spec.ExpirationTime.Sub(now) > maxTokenLifetime {
+		errs = append(errs, field.Invalid(path.Child("expirationTime"), formatTime(spec.ExpirationTime.Time), "must be within 30 days after the server's time, "+formatTime(now)))
+	}
+	if s.FindSigner(spec.SignerName) == nil {
+		errs = append(errs, field.Invalid(path.Child("signerName"), spec.SignerName, "this server does not run that signer"))
+	}
+	if len(errs) > 0 {
+		return apierrors.NewInvalid(schema.GroupKind{Group: s.Group, Kind: "EnrollmentToken"}, token.Name, errs)
+	}
+	return nil
+}
+
+// getToken returns errUnknownToken both for a missing token and for a wrong secret.
+func (s *Service) getToken(ctx context.Context, secret enrollauth.Token, resourceVersion string) (*pkiv1alpha1.EnrollmentToken, error) {
+	if s.tokens == nil {
+		return nil, errUnknownToken
+	}
+	obj, err := s.tokens.Get(asServer(ctx), secret.Name, &metav1.GetOptions{ResourceVersion: resourceVersion})
+	if err != nil && !apierrors.IsNotFound(err) {
+		return nil, err
+	}
+	if token, ok := obj.(*pkiv1alpha1.EnrollmentToken); ok && err == nil && secret.Matches(token.Spec.SecretHash) {
+		return token, nil
+	}
+	return nil, errUnknownToken
+}
+
+// validToken reads a token from etcd, and fails if it was deleted or has expired. It may have been used.
+func (s *Service) validToken(ctx context.Context, secret enrollauth.Token) (*pkiv1alpha1.EnrollmentToken, error) {
+	token, err := s.getToken(ctx, secret, "")
+	if errors.Is(err, errUnknownToken) {
+		return nil, unauthorized("Unauthorized")
+	} else if err != nil {
+		return nil, unavailable(err)
+	}
+	return token, s.checkUnexpired(token)
+}
+
+func (s *Service) checkUnexpired(token *pkiv1alpha1.EnrollmentToken) error {
+	if expiry := token.Spec.ExpirationTime.Time; !s.Clock.Now().Before(expiry) {
+		return unauthorized("the enrollment token expired at %s", formatTime(expiry))
+	}
+	return nil
+}
+
+// Run deletes expired tokens until ctx is done. Call it after ExtendEndpoints. Deletion is idempotent, so every replica does it.
+func (s *Service) Run(ctx context.Context) {
+	for s.tokens != nil {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(cleanupPeriod):
+		}
+		if err := deleteExpired(asServer(ctx), s.tokens, s.Clock.Now()); err != nil && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to delete expired enrollment tokens; will retry")
+		}
+	}
+}
+
+type tokenStore interface {
+	List(context.Context, *metainternalversion.ListOptions) (runtime.Object, error)
+	rest.GracefulDeleter
+}
+
+func deleteExpired(ctx context.Context, tokens tokenStore, now time.Time) error {
+	list, err := tokens.List(ctx, &metainternalversion.ListOptions{ResourceVersion: "0"})
+	if err != nil {
+		return err
+	}
+	for _, token := range list.(*pkiv1alpha1.EnrollmentTokenList).Items {
+		if now.Sub(token.Spec.ExpirationTime.Time) > tokenRetention {
+			_, _, err := tokens.Delete(ctx, token.Name, rest.ValidateAllObjectFunc, metav1.NewPreconditionDeleteOptions(string(token.UID)))
+			if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

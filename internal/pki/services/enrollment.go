@@ -1,0 +1,24 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/pki/grants"
+)
+
+// EnableEnrollment lets machines use enrollment tokens and renew their own certificates. Call it in standalone mode, after
+// authentication and authorization are configured. The caller must install the filters of the result, and start its Run method.
+func (s *Services) EnableEnrollment(config *genericapiserver.Config) *grants.Service {
+	c := s.config
+	service := grants.New(grants.Config{
+		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Revocations: s.revocations,
+		FindSigner: s.findSigner, SingleReplica: c.EmbeddedEtcd, Clock: c.Clock,
+	})
+	config.Authentication.Authenticator = service.Authenticator(config.Authentication.Authenticator)
+	config.Authorization.Authorizer = service.Authorizer(config.Authorization.Authorizer)
+	s.enrollment = service
+	return service
+}
