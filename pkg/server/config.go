@@ -37,6 +37,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
+	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -80,7 +81,9 @@ type Config struct {
 	importers []*crdimport.Importer
 	// certificates is nil if the server does not serve CSRs.
 	certificates *services.Services
-	delegation   delegation
+	// enrollment is nil in aggregated mode, and if certificates is.
+	enrollment *grants.Service
+	delegation delegation
 	components
 	resources
 }
