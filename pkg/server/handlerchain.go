@@ -30,6 +30,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	if c.certificates != nil {
 		handler = c.certificates.Filter(handler, config)
 	}
+	if c.enrollment != nil {
+		handler = c.enrollment.Filter(handler, config.Serializer)
+	}
 	handler = flowcontrol.WithStalledListAbort(handler, config.FlowControl, serving.CloseConnection)
 	handler = flowcontrol.WithWatchSeatTimeout(handler)
 	handler = serving.WithConnectionLimit(handler, config.Serializer)
@@ -46,6 +49,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	// The following filters run before authentication and audit, so they must never reject a request.
 	if c.proxied {
 		handler = filters.WithProxyDetection(handler)
+	}
+	if c.enrollment != nil {
+		handler = c.enrollment.WithRoots(handler)
 	}
 	handler = filters.WithConnectionDrain(handler, config.ShutdownInitiatedNotify())
 	handler = filters.WithLabelSelectorTruncation(handler)

@@ -105,6 +105,10 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 	if err := m.applyAuthorization(); err != nil {
 		return err
 	}
+	if m.certificates != nil {
+		m.enrollment = m.certificates.EnableEnrollment(m.Generic)
+		m.tasks = append(m.tasks, m.enrollment.Run)
+	}
 	if err := m.addBootstrapHooks(client, closeIdle); err != nil {
 		return err
 	}
