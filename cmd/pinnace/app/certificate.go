@@ -22,14 +22,15 @@ const approvalTimeout = 15 * time.Minute
 
 func newCertificate(o Options) *cobra.Command {
 	command := newCommandGroup("certificate", "Request, approve, renew, list and revoke certificates",
-		newCertificateRequest(o), newCertificateApprove(o), newCertificateDeny(o), newCertificateRenew(o), newCertificateList(o),
-		withResourcePrefix(certificatePrefix, newCertificateRevoke(o)))
+		newCertificateRequest(o), newCertificateEnroll(), newCertificateApprove(o), newCertificateDeny(o), newCertificateRenew(o),
+		newCertificateList(o), withResourcePrefix(certificatePrefix, newCertificateRevoke(o)))
 	command.Aliases = []string{"cert"}
 	return command
 }
 
-func addApproveFlag(flags *pflag.FlagSet, options *enrollment.Options) {
-	flags.BoolVar(&options.Approve, "approve", false, "Also approve the CSR, which needs permission to approve for its signer.")
+func addApprovalFlags(flags *pflag.FlagSet, options *enrollment.Options) {
+	flags.BoolVar(&options.Approve, "approve", false, "Also approve the request, which needs permission to approve for its signer.")
+	flags.BoolVar(&options.ViaCSR, "via-csr", false, "Submit a CSR even if the server can issue the certificate at once.")
 }
 
 func addKeyTypeFlag(flags *pflag.FlagSet, keyType *enrollment.KeyType) {

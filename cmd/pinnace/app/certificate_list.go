@@ -37,7 +37,7 @@ func newCertificateList(o Options) *cobra.Command {
 	command := newClientCommand(o, &cobra.Command{
 		Use:   "list",
 		Short: "List issued certificates",
-		Long: `List the records of the certificates that were issued for CSRs, oldest first.
+		Long: `List the records of the issued certificates, oldest first.
 A certificate must match all the filters that you set. The state Retired means
 that the server no longer has its CA key, so it must be issued again. With renamed
 groups, --api-group=certificates.k8s.io lists only those of native CSRs.
@@ -46,6 +46,9 @@ With --expires-within, RENEWED-BY ("renewedBy" in JSON) shows the valid
 certificate that has replaced each one: a later one with the same signer, names
 and key. One with a new key counts if the same user requested it with
 "certificate renew", or in the second half of the old one's lifetime.
+
+If a certificate renews itself, SELF-RENEWAL shows the certificate that it renews
+or the token that it came from, and RENEWED-BY follows those records.
 
 The table shows up to three alternative names. JSON output has the whole
 records, in the order of their names, each with an added field "state".`,
@@ -141,17 +144,16 @@ func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time
 func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now time.Time) error {
 	type row struct {
 		issued time.Time
-		text   string
+		cells  []string
+		// selfRenewal is the last cell. Its column is shown only if some row has a value.
+		selfRenewal string
 	}
 	var rows []row
 	showRenewals := f.renewals != nil && !f.notRenewed
 	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
-		spec, names := record.Spec, record.Spec.SubjectAltNames
-		if more := len(names) - maxListedNames; more > 0 {
-			names = append(names[:maxListedNames:maxListedNames], fmt.Sprintf("+%d", more))
-		}
+		spec := record.Spec
 		cells := []string{
-			spec.SerialNumber, spec.Subject, strings.Join(names, ","), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time),
+			spec.SerialNumber, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time),
 			string(f.filter.StateOf(record, now)),
 		}
 		if showRenewals {
@@ -161,7 +163,7 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 			}
 			cells = append(cells, renewal.SerialNumber)
 		}
-		rows = append(rows, row{record.CreationTimestamp.Time, tableRow(cells...)})
+		rows = append(rows, row{record.CreationTimestamp.Time, cells, describeSelfRenewal(spec.SelfRenewal)})
 		return nil
 	})
 	if err != nil {
@@ -176,11 +178,34 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 	if showRenewals {
 		header = append(header, "RENEWED-BY")
 	}
-	lines := []string{tableRow(header...)}
-	for _, row := range rows {
-		lines = append(lines, row.text)
+	showSelfRenewal := slices.ContainsFunc(rows, func(r row) bool { return r.selfRenewal != "" })
+	var lines []string
+	for _, row := range slices.Insert(rows, 0, row{cells: header, selfRenewal: "SELF-RENEWAL"}) {
+		if showSelfRenewal {
+			row.cells = append(row.cells, row.selfRenewal)
+		}
+		lines = append(lines, tableRow(row.cells...))
 	}
 	return printTable(c.OutOrStdout(), lines)
+}
+
+func describeSelfRenewal(self *pkiv1alpha1.SelfRenewal) string {
+	switch {
+	case self == nil:
+		return ""
+	case self.Renews != "":
+		return "renews " + self.Renews
+	case self.Token != "":
+		return "from token " + self.Token
+	}
+	return "allowed"
+}
+
+func joinNames(names []string) string {
+	if more := len(names) - maxListedNames; more > 0 {
+		names = append(names[:maxListedNames:maxListedNames], fmt.Sprintf("+%d", more))
+	}
+	return strings.Join(names, ",")
 }
 
 func tableRow(cells ...string) string {

@@ -8,10 +8,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
@@ -32,14 +36,22 @@ func newCertificateRenew(o Options) *cobra.Command {
 		Short: "Renew a certificate once, or keep it renewed",
 		Long: `Refresh NAME-ca.crt from the signer's trust bundle, and renew NAME.crt if it is
 due: when a third of its lifetime remains, or its root is no longer trusted.
-The new certificate has the same key, names, usages and lifetime. Its CSR needs
-approval like any other. If that comes after --timeout, the next run installs
-the certificate.
+The new certificate has the same key, names, usages and lifetime.
+
+A certificate renews itself if its token or its signer allows that. It then needs
+no kubeconfig and no approval, and is also due when its CA has a new key. The
+file .NAME.state holds the server's address and roots; --server and
+--certificate-authority replace them. If self-renewal fails, a kubeconfig is
+used only if a flag selects it, or if it is for the same server.
+
+Any other renewal needs approval like a first request. If that comes after
+--timeout, the next run installs the certificate.
 
 Files are replaced atomically and keep their permissions and encoding. Even if
 the command is killed, the key matches the certificate.
 
-A revoked certificate is an error, unless you set both --force and --new-key.
+A revoked certificate is an error, unless you have a kubeconfig and set both
+--force and --new-key.
 If its root is retired before any run has seen the revocation, only a user who
 may read records still sees it. If the revocation cannot be checked, the command
 fails.`,
@@ -52,21 +64,29 @@ fails.`,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, f.run)
 	flags := command.Flags()
-	flags.BoolVar(&f.watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. "+
-		"It exits if the certificate is revoked or your login is rejected. --timeout does not apply.")
-	flags.BoolVar(&f.renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
-	flags.StringVar(&f.reload, "reload-command", "",
-		"Shell command to run after any file has changed. If it fails or takes over 5 minutes, it is run again the next time.")
+	addRenewalFlags(flags, &f.renewal, &f.watch, &f.reload)
 	flags.StringVar(&f.renewal.Signer, "signer", "", "The signer to ask. Defaults to the one that issued the certificate.")
-	durationFlag(flags, &f.renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime. Ignored, with a warning, unless it is shorter than the lifetime.")
-	durationFlag(flags, &f.renewal.Duration, "duration", 0, "Lifetime to ask for. Defaults to that of the current certificate.")
-	addApproveFlag(flags, &f.renewal.Options)
 	addKeyFlags(flags, &f.renewal.Key)
+	f.renewal.Extras.AddFlags(flags)
+	f.renewal.Extras.AddWatchFlags(flags)
 	return command
+}
+
+// addRenewalFlags adds the flags that certificates and kubeconfigs share.
+func addRenewalFlags(flags *pflag.FlagSet, renewal *enrollment.Renewal, watch *bool, reload *string) {
+	flags.BoolVar(watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. "+
+		"It exits if the certificate is revoked or your login is rejected. --timeout does not apply.")
+	flags.BoolVar(&renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
+	flags.StringVar(reload, "reload-command", "",
+		"Shell command to run after any file has changed. If it fails or takes over 5 minutes, it is run again the next time.")
+	durationFlag(flags, &renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime. Ignored, with a warning, unless it is shorter than the lifetime.")
+	durationFlag(flags, &renewal.Duration, "duration", 0, "Lifetime to ask for. Defaults to that of the current certificate.")
+	addApprovalFlags(flags, &renewal.Options)
 }
 
 func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) error {
 	renewal := f.renewal
+	renewal.Locate = c.connection.ForSelfRenewal
 	var err error
 	renewal.Files, err = filesOf(args[0])
 	if err == nil && renewal.Key.Type != "" && !renewal.Key.New {
@@ -82,7 +102,7 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 		return renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = printRenewal(c, result) })
 	}
 	result, err := renewal.Run(ctx, c.connect)
-	if err == nil || result.Issued || result.CAUpdated {
+	if err == nil || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
 		err = errors.Join(err, printRenewal(c, result))
 	}
 	return err
@@ -93,6 +113,7 @@ func runReload(c *clientCommand, command string) error {
 	ctx, cancel := context.WithTimeoutCause(c.Context(), reloadTimeout, fmt.Errorf("timed out after %s", formatDuration(reloadTimeout)))
 	defer cancel()
 	shell := exec.CommandContext(ctx, "/bin/sh", "-c", command)
+	shell.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, tokenEnv+"=") })
 	// Standard output is reserved for results.
 	shell.Stdout, shell.Stderr, shell.WaitDelay = c.ErrOrStderr(), c.ErrOrStderr(), time.Second
 	err := shell.Run()
@@ -108,6 +129,11 @@ func printRenewal(c *clientCommand, result enrollment.Result) error {
 	}
 	if result.CAUpdated {
 		c.printLine("Updated %s", result.CAFile)
+	}
+	for _, file := range result.ExtraFiles {
+		if file.Updated {
+			c.printLine("Updated %s", file.Path)
+		}
 	}
 	if result.Issued {
 		c.printLine("Renewed %s: certificate %s, valid until %s", result.CertificateFile, result.SerialNumber, formatTime(result.NotAfter))

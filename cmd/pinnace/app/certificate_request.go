@@ -8,8 +8,10 @@ import (
 	"errors"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 type requestFlags struct {
@@ -23,7 +25,7 @@ func newCertificateRequest(o Options) *cobra.Command {
 	command := newClientCommand(o, &cobra.Command{
 		Use:   "request NAME",
 		Short: "Get a certificate and write its files",
-		Long: `Submit a CSR, wait for its certificate, and write these files:
+		Long: `Request a certificate, and write these files:
 
     NAME.key     the private key, readable only by you
     NAME.crt     the certificate, followed by any intermediate CAs
@@ -31,7 +33,11 @@ func newCertificateRequest(o Options) *cobra.Command {
 
 NAME can include a directory. An existing NAME.key is reused unless you set
 --new-key. If NAME.crt exists, its signer and usages are kept unless you set
-others. If the wait is interrupted, run the same command again to resume it.
+others.
+
+With --approve, or if an approval rule matches, the server's own signers issue
+the certificate at once, without a CSR. Otherwise the command submits a CSR and
+waits. If the wait is interrupted, run the same command again to resume it.
 
 In a cluster, the CSR for a kubernetes.io signer goes to certificates.k8s.io,
 and any other to the group that Pinnace serves.`,
@@ -44,25 +50,32 @@ and any other to the group that Pinnace serves.`,
   pinnace certificate request kiosk --common-name=kiosk7 --signer=example.com/device`,
 		Args: oneArg,
 	}, approvalTimeout, f.run)
-	flags, subject := command.Flags(), &f.names.Subject
-	flags.StringSliceVar(&f.names.DNS, "dns", nil, "DNS names. Separate them with commas, or repeat the flag.")
-	flags.StringSliceVar(&f.names.IPs, "ip", nil, "IP addresses.")
-	flags.StringArrayVar(&f.names.URIs, "uri", nil, "A URI, such as a SPIFFE ID. Can be repeated.")
-	flags.StringSliceVar(&f.names.Emails, "email", nil, "Email addresses.")
+	flags := command.Flags()
+	addNameFlags(flags, &f.names)
+	flags.StringSliceVar(&f.usages, "usage", nil,
+		"Key usages, such as server-auth,client-auth. Defaults to those in the --csr file, or else those of NAME.crt. "+
+			"Without either, it is server-auth for the default signer or with a DNS name or IP address, and otherwise client-auth.")
+	flags.StringVar(&f.request.Signer, "signer", "", "The signer to ask. Defaults to the one that issued NAME.crt, or else "+enrollment.DefaultSigner+
+		", or "+signers.ClientSignerName+" if the only usage is client-auth.")
+	durationFlag(flags, &f.request.Duration, "duration", 0, "Lifetime to ask for, such as 30d or 12h. Defaults to the signer's maximum.")
+	addApprovalFlags(flags, &f.request.Options)
+	addKeyFlags(flags, &f.request.Key)
+	f.request.Extras.AddFlags(flags)
+	return command
+}
+
+func addNameFlags(flags *pflag.FlagSet, names *enrollment.Names) {
+	subject := &names.Subject
+	flags.StringSliceVar(&names.DNS, "dns", nil, "DNS names. Separate them with commas, or repeat the flag.")
+	flags.StringSliceVar(&names.IPs, "ip", nil, "IP addresses.")
+	flags.StringArrayVar(&names.URIs, "uri", nil, "A URI, such as a SPIFFE ID. Can be repeated.")
+	flags.StringSliceVar(&names.Emails, "email", nil, "Email addresses.")
 	flags.StringVar(&subject.CommonName, "common-name", "", "The subject's CN. Defaults to the first DNS name.")
 	flags.StringArrayVar(&subject.Organization, "organization", nil, "The subject's O, which Kubernetes reads as a group. Can be repeated.")
 	flags.StringArrayVar(&subject.OrganizationalUnit, "organizational-unit", nil, "The subject's OU. Can be repeated.")
 	flags.StringArrayVar(&subject.Country, "country", nil, "The subject's C, a two-letter code.")
 	flags.StringArrayVar(&subject.Province, "province", nil, "The subject's ST.")
 	flags.StringArrayVar(&subject.Locality, "locality", nil, "The subject's L.")
-	flags.StringSliceVar(&f.usages, "usage", nil,
-		"Key usages, such as server-auth,client-auth. Defaults to those in the --csr file, or else those of NAME.crt. "+
-			"Without either, it is server-auth for the default signer or with a DNS name or IP address, and otherwise client-auth.")
-	flags.StringVar(&f.request.Signer, "signer", "", "The signer to ask. Defaults to the one that issued NAME.crt, or else "+enrollment.DefaultSigner+".")
-	durationFlag(flags, &f.request.Duration, "duration", 0, "Lifetime to ask for, such as 30d or 12h. Defaults to the signer's maximum.")
-	addApproveFlag(flags, &f.request.Options)
-	addKeyFlags(flags, &f.request.Key)
-	return command
 }
 
 func (f *requestFlags) run(ctx context.Context, c *clientCommand, args []string) error {
@@ -82,8 +95,13 @@ func (f *requestFlags) run(ctx context.Context, c *clientCommand, args []string)
 		return usageError{err}
 	}
 	result, err := request.Run(ctx, c.connect)
-	if err != nil {
-		return err
+	return errors.Join(err, printIssued(c, result))
+}
+
+// printIssued prints the result if a certificate was installed, which can be so even after an error.
+func printIssued(c *clientCommand, result enrollment.Result) error {
+	if !result.Issued {
+		return nil
 	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), result)
@@ -94,5 +112,15 @@ func (f *requestFlags) run(ctx context.Context, c *clientCommand, args []string)
 			c.printLine("  %-12s %s", file[0], file[1])
 		}
 	}
+	for _, file := range result.ExtraFiles {
+		c.printLine("  %-12s %s", file.Kind, file.Path)
+	}
+	printSelfRenewal(c, result, "certificate")
 	return nil
+}
+
+func printSelfRenewal(c *clientCommand, result enrollment.Result, command string) {
+	if result.SelfRenewal {
+		c.printLine(`It renews itself if you run "%s %s renew" regularly, or with --watch`, c.Root().Name(), command)
+	}
 }

@@ -34,6 +34,9 @@ certificate. SERIAL is hexadecimal, as openssl prints it, or decimal. csr/NAME
 is the certificate in a CSR that still exists. If a second certificate was
 recorded for the same native CSR, it is revoked too.
 
+If the certificate renews itself, its earlier and later renewals are revoked as
+well, unless the reason is superseded.
+
 A standalone server rejects the certificate from then on, its other replicas
 within 10 seconds, and the CA lists it in its CRL. Other programs notice only if
 they check that CRL. kube-apiserver reads no CRL, so a certificate that logs in
@@ -113,6 +116,9 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if unknown {
 		c.report("Warning: no known certificate has this serial number. If it is mistyped or a fingerprint, the certificate is still valid; revoke its file to be sure.")
 	}
+	if !unknown && !client.InCluster {
+		defer reportLineage(ctx, c, pki, serial, cmp.Or(revocation.Spec.Reason, spec.Reason))
+	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), revocation)
 	}
@@ -136,6 +142,22 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 		c.report("The server now also rejects every other certificate for this administrator's key.")
 	}
 	return nil
+}
+
+// reportLineage tells what a revocation means for the renewals of a certificate that renews itself. The server revokes them.
+func reportLineage(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string, reason pkiv1alpha1.RevocationReason) {
+	others, err := caclient.Lineage(ctx, pki, serial)
+	if err != nil && !apierrors.IsForbidden(err) {
+		c.report("Warning: cannot list the certificate's renewals: %v", err)
+	}
+	for _, record := range others {
+		switch {
+		case reason != pkiv1alpha1.ReasonSuperseded:
+			c.report("This also revokes certificate %s, which is from the same series of renewals", record.Spec.SerialNumber)
+		case record.Status.RevocationTime == nil:
+			c.report("Certificate %s from the same series of renewals stays valid; to stop the series, revoke it for another reason", record.Spec.SerialNumber)
+		}
+	}
 }
 
 func revokeDuplicates(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string, reason pkiv1alpha1.RevocationReason) error {

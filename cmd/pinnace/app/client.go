@@ -32,8 +32,10 @@ type clientCommand struct {
 	group string
 }
 
+type runFunc func(ctx context.Context, c *clientCommand, args []string) error
+
 // newClientCommand adds the connection flags and --output to cmd. If timeout is positive, it is the default for --timeout.
-func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run func(ctx context.Context, c *clientCommand, args []string) error) *cobra.Command {
+func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run runFunc) *cobra.Command {
 	c := &clientCommand{Command: cmd}
 	connection := pflag.NewFlagSet("", pflag.ContinueOnError)
 	c.connection.AddFlags(connection)
@@ -41,11 +43,27 @@ func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run 
 		_ = connection.SetAnnotation(flag.Name, connectionAnnotation, []string{"true"})
 	})
 	cmd.Flags().AddFlagSet(connection)
+	cmd.SetUsageFunc(printClientUsage)
+	return c.setRun(timeout, func(ctx context.Context, c *clientCommand, args []string) error {
+		if dir := defaultLocalDataDir(o); dir != "" {
+			c.connection.Fallback = filepath.Join(dir, "admin.kubeconfig")
+		}
+		return run(ctx, c, args)
+	})
+}
+
+// newCommandWithoutKubeconfig is like newClientCommand, for a command that does not use the user's kubeconfig.
+func newCommandWithoutKubeconfig(cmd *cobra.Command, timeout time.Duration, run runFunc) *cobra.Command {
+	cmd.SetUsageFunc(printClientUsage)
+	return (&clientCommand{Command: cmd}).setRun(timeout, run)
+}
+
+func (c *clientCommand) setRun(timeout time.Duration, run runFunc) *cobra.Command {
+	cmd := c.Command
 	output := cmd.Flags().StringP("output", "o", "", "Output format: json. Defaults to text.")
 	if timeout > 0 {
 		durationFlag(cmd.Flags(), &c.timeout, "timeout", timeout, "How long to wait for the result. 0 waits without limit.")
 	}
-	cmd.SetUsageFunc(printClientUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if c.json = *output == "json"; !c.json && *output != "" {
 			return usageError{fmt.Errorf("--output %q is not supported: use json, or omit it for text", *output)}
@@ -53,9 +71,6 @@ func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run 
 		var err error
 		if args, c.group, err = trimResourcePrefixes(cmd, args); err != nil {
 			return usageError{err}
-		}
-		if dir := defaultLocalDataDir(o); dir != "" {
-			c.connection.Fallback = filepath.Join(dir, "admin.kubeconfig")
 		}
 		// Set explicit causes, so that errors read "interrupted while waiting for approval" instead of "context canceled".
 		ctx, cancel := context.WithCancelCause(context.WithoutCancel(cmd.Context()))
@@ -79,7 +94,10 @@ func printClientUsage(cmd *cobra.Command) error {
 			connection = append(connection, "--"+flag.Name)
 		}
 	})
-	cmd.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nFlags:\n%s\nConnection flags, as in kubectl:\n", cmd.UseLine(), cmd.Example, own.FlagUsagesWrapped(120))
+	cmd.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nFlags:\n%s", cmd.UseLine(), cmd.Example, own.FlagUsagesWrapped(120))
+	if len(connection) > 0 {
+		cmd.Print("\nConnection flags, as in kubectl:\n")
+	}
 	for len(connection) > 0 {
 		line := connection[:min(len(connection), 5)]
 		cmd.Printf("  %s\n", strings.Join(line, " "))

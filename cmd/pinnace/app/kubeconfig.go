@@ -19,9 +19,9 @@ import (
 )
 
 func newKubeconfig(o Options) *cobra.Command {
-	command := newCommandGroup("kubeconfig", "Print kubeconfigs", newKubeconfigAdmin())
+	command := newCommandGroup("kubeconfig", "Create and renew kubeconfigs", newKubeconfigAdmin())
 	if !o.OmitBuiltinAPIs {
-		command.AddCommand(newKubeconfigCreate(o))
+		command.AddCommand(newKubeconfigCreate(o), newKubeconfigEnroll(), newKubeconfigRenew())
 	}
 	return command
 }

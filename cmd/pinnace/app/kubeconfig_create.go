@@ -22,6 +22,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 func newKubeconfigCreate(o Options) *cobra.Command {
@@ -52,8 +53,8 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 		if slices.Contains(user.Groups, "") || user.Signer == "" {
 			return usageError{errors.New("--group and --signer must not be empty")}
 		}
-		if user.Signer == enrollment.DefaultSigner {
-			return usageError{fmt.Errorf("certificates from --signer=%s cannot log in", user.Signer)}
+		if err := checkLoginSigner(user.Signer); err != nil {
+			return usageError{err}
 		}
 		client, err := c.connect(ctx)
 		if err != nil {
@@ -71,13 +72,20 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 	flags.StringSliceVar(&user.Groups, "group", nil, "The user's groups. Separate them with commas, or repeat the flag.")
 	flags.StringVar(&user.Signer, "signer", certificatesv1.KubeAPIServerClientSignerName, "The signer to ask. The server must accept logins from its CA.")
 	durationFlag(flags, &user.Duration, "duration", 0, "Lifetime to ask for, such as 30d or 12h. Defaults to the signer's maximum.")
-	addApproveFlag(flags, &user.Options)
+	addApprovalFlags(flags, &user.Options)
 	addKeyTypeFlag(flags, &user.KeyType)
 	return command
 }
 
-// restrictOutput sets the mode of the output to 0600 if it is a regular file that other users can access. The kubeconfig contains
-// a private key, and shell redirection usually creates a world-readable file.
+func checkLoginSigner(signer string) error {
+	if signer == enrollment.DefaultSigner || signer == signers.ClientSignerName {
+		return fmt.Errorf("certificates from --signer=%s cannot log in", signer)
+	}
+	return nil
+}
+
+// restrictOutput sets the mode of the output to 0600 if it is a regular file that other users can access. The output contains
+// a private key or a token, and shell redirection usually creates a world-readable file.
 func restrictOutput(out io.Writer) error {
 	file, ok := out.(*os.File)
 	if !ok {
@@ -88,7 +96,7 @@ func restrictOutput(out io.Writer) error {
 		return err
 	}
 	if err := file.Chmod(0o600); err != nil {
-		return fmt.Errorf("other users could read the key in the output file: %w", err)
+		return fmt.Errorf("other users could read the credentials in the output file: %w", err)
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ const resourceAnnotation = "pinnace.dev/resource"
 const (
 	csrPrefix         = `(?:csrs?|certificatesigningrequests?)(?:(?:\.v1)?\.(certificates\.[^/]+))?`
 	certificatePrefix = `issuedcertificates?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
+	tokenPrefix       = `enrollmenttokens?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
 	// The short name "ca" cannot be followed by an API group, because ca.pki.example.com/name is a valid signer name.
 	caPrefix = `(?:ca|certificateauthorit(?:y|ies)(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?)`
 )

@@ -137,7 +137,8 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 		cmd.PrintErrln("Startup keeps what the server has revoked or retired until then, and logs the result.")
 	}
 	printCarriedOver(cmd, result.CarriedOver)
-	if custom := slices.DeleteFunc(result.Authorities, func(name string) bool { return name == signers.ServingAuthority }); len(custom) > 0 {
+	isDefault := func(name string) bool { return name == signers.ServingAuthority || name == signers.ClientAuthority }
+	if custom := slices.DeleteFunc(result.Authorities, isDefault); len(custom) > 0 {
 		cmd.PrintErrf("warning: the backup does not include the signers file. Unless the server gets it with --signers-config, these CAs are unused: %s\n",
 			printable(strings.Join(custom, ", ")))
 	}

@@ -209,4 +209,9 @@ func groupNames(groups []*Group, separator string) string {
 
 type warningReporter Reporter
 
-func (report warningReporter) HandleWarningHeader(_ int, _, text string) { report("Warning: %s", text) }
+func (report warningReporter) HandleWarningHeader(_ int, _, text string) {
+	// The commands compare each certificate with its request themselves, which also works for CSRs.
+	if !strings.HasPrefix(text, "the certificate omits names ") {
+		report("Warning: %s", text)
+	}
+}

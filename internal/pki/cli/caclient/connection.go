@@ -50,7 +50,13 @@ var ErrNoConfig = errors.New("cannot load a kubeconfig")
 
 // Connect loads the kubeconfig and discovers the server's groups.
 func (c *Connection) Connect(ctx context.Context, report Reporter) (*Client, error) {
-	config, cluster, err := c.load(report)
+	// Report warnings only once, because "certificate renew --watch" reconnects many times.
+	warn := report
+	if c.loaded {
+		warn = discard
+	}
+	c.loaded = true
+	config, cluster, err := c.load(warn)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoConfig, err)
 	}
@@ -62,13 +68,10 @@ func (c *Connection) Connect(ctx context.Context, report Reporter) (*Client, err
 	return client, nil
 }
 
+func discard(string, ...any) {}
+
 // load reads the kubeconfig files that kubectl would use, or c.Fallback if there are none. It also returns the cluster name.
 func (c *Connection) load(report Reporter) (*rest.Config, string, error) {
-	// Report warnings only once, because "certificate renew --watch" reconnects many times.
-	if c.loaded {
-		report = func(string, ...any) {}
-	}
-	c.loaded = true
 	paths := []string{c.kubeconfig}
 	if c.kubeconfig == "" {
 		paths = filepath.SplitList(os.Getenv(clientcmd.RecommendedConfigPathEnvVar))

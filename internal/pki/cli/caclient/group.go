@@ -25,6 +25,7 @@ type Group struct {
 	pkiName string
 	// hasOtherGroups is true if the server also serves CSRs in other API groups.
 	hasOtherGroups bool
+	noLogin        bool
 	report         Reporter
 }
 

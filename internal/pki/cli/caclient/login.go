@@ -37,14 +37,15 @@ func (c *Client) ServerRoots(ctx context.Context) ([]*x509.Certificate, error) {
 		}
 		roots = bundles.Roots(certificatesv1.KubeAPIServerClientSignerName)
 	}
-	chain, err := c.servingChain(ctx)
+	chain, err := c.ServingChain(ctx)
 	if err != nil || RootOf(chain, roots) == nil {
 		return nil, err
 	}
 	return roots, nil
 }
 
-func (c *Client) servingChain(ctx context.Context) ([]*x509.Certificate, error) {
+// ServingChain returns the certificates that the server presents.
+func (c *Client) ServingChain(ctx context.Context) ([]*x509.Certificate, error) {
 	client, err := rest.HTTPClientFor(c.Config)
 	if err != nil {
 		return nil, err

@@ -22,8 +22,8 @@ import (
 // Renewal identifies a valid certificate that has replaced an older certificate.
 type Renewal struct {
 	SerialNumber string `json:"serialNumber"`
-	// NewKey is true if the two certificates have different keys. The newer one is then only assumed to be a renewal: it has the
-	// same signer, names and requester, but could have been issued to a second host that uses the same names.
+	// NewKey is true if the two certificates have different keys. Unless the certificate renewed itself, the newer one is then only
+	// assumed to be a renewal: it has the same signer, names and requester, but could have been issued to a second host.
 	NewKey bool `json:"newKey,omitempty"`
 }
 
@@ -49,6 +49,10 @@ type issuance struct {
 	// revision is the resourceVersion. It orders IssuedCertificates that were created in the same second.
 	revision uint64
 	valid    bool
+	// renews is the serial number of the certificate that renewed itself with this one.
+	renews string
+	// fromToken is true if an enrollment token yielded this certificate or the first one of its renewals.
+	fromToken bool
 }
 
 func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.CertificateState) issuance {
@@ -56,6 +60,9 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 	i := issuance{
 		name: record.Name, serial: spec.SerialNumber, key: record.Name, requester: spec.Requester, request: spec.Request.Name,
 		issued: record.CreationTimestamp.Time, notAfter: spec.NotAfter.Time, valid: state == pkiv1alpha1.StateValid,
+	}
+	if self := spec.SelfRenewal; self != nil {
+		i.renews, i.fromToken = self.Renews, self.Token != ""
 	}
 	i.revision, _ = strconv.ParseUint(record.ResourceVersion, 10, 64)
 	if certificate, err := x509.ParseCertificate(spec.Certificate); err == nil {
@@ -72,15 +79,18 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
 	})
 	next := map[int]int{}
-	lastOfKey := map[string]int{}
+	lastOfKey, bySerial := map[string]int{}, map[string]int{}
 	var newKeys []int
 	for i, current := range issued {
+		if previous, found := bySerial[current.renews]; found && current.renews != "" {
+			next[previous] = i
+		}
 		if previous, found := lastOfKey[current.key]; found {
 			next[previous] = i
-		} else {
+		} else if current.renews == "" && !current.fromToken { // all hosts that one user enrolls have the same requester
 			newKeys = append(newKeys, i)
 		}
-		lastOfKey[current.key] = i
+		lastOfKey[current.key], bySerial[current.serial] = i, i
 	}
 	for _, i := range newKeys {
 		for previous := i - 1; previous >= max(0, i-maxLookback); previous-- {

@@ -62,6 +62,27 @@ func Duplicates(ctx context.Context, pki pkiclient.Interface, serial string) (du
 	return duplicates, nil
 }
 
+// Lineage returns the other unexpired certificates that stem from the same first certificate by self-renewal.
+func Lineage(ctx context.Context, pki pkiclient.Interface, serial string) (others []*pkiv1alpha1.IssuedCertificate, _ error) {
+	member, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) || err == nil && member.Spec.SelfRenewal == nil {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	records := certrecords.Client{API: pki.IssuedCertificates()}
+	for record, err := range records.Scan(ctx, fields.OneTermEqualSelector("spec.signerName", member.Spec.SignerName)) {
+		if err != nil {
+			return nil, err
+		}
+		self := record.Spec.SelfRenewal
+		if self != nil && self.Origin == member.Spec.SelfRenewal.Origin && record.Name != member.Name && record.Spec.NotAfter.After(time.Now()) {
+			others = append(others, record)
+		}
+	}
+	return others, nil
+}
+
 // explainInvalid rewrites a validation error for command-line users. It omits the kind and the field path, which they never see.
 func explainInvalid(spec pkiv1alpha1.CertificateRevocationSpec, cause metav1.StatusCause) error {
 	reason := strings.TrimPrefix(strings.TrimPrefix(cause.Message, "Invalid value: "), `"`+spec.SerialNumber+`": `)

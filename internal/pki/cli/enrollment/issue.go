@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package enrollment requests and renews certificates through CSRs, and builds kubeconfigs from the certificates.
+// Package enrollment requests and renews certificates, and builds kubeconfigs from them.
 //
+// It uses a CertificateIssuance if the server accepts one, and otherwise a CSR.
 // The name of a CSR is derived from its content. If a command is interrupted and run again, it therefore finds the same CSR.
 package enrollment
 
@@ -44,6 +45,8 @@ type Options struct {
 	Duration time.Duration
 	// Approve approves the CSR with the requester's own credentials.
 	Approve bool
+	// ViaCSR submits a CSR even if the server would accept a CertificateIssuance.
+	ViaCSR bool
 	// Program is the name of this binary, for messages.
 	Program string
 	Report  caclient.Reporter
@@ -72,40 +75,71 @@ func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.Ce
 	return x509.ParseCertificateRequest(der)
 }
 
-type issuedCSR struct {
+type issued struct {
+	// csr is the name of the CSR. It is empty after a CertificateIssuance.
 	csr   string
 	chain []*x509.Certificate
 	// fromEarlierRun is true if the certificate was issued before this run of the command.
 	fromEarlierRun bool
+	// selfRenewal is true if the certificate is known to renew itself. A CSR does not report that.
+	selfRenewal bool
 }
 
-// issue submits or resumes a CSR, and returns its name and its certificate chain.
-func (o Options) issue(ctx context.Context, group *caclient.Group, order order) (string, []*x509.Certificate, error) {
+// issue requests a certificate, or resumes the CSR of an earlier run.
+func (o Options) issue(ctx context.Context, group *caclient.Group, order order) (issued, error) {
 	got, err := o.obtain(ctx, group, order)
 	if err != nil {
-		return "", nil, err
+		return issued{}, err
 	}
 	if !certfiles.SameKey(order.request.PublicKey, got.chain[0].PublicKey) {
-		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, got.csr)
+		place := "its response"
+		if got.csr != "" {
+			place = "CSR " + got.csr
+		}
+		return issued{}, fmt.Errorf("signer %s put a certificate for a different key in %s", o.Signer, place)
 	}
 	o.warnAboutDifferences(order, got.chain[0])
 	if got.fromEarlierRun {
 		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, got.chain, order.roots))
 	}
-	return got.csr, got.chain, err
+	return got, err
 }
 
-func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issuedCSR, error) {
+func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issued, error) {
+	want := o.newCSR(order)
+	if group.HasNoLogin() {
+		return o.issueDirectly(ctx, group, want)
+	}
 	got, err := o.fromRecord(ctx, group, order)
 	if err != nil || got.chain != nil {
 		return got, err
 	}
-	// If someone else must approve the CSR, this run may exit before the certificate is issued. Set AwaitedAnnotation so that the
-	// server keeps the CSR longer, unless a later run can get the certificate from its IssuedCertificate instead.
-	awaited := !o.Approve && (got.fromEarlierRun || order.previousCert == nil || !group.MayListRecords(ctx))
-	csr, resumed, err := o.submit(ctx, group, order, awaited)
+	csr, refusal, err := o.findCSR(ctx, group, order, want)
+	resumed := csr != nil
+	// A user who may not read CSRs has none to resume, but may still be allowed to create a CertificateIssuance.
+	if !resumed && !o.ViaCSR && (err == nil || apierrors.IsForbidden(err)) {
+		if direct, err := o.issueDirectly(ctx, group, want); !caclient.IsDeclined(err) {
+			if refusal != nil {
+				o.Report("Made a new request, because %v", refusal)
+			}
+			return direct, err
+		}
+	}
+	if err == nil && !resumed {
+		if refusal != nil {
+			o.Report("Submitting a new CSR, because %v", refusal)
+		}
+		// If someone else must approve the CSR, this run may exit before the certificate is issued. Set AwaitedAnnotation so that the
+		// server keeps the CSR longer, unless a later run can get the certificate from its IssuedCertificate instead.
+		if !o.Approve && (got.fromEarlierRun || order.previousCert == nil || order.files == "" || !group.MayListRecords(ctx)) {
+			want.Annotations = map[string]string{certificaterequests.AwaitedAnnotation: "true"}
+		}
+		if csr, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
+			return o.obtain(ctx, group, order)
+		}
+	}
 	if err != nil {
-		return issuedCSR{}, err
+		return issued{}, err
 	}
 	o.savePending(ctx, order, csr)
 	got, err = o.await(ctx, group, csr)
@@ -118,43 +152,51 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	return got, err
 }
 
-func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issuedCSR, error) {
-	got := issuedCSR{csr: csr.Name, fromEarlierRun: len(csr.Status.Certificate) > 0}
+func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issued, error) {
+	got := issued{csr: csr.Name, fromEarlierRun: len(csr.Status.Certificate) > 0}
 	if o.Approve {
 		approved, err := group.Decide(ctx, csr, caclient.Decision{Type: certificatesv1.CertificateApproved, Reason: "ApprovedByRequester"})
 		if apierrors.IsForbidden(err) {
 			err = fmt.Errorf("%w\nan approver can run: %s %s", err, o.Program, group.ApproveArguments(csr.Name))
 		}
 		if err != nil {
-			return issuedCSR{}, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
+			return issued{}, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
 		}
 		csr = approved
 	}
 	content, err := group.Wait(ctx, csr, o.Program)
 	if err != nil {
-		return issuedCSR{}, err
+		return issued{}, err
 	}
 	if got.chain, err = cert.ParseCertsPEM(content); err != nil {
-		return issuedCSR{}, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
+		return issued{}, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
 	}
 	return got, nil
 }
 
-// submit resumes the matching CSR from an earlier run, or creates a new CSR. If a name is taken by an unusable CSR, submit tries
-// the next name, because requesters are not allowed to delete CSRs.
-func (o Options) submit(ctx context.Context, group *caclient.Group, order order, awaited bool) (_ *certificatesv1.CertificateSigningRequest, resumed bool, _ error) {
-	want := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
-		Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
-		SignerName: o.Signer, Usages: order.usages,
-	}}
+func (o Options) newCSR(order order) *certificatesv1.CertificateSigningRequest {
+	csr := &certificatesv1.CertificateSigningRequest{
+		ObjectMeta: metav1.ObjectMeta{Name: o.csrName(order, 0)},
+		Spec: certificatesv1.CertificateSigningRequestSpec{
+			Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
+			SignerName: o.Signer, Usages: order.usages,
+		},
+	}
+	if order.previousCert == nil {
+		csr.Name = objectName(order.name)
+	}
 	if o.Duration > 0 {
-		want.Spec.ExpirationSeconds = csrutil.DurationToExpirationSeconds(o.Duration)
+		csr.Spec.ExpirationSeconds = csrutil.DurationToExpirationSeconds(o.Duration)
 	}
-	if awaited {
-		want.Annotations = map[string]string{certificaterequests.AwaitedAnnotation: "true"}
-	}
-	var refusal *caclient.RefusedError
-	for attempt := 0; ; {
+	return csr
+}
+
+// findCSR returns the matching CSR from an earlier run. If there is no usable one, it sets want.Name to an unused name, and returns
+// why an earlier CSR was refused, if one was. It skips the names of unusable CSRs, because requesters are not allowed to delete them.
+func (o Options) findCSR(ctx context.Context, group *caclient.Group, order order, want *certificatesv1.CertificateSigningRequest) (
+	_ *certificatesv1.CertificateSigningRequest, refusal *caclient.RefusedError, _ error,
+) {
+	for attempt := 0; ; attempt++ {
 		name := o.csrName(order, attempt)
 		csr, err := group.CSRs().Get(ctx, name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) && attempt == 0 && order.previousCert == nil {
@@ -166,28 +208,21 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order,
 			}
 		}
 		if apierrors.IsNotFound(err) {
-			if refusal != nil {
-				o.Report("Submitting a new CSR, because %v", refusal)
-			}
 			want.Name = name
-			if csr, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
-				continue
-			}
-			return csr, false, err
+			return nil, refusal, nil
 		}
 		if err != nil {
-			return nil, false, err
+			return nil, nil, err
 		}
 		if matchesCSR(csr, want, order.request) {
 			if refusal = caclient.Refusal(csr); refusal == nil && !isOutdated(csr, order.roots) {
 				o.Report("Resuming CSR %s", csr.Name)
-				return csr, true, nil
+				return csr, nil, nil
 			}
 			if refusal != nil && refusal.KeyCompromised {
-				return nil, false, refusal
+				return nil, nil, refusal
 			}
 		}
-		attempt++
 	}
 }
 

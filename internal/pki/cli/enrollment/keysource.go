@@ -143,7 +143,7 @@ func (s KeySource) advise(ctx context.Context, err error, files certfiles.Set) e
 		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, files.Certificate())
 	case revoked:
 		return fmt.Errorf("%w\nits key may be compromised: to get a certificate for a new key, run the command once with --new-key", err)
-	case err != nil && ctx.Err() != nil:
+	case err != nil && ctx.Err() != nil, errors.Is(err, errNoResponse):
 		return fmt.Errorf("%w\n%s is kept; run the same command again to resume", err, s.path(files))
 	}
 	return err

@@ -39,6 +39,20 @@ type User struct {
 // Run requests the client certificate, builds the kubeconfig, and passes both to writeKubeconfig. The private key stays in the
 // user's cache directory until that call succeeds, so that a later run can resume.
 func (u User) Run(ctx context.Context, client *caclient.Client, writeKubeconfig func(*clientcmdapi.Config, *x509.Certificate) error) error {
+	private, keyPath, err := u.pendingKey(client.Config.Host)
+	if err != nil {
+		return err
+	}
+	request, err := signRequest(&x509.CertificateRequest{Subject: pkix.Name{CommonName: u.Name, Organization: u.Groups}}, private)
+	if err != nil {
+		return err
+	}
+	key := &loadedKey{path: keyPath, private: private}
+	return u.issueKubeconfig(ctx, client, key, order{name: u.Name, request: request, usages: defaultUsages(u.Signer, request)}, writeKubeconfig)
+}
+
+// issueKubeconfig requests the certificate, and removes the key's file once the kubeconfig is written.
+func (u User) issueKubeconfig(ctx context.Context, client *caclient.Client, key *loadedKey, order order, writeKubeconfig func(*clientcmdapi.Config, *x509.Certificate) error) error {
 	cluster, err := u.clusterOf(client.Config)
 	if err != nil {
 		return err
@@ -47,19 +61,12 @@ func (u User) Run(ctx context.Context, client *caclient.Client, writeKubeconfig 
 	if err != nil {
 		return err
 	}
-	key, keyPath, err := u.pendingKey(cluster.Server)
+	got, err := u.issue(ctx, group, order)
 	if err != nil {
-		return err
+		return u.abandon(ctx, err, key.path)
 	}
-	request, err := signRequest(&x509.CertificateRequest{Subject: pkix.Name{CommonName: u.Name, Organization: u.Groups}}, key)
-	if err != nil {
-		return err
-	}
-	_, chain, err := u.issue(ctx, group, order{name: u.Name, request: request, usages: defaultUsages(u.Signer, request)})
-	if err != nil {
-		return u.abandon(ctx, err, keyPath)
-	}
-	keyPEM, err := certgen.EncodeKey(key, certgen.PKCS8)
+	chain := got.chain
+	keyPEM, err := certgen.EncodeKey(key.private, certgen.PKCS8)
 	if err != nil {
 		return err
 	}
@@ -74,14 +81,14 @@ func (u User) Run(ctx context.Context, client *caclient.Client, writeKubeconfig 
 	credentials := &clientcmdapi.AuthInfo{ClientCertificateData: userfile.EncodeCertificates(chain...), ClientKeyData: keyPEM}
 	switch err := client.CheckLogin(ctx, chain[0].Subject.CommonName, credentials.ClientCertificateData, keyPEM); {
 	case errors.Is(err, caclient.ErrLoginRejected):
-		return u.explainRejection(err, chain[0], keyPath)
+		return u.explainRejection(err, chain[0], key.path)
 	case err != nil:
 		u.Report("Warning: could not check that the certificate logs in: %v", err)
 	}
 	if err := writeKubeconfig(u.kubeconfig(client.ClusterName, cluster, credentials), chain[0]); err != nil {
 		return err
 	}
-	return os.RemoveAll(keyPath)
+	return os.RemoveAll(key.path)
 }
 
 // kubeconfig builds the new kubeconfig. The names of its entries identify the server, so it can be merged with other kubeconfigs.
@@ -122,7 +129,7 @@ func (u User) abandon(ctx context.Context, err error, keyPath string) error {
 	switch {
 	case refused, isRevoked(err):
 		return errors.Join(err, os.RemoveAll(keyPath))
-	case ctx.Err() != nil && keyPath != "":
+	case (ctx.Err() != nil || errors.Is(err, errNoResponse)) && keyPath != "":
 		return fmt.Errorf("%w\nthe key is kept in %s; run the same command again to resume", err, keyPath)
 	}
 	return err

@@ -26,27 +26,27 @@ func (o Options) savePending(ctx context.Context, order order, csr *certificates
 
 // fromRecord recovers a certificate from its IssuedCertificate record if the CSR of an earlier run has been deleted. The chain is nil
 // if there is no usable certificate.
-func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order order) (issuedCSR, error) {
+func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order order) (issued, error) {
 	if order.files == "" {
-		return issuedCSR{}, nil
+		return issued{}, nil
 	}
 	pending := order.files.Pending()
 	if pending.Order != o.csrName(order, 0) {
-		return issuedCSR{}, nil
+		return issued{}, nil
 	}
 	csr, err := group.CSRs().Get(ctx, pending.Name, metav1.GetOptions{})
 	if err == nil && string(csr.UID) == pending.UID || err != nil && !apierrors.IsNotFound(err) {
-		return issuedCSR{}, err
+		return issued{}, err
 	}
 	leaf, err := group.IssuedFor(ctx, o.Signer, types.UID(pending.UID))
 	if apierrors.IsForbidden(err) {
 		o.Report("CSR %s of an earlier run no longer exists", pending.Name)
-		return issuedCSR{}, nil
+		return issued{}, nil
 	}
 	if leaf == nil {
-		return issuedCSR{}, err
+		return issued{}, err
 	}
-	got := issuedCSR{csr: pending.Name, chain: []*x509.Certificate{leaf}, fromEarlierRun: true}
+	got := issued{csr: pending.Name, chain: []*x509.Certificate{leaf}, fromEarlierRun: true}
 	// An IssuedCertificate does not include intermediate CAs. Reuse the previous certificate's intermediate CAs if one of them
 	// signed the new certificate.
 	if caclient.RootOf(got.chain, order.intermediates) != nil {
@@ -55,7 +55,7 @@ func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order or
 	mayLackIssuer := len(order.roots) == 0 && len(order.intermediates) > 0 && len(got.chain) == 1
 	if mayLackIssuer || isUntrusted(got.chain, order.roots) || time.Now().After(leaf.NotAfter) {
 		o.Report("The certificate of the deleted CSR %s has expired, or does not chain to the signer's roots", pending.Name)
-		return issuedCSR{fromEarlierRun: true}, nil
+		return issued{fromEarlierRun: true}, nil
 	}
 	o.Report("Using the certificate that was issued for the deleted CSR %s", pending.Name)
 	return got, nil

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/client-go/rest"
+
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
@@ -38,13 +40,19 @@ type Renewal struct {
 	Options
 	Files certfiles.Set
 	Key   KeySource
+	// Extras selects more files to keep current.
+	Extras Extras
 	// Before is how long before expiry the certificate is renewed. Zero means a third of the certificate's lifetime.
 	Before time.Duration
 	// Force renews a certificate that is not due.
 	Force bool
 	// Reload is called after any file has changed. It may be nil.
 	Reload func() error
+	// Locate is caclient.Connection.ForSelfRenewal. If it is nil, the certificate does not try to renew itself.
+	Locate func(saved caclient.Address) (_ *rest.Config, hasLogin bool, _ error)
 
+	// kubeconfig is the file that holds the certificate, if that is not NAME.crt.
+	kubeconfig string
 	// holdUntil is the earliest time for the next renewal attempt.
 	holdUntil time.Time
 	// warned lists the warnings already reported, so that Watch does not repeat them.
@@ -57,6 +65,10 @@ type renewalState struct {
 	client  *caclient.Client
 	group   *caclient.Group
 	bundles caclient.Bundles
+	// keys is read only if the certificate renews itself.
+	keys caclient.Keys
+	// login connects with the user's kubeconfig instead of the certificate's key. It is nil if there is no such alternative.
+	login Connector
 	// sameSigner is true if the current certificate is known to come from the signer that will renew it.
 	sameSigner bool
 }
@@ -64,18 +76,32 @@ type renewalState struct {
 // Run refreshes the root certificates, and renews the certificate if it is due. If only the Reload callback fails, Run returns a
 // valid Result along with the error.
 func (r *Renewal) Run(ctx context.Context, connect Connector) (Result, error) {
-	state, err := r.readFiles(ctx)
+	state, err := fileRenewal{r, connect}.read(ctx)
 	if err != nil {
-		return Result{}, err
-	}
-	if err := r.readServer(ctx, connect, &state); err != nil {
 		return Result{}, err
 	}
 	return r.update(ctx, ctx, state)
 }
 
+// fileRenewal is the renewer of NAME.crt.
+type fileRenewal struct {
+	*Renewal
+	login Connector
+}
+
+func (r fileRenewal) read(ctx context.Context) (renewalState, error) {
+	state, err := r.readFiles(ctx)
+	if err == nil {
+		err = r.readServer(ctx, r.login, &state)
+	}
+	return state, err
+}
+
 func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error) {
 	if err := r.Key.prepare(ctx, r.Files); err != nil {
+		return state, err
+	}
+	if err := r.selectExtras(ctx); err != nil {
 		return state, err
 	}
 	if state.chain, err = certfiles.ReadCertificates(r.Files.Certificate()); err != nil {
@@ -97,20 +123,15 @@ func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error)
 }
 
 func (r *Renewal) readServer(ctx context.Context, connect Connector, state *renewalState) error {
-	client, err := connect(ctx)
-	if err != nil {
+	if err := r.connect(ctx, connect, state); err != nil {
 		return err
 	}
-	state.client = client
-	issuer, err := findSigner(ctx, client, r.Files, state.chain)
+	issuer, err := findSigner(ctx, state.client, r.Files, state.chain)
 	if err != nil && r.Signer == "" {
 		return err
 	}
 	r.Signer = cmp.Or(r.Signer, issuer)
-	if state.group, err = client.GroupFor(r.Signer); err != nil {
-		return err
-	}
-	if state.bundles, err = state.group.Bundles(ctx); err != nil {
+	if err := r.readSigner(ctx, state); err != nil {
 		return err
 	}
 	state.sameSigner = issuer == r.Signer || caclient.RootOf(state.chain, state.bundles.Roots(r.Signer)) != nil
@@ -120,10 +141,21 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	return nil
 }
 
+func (r *Renewal) readSigner(ctx context.Context, state *renewalState) (err error) {
+	if state.group, err = state.client.GroupFor(r.Signer); err != nil {
+		return err
+	}
+	if state.bundles, err = state.group.Bundles(ctx); err != nil || !state.group.HasNoLogin() {
+		return err
+	}
+	state.keys, err = state.group.Keys(ctx)
+	return err
+}
+
 // update refreshes the root certificates, and renews the certificate if it is due. Canceling renewalCtx stops only the renewal.
 func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (result Result, err error) {
 	defer func() { r.warnAboutLogin(state, result) }()
-	result.SignerName = r.Signer
+	result.SignerName, result.SelfRenewal = r.Signer, state.group.HasNoLogin()
 	roots := state.bundles.Roots(r.Signer)
 	// Update the roots now only if the signer stays the same. A new signer's roots are written later, with its certificate.
 	if state.sameSigner {
@@ -132,11 +164,17 @@ func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (r
 		}
 	}
 	result.describe(r.Files, r.Key, state.chain[0], r.renewBefore(state.chain[0]))
+	// A failure to update the extra files must not stop the renewal.
+	extrasErr := r.updateExtras(ctx, state.client, &result)
+	defer func() { err = errors.Join(err, extrasErr) }()
 	if len(roots) == 0 && result.CAFile != "" {
 		r.Report("Warning: not refreshing %s, because %v", result.CAFile, state.bundles.Missing(r.Signer))
 	}
-	due := r.isDue(state.chain, roots)
-	err = r.checkInstalled(ctx, state.group, r.Files, state.chain, roots)
+	due := r.isDue(state, roots)
+	// The server accepts the key of a certificate as a credential only if the certificate is not revoked.
+	if !state.group.HasNoLogin() {
+		err = r.checkInstalled(ctx, state.group, r.Files, state.chain, roots)
+	}
 	switch revoked := isRevoked(err); {
 	case revoked && r.Key.New && r.Force:
 		r.Report("Warning: %v; requesting one for a new key", err)
@@ -156,17 +194,19 @@ func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (r
 		return result, r.reload()
 	}
 	var reloadErr error
-	if !r.Approve {
+	mayWait := !r.Approve && !state.group.HasNoLogin()
+	if mayWait {
 		// Approval can take days, so run the reload command for any new roots before requesting the certificate.
 		reloadErr = r.reload()
 	}
 	if err := r.renew(renewalCtx, state, &result); err != nil {
-		if r.Approve && ctx.Err() == nil {
+		if !mayWait && ctx.Err() == nil {
 			reloadErr = r.reload()
 		}
 		return result, errors.Join(err, reloadErr)
 	}
 	r.Force = false
+	extrasErr = r.updateExtras(ctx, state.client, &result)
 	return result, r.reload()
 }
 
@@ -195,25 +235,26 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	if err != nil {
 		return err
 	}
-	options := r.Options
-	options.Duration = cmp.Or(r.Duration, requestedLifetime(state.chain, roots))
-	name, chain, err := options.issue(ctx, state.group, order{
+	got, err := r.issueRenewal(ctx, &state, order{
 		name: filepath.Base(string(r.Files)), files: r.Files, request: request, usages: usagesOf(old),
 		previousCert: old, intermediates: state.chain[1:], roots: roots,
 	})
 	if err != nil {
 		return r.Key.advise(ctx, r.Key.abandonIfRevoked(ctx, err, r.Files), r.Files)
 	}
-	if !r.Key.New || !r.Force {
+	chain := got.chain
+	if got.csr != "" && (!r.Key.New || !r.Force) {
 		if err := r.recheckRevocation(ctx, state.group, r.Files, state.chain, chain, roots); isRevoked(err) {
 			return r.revokedAdvice(err)
 		} else if err != nil {
 			return err
 		}
 	}
-	if roots, err = r.currentRoots(ctx, state.group, chain); err != nil {
+	if roots, err = r.currentRoots(ctx, state.group, got, roots); err != nil {
 		return err
 	}
+	result.SelfRenewal = r.renewsItself(ctx, state.client, state.group, got, key.private)
+	r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, result.SelfRenewal))
 	if err := r.markReload(); err != nil {
 		return err
 	}
@@ -224,7 +265,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	if err := r.writeCertificate(ctx, r.Files, chain); err != nil {
 		return err
 	}
-	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
+	result.Issued, result.CSR, result.CAUpdated = true, got.csr, result.CAUpdated || updated
 	result.describe(r.Files, r.Key, chain[0], r.renewBefore(chain[0]))
 	result.untrusted = isUntrusted(chain, roots)
 	r.saveIssued(ctx, r.Files, chain[0], request)

@@ -26,6 +26,8 @@ type Request struct {
 	Options
 	Files certfiles.Set
 	Key   KeySource
+	// Extras selects more files to write.
+	Extras Extras
 	// Template holds the names to request. It is ignored if Key has a RequestFile.
 	Template *x509.CertificateRequest
 	// Usages are the key usages to request. If empty, they are taken from the request file, or else from the existing
@@ -47,7 +49,7 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 		return Result{}, err
 	}
 	chosen := r.Signer != ""
-	if err := r.chooseSigner(ctx, client, previous); err != nil {
+	if err := r.chooseSigner(ctx, client, key, previous); err != nil {
 		return Result{}, err
 	}
 	group, err := client.GroupFor(r.Signer)
@@ -78,6 +80,9 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	if err == nil {
 		err = r.Files.CanWrite(roots, r.Key.New)
 	}
+	if err == nil {
+		err = r.checkExtras(ctx, client)
+	}
 	if err != nil {
 		return Result{}, err
 	}
@@ -92,15 +97,25 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	} else if r.Key.RequestFile+r.Key.KeyFile == "" {
 		r.Report("Using the existing key %s", key.path)
 	}
-	result, err := r.issueAndWrite(ctx, group, key, previous, roots)
-	return result, r.Key.advise(ctx, err, r.Files)
+	result, err := r.issueAndWrite(ctx, client, group, key, previous, roots)
+	if err != nil {
+		return result, r.Key.advise(ctx, err, r.Files)
+	}
+	err = r.updateExtras(ctx, client, &result)
+	return result, err
 }
 
 // chooseSigner determines which signer to use (r.Signer) and which signer issued the previous certificate (r.issuer).
-func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, previous []*x509.Certificate) error {
+func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, key *loadedKey, previous []*x509.Certificate) error {
 	// A self-signed certificate is treated as a placeholder. It has no signer to reuse.
 	if previous == nil || caclient.RootOf(previous[:1], previous[:1]) != nil {
-		r.Signer = cmp.Or(r.Signer, DefaultSigner)
+		usages := r.Usages
+		if len(usages) == 0 && key != nil && key.request != nil {
+			usages, _ = usagesIn(key.request.Extensions)
+		}
+		if r.Signer == "" {
+			r.Signer = defaultSigner(ctx, client, usages)
+		}
 		return nil
 	}
 	issuer, err := findSigner(ctx, client, r.Files, previous)
@@ -174,7 +189,7 @@ func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *
 	return key, err
 }
 
-func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *loadedKey, previous, roots []*x509.Certificate) (Result, error) {
+func (r Request) issueAndWrite(ctx context.Context, client *caclient.Client, group *caclient.Group, key *loadedKey, previous, roots []*x509.Certificate) (Result, error) {
 	request, err := key.sign(r.Template)
 	if err != nil {
 		return Result{}, err
@@ -185,23 +200,27 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	}
 	order.usages = r.chooseUsages(request, order.previousCert)
 	r.warnAboutNames(order)
-	result := Result{Issued: true, SignerName: r.Signer}
-	var chain []*x509.Certificate
-	if result.CSR, chain, err = r.issue(ctx, group, order); err != nil {
+	got, err := r.issue(ctx, group, order)
+	if err != nil {
 		if _, refused := errors.AsType[*caclient.RefusedError](err); refused && len(r.Usages) == 0 && !slices.Equal(order.usages, defaultUsages(r.Signer, request)) {
-			err = fmt.Errorf("%w\nthe CSR asked for the usages %q; set --usage to ask for others", err, order.usages)
+			err = fmt.Errorf("%w\nthe request was for the usages %q; set --usage to ask for others", err, order.usages)
 		}
 		return Result{}, r.Key.abandonIfRevoked(ctx, err, r.Files)
 	}
-	if previous != nil && !r.Key.New {
+	chain := got.chain
+	if previous != nil && !r.Key.New && got.csr != "" {
 		if err := r.recheckRevocation(ctx, group, r.Files, previous, chain, roots); err != nil {
 			return Result{}, err
 		}
 	}
-	if roots, err = r.currentRoots(ctx, group, chain); err != nil {
+	if roots, err = r.currentRoots(ctx, group, got, roots); err != nil {
 		return Result{}, err
 	}
-	// Write the certificate last. Until it is written, running the command again resumes the same CSR.
+	result := Result{Issued: true, SignerName: r.Signer, CSR: got.csr, SelfRenewal: r.renewsItself(ctx, client, group, got, key.private)}
+	if err := r.saveServer(ctx, r.Files, client, result.SelfRenewal); err != nil {
+		return Result{}, fmt.Errorf("saving the server's address: %w", err)
+	}
+	// Write the certificate last. Until it is written, running the command again resumes the same CSR or token.
 	if result.CAUpdated, err = r.writeRoots(ctx, r.Files, previous, roots, nil); err != nil {
 		return Result{}, err
 	}

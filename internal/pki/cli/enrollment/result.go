@@ -17,8 +17,11 @@ type Result struct {
 	// Issued is false if the certificate was not due for renewal.
 	Issued bool `json:"issued"`
 	// CAUpdated reports whether CAFile was written.
-	CAUpdated bool   `json:"caUpdated"`
-	CSR       string `json:"csr,omitempty"`
+	CAUpdated bool `json:"caUpdated"`
+	// CSR is the name of the CSR. It is empty if the certificate was issued without one.
+	CSR string `json:"csr,omitempty"`
+	// SelfRenewal is true if the certificate is known to renew itself.
+	SelfRenewal bool `json:"selfRenewal,omitempty"`
 
 	SignerName   string    `json:"signerName"`
 	SerialNumber string    `json:"serialNumber"`

@@ -71,11 +71,14 @@ func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roo
 	return files.WriteRoots(content, beforeChange)
 }
 
-// currentRoots reads the signer's roots again after issuance, because a rotation may have happened during the wait.
-func (o Options) currentRoots(ctx context.Context, group *caclient.Group, chain []*x509.Certificate) ([]*x509.Certificate, error) {
+// currentRoots reads the signer's roots again after issuance, if a rotation may have happened since the known ones were read.
+func (o Options) currentRoots(ctx context.Context, group *caclient.Group, got issued, known []*x509.Certificate) ([]*x509.Certificate, error) {
+	if got.csr == "" && caclient.RootOf(got.chain, known) != nil {
+		return known, nil
+	}
 	bundles, err := group.Bundles(ctx)
 	roots := bundles.Roots(o.Signer)
-	if isUntrusted(chain, roots) {
+	if isUntrusted(got.chain, roots) {
 		o.Report("Warning: the certificate does not chain to the trust bundle of signer %s", o.Signer)
 	}
 	return roots, err

@@ -11,11 +11,29 @@ import (
 	"slices"
 	"strings"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
+
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 var errUnknownSigner = errors.New("set --signer")
+
+// defaultSigner returns the signer for a first certificate: the one for TLS clients if the server has it and the usages are only
+// those of a client, and otherwise DefaultSigner.
+func defaultSigner(ctx context.Context, client *caclient.Client, usages []certificatesv1.KeyUsage) string {
+	if purposes, _ := purposesIn(usages); !slices.Equal(purposes, []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}) {
+		return DefaultSigner
+	}
+	// The caller reads the same bundles again, and reports any error then.
+	if group, err := client.GroupFor(signers.ClientSignerName); err == nil {
+		if bundles, _ := group.Bundles(ctx); slices.Contains(bundles.Signers(), signers.ClientSignerName) {
+			return signers.ClientSignerName
+		}
+	}
+	return DefaultSigner
+}
 
 // findSigner looks up the installed certificate's signer in the state file, the IssuedCertificate, and then the trust bundles.
 func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Set, chain []*x509.Certificate) (string, error) {
@@ -26,7 +44,7 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 	// that root and its successor. The successor can then be matched to a signer's trust bundle.
 	stored, _ := certfiles.ReadCertificates(files.Roots())
 	former := caclient.RootOf(chain, stored)
-	var signers []string
+	var candidates []string
 	for _, group := range client.Groups() {
 		record, err := group.Record(ctx, chain[0])
 		if err == nil {
@@ -42,17 +60,17 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 		for _, signer := range bundles.Signers() {
 			roots := bundles.Roots(signer)
 			if caclient.RootOf(chain, roots) != nil || former != nil && isOtherGeneration(former, roots) && caclient.RootOf(stored, roots) != nil {
-				signers = append(signers, signer)
+				candidates = append(candidates, signer)
 			}
 		}
 	}
 	// A signer with nativeRequests has a bundle in two groups.
-	slices.Sort(signers)
-	switch signers = slices.Compact(signers); {
-	case len(signers) == 0:
+	slices.Sort(candidates)
+	switch candidates = slices.Compact(candidates); {
+	case len(candidates) == 0:
 		return "", fmt.Errorf("%s has no record that you may read, and chains to no trust bundle: %w", files.Certificate(), errUnknownSigner)
-	case len(signers) > 1 || strings.HasSuffix(signers[0], "/*"):
-		return "", fmt.Errorf("%s may be from any of %s: %w", files.Certificate(), strings.Join(signers, ", "), errUnknownSigner)
+	case len(candidates) > 1 || strings.HasSuffix(candidates[0], "/*"):
+		return "", fmt.Errorf("%s may be from any of %s: %w", files.Certificate(), strings.Join(candidates, ", "), errUnknownSigner)
 	}
-	return signers[0], nil
+	return candidates[0], nil
 }

@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // keyUsages returns the usage name for each bit of x509.KeyUsage, starting with the lowest bit.
@@ -74,7 +76,7 @@ func defaultUsages(signer string, request *x509.CertificateRequest) []certificat
 // purposeOf returns the single extended key usage that a well-known signer allows. It returns "" for other signers.
 func purposeOf(signer string) certificatesv1.KeyUsage {
 	switch signer {
-	case certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName:
+	case certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName, signers.ClientSignerName:
 		return certificatesv1.UsageClientAuth
 	case DefaultSigner, certificatesv1.KubeletServingSignerName:
 		return certificatesv1.UsageServerAuth

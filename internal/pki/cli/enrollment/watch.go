@@ -4,6 +4,7 @@
 package enrollment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 )
@@ -31,16 +33,28 @@ const (
 // Watch runs until ctx is done. It renews the certificate whenever it is due, and refreshes the root certificates whenever the
 // trust bundle changes. It calls onChange with the first result, and with each later result that changed a file.
 //
-// Watch retries most errors. It fails on invalid local files at startup, an unknown signer, a revoked certificate or key, or
-// credentials that are rejected repeatedly.
+// Watch retries most errors. It fails on invalid local files at startup, an unknown signer, a revoked certificate or key, an
+// expired certificate that has no login to renew it, or credentials that are rejected repeatedly.
 func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Result)) error {
 	if _, err := r.readFiles(ctx); err != nil {
 		return err
 	}
+	return r.watch(ctx, fileRenewal{r, connect}, onChange)
+}
+
+// renewer holds the two steps that differ between certificate files and kubeconfigs.
+type renewer interface {
+	// read reads the files, and connects to the server.
+	read(ctx context.Context) (renewalState, error)
+	// update changes the files. Canceling renewalCtx stops only the request for a certificate.
+	update(ctx, renewalCtx context.Context, state renewalState) (Result, error)
+}
+
+func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result)) error {
 	first, retry, rejections := true, time.Second, 0
 	for ctx.Err() == nil {
-		err := r.runIteration(ctx, connect, func(result Result) {
-			if first || result.Issued || result.CAUpdated {
+		err := r.runIteration(ctx, steps, func(result Result) {
+			if first || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
 				onChange(result)
 			}
 			first = false
@@ -50,9 +64,12 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Re
 		}
 		switch {
 		case ctx.Err() != nil:
+		case rejections == maxRejections && r.Files.Server().URL != "":
+			return fmt.Errorf("%w\n%s is no longer renewed", err, r.path())
 		case rejections == maxRejections:
-			return fmt.Errorf("%w\n%s is no longer renewed: replace the credentials in your kubeconfig, and run the command again", err, r.Files.Certificate())
-		case needsNewKey(err), errors.Is(err, errUnknownSigner), errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
+			return fmt.Errorf("%w\n%s is no longer renewed: replace the credentials in your kubeconfig, and run the command again", err, r.path())
+		case needsNewKey(err), errors.Is(err, errEnded), errors.Is(err, errNoGrant), errors.Is(err, errUnknownSigner),
+			errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
 			return err
 		case err != nil:
 			for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", retry, err), "\n") {
@@ -70,30 +87,30 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Re
 
 // runIteration runs one iteration of Watch: it updates the files and then sleeps until the next check. Each call reconnects to
 // the server, so that changes to the kubeconfig take effect.
-func (r *Renewal) runIteration(ctx context.Context, connect Connector, done func(Result)) error {
-	state, err := r.readFiles(ctx)
+func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result)) error {
+	state, err := steps.read(ctx)
 	if err != nil {
 		return err
 	}
-	if err := r.readServer(ctx, connect, &state); err != nil {
-		return err
-	}
-	// A trust bundle change or the periodic recheck interrupts any wait for approval. The next iteration resumes the CSR.
+	// A change of a trust bundle or a CA, or the periodic recheck interrupts any wait for approval. The next iteration resumes the CSR.
 	unchanged, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer time.AfterFunc(recheckPeriod, cancel).Stop()
-	changes, err := state.group.WatchBundles(unchanged, state.bundles)
-	if err != nil {
+	defer time.AfterFunc(r.checkPeriod(), cancel).Stop()
+	bundles, bundlesErr := state.group.WatchBundles(unchanged, state.bundles)
+	keys, keysErr := state.group.WatchKeys(unchanged, state.keys)
+	for _, changes := range []watch.Interface{bundles, keys} {
+		if changes != nil {
+			defer changes.Stop()
+			go func() {
+				<-changes.ResultChan()
+				cancel()
+			}()
+		}
+	}
+	if err := cmp.Or(bundlesErr, keysErr); err != nil {
 		return err
 	}
-	if changes != nil {
-		defer changes.Stop()
-		go func() {
-			<-changes.ResultChan()
-			cancel()
-		}()
-	}
-	result, err := r.update(ctx, unchanged, state)
+	result, err := steps.update(ctx, unchanged, state)
 	if result.CertificateFile != "" {
 		done(result)
 	}

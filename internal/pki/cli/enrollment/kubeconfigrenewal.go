@@ -1,0 +1,201 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"regexp"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+)
+
+// KubeconfigRenewal renews the client certificate in a kubeconfig, and refreshes the server's roots in it. If the certificate does
+// not renew itself, it logs in with the kubeconfig to request the new one.
+type KubeconfigRenewal struct {
+	// Renewal holds the options and the schedule. Its Files, Key, Extras and Locate must not be set.
+	Renewal Renewal
+	Path    string
+	// Context selects the user and the cluster. The default is the current context.
+	Context string
+
+	config *rest.Config
+}
+
+// Run renews the certificate if it is due.
+func (k *KubeconfigRenewal) Run(ctx context.Context) (Result, error) {
+	state, err := k.read(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	return k.update(ctx, ctx, state)
+}
+
+// Watch is like Renewal.Watch.
+func (k *KubeconfigRenewal) Watch(ctx context.Context, onChange func(Result)) error {
+	if _, err := k.readFile(); err != nil {
+		return err
+	}
+	return k.Renewal.watch(ctx, k, onChange)
+}
+
+func (k *KubeconfigRenewal) readFile() (state renewalState, _ error) {
+	// Files locates only the marker of a pending reload.
+	k.Renewal.Files, k.Renewal.kubeconfig = certfiles.Set(k.Path), k.Path
+	if userfile.IsPipe(k.Path) {
+		return state, fmt.Errorf("%s is not a regular file", k.Path)
+	}
+	file, err := kubeconfig.LoadWithOverrides(&clientcmd.ConfigOverrides{CurrentContext: k.Context}, k.Path)
+	if err != nil {
+		return state, err
+	}
+	user := file.Config.AuthInfos[file.Context().AuthInfo]
+	switch {
+	case user == nil:
+		return state, fmt.Errorf("%s has no user for the context %q: set --context", k.Path, cmp.Or(k.Context, file.Config.CurrentContext))
+	case user.ClientCertificate != "":
+		return state, fmt.Errorf("%s refers to the certificate %s: renew that with \"%s certificate renew\"", k.Path, user.ClientCertificate, k.Renewal.Program)
+	case len(user.ClientCertificateData) == 0:
+		return state, fmt.Errorf("user %q in %s has no client certificate", file.Context().AuthInfo, k.Path)
+	}
+	if k.config, err = file.RESTConfig(); err != nil {
+		return state, fmt.Errorf("%s: %w", k.Path, err)
+	}
+	state.key = &loadedKey{path: k.Path}
+	if user.ClientKey != "" {
+		state.key.private, err = certfiles.ReadKey(user.ClientKey)
+	} else {
+		state.key.private, _, err = userfile.PrivateKey(user.ClientKeyData)
+	}
+	if err == nil {
+		state.chain, _, err = userfile.Certificates(user.ClientCertificateData)
+	}
+	if err != nil {
+		return state, fmt.Errorf("%s: %w", k.Path, err)
+	}
+	// Fail now if the certificate could not be replaced later.
+	content, err := userfile.Read(k.Path)
+	if err == nil {
+		_, err = k.replaceData(content, k.config.CertData, k.config.CertData)
+	}
+	return state, cmp.Or(err, certfiles.CanEdit(k.Path))
+}
+
+func (k *KubeconfigRenewal) read(ctx context.Context) (renewalState, error) {
+	r := &k.Renewal
+	state, err := k.readFile()
+	if err != nil {
+		return state, err
+	}
+	state.login = func(ctx context.Context) (*caclient.Client, error) { return caclient.New(ctx, k.config, "", r.Report) }
+	state.client, r.Signer, err = r.connectAsHolder(ctx, k.config, state.chain[0], state.key.private)
+	if err != nil && !errors.Is(err, errEnded) {
+		if state.client, err = state.login(ctx); err == nil {
+			r.Signer = loginSigner(ctx, state.client, state.chain[0])
+		}
+	}
+	if err != nil {
+		return state, r.adviseEnrollment(err, "kubeconfig enroll")
+	}
+	return state, r.readSigner(ctx, &state)
+}
+
+// loginSigner returns the signer in a certificate's record, or else the usual signer for logins.
+func loginSigner(ctx context.Context, client *caclient.Client, certificate *x509.Certificate) string {
+	for _, group := range client.Groups() {
+		if record, err := group.Record(ctx, certificate); err == nil {
+			return record.Spec.SignerName
+		}
+	}
+	return certificatesv1.KubeAPIServerClientSignerName
+}
+
+func (k *KubeconfigRenewal) update(ctx, renewalCtx context.Context, state renewalState) (result Result, err error) {
+	r, old := &k.Renewal, state.chain[0]
+	defer func() { err = errors.Join(err, r.reload()) }()
+	result = Result{SignerName: r.Signer, SelfRenewal: state.group.HasNoLogin()}
+	result.describeKubeconfig(k.Path, old, r.renewBefore(old))
+	if result.CAUpdated, err = k.updateRoots(ctx, state.client); err != nil {
+		return result, err
+	} else if result.CAUpdated {
+		result.CAFile = k.Path
+	}
+	if !r.isDue(state, nil) {
+		return result, nil
+	}
+	request, err := state.key.sign(templateOf(old))
+	if err != nil {
+		return result, err
+	}
+	got, err := r.issueRenewal(renewalCtx, &state, order{name: old.Subject.CommonName, request: request, usages: usagesOf(old), previousCert: old})
+	if err != nil {
+		return result, err
+	}
+	if err := k.replace(ctx, k.config.CertData, userfile.EncodeCertificates(got.chain...)); err != nil {
+		return result, err
+	}
+	r.Force, result.Issued, result.CSR, result.SelfRenewal = false, true, got.csr, got.selfRenewal
+	result.describeKubeconfig(k.Path, got.chain[0], r.renewBefore(got.chain[0]))
+	return result, nil
+}
+
+// updateRoots replaces the embedded roots with the current ones of a standalone server, and reports whether they changed.
+func (k *KubeconfigRenewal) updateRoots(ctx context.Context, client *caclient.Client) (bool, error) {
+	stored, err := caclient.AddressOf(k.config)
+	if err != nil || client.InCluster {
+		return false, nil
+	}
+	current, err := stored.Refresh(ctx)
+	switch {
+	case err != nil:
+		k.Renewal.warnOnce("%v", err)
+	case current.Roots == stored.Roots:
+	case k.config.CAFile != "":
+		k.Renewal.warnOnce("the server's roots have changed, but %s is not updated: embed it with \"kubectl config view --flatten\"", k.config.CAFile)
+	default:
+		err = k.replace(ctx, k.config.CAData, []byte(current.Roots))
+		return err == nil, err
+	}
+	return false, nil
+}
+
+func (k *KubeconfigRenewal) replace(ctx context.Context, old, replacement []byte) error {
+	if err := k.Renewal.markReload(); err != nil {
+		return err
+	}
+	return certfiles.Edit(ctx, k.Path, func(content []byte) ([]byte, error) { return k.replaceData(content, old, replacement) })
+}
+
+var base64Text = regexp.MustCompile(`[A-Za-z0-9+/=]+`)
+
+// replaceData replaces embedded data in the text of the kubeconfig. Unlike encoding it again, that keeps its comments and its format.
+func (k *KubeconfigRenewal) replaceData(content, old, replacement []byte) ([]byte, error) {
+	text, err := userfile.Text(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", k.Path, err)
+	}
+	encoded, found := base64.StdEncoding.EncodeToString(old), false
+	text = base64Text.ReplaceAllStringFunc(text, func(word string) string {
+		if word != encoded {
+			return word
+		}
+		found = true
+		return base64.StdEncoding.EncodeToString(replacement)
+	})
+	if !found {
+		return nil, fmt.Errorf("%s has changed, or its certificates are not each on one line: rewrite it with \"kubectl config view --flatten\"", k.Path)
+	}
+	return []byte(text), nil
+}

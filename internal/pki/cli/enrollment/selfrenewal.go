@@ -1,0 +1,175 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+var (
+	// errEnded means that a certificate is revoked or has expired, so that no retry can renew it.
+	errEnded = errors.New("it can no longer renew itself")
+	// errNoGrant means that a certificate was not issued with the right to renew itself.
+	errNoGrant = errors.New("the certificate does not renew itself: neither its token nor its signer allowed that")
+)
+
+// connectAsHolder connects with only a certificate's key, and checks that the certificate renews itself. It also returns the signer.
+func (o Options) connectAsHolder(ctx context.Context, config *rest.Config, certificate *x509.Certificate, key crypto.Signer) (*caclient.Client, string, error) {
+	serial := certid.Serial(certificate.SerialNumber)
+	if time.Now().After(certificate.NotAfter) {
+		return nil, "", fmt.Errorf("certificate %s expired at %s, so %w", serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
+	}
+	client, err := caclient.NewWithCertificate(ctx, config, certificate, key, o.Report)
+	switch reason := caclient.RejectionReason(err); {
+	case strings.Contains(reason, "revoked"):
+		return nil, "", fmt.Errorf("certificate %s is revoked, so %w", serial, errEnded)
+	case reason != "":
+		return nil, "", fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
+	case apierrors.IsUnauthorized(err):
+		return nil, "", fmt.Errorf("%s does not accept certificate %s, whose CA key may have been retired: %w", config.Host, serial, err)
+	case err != nil:
+		return nil, "", err
+	}
+	record, err := client.Groups()[0].Record(ctx, certificate)
+	switch {
+	case errors.Is(err, caclient.ErrNoRecord), err == nil && record.Spec.SelfRenewal == nil:
+		return nil, "", errNoGrant
+	case err != nil:
+		return nil, "", err
+	}
+	return client, record.Spec.SignerName, nil
+}
+
+// connect connects as the holder of the certificate if that renews itself, and otherwise with the user's login.
+func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalState) (err error) {
+	saved := caclient.Address(r.Files.Server())
+	var config *rest.Config
+	hasLogin := true
+	if r.Locate != nil {
+		if config, hasLogin, err = r.Locate(saved); err != nil {
+			return err
+		}
+	}
+	if config == nil {
+		state.client, err = login(ctx)
+		return err
+	}
+	key, err := certfiles.ReadKey(cmp.Or(r.Key.KeyFile, r.Files.Key()))
+	switch {
+	case err != nil:
+		err = fmt.Errorf("%w: without its key, %w", err, errEnded)
+	case !certfiles.SameKey(key.Public(), state.chain[0].PublicKey):
+		err = fmt.Errorf("%s is for another key than %s, so %w", r.Files.Certificate(), r.Files.Key(), errEnded)
+	default:
+		state.client, _, err = r.connectAsHolder(ctx, config, state.chain[0], key)
+	}
+	switch {
+	case err == nil:
+		if hasLogin && saved.URL != "" {
+			state.login = login
+		}
+		r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, true))
+		return nil
+	case !hasLogin:
+		return r.adviseEnrollment(err, "certificate enroll --new-key")
+	}
+	if ctx.Err() == nil {
+		r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", err)
+	}
+	state.client, err = login(ctx)
+	return err
+}
+
+// adviseEnrollment adds advice to an error of connectAsHolder. command is the command that replaces the certificate.
+func (o Options) adviseEnrollment(err error, command string) error {
+	advice := fmt.Sprintf(`get a new token with "%s token create", and use it with "%[1]s %s"`, o.Program, command)
+	if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
+		return fmt.Errorf("%w\nif the server's CA was replaced, provide its new root (--certificate-authority, or in the kubeconfig), or %s", err, advice)
+	}
+	if errors.Is(err, errEnded) || errors.Is(err, errNoGrant) || apierrors.IsUnauthorized(err) {
+		return fmt.Errorf("%w\nto replace the certificate, %s", err, advice)
+	}
+	return err
+}
+
+// issueRenewal requests the successor of the installed certificate. It prefers self-renewal, which needs no approval.
+func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order order) (issued, error) {
+	options, lifetime := r.Options, requestedLifetime(state.chain, order.roots)
+	if state.group.HasNoLogin() {
+		longer := r.Duration > state.chain[0].NotAfter.Sub(state.chain[0].NotBefore)
+		if r.ViaCSR && state.login == nil {
+			return issued{}, fmt.Errorf("%w: --via-csr needs one", caclient.ErrNoConfig)
+		}
+		if state.login == nil || !r.ViaCSR && !longer {
+			got, err := options.issue(ctx, state.group, order)
+			if state.login == nil || !apierrors.IsForbidden(err) {
+				return got, err
+			}
+			r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", err)
+		}
+		var err error
+		if state.client, err = state.login(ctx); err != nil {
+			return issued{}, err
+		}
+		if state.group, err = state.client.GroupFor(r.Signer); err != nil {
+			return issued{}, err
+		}
+	}
+	options.Duration = cmp.Or(r.Duration, lifetime)
+	return options.issue(ctx, state.group, order)
+}
+
+// renewsItself reports whether a new certificate renews itself. The key may be nil.
+func (o Options) renewsItself(ctx context.Context, client *caclient.Client, group *caclient.Group, got issued, key crypto.Signer) bool {
+	if got.csr == "" || client.InCluster {
+		return got.selfRenewal
+	}
+	// Only the record shows this for a CSR. A user who may not read records can read this one as the certificate's holder.
+	record, err := group.Record(ctx, got.chain[0])
+	if err == nil {
+		return record.Spec.SelfRenewal != nil
+	}
+	if _, err := caclient.AddressOf(client.Config); err != nil || key == nil {
+		return false
+	}
+	_, _, err = o.connectAsHolder(ctx, client.Config, got.chain[0], key)
+	if err != nil && !errors.Is(err, errNoGrant) && !errors.Is(err, errEnded) && !apierrors.IsUnauthorized(err) && !apierrors.IsForbidden(err) {
+		o.Report("Warning: the next renewal needs a kubeconfig, because it is not known whether the certificate renews itself: %v", err)
+	}
+	return err == nil
+}
+
+// saveServer saves the server's address and current roots if the certificate renews itself, and otherwise clears them.
+func (o Options) saveServer(ctx context.Context, files certfiles.Set, client *caclient.Client, selfRenewal bool) error {
+	if !selfRenewal {
+		if files.Server().URL != "" {
+			o.Report("Warning: unlike the previous certificate, the new one does not renew itself")
+			o.warnIfUnsaved(files.SetServer(ctx, certfiles.Server{}))
+		}
+		return nil
+	}
+	address, err := caclient.AddressOf(client.Config)
+	if err != nil {
+		o.Report("Warning: not saving the server's address for self-renewal, because %v", err)
+		return nil
+	}
+	if address, err = address.Refresh(ctx); err != nil {
+		o.Report("Warning: %v", err)
+	}
+	return files.SetServer(ctx, certfiles.Server(address))
+}
