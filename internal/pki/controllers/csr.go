@@ -79,7 +79,7 @@ func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccess
 
 func newCSRControllers(ctx context.Context, config csrConfig) (_ *Controllers, err error) {
 	c := &Controllers{informer: config.informer, signers: config.signers, approves: config.enabled(certificateapproval.Name)}
-	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.StripManagedFields)); err != nil {
+	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.Summarize(c.signers.current.Load))); err != nil {
 		return nil, err
 	}
 	if err := c.signers.load(ctx); err != nil {

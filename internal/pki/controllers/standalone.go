@@ -56,7 +56,7 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 		signers: &signerLoader{
 			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
 		},
-		informer:     c.Informers.Certificates().V1().CertificateSigningRequests().Informer(),
+		informer:     privateInformer(c.Informers),
 		groupVersion: native, csrClient: csrClient, core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled,
 	})
 	if err != nil || !c.Enabled(certificatesigning.Name) {
