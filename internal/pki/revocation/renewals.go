@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
@@ -15,6 +16,13 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	// searchTimeout limits the search for the renewals of a certificate without a record, which must not prevent its revocation.
+	searchTimeout = 15 * time.Second
+	// renewalsTimeout limits the revocation of a certificate's renewals.
+	renewalsTimeout = 30 * time.Minute
 )
 
 // findRenewal returns a record that shares its origin with the target, or nil if revoking the target affects no self-renewal.
@@ -29,7 +37,9 @@ func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.Re
 	}
 	// The record may have been deleted, while those of the renewals still refer to it.
 	serial := t.status.SerialNumber
-	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
+	scanCtx, cancel := context.WithTimeout(ctx, searchTimeout)
+	defer cancel()
+	for record, err := range c.Records.Scan(scanCtx, fields.Everything()) {
 		if err != nil {
 			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s has no record, and the search for its renewals failed: %v", serial, err))
 		} else if r := record.Spec.SelfRenewal; r != nil && slices.Contains([]string{r.Origin, r.Renews, record.Spec.SerialNumber}, serial) {
@@ -59,24 +69,33 @@ func (c *creation) revokeRenewals(ctx context.Context, reason pkiv1alpha1.Revoca
 	if len(c.origins) == 0 {
 		return nil
 	}
-	for record, err := range c.config.Records.Scan(ctx, fields.Everything()) {
+	// With very many records, the scan takes longer than a request may. It must still reach the end.
+	scanCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalsTimeout)
+	defer cancel()
+	for record, err := range c.config.Records.Scan(scanCtx, fields.Everything()) {
+		var note string
 		if err == nil && record.Spec.SelfRenewal != nil && c.origins.Has(record.Spec.SelfRenewal.Origin) {
-			err = c.revokeRenewal(ctx, record, reason)
+			note, err = c.revokeRenewal(scanCtx, record, reason)
 		}
 		if err != nil {
 			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate is revoked, but its renewals may still be valid; repeat the request: %v", err))
+		}
+		if note != "" && ctx.Err() == nil {
+			warning.AddWarning(ctx, "", note)
 		}
 	}
 	return nil
 }
 
-func (c *creation) revokeRenewal(ctx context.Context, record *pkiv1alpha1.IssuedCertificate, reason pkiv1alpha1.RevocationReason) error {
+// revokeRenewal returns a note for the user, unless there was nothing to do.
+func (c *creation) revokeRenewal(ctx context.Context, record *pkiv1alpha1.IssuedCertificate, reason pkiv1alpha1.RevocationReason) (note string, _ error) {
+	serial := record.Spec.SerialNumber
 	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
 	if err != nil || c.config.Clock.Now().After(certificate.NotAfter) {
-		return nil // a certificate that is too large for its record cannot be used
+		return "", nil // a certificate that is too large for its record cannot be used
 	}
-	if stored := c.config.Mirror.Lookup(certificate); stored != nil && stored.Status.SerialNumber == record.Spec.SerialNumber {
-		return nil
+	if stored := c.config.Mirror.Lookup(certificate); stored != nil && stored.Status.SerialNumber == serial && record.Status.RevocationTime != nil {
+		return "", nil
 	}
 	revocation := &pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{
 		Certificate: string(userfile.EncodeCertificates(certificate)), Reason: reason,
@@ -87,12 +106,11 @@ func (c *creation) revokeRenewal(ctx context.Context, record *pkiv1alpha1.Issued
 	}
 	switch {
 	case err == nil:
-		warning.AddWarning(ctx, "", "also revoked certificate "+record.Spec.SerialNumber+", which is in the same series of renewals")
+		return "also revoked certificate " + serial + ", which is in the same series of renewals", nil
 	case apierrors.IsAlreadyExists(err):
-		return nil
+		return "", nil
 	case apierrors.IsInvalid(err):
-		warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s is in the same series of renewals, but cannot be revoked here: %v", record.Spec.SerialNumber, err))
-		return nil
+		return fmt.Sprintf("certificate %s is in the same series of renewals, but cannot be revoked here: %v", serial, err), nil
 	}
-	return err
+	return "", err
 }
