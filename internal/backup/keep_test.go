@@ -220,3 +220,16 @@ func TestRestoreKeepsASwappedCA(t *testing.T) {
 		t.Error("the restore reinstated the backup's key")
 	}
 }
+
+func TestRestoreRemovesEnrollmentTokens(t *testing.T) {
+	t.Parallel()
+	const token, secret = "/r/pki.pinnace.dev/enrollmenttokens/web", "/r/secrets/enrollmenttokens/web"
+	stored := map[string]string{token: "k8s\x00", secret: "k8s\x00"}
+	for _, target := range []string{t.TempDir(), newDatabase(t, stored)} {
+		result := restoreFrom(t, newDatabase(t, stored), target)
+		wantValues(t, target, map[string]string{secret: "k8s\x00"})
+		if notes := strings.Join(result.Notes, "\n"); !strings.Contains(notes, "Enrollment tokens are not restored") {
+			t.Errorf("the notes do not mention the token: %s", notes)
+		}
+	}
+}
