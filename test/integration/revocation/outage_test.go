@@ -103,6 +103,9 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 	withToken.BearerToken = "secret"
 	carol, watchEnded := connect(withToken), b.withCredential(bob).openWatch(t)
 
+	enrolled, unused := a.enroll(t, loginOrder()), a.createToken(t, loginOrder())
+	require.NoError(t, b.withToken(unused).login(t.Context()))
+
 	link.down()
 	a.mustRevoke(t, ada)
 	kubelet.wantUnauthorized(t)
@@ -116,6 +119,11 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 		return nil
 	})
 	watchEnded()
+	for _, holder := range []server{b.withKeyOf(enrolled), b.withToken(unused)} {
+		if _, err := holder.get(t, "/api"); !apierrors.IsServiceUnavailable(err) {
+			t.Errorf("a machine during the outage: got %v, want 503", err)
+		}
+	}
 	require.NoError(t, carol.login(t.Context()))
 	if body, _ := carol.get(t, "/readyz"); !strings.Contains(string(body), "[-]certificate-revocations") {
 		t.Errorf("/readyz does not report the revocations:\n%s", body)
