@@ -136,7 +136,7 @@ func TestCertificateCommands(t *testing.T) {
 		require.NoError(t, err)
 		return certid.Serial(pair.Leaf.SerialNumber)
 	}
-	stored, duplicate, renamed := issue("twice", native), issue("duplicate", native), issue("twice", "")
+	stored, duplicate, renamed := issue("twice", native), issue("duplicate", native), issue("twice", " --via-csr")
 	root, err := cluster.User("admin", "system:masters")
 	require.NoError(t, err)
 	spec := mustSend(t, root, call{path: records + "/" + duplicate}).field("spec").(map[string]any)

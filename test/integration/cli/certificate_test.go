@@ -55,9 +55,18 @@ func TestCertificateCommands(t *testing.T) {
 
 func runWithServer(t *testing.T, tests map[string]func(*testing.T, session)) {
 	t.Helper()
+	admin := startServer(t, testSigners)
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) { test(t, admin.forSubtest(t)) })
+	}
+}
+
+// startServer starts a server on which the group "requesters" may request certificates, and returns its administrator's session.
+func startServer(t *testing.T, signers string) session {
+	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", filepath.Join(dir, "cache"))
-	ts.WriteFile(t, filepath.Join(dir, "signers.yaml"), testSigners)
+	ts.WriteFile(t, filepath.Join(dir, "signers.yaml"), signers)
 	config := ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, "data"), Args: []string{"--signers-config=" + filepath.Join(dir, "signers.yaml")}})
 	_, err := kubernetes.NewForConfigOrDie(config).RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: "requesters"},
@@ -65,10 +74,7 @@ func runWithServer(t *testing.T, tests map[string]func(*testing.T, session)) {
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.GroupKind, Name: "requesters"}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
-	admin := session{kubeconfig: filepath.Join(dir, "data", "admin.kubeconfig")}
-	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { test(t, admin.forSubtest(t)) })
-	}
+	return session{kubeconfig: filepath.Join(dir, "data", "admin.kubeconfig")}
 }
 
 func testRequest(t *testing.T, s session) {
@@ -141,7 +147,8 @@ func testResume(t *testing.T, s session) {
 
 	// A different request with the same name must not reuse or approve the pending CSR.
 	other := session{t: t, kubeconfig: s.kubeconfig, dir: t.TempDir()}
-	other.ok(request+" --approve -o json", `"csr": "slow-[0-9a-f]{8}"`)
+	other.ok(request+" --approve --via-csr -o json", `"csr": "slow-[0-9a-f]{8}"`)
+	session{t: t, kubeconfig: s.kubeconfig, dir: t.TempDir()}.ok(request+" --approve", "^Issued")
 
 	waiting = requester.start(request)
 	waiting.await("Resuming CSR slow\n")
@@ -153,11 +160,12 @@ func testResume(t *testing.T, s session) {
 }
 
 func testRefusal(_ *testing.T, s session) {
-	s.fails("certificate request @bank --dns=bank.test --approve", `signer pinnace.dev/serving refused CSR bank: rule "no-banks": not for banks\n$`)
+	s.fails("certificate request @bank --dns=bank.test --approve", `signer pinnace.dev/serving refused the request: rule "no-banks": not for banks\n$`)
+	s.fails("certificate request @bank --dns=bank.test --approve --via-csr", `signer pinnace.dev/serving refused CSR bank: rule "no-banks": not for banks\n$`)
 	waiting := s.start("certificate request @denied --dns=denied.test")
 	s.start("certificate deny "+waiting.await(`approve (\S+)\n`), "--message=no\x1b[2J\nway").exits(0, "denied\n$")
 	waiting.exits(exitFailure, `CSR denied was denied: no\\x1b\[2J way\n$`)
-	s.ok("certificate request @denied --dns=denied.test --approve", "Submitting a new CSR, because CSR denied was denied.*Issued")
+	s.ok("certificate request @denied --dns=denied.test --approve --via-csr", "Submitting a new CSR, because CSR denied was denied.*Issued")
 }
 
 func testSignerChoice(t *testing.T, s session) {

@@ -117,7 +117,8 @@ func testForeignRoots(t *testing.T, s session) {
 func testOtherSigner(t *testing.T, s session) {
 	s.ok("certificate request @moving --dns=moving.test --approve", "^Issued")
 	old := s.verify("moving")
-	s.fails("certificate renew @moving --signer=kubernetes.io/kube-apiserver-client --approve", "refused CSR")
+	s.fails("certificate renew @moving --signer=kubernetes.io/kube-apiserver-client --approve", "refused the request")
+	s.fails("certificate renew @moving --signer=kubernetes.io/kube-apiserver-client --approve --via-csr", "refused CSR")
 	s.verify("moving")
 	s.ok("certificate renew @moving --signer=example.org/moving --approve", "Renewed")
 	if s.verify("moving").Issuer.String() == old.Issuer.String() {

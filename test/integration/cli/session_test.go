@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-const exitFailure = 1
+const exitFailure, exitUsage = 1, 2
 
 // session runs client commands as one user, with a directory for their files.
 type session struct {
@@ -72,7 +72,10 @@ type backgroundCommand struct {
 func (s session) start(line string, extraArgs ...string) *backgroundCommand {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*ts.Timeout)
 	r := &backgroundCommand{t: s.t, interrupt: cancel, code: make(chan int, 1)}
-	args := append(strings.Fields(line), append(extraArgs, "--kubeconfig="+s.kubeconfig)...)
+	args := append(strings.Fields(line), extraArgs...)
+	if s.kubeconfig != "" {
+		args = append(args, "--kubeconfig="+s.kubeconfig)
+	}
 	for i := range args {
 		args[i] = strings.ReplaceAll(args[i], "@", s.dir+"/")
 	}
