@@ -116,8 +116,8 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if unknown {
 		c.report("Warning: no known certificate has this serial number. If it is mistyped or a fingerprint, the certificate is still valid; revoke its file to be sure.")
 	}
-	if !unknown && !client.InCluster {
-		defer reportLineage(ctx, c, pki, serial, cmp.Or(revocation.Spec.Reason, spec.Reason))
+	if !unknown && cmp.Or(revocation.Spec.Reason, spec.Reason) == pkiv1alpha1.ReasonSuperseded {
+		defer reportValidRenewals(ctx, c, pki, serial)
 	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), revocation)
@@ -144,19 +144,15 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	return nil
 }
 
-// reportLineage tells what a revocation means for the renewals of a certificate that renews itself. The server revokes them.
-func reportLineage(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string, reason pkiv1alpha1.RevocationReason) {
-	others, err := caclient.Lineage(ctx, pki, serial)
+// reportValidRenewals names the renewals that outlast a superseded certificate. For any other reason, the server revokes them too,
+// and reports that.
+func reportValidRenewals(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string) {
+	others, err := caclient.ValidRenewals(ctx, pki, serial)
 	if err != nil && !apierrors.IsForbidden(err) {
 		c.report("Warning: cannot list the certificate's renewals: %v", err)
 	}
-	for _, record := range others {
-		switch {
-		case reason != pkiv1alpha1.ReasonSuperseded:
-			c.report("This also revokes certificate %s, which is from the same series of renewals", record.Spec.SerialNumber)
-		case record.Status.RevocationTime == nil:
-			c.report("Certificate %s from the same series of renewals stays valid; to stop the series, revoke it for another reason", record.Spec.SerialNumber)
-		}
+	for _, other := range others {
+		c.report("Certificate %s in the same series of renewals stays valid; to end the series, revoke it for another reason", other)
 	}
 }
 

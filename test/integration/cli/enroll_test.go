@@ -317,7 +317,11 @@ func testRevokedSelfRenewal(_ *testing.T, s session) {
 	machine.ok(enroll, "^Issued")
 	first := s.serial("gone")
 	machine.ok("certificate renew @gone --force --new-key", "^Renewed")
-	s.ok("certificate revoke "+first, "also revokes certificate "+s.serial("gone")+".*Revoked certificate "+first)
+	second := s.serial("gone")
+	machine.ok("certificate renew @gone --force", "^Renewed")
+	s.ok("certificate revoke --reason=superseded "+second, "Certificate "+s.serial("gone")+" in the same series of renewals stays valid")
+	machine.ok("certificate renew @gone", "is due for renewal")
+	s.ok("certificate revoke "+first, "also revoked certificate "+s.serial("gone")+".*Revoked certificate "+first)
 	for _, flags := range []string{"", "--force --new-key", "--watch"} {
 		machine.fails("certificate renew @gone "+flags, `^error: certificate \w+ is revoked[^\n]*\n[^\n]*token create[^\n]*enroll --new-key`)
 	}

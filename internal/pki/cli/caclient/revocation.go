@@ -62,8 +62,8 @@ func Duplicates(ctx context.Context, pki pkiclient.Interface, serial string) (du
 	return duplicates, nil
 }
 
-// Lineage returns the other unexpired certificates that stem from the same first certificate by self-renewal.
-func Lineage(ctx context.Context, pki pkiclient.Interface, serial string) (others []*pkiv1alpha1.IssuedCertificate, _ error) {
+// ValidRenewals returns the serial numbers of the other valid certificates in a certificate's series of self-renewals.
+func ValidRenewals(ctx context.Context, pki pkiclient.Interface, serial string) (others []string, _ error) {
 	member, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) || err == nil && member.Spec.SelfRenewal == nil {
 		return nil, nil
@@ -76,8 +76,8 @@ func Lineage(ctx context.Context, pki pkiclient.Interface, serial string) (other
 			return nil, err
 		}
 		self := record.Spec.SelfRenewal
-		if self != nil && self.Origin == member.Spec.SelfRenewal.Origin && record.Name != member.Name && record.Spec.NotAfter.After(time.Now()) {
-			others = append(others, record)
+		if self != nil && self.Origin == member.Spec.SelfRenewal.Origin && record.Name != member.Name && record.State(time.Now()) == pkiv1alpha1.StateValid {
+			others = append(others, record.Spec.SerialNumber)
 		}
 	}
 	return others, nil

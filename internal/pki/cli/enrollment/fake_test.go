@@ -32,6 +32,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -55,8 +56,14 @@ type fakeServer struct {
 	refusal      *certificatesv1.CertificateSigningRequestCondition
 	tamper       func(*x509.Certificate)
 	// loginAs, if set, overrides the user name in a SelfSubjectReview.
-	loginAs  string
-	messages []string
+	loginAs string
+	// direct makes the server accept CertificateIssuances, whose certificates renew themselves. Otherwise it lacks that kind.
+	direct bool
+	token  *pkiv1alpha1.EnrollmentToken
+	// rejection, if set, is the message of a 401 response to every request with a bearer token.
+	rejection string
+	keys      []pkiv1alpha1.AuthorityKey
+	messages  []string
 }
 
 func newFakeServer(t *testing.T) *fakeServer {
@@ -118,12 +125,20 @@ func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
 func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	w.Header().Set("Content-Type", "application/json")
+	if s.rejection != "" && r.Header.Get("Authorization") != "" {
+		w.WriteHeader(http.StatusUnauthorized)
+		_ = json.NewEncoder(w).Encode(metav1.Status{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
+			Code: http.StatusUnauthorized, Reason: metav1.StatusReasonUnauthorized, Message: s.rejection,
+		})
+		return
+	}
 	object := s.handle(r)
 	if object == nil {
 		w.WriteHeader(http.StatusNotFound)
 		return
 	}
-	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(object)
 }
 
@@ -148,6 +163,13 @@ func (s *fakeServer) handle(r *http.Request) any {
 			csr.Status.Conditions = append(csr.Status.Conditions, *s.refusal)
 		}
 		return csr
+	case name == "certificateissuances" && s.direct:
+		return s.issue(r)
+	case name == "enrollmenttokens":
+		s.check(json.NewDecoder(r.Body).Decode(&s.token))
+		return s.token
+	case parent == "enrollmenttokens":
+		return s.token
 	case name == "approval":
 		return s.sign(s.csrs[parent])
 	case parent == "certificatesigningrequests" && s.csrs[name] != nil:
@@ -161,7 +183,7 @@ func (s *fakeServer) handle(r *http.Request) any {
 	case parent == "certificaterevocations" && slices.Contains(s.revoked, strings.Split(name, ".")[0]):
 		return pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
 	case name == "certificateauthorities":
-		return pkiv1alpha1.CertificateAuthorityList{}
+		return pkiv1alpha1.CertificateAuthorityList{Items: []pkiv1alpha1.CertificateAuthority{{Status: pkiv1alpha1.CertificateAuthorityStatus{Keys: s.keys}}}}
 	case name == "selfsubjectreviews":
 		review := authenticationv1.SelfSubjectReview{}
 		if review.Status.UserInfo.Username = s.loginAs; s.loginAs == "" {
@@ -205,6 +227,23 @@ func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certif
 	record.Spec.SignerName, record.Spec.Certificate, record.Spec.Request.UID = csr.Spec.SignerName, certificate.Raw, csr.UID
 	s.records = append(s.records, record)
 	return csr
+}
+
+func (s *fakeServer) issue(r *http.Request) (issuance pkiv1alpha1.CertificateIssuance) {
+	if s.check(json.NewDecoder(r.Body).Decode(&issuance)); r.URL.Query().Has("dryRun") {
+		return issuance
+	}
+	spec := issuance.Spec
+	csr := s.sign(&certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
+		Request: spec.Request, SignerName: spec.SignerName, Usages: spec.Usages, ExpirationSeconds: spec.ExpirationSeconds,
+	}})
+	record := &s.records[len(s.records)-1]
+	record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{}
+	if strings.Contains(r.Header.Get("Authorization"), enrollauth.TokenPrefix) {
+		s.token.Status = pkiv1alpha1.EnrollmentTokenStatus{UseTime: new(metav1.Now()), SerialNumber: record.Name}
+	}
+	issuance.Status = pkiv1alpha1.CertificateIssuanceStatus{Certificate: csr.Status.Certificate, SelfRenewal: true}
+	return issuance
 }
 
 func (s *fakeServer) update(change func()) {
