@@ -214,7 +214,7 @@ func testTokenCreation(_ *testing.T, s session) {
 	s.ok("token create --dns=a.test --server-address=pki.example.test:8443", `^Warning: the serving certificate is not valid for pki.example.test[^\n]*\nCreated.* --server=https://pki.example.test:8443 `)
 	s.fails("token create --dns=bank.test", `rule "no-banks": not for banks\n[^\n]*no token was created`)
 	s.fails("token create --dns=a.test --signer=example.net/absent", "example.net/absent")
-	s.newUser("tom", "--group=requesters").fails("token create --dns=a.test", "^error: [^\n]*forbidden")
+	s.newUser("tom", "--group=requesters").fails("token create --dns=a.test", `"tom" cannot create resource "enrollmenttokens"`)
 	for flags, want := range map[string]string{
 		"": "needs a name", "--group=a --dns=a.test": "requires --login", "--login=a --dns=a.test": "cannot be combined", "--dns=a.test --ttl=31d": "between 1s and 30d",
 		"--dns=a.test --server-address=http://a.test": "https://host", "--login=a --signer=pinnace.dev/client": "cannot log in", "--dns=a.test --path=/etc/": "end in a file name",

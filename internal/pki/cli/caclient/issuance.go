@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // Issue creates a CertificateIssuance. If the signer's policy refuses it, the error is a *RefusedError.
@@ -23,7 +24,7 @@ func (g *Group) Issue(ctx context.Context, issuance *pkiv1alpha1.CertificateIssu
 	issued, err := g.pki.CertificateIssuances().Create(ctx, issuance, options)
 	if cause, refused := apierrors.StatusCause(err, pkiv1alpha1.CauseRefusedBySigner); refused {
 		err = &RefusedError{
-			KeyCompromised: cause.Field == "spec.request",
+			KeyCompromised: apierrors.HasStatusCause(err, signing.KeyCompromisedReason),
 			message:        fmt.Sprintf("signer %s refused the request: %s", issuance.Spec.SignerName, strings.Join(strings.Fields(cause.Message), " ")),
 		}
 	}

@@ -7,8 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 
@@ -40,6 +42,19 @@ func (o Options) issueDirectly(ctx context.Context, group *caclient.Group, csr *
 		return issued{}, fmt.Errorf("the certificate from signer %s is invalid: %w", o.Signer, err)
 	}
 	return issued{chain: chain, selfRenewal: status.SelfRenewal}, nil
+}
+
+// issueWithoutLogin is issueDirectly for a client that cannot fall back to a CSR. It retries briefly if a replica cannot sign yet.
+func (o Options) issueWithoutLogin(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issued, error) {
+	const lastDelay = 4 * time.Second
+	for delay := time.Second; ; delay *= 2 {
+		got, err := o.issueDirectly(ctx, group, csr)
+		if !apierrors.IsServiceUnavailable(err) || delay > lastDelay {
+			return got, err
+		}
+		o.Report("Retrying in %s: %v", delay, err)
+		sleep(ctx, delay)
+	}
 }
 
 // errNoResponse means that the server may or may not have issued the certificate, so its key must be kept.

@@ -105,8 +105,8 @@ func (o Options) refuseUsed(s tokenSession, key crypto.PublicKey) error {
 func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, error) {
 	key, previous, err := r.readFiles(ctx)
 	if err == nil {
-		// Renewals depend on the state file, so write it before the token is used up.
-		err = r.Files.SetServer(ctx, r.Files.Server())
+		// Renewals depend on the state file, so check it before the token is used up.
+		err = r.Files.CanSetServer()
 	}
 	if err != nil {
 		return Result{}, err

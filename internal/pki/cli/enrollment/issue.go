@@ -108,7 +108,7 @@ func (o Options) issue(ctx context.Context, group *caclient.Group, order order) 
 func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issued, error) {
 	want := o.newCSR(order)
 	if group.HasNoLogin() {
-		return o.issueDirectly(ctx, group, want)
+		return o.issueWithoutLogin(ctx, group, want)
 	}
 	got, err := o.fromRecord(ctx, group, order)
 	if err != nil || got.chain != nil {

@@ -13,6 +13,7 @@ import (
 	"regexp"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
@@ -140,7 +141,9 @@ func (k *KubeconfigRenewal) update(ctx, renewalCtx context.Context, state renewa
 		return result, err
 	}
 	got, err := r.issueRenewal(renewalCtx, &state, order{name: old.Subject.CommonName, request: request, usages: usagesOf(old), previousCert: old})
-	if err != nil {
+	if apierrors.IsForbidden(err) && !state.group.HasNoLogin() {
+		return result, fmt.Errorf("%w\nthe certificate does not renew itself, so its user needs permission to request certificates", err)
+	} else if err != nil {
 		return result, err
 	}
 	if err := k.replace(ctx, k.config.CertData, userfile.EncodeCertificates(got.chain...)); err != nil {

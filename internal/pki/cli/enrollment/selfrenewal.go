@@ -24,8 +24,8 @@ import (
 var (
 	// errEnded means that a certificate is revoked or has expired, so that no retry can renew it.
 	errEnded = errors.New("it can no longer renew itself")
-	// errNoGrant means that a certificate was not issued with the right to renew itself.
-	errNoGrant = errors.New("the certificate does not renew itself: neither its token nor its signer allowed that")
+	// errNoGrant means that neither a token nor the signer lets a certificate renew itself.
+	errNoGrant = errors.New("the certificate does not renew itself")
 )
 
 // connectAsHolder connects with only a certificate's key, and checks that the certificate renews itself. It also returns the signer.
@@ -42,6 +42,8 @@ func (o Options) connectAsHolder(ctx context.Context, config *rest.Config, certi
 		return nil, "", fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
 	case apierrors.IsUnauthorized(err):
 		return nil, "", fmt.Errorf("%s does not accept certificate %s, whose CA key may have been retired: %w", config.Host, serial, err)
+	case apierrors.IsForbidden(err):
+		return nil, "", fmt.Errorf("%w: %w", errNoGrant, cmp.Or(errors.Unwrap(err), err))
 	case err != nil:
 		return nil, "", err
 	}
@@ -66,7 +68,9 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 		}
 	}
 	if config == nil {
-		state.client, err = login(ctx)
+		if state.client, err = login(ctx); errors.Is(err, caclient.ErrNoConfig) && saved.URL == "" {
+			return fmt.Errorf("%w\n%s needs one, because it is not known to renew itself", err, r.Files.Certificate())
+		}
 		return err
 	}
 	key, err := certfiles.ReadKey(cmp.Or(r.Key.KeyFile, r.Files.Key()))
@@ -88,10 +92,11 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 	case !hasLogin:
 		return r.adviseEnrollment(err, "certificate enroll --new-key")
 	}
-	if ctx.Err() == nil {
-		r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", err)
+	selfErr := err
+	// Without a saved address, self-renewal was only a guess: a kubeconfig for an authenticating proxy has no credentials either.
+	if state.client, err = login(ctx); ctx.Err() == nil && (saved.URL != "" || err != nil) {
+		r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", selfErr)
 	}
-	state.client, err = login(ctx)
 	return err
 }
 
@@ -148,7 +153,7 @@ func (o Options) renewsItself(ctx context.Context, client *caclient.Client, grou
 		return false
 	}
 	_, _, err = o.connectAsHolder(ctx, client.Config, got.chain[0], key)
-	if err != nil && !errors.Is(err, errNoGrant) && !errors.Is(err, errEnded) && !apierrors.IsUnauthorized(err) && !apierrors.IsForbidden(err) {
+	if err != nil && !errors.Is(err, errNoGrant) && !errors.Is(err, errEnded) && !apierrors.IsUnauthorized(err) {
 		o.Report("Warning: the next renewal needs a kubeconfig, because it is not known whether the certificate renews itself: %v", err)
 	}
 	return err == nil
