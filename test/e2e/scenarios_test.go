@@ -120,6 +120,7 @@ func scenarios() []scenario {
 			{"cluster", createOlderHost},
 			{"install", documented(helmPage, "Renamed groups", 1)},
 			{"doctor", doctor},
+			{"issuance", issueThroughAggregator},
 			{"external-etcd", installWithExternalEtcd},
 		}},
 	}
