@@ -48,11 +48,16 @@ func (r *run) rotate(ca authority) error {
 	return nil
 }
 
-// retire is a step that retires a CA key while one of the certificates that it signed is still valid.
+// retire is a step that retires a CA key while certificates that it signed are still valid.
 func retire(r *run) error {
 	ca := pick(r, loginCA(), loginCA(), servingCA())
 	if _, err := r.request(r.must, ca); err != nil {
 		return err
+	}
+	if r.enrolls {
+		if _, err := r.enrolled(ca, true); err != nil {
+			return err
+		}
 	}
 	if err := r.rotate(ca); err != nil {
 		return err
@@ -95,7 +100,7 @@ func (r *run) replace(argument string, cas ...authority) error {
 	}
 	p := r.anyReplica()
 	commands := [][]string{{"ca", "replace", argument}}
-	if help, _ := r.command(r.t.Context(), r.Cluster.Binary, "ca", "--help").Output(); !bytes.Contains(help, []byte("  replace ")) {
+	if !r.helpMentions("  replace ", "ca") {
 		// Older releases have no "ca replace". Their documentation says to rotate and then retire each CA.
 		commands = nil
 		for _, ca := range cas {
@@ -149,7 +154,7 @@ func provideCA(r *run) error {
 		r.check(os.WriteFile(path, content, 0o600))
 	}
 	p := r.anyReplica()
-	r.writeSigners(name)
+	r.writeSigners("{name: "+name+"}", "")
 	errs := []error{r.must(p, "ca", "bundle", name)}
 	if r.try(p, "ca", "rotate", name, "--publish-for=0s") == nil {
 		errs = append(errs, errors.New("the server has rotated a provided CA"))
@@ -159,7 +164,13 @@ func provideCA(r *run) error {
 			errs = append(errs, fmt.Errorf("the server has changed %s", path))
 		}
 	}
-	r.writeSigners("")
+	r.removeCA(name)
+	return errors.Join(errs...)
+}
+
+// removeCA removes the additional CA from the signers configuration, and waits until no replica has it.
+func (r *run) removeCA(name string) {
+	r.writeSigners("", "")
 	for _, p := range r.replicas {
 		r.cluster.Await(p.name+" to unload "+name, func(context.Context) error {
 			if _, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+name+"/crl", ""); statusOf(err) != http.StatusNotFound {
@@ -168,18 +179,17 @@ func provideCA(r *run) error {
 			return nil
 		})
 	}
-	return errors.Join(errs...)
 }
 
-// writeSigners writes a signers configuration with the model's CAs. A non-empty argument is the name of one additional CA.
-func (r *run) writeSigners(extra string) {
-	if extra != "" {
-		extra = "{name: " + extra + "}"
+// writeSigners writes a signers configuration with the model's CAs. The arguments are additional entries, and may be empty.
+func (r *run) writeSigners(authority, signer string) {
+	if r.enrolls {
+		signer = fmt.Sprintf("{authority: %s, signerName: %s, selfRenewal: true}, %s", servingCA().name, renewingSigner, signer)
 	}
 	r.write(signersFile, fmt.Appendf(nil, `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 authorities: [{name: %[3]s}, %[5]s]
-signers: [{authority: %[1]s, signerName: %[2]s}, {authority: %[3]s, signerName: %[4]s}]
-`, loginCA().name, loginCA().signer, servingCA().name, servingCA().signer, extra))
+signers: [{authority: %[1]s, signerName: %[2]s}, {authority: %[3]s, signerName: %[4]s}, %[6]s]
+`, loginCA().name, loginCA().signer, servingCA().name, servingCA().signer, authority, signer))
 }

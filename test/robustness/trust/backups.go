@@ -49,6 +49,31 @@ func backUp(r *run) error {
 	return nil
 }
 
+// restoreTokens restores a backup from before one token was used, another was deleted, and a self-renewing certificate was revoked.
+// A certificate that is newer than the backup must still renew itself.
+func restoreTokens(r *run) error {
+	used, usedErr := r.newToken()
+	deleted, deletedErr := r.newToken()
+	revoked, revokedErr := r.selfRenewing()
+	if err := errors.Join(usedErr, deletedErr, revokedErr); err != nil {
+		return err
+	}
+	r.do("back up")
+	c, useErr := r.obtain(used.order)
+	_, renewErr := r.obtain(revoked.renewal())
+	if err := errors.Join(useErr, renewErr, r.deleteToken(deleted), r.revoke(r.must, revoked, revoked.name+".crt")); err != nil {
+		return err
+	}
+	r.verify()
+	p := r.anyReplica()
+	if err := r.restore(p, r.backups[p][len(r.backups[p])-1]); err != nil {
+		return err
+	}
+	r.verify()
+	_, err := r.obtain(c.renewal())
+	return err
+}
+
 // restoreAndRotate issues a certificate and restores an earlier backup, which has no IssuedCertificate for that certificate. It
 // then rotates the CA's signing key.
 func restoreAndRotate(r *run) error {

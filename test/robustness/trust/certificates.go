@@ -13,8 +13,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"time"
 )
 
 func issue(r *run) error {
@@ -27,7 +27,7 @@ func issue(r *run) error {
 }
 
 func renew(r *run) error {
-	old, err := r.anyValid(pick(r, allCAs()...))
+	old, err := r.anyRequested(pick(r, allCAs()...))
 	if err != nil {
 		return err
 	}
@@ -138,8 +138,15 @@ func revokeAdmin(r *run) error {
 type runner func(p *replica, args ...string) error
 
 // anyValid returns a valid certificate of a CA, and requests one if there is none.
-func (r *run) anyValid(ca authority) (*certificate, error) {
-	if valid := filter(r.certificates, func(c *certificate) bool { return c.ca == ca && r.valid(c) }); len(valid) > 0 {
+func (r *run) anyValid(ca authority) (*certificate, error) { return r.anyOf(r.certificates, ca) }
+
+// anyRequested is like anyValid, but the certificate has the files of "pinnace certificate request".
+func (r *run) anyRequested(ca authority) (*certificate, error) {
+	return r.anyOf(filter(r.certificates, func(c *certificate) bool { return c.order == nil }), ca)
+}
+
+func (r *run) anyOf(certificates []*certificate, ca authority) (*certificate, error) {
+	if valid := filter(certificates, func(c *certificate) bool { return c.ca == ca && r.valid(c) }); len(valid) > 0 {
 		return pick(r, valid...), nil
 	}
 	return r.request(r.must, ca)
@@ -153,7 +160,7 @@ func (r *run) request(pinnace runner, ca authority, flags ...string) (*certifica
 		name, subject = r.newName("user"), "--common-name="
 	}
 	args := []string{"certificate", "request", name, subject + name + ".test", "--signer=" + ca.signer, "--approve", fmt.Sprintf("--duration=%dh", 24+r.names)}
-	if err := pinnace(r.anyReplica(), append(args, flags...)...); err != nil {
+	if err := pinnace(r.anyReplica(), slices.Concat(args, flags, r.anyPath())...); err != nil {
 		return nil, err
 	}
 	for _, flag := range flags {
@@ -164,6 +171,14 @@ func (r *run) request(pinnace runner, ca authority, flags ...string) (*certifica
 	return r.addIssued(name, ca)
 }
 
+// anyPath returns the flags that make a command use either a CSR or a CertificateIssuance.
+func (r *run) anyPath() []string {
+	if r.enrolls && pick(r, false, true) {
+		return []string{"--via-csr"}
+	}
+	return nil
+}
+
 // renew renews a copy of a certificate's files.
 func (r *run) renew(pinnace runner, old *certificate, flags ...string) (*certificate, error) {
 	name := r.newName("renewed")
@@ -172,7 +187,7 @@ func (r *run) renew(pinnace runner, old *certificate, flags ...string) (*certifi
 	}
 	r.write("."+name+".state", r.read("."+old.name+".state"))
 	r.note("  %s is a copy of %s", name, old.name)
-	if err := pinnace(r.anyReplica(), append([]string{"certificate", "renew", name, "--force", "--approve"}, flags...)...); err != nil {
+	if err := pinnace(r.anyReplica(), slices.Concat([]string{"certificate", "renew", name, "--force", "--approve"}, flags, r.anyPath())...); err != nil {
 		return nil, err
 	}
 	return r.addIssued(name, old.ca)
@@ -207,6 +222,6 @@ func (r *run) revoke(pinnace runner, c *certificate, args ...string) error {
 	if err := pinnace(p, append([]string{"certificate", "revoke"}, args...)...); err != nil {
 		return err
 	}
-	c.revoked, r.acknowledged, r.handler = true, time.Now(), p
+	r.markRevoked(c, p)
 	return nil
 }

@@ -17,8 +17,6 @@ import (
 	"strings"
 	"time"
 
-	certificatesv1 "k8s.io/api/certificates/v1"
-
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -35,6 +33,7 @@ func checks() []check {
 	return []check{
 		{name: "logins", run: checkLogins, always: true},
 		{name: "crls", run: checkCRLs, always: true},
+		{name: "enrollment", run: checkEnrollment, always: true},
 		{name: "readiness", run: checkReadiness, always: true},
 		{name: "roots", run: checkRoots},
 		{name: "openssl", run: checkOpenSSL},
@@ -72,11 +71,9 @@ func (r *run) observe(p *replica) *view {
 func (r *run) load(v *view) (err error) {
 	p := v.replica
 	for _, ca := range allCAs() {
-		var bundle certificatesv1.ClusterTrustBundle
-		if err := p.observer.get("/apis/certificates.k8s.io/v1/clustertrustbundles/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle); err != nil {
+		if v.bundles[ca], err = p.observer.bundle(ca); err != nil {
 			return err
 		}
-		v.bundles[ca] = []byte(bundle.Spec.TrustBundle)
 		if v.keys[ca], err = r.keys(p, ca); err != nil {
 			return err
 		}
@@ -259,8 +256,40 @@ func checkOpenSSL(r *run, v *view) {
 	}
 }
 
-// checkRecords checks the state of each IssuedCertificate. Missing ones are allowed, because a restore may have removed them.
+// checkEnrollment tries every token that must yield no certificate, and every certificate that must not renew itself.
+func checkEnrollment(r *run, v *view) {
+	if !v.connected() {
+		return // each request would wait for etcd, so the partition step tries only a few
+	}
+	try := func(o order, credential, reason string) {
+		if _, err := v.submit(o); err == nil {
+			v.never("issues a certificate for %s, which %s, while %s", credential, reason, v.state())
+		} else if !isRefusal(err) && !r.unreadable {
+			v.eventually("fails to refuse %s: %v", credential, err)
+		}
+	}
+	for _, t := range r.enrollmentTokens {
+		if t.void != "" {
+			try(t.order, t.name, t.void)
+		}
+	}
+	for _, c := range filter(r.certificates, func(c *certificate) bool { return c.order != nil }) {
+		if !c.selfRenewal {
+			try(c.renewal(), c.name, "may not renew itself")
+		} else if reason := r.rejectionReason(c); reason != "" {
+			try(c.renewal(), c.name, reason)
+		}
+	}
+}
+
+// checkRecords checks the state of each IssuedCertificate. Those of CSRs may be missing, because a restore by an older release
+// removes them.
 func checkRecords(r *run, v *view) {
+	for serial, name := range r.recorded {
+		if _, found := v.records[serial]; !found {
+			v.never("has no record of %s", name)
+		}
+	}
 	for _, c := range r.certificates {
 		state, found := v.records[c.serial()]
 		if found && !r.retired[issuerOf(c.Leaf)] && (c.revoked && state != pkiv1alpha1.StateRevoked || r.valid(c) && state != pkiv1alpha1.StateValid) {

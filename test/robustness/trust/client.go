@@ -22,7 +22,9 @@ import (
 	"strings"
 	"time"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/transport"
 
 	"github.com/pinnace-io/pinnace/test/robustness/cluster"
 )
@@ -49,8 +51,13 @@ type replica struct {
 func (r *run) newReplica(i int, server *cluster.Server) *replica {
 	p := &replica{Server: server, name: fmt.Sprint("replica ", i), open: map[*certificate]*client{}}
 	p.observer, p.editor = r.newClient(p, nil), r.newClient(p, nil)
-	p.observer.token, p.editor.token = r.tokens.observer, r.tokens.editor
+	p.observer.credential, p.editor.credential = bearer(r.tokens.observer), bearer(r.tokens.editor)
 	return p
+}
+
+// as returns a client with another credential. It shares the observer's connection.
+func (p *replica) as(credential transport.WrapperFunc) *client {
+	return &client{ctx: p.observer.ctx, url: p.observer.url, transport: p.observer.transport, credential: credential}
 }
 
 func (p *replica) connected() bool    { return p.cutAt.IsZero() }
@@ -68,8 +75,9 @@ func (p *replica) admin() (certificate, key, roots []byte, err error) {
 type client struct {
 	ctx       context.Context
 	url       string
-	token     string
 	transport *http.Transport
+	// credential, if set, adds the Authorization header.
+	credential transport.WrapperFunc
 	// served is the serving certificate that came with the last response.
 	served *x509.Certificate
 }
@@ -106,10 +114,11 @@ func (c *client) do(method, path, body string) ([]byte, error) {
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	if c.token != "" {
-		request.Header.Set("Authorization", "Bearer "+c.token)
+	var sender http.RoundTripper = c.transport
+	if c.credential != nil {
+		sender = c.credential(sender)
 	}
-	response, err := c.transport.RoundTrip(request)
+	response, err := sender.RoundTrip(request)
 	if err != nil {
 		return nil, err
 	}
@@ -128,6 +137,15 @@ func (c *client) get(path string, into any) error {
 		return err
 	}
 	return json.Unmarshal(content, into)
+}
+
+// bundle returns the published roots of a CA as PEM.
+func (c *client) bundle(ca authority) ([]byte, error) {
+	var bundle certificatesv1.ClusterTrustBundle
+	if err := c.get("/apis/certificates.k8s.io/v1/clustertrustbundles/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle); err != nil {
+		return nil, err
+	}
+	return []byte(bundle.Spec.TrustBundle), nil
 }
 
 // login returns nil if the server authenticates the client. It requests /api, which needs neither etcd nor an extra role.
@@ -171,6 +189,12 @@ func (r *run) pinnace(ctx context.Context, p *replica, args ...string) *exec.Cmd
 	command := r.command(ctx, r.Cluster.Binary, args...)
 	command.Env = append(command.Env, "KUBECONFIG="+p.kubeconfig(), "PINNACE_DATA_DIR="+p.DataDir)
 	return command
+}
+
+// helpMentions reports whether a command's help has a text. The test uses it to support older releases.
+func (r *run) helpMentions(text string, command ...string) bool {
+	help, _ := r.command(r.t.Context(), r.Cluster.Binary, append(command, "--help")...).Output()
+	return bytes.Contains(help, []byte(text))
 }
 
 // must runs a pinnace command until it succeeds.

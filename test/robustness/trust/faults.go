@@ -27,13 +27,14 @@ const (
 	configMaps = "/api/v1/namespaces/default/configmaps"
 )
 
-// kill kills a replica as soon as it enforces a revocation, which is usually before the revoke command returns. It then repeats
-// the command, as a user would.
+// kill kills a replica as soon as it enforces a revocation, which is usually before it has revoked the certificate's renewals. It then
+// repeats the command, as a user would.
 func kill(r *run) error {
-	c, err := r.anyValid(loginCA())
+	c, err := r.renewedLogin()
 	if err != nil {
 		return err
 	}
+	c = pick(r, c, c.origin())
 	r.verify()
 	p := r.anyReplica()
 	ctx, cancel := context.WithTimeout(r.t.Context(), r.Patience)
@@ -46,10 +47,84 @@ func kill(r *run) error {
 	r.stop(p, syscall.SIGKILL)
 	p.Start()
 	if command.Wait() == nil {
-		c.revoked, r.acknowledged, r.handler = true, time.Now(), p
+		r.markRevoked(c, p)
 		r.verify()
 	}
 	return r.revoke(r.must, c, c.name+".crt")
+}
+
+// killWhileIssuing kills a replica while it issues certificates and all replicas handle the same token. It then tries that token again.
+func killWhileIssuing(r *run) error {
+	t, err := r.newToken()
+	if err != nil {
+		return err
+	}
+	p := r.anyReplica()
+	var enrolled []*certificate
+	err = r.issueDuring(r.newOrder(servingCA()), func() error {
+		wait := submitAll(r.replicas, t.order, t.order)
+		time.Sleep(time.Duration(r.random.Int64N(int64(20 * time.Millisecond))))
+		r.stop(p, syscall.SIGKILL)
+		enrolled = wait()
+		return nil
+	})
+	p.Start()
+	r.verify()
+	for _, c := range append(enrolled, submitAll(r.replicas, t.order)()...) {
+		r.receive(c)
+	}
+	return err
+}
+
+// prepareOrders returns two orders that succeed now. The function void makes both invalid: it uses the token of the first, and revokes
+// the certificate of the second.
+func (r *run) prepareOrders() (orders []order, void func() error, err error) {
+	if !r.enrolls {
+		return nil, func() error { return nil }, nil
+	}
+	t, tokenErr := r.newToken()
+	c, certificateErr := r.selfRenewing()
+	if err := errors.Join(tokenErr, certificateErr); err != nil {
+		return nil, nil, err
+	}
+	return []order{t.order, c.renewal()}, func() error {
+		_, err := r.obtain(t.order)
+		return errors.Join(err, r.revoke(r.must, c, c.name+".crt"))
+	}, nil
+}
+
+// pause stops a replica while the other one uses a token and revokes a certificate. When it resumes, requests with both are waiting.
+func pause(r *run) error {
+	orders, void, err := r.prepareOrders()
+	if err != nil {
+		return err
+	}
+	r.verify()
+	p := r.anyReplica()
+	r.note("  %s: paused", p.name)
+	p.Signal(syscall.SIGSTOP)
+	p.cutAt = time.Now()
+	err = void()
+	wait := submitAll([]*replica{p}, orders...)
+	time.Sleep(100 * time.Millisecond)
+	p.Signal(syscall.SIGCONT)
+	p.cutAt = time.Time{}
+	if issued := wait(); len(issued) > 0 {
+		return fmt.Errorf("%s has issued a certificate for %s after its pause", p.name, issued[0].Leaf.Subject)
+	}
+	return err
+}
+
+// renewedLogin returns a login certificate that is the result of two self-renewals, if the release supports that.
+func (r *run) renewedLogin() (*certificate, error) {
+	if !r.enrolls {
+		return r.anyValid(loginCA())
+	}
+	c, err := r.enrolled(loginCA(), true)
+	for i := 0; i < 2 && err == nil; i++ {
+		c, err = r.obtain(c.renewal())
+	}
+	return c, err
 }
 
 func (r *run) stop(p *replica, signal syscall.Signal) {
@@ -57,9 +132,14 @@ func (r *run) stop(p *replica, signal syscall.Signal) {
 	p.Stop(signal)
 }
 
-// partition cuts a replica off from etcd while the other one revokes a certificate and runs one more step.
+// partition cuts a replica off from etcd while the other one uses a token, revokes certificates and runs one more step. The first
+// replica must issue nothing.
 func partition(r *run) error {
 	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	orders, void, err := r.prepareOrders()
 	if err != nil {
 		return err
 	}
@@ -73,9 +153,13 @@ func partition(r *run) error {
 		p.Link.Stall()
 	}
 	p.cutAt = time.Now()
-	err = r.revoke(r.must, c, c.name+".crt")
+	wait := submitAll([]*replica{p}, append(orders, r.newOrder(servingCA()))...)
+	err = errors.Join(r.revoke(r.must, c, c.name+".crt"), void())
 	r.verify()
 	r.do(pick(r, "revoke a key", "retire", "replace all CAs"))
+	if issued := wait(); len(issued) > 0 {
+		r.report("issuance", fmt.Sprintf("%s issues certificates without etcd: %s", p.name, issued[0].Leaf.Subject))
+	}
 	r.note("  %s: etcd is reachable again", p.name)
 	p.Link.Heal()
 	p.cutAt = time.Time{}
@@ -150,6 +234,10 @@ func fillDatabase(r *run) error {
 		errs = append(errs, r.retry(func() error { return fill(p, size) }))
 	}
 	r.note("  the database is full")
+	// An issuance may fail now, but a certificate that it returns must have a record.
+	for _, c := range submitAll(r.replicas, r.newOrder(servingCA()))() {
+		r.receive(c)
+	}
 	errs = append(errs, r.revoke(r.must, c, c.name+".crt"))
 	r.verify()
 	errs = append(errs, r.retry(func() error {
@@ -183,8 +271,8 @@ func createConfigMap(p *replica, size int) error {
 	return err
 }
 
-func (r *run) bindEditor() error {
+func (r *run) bindEditor(role string) error {
 	_, err := r.replicas[0].observer.do(http.MethodPost, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
-		`{"metadata": {"generateName": "editor-"}, "roleRef": {"kind": "ClusterRole", "name": "edit"}, "subjects": [{"kind": "User", "name": "editor"}]}`)
+		`{"metadata": {"generateName": "editor-"}, "roleRef": {"kind": "ClusterRole", "name": "`+role+`"}, "subjects": [{"kind": "User", "name": "editor"}]}`)
 	return err
 }

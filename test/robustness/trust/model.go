@@ -18,6 +18,9 @@ const staleness = 10 * time.Second
 // authority is a generated CA and its signer.
 type authority struct{ name, signer string }
 
+// renewingSigner is a second signer of servingCA, whose certificates may renew themselves.
+const renewingSigner = "example.test/renewing"
+
 func loginCA() authority   { return authority{"pinnace", "kubernetes.io/kube-apiserver-client"} }
 func servingCA() authority { return authority{"pinnace-serving", "pinnace.dev/serving"} }
 func allCAs() []authority  { return []authority{loginCA(), servingCA()} }
@@ -28,17 +31,44 @@ type certificate struct {
 	// name is unique. The files name.crt and name.key never change.
 	name string
 	ca   authority
-	// issued is true if the certificate was issued through a CSR. Only those certificates are guaranteed to keep working.
+	// issued is true if a signer issued the certificate. Only those certificates are guaranteed to keep working.
 	issued bool
+	// order is nil if the certificate is not from a token, a self-renewal or a CertificateIssuance that the test sent. Otherwise there
+	// is no name.key, and rootsAtIssuance may have the trust bundle from just after the response.
+	order           *order
+	rootsAtIssuance []byte
+	selfRenewal     bool
 	// revoked is set once a command has acknowledged the revocation.
 	revoked bool
 	// rejected is set once every replica has rejected the certificate. None may accept it again.
 	rejected bool
 }
 
+// origin returns the first of the certificates that renewed themselves into this one.
+func (c *certificate) origin() *certificate {
+	if c.order == nil || c.order.renews == nil {
+		return c
+	}
+	return c.order.renews.origin()
+}
+
+// token is an enrollment token.
+type token struct {
+	// bearer is the whole token, and command is what "token create" printed for it.
+	name, bearer, command string
+	// order requests what the token permits.
+	order       order
+	selfRenewal bool
+	// void is the reason why the token must yield no further certificate, or "" if there is none.
+	void string
+}
+
 // model holds what the commands have acknowledged so far and what clients have seen. Steps only add to it.
 type model struct {
-	certificates []*certificate
+	certificates     []*certificate
+	enrollmentTokens []*token
+	// recorded maps the serial number of each certificate that must have an IssuedCertificate to its name.
+	recorded map[string]string
 	// backups are the archives of each replica, oldest first.
 	backups map[*replica][]string
 	// caKeys maps the subject key ID of every CA key seen so far to its CA. retired has the IDs of keys that are no longer trusted.
@@ -66,6 +96,7 @@ func newModel() model {
 	return model{
 		backups: map[*replica][]string{}, caKeys: map[string]authority{}, retired: map[string]bool{}, compromised: map[string]bool{},
 		signedWith: map[string]bool{}, archived: map[string]string{}, discarded: map[string]string{}, crls: map[string][]*x509.RevocationList{},
+		recorded: map[string]string{},
 	}
 }
 
@@ -86,7 +117,15 @@ func (m *model) rejectionReason(c *certificate) string {
 	return ""
 }
 
-// valid reports whether a certificate must be accepted. It ignores expiry, because no certificate expires during a test.
+// markRevoked records that a replica has acknowledged a revocation, which covers all certificates of the same origin.
+func (m *model) markRevoked(revoked *certificate, handler *replica) {
+	for _, c := range m.certificates {
+		c.revoked = c.revoked || c.origin() == revoked.origin()
+	}
+	m.acknowledged, m.handler = time.Now(), handler
+}
+
+// valid reports whether a certificate must be accepted. It ignores expiry, because none of the model's certificates expires during a test.
 func (m *model) valid(c *certificate) bool { return c.issued && m.rejectionReason(c) == "" }
 
 // rejectBy returns the deadline for a replica to start rejecting a distrusted certificate. The zero time means immediately.

@@ -54,6 +54,8 @@ type run struct {
 	replicas []*replica
 	tokens   struct{ observer, editor string }
 	names    int
+	// enrolls is false for a release without CertificateIssuances, enrollment tokens and self-renewal.
+	enrolls bool
 	// trace has the steps and commands so far.
 	trace    []string
 	reported map[string]bool
@@ -74,6 +76,7 @@ func Run(t *testing.T, config Config) {
 	for _, name := range r.plan() {
 		r.do(name)
 	}
+	r.checkLogs()
 }
 
 func (r *run) plan() []string {
@@ -102,11 +105,12 @@ func (r *run) plan() []string {
 }
 
 func (r *run) start() {
-	r.writeSigners("")
 	r.tokens.observer, r.tokens.editor = cryptorand.Text(), cryptorand.Text()
 	var err error
 	r.Cluster.Binary, err = filepath.Abs(r.Cluster.Binary)
 	r.check(err)
+	r.enrolls = r.helpMentions("  enroll ", "certificate")
+	r.writeSigners("", "")
 	config := r.Cluster
 	config.QuotaBytes = quotaBytes
 	config.Flags = []string{
@@ -118,7 +122,9 @@ func (r *run) start() {
 	for i, server := range r.cluster.Servers {
 		r.replicas = append(r.replicas, r.newReplica(i, server))
 	}
-	r.check(r.retry(r.bindEditor))
+	for _, role := range []string{"edit", "pinnace:certificate-requester"} {
+		r.check(r.retry(func() error { return r.bindEditor(role) }))
+	}
 	r.verify()
 }
 

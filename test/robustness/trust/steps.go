@@ -24,6 +24,13 @@ func steps() []step {
 		{name: "revoke a key", run: revokeKey},
 		{name: "reuse a compromised key", run: reuseKey},
 		{name: "revoke the administrator", run: revokeAdmin},
+		// Steps defined in issuances.go, tokens.go and renewals.go.
+		{name: "issue during a rotation", run: issueDuringRotation},
+		{name: "enroll", run: enroll},
+		{name: "share a token", run: shareToken},
+		{name: "self-renew", run: selfRenew},
+		{name: "revoke during renewals", run: revokeDuringRenewals},
+		{name: "expire", run: expire},
 		// Steps defined in authorities.go.
 		{name: "publish a new root", run: publishRoot},
 		{name: "rotate", run: rotate},
@@ -33,10 +40,13 @@ func steps() []step {
 		{name: "provide a CA", run: provideCA},
 		// Steps defined in backups.go.
 		{name: "back up", run: backUp},
+		{name: "restore tokens", run: restoreTokens},
 		{name: "restore and rotate", run: restoreAndRotate},
 		{name: "restore the oldest backup", run: restoreOldest},
 		// Steps defined in faults.go.
 		{name: "kill", run: kill},
+		{name: "kill while issuing", run: killWhileIssuing},
+		{name: "pause", run: pause, external: true},
 		{name: "fill the database", run: fillDatabase},
 		{name: "partition", run: partition, external: true},
 		{name: "elect an etcd leader", run: killEtcdLeader, external: true},
