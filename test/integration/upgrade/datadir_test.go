@@ -60,6 +60,7 @@ func testDataDir(t *testing.T, release string) {
 			checkObjects(t, env.Config, readFile(t, dir, "objects.json"))
 			checkBindings(t, env)
 			checkBootstrapRoles(t, env.Config)
+			checkIssuance(t, env, devicesCA)
 		})
 	}
 }
