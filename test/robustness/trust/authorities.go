@@ -154,7 +154,7 @@ func provideCA(r *run) error {
 		r.check(os.WriteFile(path, content, 0o600))
 	}
 	p := r.anyReplica()
-	r.writeSigners("{name: "+name+"}", "")
+	r.writeSigners(name)
 	errs := []error{r.must(p, "ca", "bundle", name)}
 	if r.try(p, "ca", "rotate", name, "--publish-for=0s") == nil {
 		errs = append(errs, errors.New("the server has rotated a provided CA"))
@@ -164,13 +164,7 @@ func provideCA(r *run) error {
 			errs = append(errs, fmt.Errorf("the server has changed %s", path))
 		}
 	}
-	r.removeCA(name)
-	return errors.Join(errs...)
-}
-
-// removeCA removes the additional CA from the signers configuration, and waits until no replica has it.
-func (r *run) removeCA(name string) {
-	r.writeSigners("", "")
+	r.writeSigners("")
 	for _, p := range r.replicas {
 		r.cluster.Await(p.name+" to unload "+name, func(context.Context) error {
 			if _, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+name+"/crl", ""); statusOf(err) != http.StatusNotFound {
@@ -179,17 +173,22 @@ func (r *run) removeCA(name string) {
 			return nil
 		})
 	}
+	return errors.Join(errs...)
 }
 
-// writeSigners writes a signers configuration with the model's CAs. The arguments are additional entries, and may be empty.
-func (r *run) writeSigners(authority, signer string) {
+// writeSigners writes a signers configuration with the model's CAs. A non-empty argument is the name of one additional CA.
+func (r *run) writeSigners(extra string) {
+	if extra != "" {
+		extra = "{name: " + extra + "}"
+	}
+	var renewing string
 	if r.enrolls {
-		signer = fmt.Sprintf("{authority: %s, signerName: %s, selfRenewal: true}, %s", servingCA().name, renewingSigner, signer)
+		renewing = fmt.Sprintf("{authority: %s, signerName: %s, selfRenewal: true}", servingCA().name, renewingSigner)
 	}
 	r.write(signersFile, fmt.Appendf(nil, `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 authorities: [{name: %[3]s}, %[5]s]
 signers: [{authority: %[1]s, signerName: %[2]s}, {authority: %[3]s, signerName: %[4]s}, %[6]s]
-`, loginCA().name, loginCA().signer, servingCA().name, servingCA().signer, authority, signer))
+`, loginCA().name, loginCA().signer, servingCA().name, servingCA().signer, extra, renewing))
 }

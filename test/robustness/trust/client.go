@@ -139,6 +139,18 @@ func (c *client) get(path string, into any) error {
 	return json.Unmarshal(content, into)
 }
 
+// create creates an object in pki.pinnace.dev as the observer. It accepts a conflict, which a repeated request can cause.
+func (r *run) create(p *replica, resource string, object any) error {
+	body, err := json.Marshal(object)
+	r.check(err)
+	return r.retry(func() error {
+		if _, err := p.observer.do(http.MethodPost, pkiPath+resource, string(body)); statusOf(err) != http.StatusConflict {
+			return err
+		}
+		return nil
+	})
+}
+
 // bundle returns the published roots of a CA as PEM.
 func (c *client) bundle(ca authority) ([]byte, error) {
 	var bundle certificatesv1.ClusterTrustBundle

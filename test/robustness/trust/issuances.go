@@ -210,12 +210,15 @@ func submitAll(replicas []*replica, orders ...order) (wait func() []*certificate
 	}
 }
 
-// submitDuring keeps submitting orders to every replica while action runs. action starts once each replica has issued a certificate.
-// next returns the order that follows a certificate. The result has the certificates of each replica, oldest first.
-func (r *run) submitDuring(first order, next func(*certificate) order, interval time.Duration, action func() error) ([][]*certificate, error) {
+// submitDuring runs one client for each element of replicas, which keeps submitting orders while action runs. action starts once
+// each client has a certificate. next returns the order that follows a certificate. The result has each client's certificates,
+// oldest first.
+func (r *run) submitDuring(
+	replicas []*replica, first order, next func(*certificate) order, interval time.Duration, action func() error,
+) ([][]*certificate, error) {
 	var started, finished sync.WaitGroup
-	results, done, limit := make([][]*certificate, len(r.replicas)), make(chan struct{}), time.Now().Add(r.Patience)
-	for i, p := range r.replicas {
+	results, done, limit := make([][]*certificate, len(replicas)), make(chan struct{}), time.Now().Add(r.Patience)
+	for i, p := range replicas {
 		started.Add(1)
 		start := sync.OnceFunc(started.Done)
 		finished.Go(func() {
@@ -224,6 +227,7 @@ func (r *run) submitDuring(first order, next func(*certificate) order, interval 
 				if c, err := p.submit(o); err == nil {
 					results[i], o = append(results[i], c), next(c)
 					start()
+					started.Wait() // so that one slow replica does not let the others issue thousands
 				}
 				select {
 				case <-done:
@@ -240,9 +244,9 @@ func (r *run) submitDuring(first order, next func(*certificate) order, interval 
 		return action()
 	}()
 	for i, certificates := range results {
-		r.note("  %s has issued %d certificates", r.replicas[i].name, len(certificates))
+		r.note("  %s has issued %d certificates", replicas[i].name, len(certificates))
 		if len(certificates) == 0 {
-			err = errors.Join(err, fmt.Errorf("%s has issued no certificate", r.replicas[i].name))
+			err = errors.Join(err, fmt.Errorf("%s has issued no certificate", replicas[i].name))
 		}
 	}
 	return results, err
@@ -257,7 +261,7 @@ func (r *run) issueDuring(o order, action func() error) error {
 		next.lifetime = previous.order.lifetime + time.Second
 		return next
 	}
-	results, err := r.submitDuring(o, longer, 20*time.Millisecond, action)
+	results, err := r.submitDuring(r.replicas, o, longer, 20*time.Millisecond, action)
 	for _, certificates := range results {
 		for i, c := range certificates {
 			if i == len(certificates)-1 || issuerOf(c.Leaf) != issuerOf(certificates[i+1].Leaf) {

@@ -40,6 +40,8 @@ type certificate struct {
 	selfRenewal     bool
 	// revoked is set once a command has acknowledged the revocation.
 	revoked bool
+	// expired is set for a certificate that the test signed with an expiry in the past.
+	expired bool
 	// rejected is set once every replica has rejected the certificate. None may accept it again.
 	rejected bool
 }
@@ -113,6 +115,8 @@ func (m *model) rejectionReason(c *certificate) string {
 		return "is revoked"
 	case m.compromised[publicKeyOf(c.Leaf)]:
 		return "has a compromised key"
+	case c.expired:
+		return "has expired"
 	}
 	return ""
 }
@@ -125,7 +129,7 @@ func (m *model) markRevoked(revoked *certificate, handler *replica) {
 	m.acknowledged, m.handler = time.Now(), handler
 }
 
-// valid reports whether a certificate must be accepted. It ignores expiry, because none of the model's certificates expires during a test.
+// valid reports whether a certificate must be accepted. No certificate that a signer issued expires during a test.
 func (m *model) valid(c *certificate) bool { return c.issued && m.rejectionReason(c) == "" }
 
 // rejectBy returns the deadline for a replica to start rejecting a distrusted certificate. The zero time means immediately.

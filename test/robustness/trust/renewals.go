@@ -7,18 +7,16 @@ package trust
 
 import (
 	"crypto"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/json"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -82,21 +80,14 @@ func revokeDuringRenewals(r *run) error {
 	if err != nil {
 		return err
 	}
-	// A command takes so long to start that the model would get hundreds of renewals.
 	p := r.anyReplica()
-	revocation, err := json.Marshal(pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{
+	revocation := pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{
 		Certificate: string(r.read(first.name + ".crt")), Reason: pick(r, pkiv1alpha1.ReasonKeyCompromise, pkiv1alpha1.ReasonPrivilegeWithdrawn),
-	}})
-	r.check(err)
+	}}
 	r.note("  %s: revoke %s", p.name, first.name)
-	results, err := r.submitDuring(first.renewal(), (*certificate).renewal, 0, func() error {
-		return r.retry(func() error {
-			_, err := p.observer.do(http.MethodPost, pkiPath+"certificaterevocations", string(revocation))
-			if statusOf(err) == http.StatusConflict {
-				return nil // an earlier attempt has stored it, and this one has completed it
-			}
-			return err
-		})
+	// Use the API, because there would be too many renewals by the time a command has started.
+	results, err := r.submitDuring(slices.Repeat(r.replicas, 3), first.renewal(), (*certificate).renewal, 0, func() error {
+		return r.create(p, "certificaterevocations", revocation)
 	})
 	for _, c := range slices.Concat(results...) {
 		r.receive(c)
@@ -107,60 +98,63 @@ func revokeDuringRenewals(r *run) error {
 	return err
 }
 
-// expire lets a token and a self-renewing certificate expire. A signer's shortest lifetime is 10 minutes, but no certificate outlasts
-// its CA. So the step provides a CA that is about to expire, and then extends it. It removes the CA afterwards.
+// expire lets a token expire, and adds an expired certificate that was entitled to renew itself. Revoking that certificate must
+// still reach its renewals.
 func expire(r *run) error {
-	const shortly = 4 * time.Second
-	t, err := r.createToken(r.newOrder(servingCA()), true, fmt.Sprint("--ttl=", shortly))
+	const ttl = 2 * time.Second
+	t, err := r.createToken(r.newOrder(servingCA()), true, fmt.Sprint("--ttl=", ttl))
 	if err != nil {
 		return err
 	}
-	tokenExpiry := time.Now().Add(shortly)
-
-	name := r.newName("expiring")
-	root := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-time.Hour), KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
-		BasicConstraintsValid: true, IsCA: true,
+	expiry := time.Now().Add(ttl + time.Second) // the command rounds up
+	first, err := r.fromRenewingSigner()
+	if err != nil {
+		return err
 	}
-	certificatePEM, keyPEM := r.sign(root, nil)
-	ca, err := tls.X509KeyPair(certificatePEM, keyPEM)
+	expired, expiredErr := r.importRenewal(first, time.Now().Add(-time.Second))
+	// This one shows that expiry is the only reason to refuse the other.
+	unexpired, unexpiredErr := r.importRenewal(first, time.Now().Add(tokenLifetime))
+	if err := errors.Join(expiredErr, unexpiredErr); err != nil {
+		return err
+	}
+	if _, err := r.obtain(unexpired.renewal()); err != nil {
+		return err
+	}
+	time.Sleep(time.Until(expiry))
+	t.void, expired.expired = "has expired", true
+	r.verify()
+	return r.revoke(r.must, expired, expired.name+".crt")
+}
+
+// importRenewal signs a renewal of a certificate with the CA key in a data directory, and creates its record, as an administrator
+// can. Signers issue nothing that expires within 10 minutes.
+func (r *run) importRenewal(old *certificate, notAfter time.Time) (*certificate, error) {
+	p := r.anyReplica()
+	var issuer tls.Certificate
+	var record pkiv1alpha1.IssuedCertificate
+	if err := r.retry(func() error {
+		key, err := os.ReadFile(filepath.Join(p.DataDir, "pki", "authorities", old.ca.name, "ca.key"))
+		keys, keysErr := r.keys(p, old.ca)
+		active := slices.IndexFunc(keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.Phase == pkiv1alpha1.KeyActive })
+		if err != nil || active < 0 {
+			return errors.Join(errors.New("the CA has no Active key"), err, keysErr)
+		}
+		issuer, err = tls.X509KeyPair([]byte(keys[active].Root), key)
+		return errors.Join(err, p.observer.get(pkiPath+"issuedcertificates/"+old.serial(), &record))
+	}); err != nil {
+		return nil, err
+	}
+	certificatePEM, keyPEM := r.sign(&x509.Certificate{
+		RawSubject: old.Leaf.RawSubject, DNSNames: old.Leaf.DNSNames, KeyUsage: old.Leaf.KeyUsage, ExtKeyUsage: old.Leaf.ExtKeyUsage,
+		NotBefore: notAfter.Add(-tokenLifetime), NotAfter: notAfter,
+	}, &issuer)
+	c, err := r.add(r.newName("imported"), old.ca, certificatePEM, keyPEM)
 	r.check(err)
-	extend := func(by time.Duration) string {
-		root.NotAfter = time.Now().Add(by)
-		der, err := x509.CreateCertificate(rand.Reader, root, root, ca.Leaf.PublicKey, ca.PrivateKey)
-		r.check(err)
-		return r.write(name+".pem", append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), keyPEM...))
-	}
-	o, p := r.newOrder(authority{name, "example.test/" + name}), r.anyReplica()
-	r.writeSigners(fmt.Sprintf("{name: %s, certificateFile: %s, keyFile: %[2]s}", name, extend(shortly)),
-		fmt.Sprintf("{signerName: %s, authority: %s, selfRenewal: true}", o.signer, name))
-	defer r.removeCA(name)
+	c.order, c.selfRenewal = new(old.renewal()), true
 
-	var short, long *certificate
-	attempts := 1
-	if err := r.retry(func() (err error) {
-		if short, err = p.submit(o); err != nil && time.Now().After(root.NotAfter) {
-			attempts++
-			extend(time.Duration(attempts) * shortly)
-		}
-		return err
-	}); err != nil {
-		return err
-	}
-	extend(time.Hour)
-	time.Sleep(max(time.Until(short.Leaf.NotAfter), time.Until(tokenExpiry)) + time.Second)
-	t.void = "has expired"
-	// Show that expiry is the only reason for the refusal: a later certificate of the same signer renews itself.
-	if err := r.retry(func() (err error) {
-		if long, err = p.submit(o); err == nil {
-			_, err = p.submit(long.renewal())
-		}
-		return err
-	}); err != nil {
-		return err
-	}
-	if _, err := p.submit(short.renewal()); !isRefusal(err) || !strings.Contains(err.Error(), "expired") {
-		return errors.Join(errors.New("the renewal of an expired certificate was not refused for that reason"), err)
-	}
-	return nil
+	record.ObjectMeta = metav1.ObjectMeta{Name: c.serial()}
+	record.Spec.SerialNumber, record.Spec.Certificate = c.serial(), c.Leaf.Raw
+	record.Spec.NotBefore, record.Spec.NotAfter = metav1.NewTime(c.Leaf.NotBefore), metav1.NewTime(c.Leaf.NotAfter)
+	record.Spec.SelfRenewal.Renews = old.serial()
+	return c, r.create(p, "issuedcertificates", record)
 }

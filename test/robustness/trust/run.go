@@ -110,7 +110,7 @@ func (r *run) start() {
 	r.Cluster.Binary, err = filepath.Abs(r.Cluster.Binary)
 	r.check(err)
 	r.enrolls = r.helpMentions("  enroll ", "certificate")
-	r.writeSigners("", "")
+	r.writeSigners("")
 	config := r.Cluster
 	config.QuotaBytes = quotaBytes
 	config.Flags = []string{
