@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 	"time"
 
@@ -43,8 +42,8 @@ func (f *bootstrapFlags) validate(c *clientCommand, ttl time.Duration, address s
 	if ttl < time.Second {
 		errs = append(errs, errors.New("--ttl must be at least 1s"))
 	}
-	if server, err := url.Parse(address); address != "" && (err != nil || server.Scheme != "https" || server.Host == "" || !f.printKubeconfig) {
-		errs = append(errs, errors.New("with --bootstrap, --server-address must be an https URL, and requires --print-kubeconfig"))
+	if address != "" && !f.printKubeconfig {
+		errs = append(errs, errors.New("with --bootstrap, --server-address requires --print-kubeconfig"))
 	}
 	return errors.Join(errs...)
 }
@@ -54,8 +53,18 @@ func (f *bootstrapFlags) create(ctx context.Context, c *clientCommand, ttl time.
 	if err := f.validate(c, ttl, address); err != nil {
 		return usageError{err}
 	}
+	if address != "" {
+		server, err := caclient.ParseServer(address)
+		if err != nil {
+			return usageError{fmt.Errorf("--server-address %w", err)}
+		}
+		address = server.String()
+	}
 	client, err := c.connect(ctx)
 	if err != nil {
+		return err
+	}
+	if err := restrictOutput(c.OutOrStdout()); err != nil {
 		return err
 	}
 	var cluster *clientcmdapi.Cluster

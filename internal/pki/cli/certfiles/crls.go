@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"encoding/asn1"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -178,14 +179,32 @@ func parseCRLs(content []byte) (crls []*x509.RevocationList, intact bool) {
 	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
 		if crl, err := x509.ParseRevocationList(block.Bytes); err == nil {
 			crls = append(crls, crl)
+		} else if crl := parseVersion1CRL(block.Bytes); crl != nil && block.Type == crlBlockType {
+			crls = append(crls, crl)
 		}
 	}
 	return crls, len(content) == 0 || len(crls) > 0 && len(crls) == bytes.Count(content, []byte("-----BEGIN "))
 }
 
+// parseVersion1CRL reads the issuer and the validity of a CRL that crypto/x509 rejects, but "openssl ca -gencrl" writes by default.
+// Only a user can have added such a CRL to the file, so it is kept without a check of its signature. The result is nil for other content.
+func parseVersion1CRL(der []byte) *x509.RevocationList {
+	var crl struct {
+		Signed struct {
+			Algorithm, Issuer      asn1.RawValue
+			ThisUpdate, NextUpdate time.Time
+		}
+	}
+	if _, err := asn1.Unmarshal(der, &crl); err != nil {
+		return nil
+	}
+	return &x509.RevocationList{Raw: der, RawIssuer: crl.Signed.Issuer.FullBytes, ThisUpdate: crl.Signed.ThisUpdate, NextUpdate: crl.Signed.NextUpdate}
+}
+
 func issuerOf(crl *x509.RevocationList, issuers []*x509.Certificate) *x509.Certificate {
 	for _, issuer := range issuers {
-		if bytes.Equal(crl.RawIssuer, issuer.RawSubject) && crl.CheckSignatureFrom(issuer) == nil {
+		isVersion1 := crl.RawTBSRevocationList == nil
+		if bytes.Equal(crl.RawIssuer, issuer.RawSubject) && (isVersion1 || crl.CheckSignatureFrom(issuer) == nil) {
 			return issuer
 		}
 	}

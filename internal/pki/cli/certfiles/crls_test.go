@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/asn1"
 	"encoding/pem"
 	"fmt"
 	"math/big"
@@ -139,6 +140,25 @@ func TestUpdatePeers(t *testing.T) {
 				t.Errorf("got the message %q, want %q", message, test.wantMessage)
 			}
 		})
+	}
+}
+
+func TestVersion1CRLIsKept(t *testing.T) {
+	t.Parallel()
+	root, s := newTestCA(t, "root", nil), Set(filepath.Join(t.TempDir(), "web"))
+	staff := newTestCA(t, "staff", root)
+	algorithm := pkix.AlgorithmIdentifier{Algorithm: asn1.ObjectIdentifier{1, 2, 840, 10045, 4, 3, 2}}
+	signed := []any{algorithm, asn1.RawValue{FullBytes: root.RawSubject}, time.Now().UTC(), time.Now().Add(time.Hour).UTC()}
+	der, err := asn1.Marshal([]any{signed, algorithm, asn1.BitString{}})
+	require.NoError(t, err)
+	version1, served := &x509.RevocationList{Raw: der}, staff.crl(1, 0)
+	write(t, s.PeerCRL(), encodeCRLs([]*x509.RevocationList{version1}), 0o644)
+	write(t, s.PeerRoots(), userfile.EncodeCertificates(staff.Certificate), 0o644)
+	_, err = s.UpdatePeers(t.Context(), CRLUpdate{CRLs: []*x509.RevocationList{served}, Roots: []*x509.Certificate{root.Certificate}, BeforeChange: noop, Warn: t.Errorf})
+	require.NoError(t, err)
+	got, _ := os.ReadFile(s.PeerCRL())
+	if diff := cmp.Diff(string(encodeCRLs([]*x509.RevocationList{served, version1})), string(got)); diff != "" {
+		t.Errorf("CRLs (-want +got):\n%s", diff)
 	}
 }
 
