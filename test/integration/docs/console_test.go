@@ -129,7 +129,7 @@ func normalize(text string) string {
 		{`/\S*/\.local/share/`, "/HOME/.local/share/"},
 		// The name of a kubelet's CSR is derived from its key, and bootstrap tokens are random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},
-		{`system:bootstrap:[0-9a-f]{6}`, "system:bootstrap:TOKEN"},
+		{`(system:bootstrap:|bootstrap token )[0-9a-z]{6}\b`, "${1}TOKEN"},
 		// The width of the AGE column depends on its values.
 		{`(?m)(^.* )(AGE|(?:\d+m)?\d+s)(?: +|$)`, "${1}AGE "},
 		{`(?m)[ \t]+$`, ""},

@@ -67,7 +67,11 @@ func (p page) run(t *testing.T) string {
 	}
 	var args []string
 	for _, arg := range strings.Fields(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
-		flag, value, _ := strings.Cut(arg, "=")
+		flag, value, hasValue := strings.Cut(arg, "=")
+		if !hasValue {
+			args = append(args, flag)
+			continue
+		}
 		if _, err := os.Stat(filepath.Join(dir, value)); err == nil {
 			value = filepath.Join(dir, value) // use an absolute path, because the server does not run in dir
 		}
