@@ -16,8 +16,11 @@ import (
 )
 
 // headroom is how far the heap may grow beyond twice its live size. With the default GOGC, a small heap is collected
-// many times a second under load.
+// many times a second under load. A very small heap is cheap to collect, so it grows to at most four times its live size.
 const headroom = 96 << 20
+
+// minGrowth spreads the fixed cost of a collection over enough allocations.
+const minGrowth = 48 << 20
 
 // Start frees the garbage left by startup, and then adjusts GOGC after every collection.
 func Start() {
@@ -63,7 +66,7 @@ func gcPercent(heap, roots uint64, connectionBurst bool) int {
 	if connectionBurst {
 		return int(max(headroom/8, inUse/16) * 100 / inUse)
 	}
-	return int((heap + headroom) * 100 / inUse)
+	return int(max(heap+min(headroom, 2*heap), minGrowth) * 100 / inUse)
 }
 
 // ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. Without this, the Go

@@ -12,8 +12,9 @@ func TestGCPercent(t *testing.T) {
 		connectionBurst bool
 		want            int
 	}{
-		"an empty heap gets a limit, too":             {0, 0, false, 9600},
-		"a small heap grows mostly by the headroom":   {16 * mib, 0, false, 700},
+		"an empty heap gets a limit, too":             {0, 0, false, 4800},
+		"a small heap quadruples":                     {24 * mib, 0, false, 300},
+		"a medium heap grows mostly by the headroom":  {64 * mib, 0, false, 250},
 		"a heap of the headroom triples":              {96 * mib, 0, false, 200},
 		"a large heap doubles, as in other programs":  {10_000 * mib, 0, false, 100},
 		"stacks add nothing":                          {96 * mib, 96 * mib, false, 100},
