@@ -76,8 +76,9 @@ func (c *Controller) count() int {
 // requests returns the cached CSRs that are not terminating. The cleaner cannot remove a CSR that is waiting for a finalizer, so
 // counting such a CSR would cause other CSRs to be evicted.
 func (c *Controller) requests() []*certificatesv1.CertificateSigningRequest {
-	var requests []*certificatesv1.CertificateSigningRequest
-	for _, object := range c.config.Informer.GetStore().List() {
+	cached := c.config.Informer.GetStore().List()
+	requests := make([]*certificatesv1.CertificateSigningRequest, 0, len(cached))
+	for _, object := range cached {
 		if csr, ok := object.(*certificatesv1.CertificateSigningRequest); ok && notTerminating(csr) {
 			requests = append(requests, csr)
 		}
