@@ -33,6 +33,8 @@ LDFLAGS ?= -s -w
 TAGS ?= grpcnotrace
 # All targets compile with the same flags, so that they share compiled packages. With -trimpath, so do copies of the repository.
 export GOFLAGS := $(filter-out -trimpath -tags=%,$(shell go env GOFLAGS)) -trimpath -tags=$(TAGS)
+# Profile for profile-guided optimization in "make build". It recompiles all dependencies, so only releases and published benchmarks use it.
+PGO ?= off
 IMAGE ?= pinnace:dev
 # Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
 REGISTRY ?=
@@ -50,7 +52,7 @@ help: ## Print this help
 
 .PHONY: build
 build: ## Build bin/pinnace
-	stamp=$$(hack/version.sh ldflags) && go build -ldflags="$(LDFLAGS) $$stamp" -o bin/pinnace ./cmd/pinnace
+	stamp=$$(hack/version.sh ldflags) && go build -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp" -o bin/pinnace ./cmd/pinnace
 
 .PHONY: run
 run: build ## Build and run a standalone server with its data in ./.pinnace (DATA_DIR)
@@ -164,6 +166,9 @@ cover: ## Report unit test coverage of the registries, API types and PKI; fail b
 bench-tool: build
 	go -C hack/bench build -o ../../bin/bench .
 
+# These measure bin/pinnace as it is released.
+bench bench-issuance bench-memory: PGO = hack/release.pgo
+
 .PHONY: bench
 bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 18 minutes)
 	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
@@ -171,6 +176,10 @@ bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the pe
 .PHONY: bench-issuance
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (12 minutes)
 	bin/bench issuance --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
+
+.PHONY: bench-memory
+bench-memory: bench-tool ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, and update that page (5 minutes)
+	bin/bench memory --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-crd
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)
@@ -266,3 +275,8 @@ verify-allocs: bench-tool ## Fail if a request allocates over 5% more than in ha
 	bin/bench allocs
 update-allocs: bench-tool ## Update hack/bench/allocs.txt
 	bin/bench allocs --update
+
+# Not part of "update": no two profiles are equal.
+.PHONY: update-pgo
+update-pgo: bench-tool ## Record hack/release.pgo, the profile that guides the optimization of release builds (4 minutes)
+	bin/bench pgo
