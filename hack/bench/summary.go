@@ -19,7 +19,7 @@ import (
 const chartFile = "performance.svg"
 
 // comparableGC lets the heaps of kube-apiserver and etcd grow to three times their live size between garbage collections, instead
-// of the default of twice. This makes the comparison fair, because Pinnace lets its own heap grow 96 MiB beyond the default.
+// of the default of twice. This makes the comparison fair, because Pinnace lets its own heap grow up to 96 MiB beyond the default.
 const comparableGC = "GOGC=200"
 
 // summaryNames holds the names of the servers in the summary. The tuned server is the baseline server with comparableGC set.
