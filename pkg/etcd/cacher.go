@@ -52,7 +52,7 @@ func withCacher(backend Backend, uncached generic.StorageDecorator) generic.Stor
 			destroyRaw()
 			return nil, nil, fmt.Errorf("%s: watch cache of %s: %w", backend, config.GroupResource, err)
 		}
-		delegator := cacher.NewCacheDelegator(watchCache, raw)
+		delegator := cacher.NewCacheDelegator(watchCache, smallPages{raw})
 		// The destroy function must be idempotent, because a resource and its subresources share the storage and each calls it.
 		return delegator, sync.OnceFunc(func() {
 			delegator.Stop()
