@@ -6,7 +6,7 @@
 
 source "$(dirname "$0")/lib.sh"
 
-# The flags are those of hack/build-release.sh, so that "make dist" reuses the compiled packages. hack/kube only has upstream's tests.
+# The flags are those of hack/build-release.sh, without its profile. hack/kube only has upstream's tests.
 for module in $(code_modules | grep -vx hack/kube); do
   GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 run go -C "$module" list -trimpath -tags=grpcnotrace -export -test ./... >/dev/null
 done
