@@ -63,6 +63,9 @@ type endpoint struct {
 	config *Config
 }
 
+// OmitsManagedFields tells the installer to skip field management, which is expensive and of no use for an object that is not stored.
+func (*endpoint) OmitsManagedFields() {}
+
 // Create implements rest.Creater.
 func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
 	obj, err := e.REST.Create(ctx, obj, validate, options)

@@ -1,0 +1,170 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package issuance
+
+import (
+	"context"
+	"crypto"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"net/http"
+	"testing"
+	"testing/synctest"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
+)
+
+// world stands in for etcd, the revocations and a grant. Its hook lets a test change them while a request is in flight.
+type world struct {
+	rest.Creater
+	keyID                                    string
+	phase                                    pkiv1alpha1.KeyPhase
+	compromised                              bool
+	readErr, writeErr, confirmErr, commitErr error
+	afterWrite                               func()
+
+	writes, records, commits int
+}
+
+func (w *world) Get(context.Context, string, *metav1.GetOptions) (runtime.Object, error) {
+	ca := &pkiv1alpha1.CertificateAuthority{}
+	if w.phase != "" {
+		ca.Status.Keys = []pkiv1alpha1.AuthorityKey{{ID: w.keyID, Phase: w.phase}}
+	}
+	return ca, w.readErr
+}
+
+func (w *world) Create(_ context.Context, obj runtime.Object, _ rest.ValidateObjectFunc, _ *metav1.CreateOptions) (runtime.Object, error) {
+	if w.writeErr != nil {
+		return nil, w.writeErr
+	}
+	w.writes, w.records = w.writes+1, w.records+1
+	w.afterWrite()
+	return obj, nil
+}
+
+func (w *world) Delete(ctx context.Context, _ string, _ rest.ValidateObjectFunc, _ *metav1.DeleteOptions) (runtime.Object, bool, error) {
+	if ctx.Err() == nil {
+		w.records--
+	}
+	return nil, true, ctx.Err()
+}
+
+func (w *world) Confirm(ctx context.Context) error { return errors.Join(w.confirmErr, ctx.Err()) }
+func (w *world) Compromised(crypto.PublicKey) bool { return w.compromised }
+
+func (w *world) Find(context.Context, *pkiv1alpha1.CertificateIssuance) (Grant, error) { return w, nil }
+func (*world) Requester() pkiv1alpha1.Requester                                        { return pkiv1alpha1.Requester{Username: "creator"} }
+func (*world) Previous() *pkiv1alpha1.CertificateIssuanceStatus                        { return nil }
+
+func (*world) Check(context.Context, *certificatesv1.CertificateSigningRequestSpec, *signing.Signer) error {
+	return nil
+}
+
+func (*world) Complete(context.Context, *x509.Certificate, *pkiv1alpha1.IssuedCertificate) error {
+	return nil
+}
+
+func (w *world) Commit(context.Context, *pkiv1alpha1.IssuedCertificate) error {
+	w.commits++
+	return w.commitErr
+}
+
+func TestFailsClosed(t *testing.T) {
+	failure := errors.New("failure")
+	const unavailable, forbidden = http.StatusServiceUnavailable, http.StatusForbidden
+	full := &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusInsufficientStorage}}
+	type change = func(w *world, disconnect func())
+	for name, test := range map[string]struct {
+		before, afterWrite          change
+		code, wantWrite, wantCommit int
+	}{
+		"issued":                         {wantWrite: 1, wantCommit: 1},
+		"switched a moment ago":          {before: func(w *world, _ func()) { w.phase = pkiv1alpha1.KeyPending }, wantWrite: 1, wantCommit: 1},
+		"key is not published":           {before: func(w *world, _ func()) { w.phase = "" }, code: unavailable},
+		"key is retiring":                {before: func(w *world, _ func()) { w.phase = pkiv1alpha1.KeyRetiring }, code: unavailable},
+		"CA is unreadable":               {before: func(w *world, _ func()) { w.readErr = failure }, code: unavailable},
+		"database is full":               {before: func(w *world, _ func()) { w.writeErr = full }, code: http.StatusInsufficientStorage},
+		"record exists":                  {before: func(w *world, _ func()) { w.writeErr = apierrors.NewAlreadyExists(schema.GroupResource{}, "") }, code: unavailable},
+		"revocations are stale":          {before: func(w *world, _ func()) { w.confirmErr = failure }, code: unavailable, wantWrite: 1},
+		"token was used":                 {before: func(w *world, _ func()) { w.commitErr = apierrors.NewUnauthorized("") }, code: http.StatusUnauthorized, wantWrite: 1, wantCommit: 1},
+		"CA key is retired meanwhile":    {afterWrite: func(w *world, _ func()) { w.phase = "" }, code: unavailable, wantWrite: 1},
+		"key is compromised meanwhile":   {afterWrite: func(w *world, _ func()) { w.compromised = true }, code: forbidden, wantWrite: 1},
+		"client disconnects after write": {afterWrite: func(_ *world, disconnect func()) { disconnect() }, code: unavailable, wantWrite: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, disconnect := context.WithCancel(request.WithUser(t.Context(), &user.DefaultInfo{Name: "holder"}))
+				defer disconnect()
+				loaded, err := signing.New(ctx, &signers.Configuration{
+					TypeMeta:    signers.Standalone().TypeMeta,
+					Authorities: []signers.Authority{{Name: "web"}},
+					Signers: []signers.Signer{{
+						SignerName: "example.com/web", Authority: "web", Rules: []signers.Rule{{Name: "creator", Expression: "request.username == 'creator'"}},
+					}},
+				}, signing.Options{Dir: t.TempDir()})
+				require.NoError(t, err)
+				w := &world{keyID: loaded.Find("example.com/web").KeyID(), phase: pkiv1alpha1.KeyActive}
+				apply := func(c change) {
+					if c != nil {
+						c(w, disconnect)
+					}
+				}
+				w.afterWrite = func() { apply(test.afterWrite) }
+				apply(test.before)
+				endpoint := Config{
+					Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer(), Authorities: w, Records: w, Revocations: w, Grants: w,
+					Signers: &Signers{Current: func() *signing.Signers { return loaded }, Refresh: func(context.Context) error { return nil }},
+				}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{}))
+
+				response, err := endpoint.(rest.Creater).Create(ctx, newRequest(t), nil, &metav1.CreateOptions{})
+				code, wantRecords := 0, 1
+				if err != nil {
+					code, wantRecords = int(err.(apierrors.APIStatus).Status().Code), 0 //nolint:errorlint // the handler does not unwrap either
+				} else if len(response.(*pkiv1alpha1.CertificateIssuance).Status.Certificate) == 0 {
+					t.Error("the response has no certificate")
+				}
+				if code != test.code || w.writes != test.wantWrite || w.commits != test.wantCommit || w.records != wantRecords {
+					t.Errorf("got %d (%v), %d writes, %d commits and %d records", code, err, w.writes, w.commits, w.records)
+				}
+			})
+		})
+	}
+}
+
+func TestWithoutSigningController(t *testing.T) {
+	endpoint := Config{}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{})).(rest.Creater)
+	_, err := endpoint.Create(request.WithUser(t.Context(), serverUser()), newRequest(t), nil, &metav1.CreateOptions{})
+	if !apierrors.HasStatusCause(err, pkiv1alpha1.CauseSignerNotServed) {
+		t.Errorf("got %v, want SignerNotServed", err)
+	}
+}
+
+func newRequest(t *testing.T) *pkiv1alpha1.CertificateIssuance {
+	t.Helper()
+	key, err := certgen.KeyType{Algorithm: x509.ECDSA, Bits: 256}.Generate()
+	require.NoError(t, err)
+	csr, err := cert.MakeCSR(key, &pkix.Name{}, []string{"web.test"}, nil)
+	require.NoError(t, err)
+	return &pkiv1alpha1.CertificateIssuance{Spec: pkiv1alpha1.CertificateIssuanceSpec{
+		Request: csr, SignerName: "example.com/web", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageServerAuth},
+	}}
+}
