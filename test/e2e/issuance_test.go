@@ -3,11 +3,14 @@
 
 package e2e
 
+import "strings"
+
 // issueThroughAggregator creates CertificateIssuances for the chart's default signer, which has no approval rule. The cluster's
 // RBAC decides who may create one and who may approve it.
 func issueThroughAggregator(sh *shell) {
 	const (
-		create  = `kubectl create -f issuance.yaml -o 'jsonpath={.status.certificate}'`
+		// kubectl validates a kind without the patch verb by listing CRDs, which an ordinary user may not do.
+		create  = `kubectl create --validate=false -f issuance.yaml -o 'jsonpath={.status.certificate}'`
 		save    = ` | base64 --decode > direct.crt`
 		verify  = `openssl verify -CAfile serving.crt -purpose sslserver -verify_hostname direct.example.test direct.crt`
 		records = `kubectl get issuedcertificates -o 'jsonpath={range .items[*]}{.spec.requester} {.spec.request.direct}{"\n"}{end}' | sort -u`
@@ -33,6 +36,10 @@ func issueThroughAggregator(sh *shell) {
 
 	sh.run(`pinnace certificate request command --dns=command.example.test --approve`)
 	sh.expect(`kubectl get `+renamedCSRs+` -o name`, "")
-	// Enrollment tokens exist only in standalone mode.
-	sh.expect(`kubectl api-resources --api-group=pki.pinnace.dev -o name | grep -c enrollmenttokens || true`, "0")
+	sh.expectError(`kubectl create -f - <<<'
+apiVersion: pki.pinnace.dev/v1alpha1
+kind: EnrollmentToken
+metadata: {name: web}
+spec: {secretHash: `+strings.Repeat("a", 64)+`, expirationTime: "2100-01-01T00:00:00Z", signerName: pinnace.dev/serving, subject: CN=web, usages: [server auth]}'`,
+		"need a standalone server")
 }
