@@ -64,6 +64,9 @@ func (f *bootstrapFlags) create(ctx context.Context, c *clientCommand, ttl time.
 	if err != nil {
 		return err
 	}
+	if client.InCluster {
+		return errors.New("--bootstrap needs a standalone server, but your kubeconfig is for a cluster, where the token could join nodes: use kubeadm there")
+	}
 	if err := restrictOutput(c.OutOrStdout()); err != nil {
 		return err
 	}

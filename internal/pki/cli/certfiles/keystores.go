@@ -87,6 +87,8 @@ func readPassword(path string) (string, error) {
 	switch password = strings.TrimSuffix(password, "\r"); {
 	case password == "":
 		return "", fmt.Errorf("the first line of %s has no password", path)
+	case strings.Trim(password, " ") != password:
+		return "", fmt.Errorf("the password in %s starts or ends with a space, which some programs would drop: remove it", path)
 	case strings.ContainsFunc(password, func(r rune) bool { return r < ' ' || r > '~' }):
 		return "", fmt.Errorf("the password in %s must be printable ASCII without a byte order mark, because Java accepts no other", path)
 	}

@@ -106,7 +106,9 @@ func TestCheckKeystores(t *testing.T) {
 	wantError(t, s.CheckKeystores(Extras{PEM: true}, s.PEM()), "is also the file of the key")
 
 	path := string(s) + ".password"
-	for password, want := range map[string]string{"\nsecond": "has no password", "pässword": "printable ASCII", "\ufeffpassword": "byte order mark"} {
+	for password, want := range map[string]string{
+		"\nsecond": "has no password", "pässword": "printable ASCII", "\ufeffpassword": "byte order mark", "password \n": "ends with a space",
+	} {
 		write(t, path, []byte(password), 0o600)
 		wantError(t, s.CheckKeystores(Extras{PasswordFile: path}, s.Key()), want)
 	}
