@@ -160,11 +160,11 @@ func TestCheckImport(t *testing.T) {
 		"k8s.io/kubernetes in an adapter": {"pkg/apis/podtemplate", "!k8s.io/kubernetes/pkg/apis/core", ""},
 		"k8s.io/kubernetes elsewhere": {
 			"pkg/apis/apps", "!k8s.io/kubernetes/pkg/apis/apps",
-			"pkg/apis/apps imports k8s.io/kubernetes/pkg/apis/apps, which only pkg/apis/podtemplate and pkg/authz/rbac and internal/optionalapis/apis/admissionregistration may import",
+			"pkg/apis/apps imports k8s.io/kubernetes/pkg/apis/apps, which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and internal/optionalapis/apis/admissionregistration may import",
 		},
 		"k8s.io/kubernetes below an adapter": {
 			"pkg/apis/podtemplate/more", "!k8s.io/kubernetes",
-			"pkg/apis/podtemplate/more imports k8s.io/kubernetes, which only pkg/apis/podtemplate and pkg/authz/rbac and internal/optionalapis/apis/admissionregistration may import",
+			"pkg/apis/podtemplate/more imports k8s.io/kubernetes, which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and internal/optionalapis/apis/admissionregistration may import",
 		},
 	}
 	rows := readLayers(t)
