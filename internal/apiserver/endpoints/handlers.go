@@ -40,6 +40,9 @@ func payloadKinds(r resource.Resource) []string {
 func (i installer) prepareHandlers(a API, group *genericapi.APIGroupVersion) {
 	requests, options := map[reflect.Type]bool{}, map[reflect.Type]string{}
 	for _, r := range a.Resources {
+		if endpoint, ok := group.Storage[r.Plural].(ownReview); ok {
+			requests[reflect.TypeOf(endpoint.New())] = true
+		}
 		for _, sub := range r.Subresources {
 			if request, err := i.scheme.New(group.GroupVersion.WithKind(sub.Request)); err == nil {
 				requests[reflect.TypeOf(request)] = true
@@ -77,6 +80,9 @@ func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) 
 	service := services[slices.IndexFunc(services, func(s *restful.WebService) bool { return s.RootPath() == path.Join(group.Root, gv.Group, gv.Version) })]
 	var errs []error
 	for _, r := range a.Resources {
+		if _, ok := group.Storage[r.Plural].(ownReview); ok {
+			i.addPatchRoute(service, r, gv)
+		}
 		if r.Computed {
 			for _, route := range routesEndingIn(service, "/"+r.Plural) {
 				route.Function = i.withShardSelectorError(gv, route.Function)
