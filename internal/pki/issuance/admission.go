@@ -4,10 +4,13 @@
 package issuance
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"reflect"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,6 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
 )
@@ -62,13 +66,24 @@ func (a *attempt) admitCreate(ctx context.Context) (*certificatesv1.CertificateS
 	return csr, a.Admission.validate(ctx, attributes)
 }
 
-// admitUpdate lets admission refuse an update of a subresource. Changes that admission makes to csr have no effect.
+// admitUpdate lets admission refuse an update of a subresource. Admission that undoes the approval or changes the certificate
+// also refuses it. Other changes have no effect.
 func (a *attempt) admitUpdate(ctx context.Context, by user.Info, subresource string, csr, old *certificatesv1.CertificateSigningRequest) error {
-	attributes := a.attributes(by, subresource, csr.DeepCopy(), old)
+	mutated := csr.DeepCopy()
+	attributes := a.attributes(by, subresource, mutated, old)
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return err
 	}
+	want, _ := certificaterequests.StateOf(csr)
+	if got, _ := certificaterequests.StateOf(mutated); got != want || !bytes.Equal(mutated.Status.Certificate, csr.Status.Certificate) {
+		return a.forbidden(fmt.Errorf("admission changed the result of an update of %s/%s", csrResource, subresource))
+	}
 	return a.Admission.validate(ctx, attributes)
+}
+
+// forbidden returns a 403 about the equivalent CSR.
+func (a *attempt) forbidden(err error) error {
+	return apierrors.NewForbidden(schema.GroupResource{Group: a.CSRGroup, Resource: csrResource}, a.request.Name, err)
 }
 
 // attributes describes the creation of csr if old is nil, and otherwise an update.

@@ -31,12 +31,28 @@ func MayApprove(ctx context.Context, a authorizer.UnconditionalAuthorizer, by us
 	return nil
 }
 
-// mayUse checks a permission for a subresource of all CSRs. An error of the authorizer counts as a denial.
+// mayUse checks a permission for a subresource of all CSRs.
 func mayUse(ctx context.Context, a authorizer.UnconditionalAuthorizer, by user.Info, verb, group, version, subresource string) bool {
-	decision, _, _ := a.Authorize(ctx, authorizer.AttributesRecord{
-		User: by, Verb: verb, APIGroup: group, APIVersion: version, Resource: csrResource, Subresource: subresource, ResourceRequest: true,
-	})
+	decision, _, _ := a.Authorize(ctx, csrAction(by, verb, group, version, subresource))
 	return decision == authorizer.DecisionAllow
+}
+
+func csrAction(by user.Info, verb, group, version, subresource string) authorizer.Attributes {
+	return authorizer.AttributesRecord{
+		User: by, Verb: verb, APIGroup: group, APIVersion: version, Resource: csrResource, Subresource: subresource, ResourceRequest: true,
+	}
+}
+
+// checkNotDenied applies an authorization webhook that denies the user CSRs. RBAC never denies, so a role for CertificateIssuances
+// alone is enough.
+func (a *attempt) checkNotDenied(ctx context.Context) error {
+	switch decision, reason, err := a.Authorizer.Authorize(ctx, csrAction(a.requester, "create", a.CSRGroup, "v1", "")); {
+	case decision == authorizer.DecisionDeny:
+		return a.forbidden(fmt.Errorf("user %q is denied the creation of CSRs: %s", a.requester.GetName(), reason))
+	case decision != authorizer.DecisionAllow && err != nil:
+		return fmt.Errorf("checking whether the user is denied the creation of CSRs: %w", err)
+	}
+	return nil
 }
 
 // approve returns the CSR with an Approved condition if a grant, a rule or the requester's own permissions approve it.

@@ -63,8 +63,8 @@ type endpoint struct {
 	config *Config
 }
 
-// OmitsManagedFields tells the installer to skip field management, which is expensive and of no use for an object that is not stored.
-func (*endpoint) OmitsManagedFields() {}
+// OwnReview tells the installer that this endpoint need not behave like the reviews of kube-apiserver.
+func (*endpoint) OwnReview() {}
 
 // Create implements rest.Creater.
 func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
@@ -160,8 +160,10 @@ func (a *attempt) identify(ctx context.Context) (err error) {
 	if a.Grants != nil {
 		a.grant, err = a.Grants.Find(ctx, a.request)
 	}
-	if err != nil || a.grant == nil {
+	if err != nil {
 		return err
+	} else if a.grant == nil {
+		return a.checkNotDenied(ctx)
 	}
 	r := a.grant.Requester()
 	extra := make(map[string][]string, len(r.Extra))

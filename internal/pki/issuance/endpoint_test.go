@@ -10,6 +10,7 @@ import (
 	"crypto/x509/pkix"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -18,7 +19,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -40,6 +43,8 @@ type world struct {
 	compromised                              bool
 	readErr, writeErr, confirmErr, commitErr error
 	afterWrite                               func()
+	// deniedAt is the subresource at which mutating admission denies the CSR.
+	deniedAt string
 
 	writes, records, commits int
 }
@@ -66,6 +71,15 @@ func (w *world) Delete(ctx context.Context, _ string, _ rest.ValidateObjectFunc,
 		w.records--
 	}
 	return nil, true, ctx.Err()
+}
+
+func (*world) Handles(operation admission.Operation) bool { return operation == admission.Update }
+
+func (w *world) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	if a.GetSubresource() == w.deniedAt {
+		a.GetObject().(*certificatesv1.CertificateSigningRequest).Status.Conditions[0].Type = certificatesv1.CertificateDenied
+	}
+	return nil
 }
 
 func (w *world) Confirm(ctx context.Context) error { return errors.Join(w.confirmErr, ctx.Err()) }
@@ -101,6 +115,8 @@ func TestFailsClosed(t *testing.T) {
 		"switched a moment ago":          {before: func(w *world, _ func()) { w.phase = pkiv1alpha1.KeyPending }, wantWrite: 1, wantCommit: 1},
 		"key is not published":           {before: func(w *world, _ func()) { w.phase = "" }, code: unavailable},
 		"key is retiring":                {before: func(w *world, _ func()) { w.phase = pkiv1alpha1.KeyRetiring }, code: unavailable},
+		"admission undoes the approval":  {before: func(w *world, _ func()) { w.deniedAt = "approval" }, code: forbidden},
+		"admission changes the status":   {before: func(w *world, _ func()) { w.deniedAt = "status" }, code: forbidden},
 		"CA is unreadable":               {before: func(w *world, _ func()) { w.readErr = failure }, code: unavailable},
 		"database is full":               {before: func(w *world, _ func()) { w.writeErr = full }, code: http.StatusInsufficientStorage},
 		"record exists":                  {before: func(w *world, _ func()) { w.writeErr = apierrors.NewAlreadyExists(schema.GroupResource{}, "") }, code: unavailable},
@@ -131,7 +147,7 @@ func TestFailsClosed(t *testing.T) {
 				w.afterWrite = func() { apply(test.afterWrite) }
 				apply(test.before)
 				endpoint := Config{
-					Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer(), Authorities: w, Records: w, Revocations: w, Grants: w,
+					Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer(), Authorities: w, Records: w, Revocations: w, Grants: w, Admission: Admission{Chain: w},
 					Signers: &Signers{Current: func() *signing.Signers { return loaded }, Refresh: func(context.Context) error { return nil }},
 				}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{}))
 
@@ -150,11 +166,25 @@ func TestFailsClosed(t *testing.T) {
 	}
 }
 
-func TestWithoutSigningController(t *testing.T) {
-	endpoint := Config{}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{})).(rest.Creater)
-	_, err := endpoint.Create(request.WithUser(t.Context(), serverUser()), newRequest(t), nil, &metav1.CreateOptions{})
-	if !apierrors.HasStatusCause(err, pkiv1alpha1.CauseSignerNotServed) {
-		t.Errorf("got %v, want SignerNotServed", err)
+// The server has no signers, so a request that the authorizer lets pass ends in SignerNotServed.
+func TestAuthorizerOfCSRs(t *testing.T) {
+	for _, test := range []struct {
+		decision authorizer.Decision
+		err      error
+		want     string
+	}{
+		{authorizer.DecisionAllow, nil, "does not run signer"},
+		{authorizer.DecisionNoOpinion, nil, "does not run signer"},
+		{authorizer.DecisionDeny, nil, "is denied the creation of CSRs: not today"},
+		{authorizer.DecisionNoOpinion, errors.New("unreachable"), "unreachable"},
+	} {
+		endpoint := Config{Authorizer: authorizer.AuthorizerFunc(func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
+			return test.decision, "not today", test.err
+		})}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{})).(rest.Creater)
+		_, err := endpoint.Create(request.WithUser(t.Context(), serverUser()), newRequest(t), nil, &metav1.CreateOptions{})
+		if err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%v: got %v, want %q", test.decision, err, test.want)
+		}
 	}
 }
 

@@ -53,12 +53,6 @@ func (s server) issueDirectly(t *testing.T, signer string) (credential, error) {
 	return newCredential(t, response.Status.Certificate, keyPEM), nil
 }
 
-func (s server) as(name string, groups ...string) server {
-	config := rest.CopyConfig(s.config)
-	config.Impersonate = rest.ImpersonationConfig{UserName: name, Groups: groups}
-	return connect(config)
-}
-
 // allow gives a group permissions, and waits until they take effect.
 func (s server) allow(t *testing.T, group string, rules ...rbacv1.PolicyRule) {
 	t.Helper()
@@ -193,4 +187,14 @@ func TestDirectIssuanceOnReplicas(t *testing.T) {
 		previous = key.ID
 		leader.patchAuthority(t, "pinnace-serving", replaceNow, key.ID)
 	}
+}
+
+func TestDirectIssuanceWithKubectl(t *testing.T) {
+	t.Parallel()
+	request, _ := newIssuance(t, servingSigner, pkix.Name{})
+	request.APIVersion, request.Kind = pkiv1alpha1.SchemeGroupVersion.String(), "CertificateIssuance"
+	manifest, err := json.Marshal(request)
+	require.NoError(t, err)
+	output := ts.NewKubectl(t, "default").MustRun(t, string(manifest), "create", "-f", "-", "-o", "go-template={{base64decode .status.certificate}}")
+	require.NoError(t, verify(newCredential(t, []byte(output), nil), connect(ts.Config()).trustBundle(t, servingSigner)))
 }

@@ -132,9 +132,9 @@ func TestDirectIssuanceMatchesCSRs(t *testing.T) {
 // constrainedSigners returns paritySigners with an intermediate CA that may sign only for names in good.test.
 func constrainedSigners(t *testing.T) string {
 	t.Helper()
-	root, err := certgen.NewRoot(certgen.DefaultRoot("root", time.Now(), 1), generateKey(t, x509.ECDSA))
+	root, err := certgen.NewRoot(certgen.DefaultRoot("root", time.Now(), 1), keyOfType(t, x509.ECDSA))
 	require.NoError(t, err)
-	key := generateKey(t, x509.ECDSA)
+	key := keyOfType(t, x509.ECDSA)
 	intermediate, err := root.Issue(&x509.Certificate{
 		Subject: pkix.Name{CommonName: "intermediate"}, NotBefore: root.Certificate().NotBefore, NotAfter: root.NotAfter(),
 		IsCA: true, KeyUsage: certgen.RootKeyUsage, PermittedDNSDomains: []string{"good.test"},
@@ -145,7 +145,7 @@ func constrainedSigners(t *testing.T) string {
 	return fmt.Sprintf(paritySigners, writeFile(t, userfile.EncodeCertificates(intermediate, root.Certificate())), writeFile(t, keyPEM))
 }
 
-func generateKey(t *testing.T, algorithm x509.PublicKeyAlgorithm) crypto.Signer {
+func keyOfType(t *testing.T, algorithm x509.PublicKeyAlgorithm) crypto.Signer {
 	t.Helper()
 	key, err := certgen.KeyType{Algorithm: algorithm, Bits: 256}.Generate()
 	require.NoError(t, err)
@@ -176,7 +176,7 @@ func randomIssuance(t *testing.T, r *mathrand.Rand) *pkiv1alpha1.CertificateIssu
 	if spec.SignerName == kubelet && r.IntN(4) > 0 {
 		template = &x509.CertificateRequest{Subject: pkix.Name{CommonName: pick(r, "system:node:a", "system:node:b"), Organization: []string{"system:nodes"}}}
 	}
-	der, err := x509.CreateCertificateRequest(rand.Reader, template, generateKey(t, pick(r, x509.ECDSA, x509.ECDSA, x509.Ed25519)))
+	der, err := x509.CreateCertificateRequest(rand.Reader, template, keyOfType(t, pick(r, x509.ECDSA, x509.ECDSA, x509.Ed25519)))
 	require.NoError(t, err)
 	if r.IntN(25) == 0 {
 		der[len(der)-1]++ // break the signature
