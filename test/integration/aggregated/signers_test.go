@@ -212,6 +212,7 @@ podSigners:
 			t.Errorf("got %v, want %q", err, want)
 		}
 	})
+	t.Run("issues directly", s.testIssuance)
 	t.Run("revokes a certificate", s.testRevocation)
 	t.Run("denies a PodCertificateRequest", func(t *testing.T) {
 		a := awaitText(t, s.host, requestPodCertificate(t, ns, "other"), "status.conditions.0.type", "Denied")
@@ -288,6 +289,10 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 	s = s.as(h.config)
 	native := s.approve(t, s.request(t, certificatesv1.KubeAPIServerClientSignerName))
 	s.wantIssued(t, s.approve(t, s.request(t, "example.com/device")))
+	s.wantDirectCertificate(t, s.issuance(t, "example.com/device", ""))
+	if a := send(t, s.server, s.issuance(t, certificatesv1.KubeAPIServerClientSignerName, "")); a.text("details.causes.0.reason") != "SignerNotServed" {
+		t.Errorf("a CertificateIssuance for a signer of kube-controller-manager: %s", a.raw)
+	}
 	awaitText(t, s.host, s.events(s.approve(t, s.request(t, "example.com/typo"))), "items.0.reason", "WaitingForSigner")
 	if a := mustSend(t, s.host, call{path: s.events(native)}); a.field("items.0") != nil {
 		t.Errorf("a CSR of kube-controller-manager has Events: %s", a.raw)

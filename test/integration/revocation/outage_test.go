@@ -96,11 +96,13 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dirs[1], name), readFile(t, dirs[0], name), 0o600))
 	}
 	link := startLink(t, strings.TrimPrefix(etcd, "http://"))
-	tokens := "--token-auth-file=" + writeFile(t, []byte("secret,carol,1\n"))
+	tokens := "--token-auth-file=" + writeFile(t, []byte("secret,carol,1\noperator,dave,2,system:masters\n"))
 	b := connect(ts.StartProcess(t, dirs[1], "--etcd-servers=http://"+link.Addr().String(), tokens, "--enable-bootstrap-token-auth").Config)
 	kubelet := b.withBootstrapToken(t)
 	withToken := rest.AnonymousClientConfig(b.config)
 	withToken.BearerToken = "secret"
+	operator := rest.CopyConfig(withToken)
+	operator.BearerToken = "operator"
 	carol, watchEnded := connect(withToken), b.withCredential(bob).openWatch(t)
 
 	enrolled, unused := a.enroll(t, loginOrder()), a.createToken(t, loginOrder())
@@ -125,6 +127,9 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 		}
 	}
 	require.NoError(t, carol.login(t.Context()))
+	if _, err := connect(operator).issueDirectly(t, servingSigner); !apierrors.IsServiceUnavailable(err) {
+		t.Errorf("CertificateIssuance during the outage: got %v, want 503", err)
+	}
 	if body, _ := carol.get(t, "/readyz"); !strings.Contains(string(body), "[-]certificate-revocations") {
 		t.Errorf("/readyz does not report the revocations:\n%s", body)
 	}
