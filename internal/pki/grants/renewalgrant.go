@@ -80,6 +80,9 @@ func (g *renewalGrant) Previous() *pkiv1alpha1.CertificateIssuanceStatus { retur
 func (g *renewalGrant) Requester() pkiv1alpha1.Requester { return g.record.Spec.SelfRenewal.Requester }
 
 func (g *renewalGrant) Check(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec, _ *signing.Signer) error {
+	if err := g.renewals.check(g.record.Spec.SelfRenewal.Origin, g.Clock.Now()); err != nil {
+		return err
+	}
 	if spec.SignerName != g.record.Spec.SignerName {
 		return g.forbidden("the certificate is from signer %q", g.record.Spec.SignerName)
 	}
@@ -118,6 +121,7 @@ func (g *renewalGrant) Complete(_ context.Context, certificate *x509.Certificate
 
 // Commit runs after the new record is stored. A concurrent revocation therefore either finds that record, or is seen here.
 func (g *renewalGrant) Commit(ctx context.Context, _ *pkiv1alpha1.IssuedCertificate) error {
+	g.renewals.count(g.record.Spec.SelfRenewal.Origin, g.Clock.Now())
 	if err := g.checkCertificate(g.old, g.record); err != nil {
 		return err
 	}

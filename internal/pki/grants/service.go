@@ -67,10 +67,13 @@ type Service struct {
 	authorities rest.Getter
 	// uncachedLookups limits the reads from etcd that unknown tokens can cause.
 	uncachedLookups *rate.Limiter
+	renewals        renewalLimits
 }
 
 // New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call ExtendEndpoints, and start Run.
-func New(c Config) *Service { return &Service{Config: c, uncachedLookups: rate.NewLimiter(20, 100)} }
+func New(c Config) *Service {
+	return &Service{Config: c, uncachedLookups: rate.NewLimiter(20, 100), renewals: newRenewalLimits()}
+}
 
 // ExtendEndpoints adds the checks for new EnrollmentTokens, if storage has that resource.
 func (s *Service) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {

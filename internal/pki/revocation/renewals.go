@@ -4,6 +4,7 @@
 package revocation
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apiserver/pkg/warning"
 
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -35,16 +37,34 @@ func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.Re
 	case t.record != nil, c.Catalog.Own == nil, t.status.Authority == "", t.status.AdminKeyID != "":
 		return nil // it does not renew itself, which needs a standalone server, one of its CAs, and a record
 	}
-	// The record may have been deleted, while those of the renewals still refer to it.
+	// The record may have been deleted or lost in a restore, while others refer to it or have the same key.
 	serial := t.status.SerialNumber
+	var sameNames string
 	scanCtx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	for record, err := range c.Records.Scan(scanCtx, fields.Everything()) {
 		if err != nil {
 			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s has no record, and the search for its renewals failed: %v", serial, err))
-		} else if r := record.Spec.SelfRenewal; r != nil && slices.Contains([]string{r.Origin, r.Renews, record.Spec.SerialNumber}, serial) {
+			break
+		}
+		r := record.Spec.SelfRenewal
+		if r == nil {
+			continue
+		}
+		if slices.Contains([]string{r.Origin, r.Renews, record.Spec.SerialNumber}, serial) {
 			return record
 		}
+		if t.chain == nil || record.Spec.Subject != t.status.Subject || !slices.Equal(record.Spec.SubjectAltNames, certrecords.AltNames(t.chain[0].Extensions)) {
+			continue
+		}
+		if bytes.Contains(record.Spec.Certificate, t.chain[0].RawSubjectPublicKeyInfo) {
+			return record
+		} else if record.State(c.Clock.Now()) == pkiv1alpha1.StateValid {
+			sameNames = record.Spec.SerialNumber
+		}
+	}
+	if sameNames != "" {
+		warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s has no record; certificate %s has the same names and may still renew itself", serial, sameNames))
 	}
 	return nil
 }

@@ -147,6 +147,16 @@ func testRevocationReachesRenewals(t *testing.T, s server) {
 	require.NoError(t, s.withCredential(s.mustRenew(t, unrelated).credential).login(t.Context()))
 }
 
+func testLatestRecordLost(t *testing.T, s server) {
+	first, unrelated := s.enroll(t, webOrder()), s.enroll(t, webOrder())
+	latest := s.mustRenew(t, first, func(o *order) { o.key = first.order.key })
+	require.NoError(t, s.pki.IssuedCertificates().Delete(t.Context(), latest.serial(), metav1.DeleteOptions{}))
+	_, err := s.revoke(t, spec{Certificate: string(latest.certPEM)})
+	require.NoError(t, err)
+	s.wantNoRenewal(t, first, http.StatusUnauthorized, "revoked")
+	s.mustRenew(t, unrelated)
+}
+
 func testSuperseded(t *testing.T, s server) {
 	first := s.enroll(t, webOrder())
 	second := s.mustRenew(t, first)
