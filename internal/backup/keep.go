@@ -77,7 +77,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		}
 		if source == dataDir && needDatabase {
 			m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
-				`was replaced. Revoke them again`)
+				`was replaced. Revoke them again. Machines that enrolled or renewed themselves after the backup need a new token`)
 		}
 	}
 	if restoresDatabase {
