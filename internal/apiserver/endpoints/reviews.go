@@ -32,6 +32,6 @@ func (i installer) addPatchRoute(service *restful.WebService, r resource.Resourc
 		responsewriters.ErrorNegotiated(err, i.scheme.Codecs, gv, w.ResponseWriter, request.Request)
 	}
 	service.Route(service.PATCH(r.Plural).To(refuse).Operation("patch"+r.Kind).Doc("not supported; a "+r.Kind+" can only be created").
-		Consumes("*/*").Produces(runtime.ContentTypeJSON).Returns(http.StatusMethodNotAllowed, "Method Not Allowed", nil).
+		Consumes("*/*").Produces(runtime.ContentTypeJSON).Returns(http.StatusMethodNotAllowed, "Method Not Allowed", metav1.Status{}).
 		Metadata(genericapi.RouteMetaGVK, metav1.GroupVersionKind(gv.WithKind(r.Kind))))
 }
