@@ -28,6 +28,7 @@ type listFlags struct {
 	filter     caclient.Filter
 	state      string
 	notRenewed bool
+	retiring   bool
 	// renewals is set only if a flag needs it, because computing it requires listing all IssuedCertificates a second time.
 	renewals map[string]caclient.Renewal
 }
@@ -65,6 +66,7 @@ records, in the order of their names, each with an added field "state".`,
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
 	durationFlag(flags, &f.filter.ExpiresWithin, "expires-within", 0, "Only unexpired certificates that expire within this time.")
 	flags.BoolVar(&f.notRenewed, "not-renewed", false, "Only certificates that no valid certificate has replaced.")
+	flags.BoolVar(&f.retiring, "retiring", false, "Only certificates from a CA key that no longer signs, and that \"ca retire\" removes.")
 	return command
 }
 
@@ -95,6 +97,12 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	if f.filter.Issuers, err = caclient.Issuers(ctx, pki); err != nil {
 		return err
 	}
+	var keys caclient.Keys
+	if f.retiring {
+		if keys, err = caclient.ReadKeys(ctx, pki); err != nil {
+			return err
+		}
+	}
 	now := time.Now()
 	if f.notRenewed || f.filter.ExpiresWithin > 0 {
 		if f.renewals, err = caclient.Renewals(ctx, pki, f.filter, now); err != nil {
@@ -103,7 +111,7 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	}
 	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
 		return caclient.EachRecord(ctx, pki, f.filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-			if _, renewed := f.renewals[record.Name]; renewed && f.notRenewed {
+			if _, renewed := f.renewals[record.Name]; renewed && f.notRenewed || f.retiring && !keys.IsRetiring(record.Spec.Issuer) {
 				return nil
 			}
 			return visit(record)

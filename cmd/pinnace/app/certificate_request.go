@@ -6,6 +6,7 @@ package app
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -115,12 +116,16 @@ func printIssued(c *clientCommand, result enrollment.Result) error {
 	for _, file := range result.ExtraFiles {
 		c.printLine("  %-12s %s", file.Kind, file.Path)
 	}
-	printSelfRenewal(c, result, "certificate")
+	command := "certificate renew"
+	if result.KeyFile != strings.TrimSuffix(result.CertificateFile, ".crt")+".key" {
+		command += " --key=FILE"
+	}
+	printSelfRenewal(c, result, command)
 	return nil
 }
 
 func printSelfRenewal(c *clientCommand, result enrollment.Result, command string) {
 	if result.SelfRenewal {
-		c.printLine(`It renews itself if you run "%s %s renew" regularly, or with --watch`, c.Root().Name(), command)
+		c.printLine(`It renews itself if you run "%s %s" regularly, or with --watch`, c.Root().Name(), command)
 	}
 }

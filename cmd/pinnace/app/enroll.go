@@ -90,7 +90,7 @@ this command, and write a kubeconfig with it. FILE must not exist, and gets mode
 		}
 		c.printLine("Issued certificate %s, valid until %s", result.SerialNumber, formatTime(result.NotAfter))
 		c.printLine("  %-12s %s", "kubeconfig", result.CertificateFile)
-		printSelfRenewal(c, result, "kubeconfig")
+		printSelfRenewal(c, result, "kubeconfig renew")
 		return nil
 	})
 	f.add(command.Flags())

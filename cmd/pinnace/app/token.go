@@ -59,8 +59,11 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 	if err != nil {
 		return fmt.Errorf("listing enrollment tokens: %w", err)
 	}
-	if result.BootstrapTokens, err = client.BootstrapTokens(ctx); err != nil {
-		return err
+	// The bootstrap tokens of a cluster are not Pinnace's.
+	if !client.InCluster {
+		if result.BootstrapTokens, err = client.BootstrapTokens(ctx); err != nil {
+			return err
+		}
 	}
 	slices.SortStableFunc(list.Items, func(a, b pkiv1alpha1.EnrollmentToken) int {
 		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
@@ -143,7 +146,7 @@ func deleteToken(ctx context.Context, c *clientCommand, client *caclient.Client,
 	if err == nil && token.Status.SerialNumber != "" {
 		c.report("Warning: token %s has been used, and its certificate %s stays valid unless you revoke it", name, token.Status.SerialNumber)
 	}
-	if err = pki.EnrollmentTokens().Delete(ctx, name, metav1.DeleteOptions{}); !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
+	if err = pki.EnrollmentTokens().Delete(ctx, name, metav1.DeleteOptions{}); client.InCluster || !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 		return name, err
 	}
 	switch deleted, bootstrapErr := client.DeleteBootstrapToken(ctx, name); {

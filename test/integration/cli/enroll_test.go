@@ -404,8 +404,11 @@ func testUnattendedRotation(t *testing.T, s session) {
 		})
 	}
 
+	_, enroll = s.createToken("@idle", "--dns=idle.test --signer=example.com/rotating")
+	machine.ok(enroll, "^Issued")
 	s.ok("ca rotate rotating --publish-for=0s", "signs now")
 	files.await("(?s)because its CA has a new key.*Renewed")
+	s.ok("certificate list --retiring --state=valid --not-renewed", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
 	s.ok("ca retire rotating", "no longer trusts")
 
 	s.ok("ca rotate pinnace", "Published")
@@ -424,5 +427,8 @@ func testUnattendedRotation(t *testing.T, s session) {
 	machine.ok("certificate renew @node --force", "Renewed")
 	machine.ok("kubeconfig renew @login --force", "Renewed")
 	s.verify("node")
+	if got := strings.Count(string(session{t: t, kubeconfig: s.path("login")}.restConfig().CAData), "BEGIN"); got != 1 {
+		t.Errorf("the kubeconfig has %d roots, want only the new one", got)
+	}
 	session{t: t, kubeconfig: s.path("login")}.authenticatesAs("lou")
 }

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
 
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -67,8 +67,11 @@ type Keys struct {
 }
 
 // Keys reads the CAs of a group that Pinnace serves.
-func (g *Group) Keys(ctx context.Context) (Keys, error) {
-	list, err := g.pki.CertificateAuthorities().List(ctx, metav1.ListOptions{})
+func (g *Group) Keys(ctx context.Context) (Keys, error) { return ReadKeys(ctx, g.pki) }
+
+// ReadKeys reads the CAs of an installation.
+func ReadKeys(ctx context.Context, pki pkiclient.Interface) (Keys, error) {
+	list, err := pki.CertificateAuthorities().List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return Keys{}, fmt.Errorf("reading the CAs: %w", err)
 	}
@@ -87,9 +90,8 @@ func (g *Group) WatchKeys(ctx context.Context, keys Keys) (watch.Interface, erro
 	return changes, nil
 }
 
-// IssuerStopped reports whether the key that issued a certificate no longer signs, so that it can be retired at any time.
-func (k Keys) IssuerStopped(certificate *x509.Certificate) bool {
-	issuer := certrecords.Name(certificate.RawIssuer)
+// IsRetiring reports whether the key with the given subject no longer signs, so that it can be retired at any time.
+func (k Keys) IsRetiring(issuer string) bool {
 	var phases []pkiv1alpha1.KeyPhase
 	for _, authority := range k.list.Items {
 		for _, key := range authority.Status.Keys {

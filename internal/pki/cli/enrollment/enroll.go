@@ -128,6 +128,9 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 	}
 	r.Template, r.Usages = session.template, session.token.Spec.Usages
 	result, err := r.Run(ctx, func(context.Context) (*caclient.Client, error) { return session.client, nil })
+	if extras := r.Files.Extras(); result.Issued && !result.SelfRenewal && (extras.CRL || len(extras.PeerSigners) > 0) {
+		r.Report("Warning: the CRLs expire within a day, and refreshing them needs a kubeconfig, because the certificate does not renew itself")
+	}
 	return result, r.explainTokenError(err, session.token.Name)
 }
 

@@ -130,8 +130,27 @@ func TestKubeconfigEnrollAndRenew(t *testing.T) {
 	if renewed.SerialNumber == first.SerialNumber || stored.SerialNumber != renewed.SerialNumber || stored.Issued {
 		t.Errorf("enrolled with %+v, renewed to %+v, and then read %+v", first, renewed, stored)
 	}
+	// The login still works, but must not hide the fault.
+	s.update(func() { s.rejection = "check the clock" })
+	_, err = renewal.Run(t.Context())
+	wantError(t, err, "check the clock")
 	s.update(func() { s.rejection = "certificate 01 is revoked" })
 	wantError(t, renewal.Watch(t.Context(), func(Result) {}), "kubeconfig enroll")
+}
+
+func TestMergeRoots(t *testing.T) {
+	t.Parallel()
+	pem := func(name string) string { return string(userfile.EncodeCertificates(newCA(t, name).Root())) }
+	corporate, first, second := pem("corporate"), pem("web-ca"), pem("web-ca-2")
+	for _, test := range []struct{ stored, current, want string }{
+		{corporate + first, first, corporate + first},
+		{corporate + first, first + second, corporate + first + second},
+		{first + corporate + second, second, corporate + second},
+	} {
+		roots, changed := mergeRoots(test.stored, test.current)
+		wantEqual(t, "roots", string(userfile.EncodeCertificates(roots...)), test.want)
+		wantEqual(t, "changed", changed, test.want != test.stored)
+	}
 }
 
 func TestReplaceData(t *testing.T) {

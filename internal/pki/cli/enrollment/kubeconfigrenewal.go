@@ -11,6 +11,8 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
+	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -100,15 +102,20 @@ func (k *KubeconfigRenewal) read(ctx context.Context) (renewalState, error) {
 	if err != nil {
 		return state, err
 	}
-	state.login = func(ctx context.Context) (*caclient.Client, error) { return caclient.New(ctx, k.config, "", r.Report) }
+	login := func(ctx context.Context) (*caclient.Client, error) { return caclient.New(ctx, k.config, "", r.Report) }
+	if r.ViaCSR {
+		state.login = login
+	}
 	state.client, r.Signer, err = r.connectAsHolder(ctx, k.config, state.chain[0], state.key.private)
-	if err != nil && !errors.Is(err, errEnded) {
-		if state.client, err = state.login(ctx); err == nil {
+	// Do not log in after any other error. That would hide the error, and the new certificate might not renew itself.
+	reason := caclient.RejectionReason(err)
+	if errors.Is(err, errNoGrant) || apierrors.IsUnauthorized(err) && (reason == "" || strings.Contains(reason, "has no record")) {
+		if state.client, err = login(ctx); err == nil {
 			r.Signer = loginSigner(ctx, state.client, state.chain[0])
 		}
 	}
 	if err != nil {
-		return state, r.adviseEnrollment(err, "kubeconfig enroll")
+		return state, r.adviseEnrollment(err, "kubeconfig enroll", " after removing "+k.Path)
 	}
 	return state, r.readSigner(ctx, &state)
 }
@@ -161,17 +168,32 @@ func (k *KubeconfigRenewal) updateRoots(ctx context.Context, client *caclient.Cl
 		return false, nil
 	}
 	current, err := stored.Refresh(ctx)
+	roots, changed := mergeRoots(stored.Roots, current.Roots)
 	switch {
 	case err != nil:
 		k.Renewal.warnOnce("%v", err)
-	case current.Roots == stored.Roots:
+	case !changed:
 	case k.config.CAFile != "":
 		k.Renewal.warnOnce("the server's roots have changed, but %s is not updated: embed it with \"kubectl config view --flatten\"", k.config.CAFile)
 	default:
-		err = k.replace(ctx, k.config.CAData, []byte(current.Roots))
+		err = k.replace(ctx, k.config.CAData, userfile.EncodeCertificates(roots...))
 		return err == nil, err
 	}
 	return false, nil
+}
+
+// mergeRoots returns the server's current roots, and those of the stored roots that belong to other CAs. Both arguments are PEM.
+func mergeRoots(storedPEM, currentPEM string) (roots []*x509.Certificate, changed bool) {
+	stored, _, _ := userfile.TrustBundle([]byte(storedPEM))
+	current, _, _ := userfile.TrustBundle([]byte(currentPEM))
+	roots = slices.DeleteFunc(slices.Clone(stored), func(root *x509.Certificate) bool { return isOtherGeneration(root, current) })
+	changed = len(roots) < len(stored)
+	for _, root := range current {
+		if !slices.ContainsFunc(roots, root.Equal) {
+			roots, changed = append(roots, root), true
+		}
+	}
+	return roots, changed
 }
 
 func (k *KubeconfigRenewal) replace(ctx context.Context, old, replacement []byte) error {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
+
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 )
 
 func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
@@ -23,7 +25,7 @@ func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
 	case isUntrusted(chain, roots):
 		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.path(), r.Signer)
 		return true
-	case state.keys.IssuerStopped(chain[0]):
+	case state.keys.IsRetiring(certrecords.Name(chain[0].RawIssuer)):
 		// Do not wait until the key is retired, because its certificates can then no longer renew themselves.
 		r.Report("Renewing %s, because its CA has a new key", r.path())
 		return true

@@ -69,7 +69,8 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 	}
 	if config == nil {
 		if state.client, err = login(ctx); errors.Is(err, caclient.ErrNoConfig) && saved.URL == "" {
-			return fmt.Errorf("%w\n%s needs one, because it is not known to renew itself", err, r.Files.Certificate())
+			return fmt.Errorf("%w\n%s is not known to renew itself: set --kubeconfig, or enroll again with a token\n"+
+				"if it does, but its state file is lost, set --server and --certificate-authority", err, r.Files.Certificate())
 		}
 		return err
 	}
@@ -90,7 +91,11 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 		r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, true))
 		return nil
 	case !hasLogin:
-		return r.adviseEnrollment(err, "certificate enroll --new-key")
+		condition := ""
+		if errors.As(err, new(x509.UnknownAuthorityError)) {
+			condition = ", or renew once with its new root in --certificate-authority"
+		}
+		return r.adviseEnrollment(err, "certificate enroll --new-key", condition)
 	}
 	selfErr := err
 	// Without a saved address, self-renewal was only a guess: a kubeconfig for an authenticating proxy has no credentials either.
@@ -101,10 +106,10 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 }
 
 // adviseEnrollment adds advice to an error of connectAsHolder. command is the command that replaces the certificate.
-func (o Options) adviseEnrollment(err error, command string) error {
-	advice := fmt.Sprintf(`get a new token with "%s token create", and use it with "%[1]s %s"`, o.Program, command)
+func (o Options) adviseEnrollment(err error, command, condition string) error {
+	advice := fmt.Sprintf(`get a new token with "%s token create", and use it with "%[1]s %s"%s`, o.Program, command, condition)
 	if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
-		return fmt.Errorf("%w\nif the server's CA was replaced, provide its new root (--certificate-authority, or in the kubeconfig), or %s", err, advice)
+		return fmt.Errorf("%w\nif the server's CA has changed, %s", err, advice)
 	}
 	if errors.Is(err, errEnded) || errors.Is(err, errNoGrant) || apierrors.IsUnauthorized(err) {
 		return fmt.Errorf("%w\nto replace the certificate, %s", err, advice)

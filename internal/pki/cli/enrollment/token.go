@@ -118,7 +118,7 @@ func (t TokenRequest) identifyServer(ctx context.Context, client *caclient.Clien
 		}
 	}
 	if server, err := url.Parse(address.URL); err == nil && isLocal(server.Hostname()) {
-		t.Report("Warning: other machines cannot reach %s: set --server-address", address.URL)
+		t.Report("Warning: other machines cannot reach %s: for them, put another address in --server-address", address.URL)
 	}
 	return address, fingerprints, nil
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -40,6 +41,7 @@ func TestExpiredSelfRenewal(t *testing.T) {
 	for name, hasLogin := range map[string]bool{"without a login": false, "with a login": true} {
 		withServer(t, name, func(t *testing.T, s *fakeServer) {
 			s.succeeds(s.request())
+			require.NoError(t, s.files.SetServer(t.Context(), certfiles.Server{URL: "https://server.test"}))
 			time.Sleep(31 * time.Hour)
 			renewal := s.renewal()
 			renewal.Locate = func(caclient.Address) (*rest.Config, bool, error) {

@@ -110,7 +110,11 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	if err := cmp.Or(bundlesErr, keysErr); err != nil {
 		return err
 	}
-	result, err := steps.update(ctx, unchanged, state)
+	renewalCtx := unchanged
+	if state.group.HasNoLogin() && state.login == nil {
+		renewalCtx = ctx // nothing waits for approval, and canceling would only lose the response
+	}
+	result, err := steps.update(ctx, renewalCtx, state)
 	if result.CertificateFile != "" {
 		done(result)
 	}
