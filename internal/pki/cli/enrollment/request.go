@@ -227,6 +227,10 @@ func (r Request) issueAndWrite(ctx context.Context, client *caclient.Client, gro
 	if err := r.writeCertificate(ctx, r.Files, chain); err != nil {
 		return Result{}, err
 	}
+	if previous != nil {
+		// A service still has the previous certificate loaded, so make the next renewal run its reload command.
+		r.warnIfUnsaved(r.Files.MarkReload())
+	}
 	r.saveIssued(ctx, r.Files, chain[0], request)
 	result.describe(r.Files, r.Key, chain[0], 0)
 	return result, nil
