@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"fmt"
 	"strings"
 	"time"
@@ -75,13 +76,9 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 		IssuedBy:     truncate(issuedBy),
 		Request:      pkiv1alpha1.RequestReference{Name: truncate(csr.Name), UID: csr.UID},
 	}
-	sans, _, _ := x509name.ParseSANs(certificate.Extensions) // record the certificate even if its SANs are malformed
+	sans := AltNames(certificate.Extensions)
 	for _, san := range sans[:min(len(sans), maxSANs)] {
-		text := san.String()
-		if san.IsStandard() {
-			text = san.Type + ":" + text
-		}
-		spec.SubjectAltNames = append(spec.SubjectAltNames, truncate(text))
+		spec.SubjectAltNames = append(spec.SubjectAltNames, truncate(san))
 	}
 	if len(certificate.Raw) <= maxCertificateBytes {
 		spec.Certificate = certificate.Raw
@@ -108,6 +105,19 @@ func allowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.C
 		Origin:    record.Spec.SerialNumber,
 		Requester: pkiv1alpha1.Requester{Username: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: csr.Spec.Extra},
 	}
+}
+
+// AltNames formats the subject alternative names in extensions as they appear in records, but does not truncate them.
+func AltNames(extensions []pkix.Extension) (names []string) {
+	sans, _, _ := x509name.ParseSANs(extensions) // record a certificate even if its SANs are malformed
+	for _, san := range sans {
+		text := san.String()
+		if san.IsStandard() {
+			text = san.Type + ":" + text
+		}
+		names = append(names, text)
+	}
+	return names
 }
 
 // Name formats a DER-encoded name as it appears in records.
