@@ -27,8 +27,22 @@ import (
 	"k8s.io/client-go/util/keyutil"
 )
 
-// backUp backs up every replica. It then signs certificates with the CA keys in each backup, and adds them to the model.
+// backUp backs up every replica. The first backup, which every run restores, has two tokens and a self-renewing certificate. They are
+// then used, deleted and revoked.
 func backUp(r *run) error {
+	if !r.enrolls || len(r.backups) > 0 {
+		return r.backUp()
+	}
+	deleted, tokenErr := r.newToken()
+	_, void, ordersErr := r.prepareOrders()
+	if err := errors.Join(tokenErr, ordersErr); err != nil {
+		return err
+	}
+	return errors.Join(r.backUp(), void(), r.deleteToken(deleted))
+}
+
+// backUp also signs certificates with the CA keys in each backup, and adds them to the model.
+func (r *run) backUp() error {
 	for _, p := range r.replicas {
 		archive := r.newName("backup") + ".tar.gz"
 		if err := r.must(p, "backup", archive); err != nil {
@@ -49,31 +63,6 @@ func backUp(r *run) error {
 	return nil
 }
 
-// restoreTokens restores a backup from before one token was used, another was deleted, and a self-renewing certificate was revoked.
-// A certificate that is newer than the backup must still renew itself.
-func restoreTokens(r *run) error {
-	used, usedErr := r.newToken()
-	deleted, deletedErr := r.newToken()
-	revoked, revokedErr := r.selfRenewing()
-	if err := errors.Join(usedErr, deletedErr, revokedErr); err != nil {
-		return err
-	}
-	r.do("back up")
-	c, useErr := r.obtain(used.order)
-	_, renewErr := r.obtain(revoked.renewal())
-	if err := errors.Join(useErr, renewErr, r.deleteToken(deleted), r.revoke(r.must, revoked, revoked.name+".crt")); err != nil {
-		return err
-	}
-	r.verify()
-	p := r.anyReplica()
-	if err := r.restore(p, r.backups[p][len(r.backups[p])-1]); err != nil {
-		return err
-	}
-	r.verify()
-	_, err := r.obtain(c.renewal())
-	return err
-}
-
 // restoreAndRotate issues a certificate and restores an earlier backup, which has no IssuedCertificate for that certificate. It
 // then rotates the CA's signing key.
 func restoreAndRotate(r *run) error {
@@ -89,9 +78,19 @@ func restoreAndRotate(r *run) error {
 	return r.rotate(ca)
 }
 
+// restoreOldest restores the first backup. A certificate that is newer must still renew itself.
 func restoreOldest(r *run) error {
 	p := r.anyReplica()
-	return r.restore(p, r.backups[p][0])
+	if !r.enrolls {
+		return r.restore(p, r.backups[p][0])
+	}
+	c, err := r.selfRenewing()
+	if err := errors.Join(err, r.restore(p, r.backups[p][0])); err != nil {
+		return err
+	}
+	r.verify()
+	_, err = r.obtain(c.renewal())
+	return err
 }
 
 // restore restores a backup. The model stays unchanged, because a restore must not undo a revocation or a key retirement, or

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -87,6 +88,12 @@ func revokeDuringRenewals(r *run) error {
 	r.note("  %s: revoke %s", p.name, first.name)
 	// Use the API, because there would be too many renewals by the time a command has started.
 	results, err := r.submitDuring(slices.Repeat(r.replicas, 3), first.renewal(), (*certificate).renewal, 0, func() error {
+		// Pause the other replica at a random point of its renewals, so that they span the whole revocation.
+		time.Sleep(time.Duration(r.random.Int64N(int64(20 * time.Millisecond))))
+		for _, other := range filter(r.replicas, func(other *replica) bool { return other != p }) {
+			other.Signal(syscall.SIGSTOP)
+			defer other.Signal(syscall.SIGCONT)
+		}
 		return r.create(p, "certificaterevocations", revocation)
 	})
 	for _, c := range slices.Concat(results...) {

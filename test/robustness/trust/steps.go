@@ -40,7 +40,6 @@ func steps() []step {
 		{name: "provide a CA", run: provideCA},
 		// Steps defined in backups.go.
 		{name: "back up", run: backUp},
-		{name: "restore tokens", run: restoreTokens},
 		{name: "restore and rotate", run: restoreAndRotate},
 		{name: "restore the oldest backup", run: restoreOldest},
 		// Steps defined in faults.go.
