@@ -48,7 +48,8 @@ func standaloneGrants(t *testing.T, group string) map[string]grant {
 	require.NoError(t, err)
 	out := map[string]grant{}
 	for _, role := range policy.ClusterRoles {
-		if !strings.HasPrefix(role.Name, "pinnace:") {
+		// Only a standalone server has enrollment tokens.
+		if !strings.HasPrefix(role.Name, "pinnace:") || role.Name == "pinnace:enrollment-token-issuer" {
 			continue
 		}
 		for _, rule := range role.Rules {
