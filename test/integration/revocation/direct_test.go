@@ -191,10 +191,13 @@ func TestDirectIssuanceOnReplicas(t *testing.T) {
 
 func TestDirectIssuanceWithKubectl(t *testing.T) {
 	t.Parallel()
+	env := &envtest.Environment{}
+	s := start(t, env)
 	request, _ := newIssuance(t, servingSigner, pkix.Name{})
 	request.APIVersion, request.Kind = pkiv1alpha1.SchemeGroupVersion.String(), "CertificateIssuance"
 	manifest, err := json.Marshal(request)
 	require.NoError(t, err)
-	output := ts.NewKubectl(t, "default").MustRun(t, string(manifest), "create", "-f", "-", "-o", "go-template={{base64decode .status.certificate}}")
-	require.NoError(t, verify(newCredential(t, []byte(output), nil), connect(ts.Config()).trustBundle(t, servingSigner)))
+	output := ts.NewKubectl(t, "default").MustRun(t, string(manifest),
+		"--kubeconfig="+env.KubeconfigPath, "create", "-f", "-", "-o", "go-template={{base64decode .status.certificate}}")
+	require.NoError(t, verify(newCredential(t, []byte(output), nil), s.trustBundle(t, servingSigner)))
 }
