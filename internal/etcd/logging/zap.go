@@ -126,6 +126,9 @@ func keysAndValues(fields []zapcore.Field) ([]any, error) {
 	var err error
 	pairs := make([]any, 0, 2*len(fields))
 	for _, field := range fields {
+		if field.Key == "raftReq" {
+			continue // it contains the stored values, such as Secrets
+		}
 		if fieldErr, ok := field.Interface.(error); ok && field.Type == zapcore.ErrorType && field.Key == "error" {
 			err = fieldErr
 			continue

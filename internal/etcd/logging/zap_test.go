@@ -36,6 +36,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 		"an info line at 4":       {4, func(l *zap.Logger) { l.Info("hello", zap.Bools("b", []bool{true})) }, `I "hello" b=[true]`},
 		"a debug line":            {5, func(l *zap.Logger) { l.Debug("hello") }, ``},
 		"a debug line at 6":       {6, func(l *zap.Logger) { l.Debug("hello") }, `I "hello"`},
+		"a request with values":   {10, func(l *zap.Logger) { l.Debug("Apply", zap.String("raftReq", "a secret")) }, `I "Apply"`},
 		"fields of With":          {0, func(l *zap.Logger) { l.With(zap.String("a", "b")).With(zap.String("c", "d")).Warn("x", zap.Skip()) }, `E "x" a="b" c="d"`},
 		"an expected warning": {0, func(l *zap.Logger) {
 			l.Warn("Running http and grpc server on single port. This is not recommended for production.")
