@@ -30,7 +30,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -45,13 +44,20 @@ const (
 	authoritiesResource = "certificateauthorities"
 )
 
+// Revocations is this replica's copy of the revocations.
+type Revocations interface {
+	issuance.Revocations
+	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
+	OriginRevoked(origin string) bool
+}
+
 // Config configures a Service. All fields are required.
 type Config struct {
 	// Group and CSRGroup are the names under which pki.pinnace.dev and certificates.k8s.io are served.
 	Group, CSRGroup string
 	Catalog         *cacontroller.Catalog
 	Records         certrecords.Client
-	Revocations     *revocation.Mirror
+	Revocations     Revocations
 	// FindSigner returns nil for a signer that this server does not run.
 	FindSigner func(name string) *signing.Signer
 	// SingleReplica is true if no other process can change a CA.
