@@ -67,8 +67,11 @@ func TestKilledWhileWriting(t *testing.T) {
 	if len(stored) > 0 {
 		t.Errorf("%d keys that were acknowledged are lost", len(stored))
 	}
-	if log := log.String(); log != "" {
-		t.Errorf("unexpected logs:\n%s", log)
+	// SIGKILL can interrupt a write between two pages, which leaves a torn record.
+	for line := range strings.Lines(log.String()) {
+		if !strings.Contains(line, "The write-ahead log ends in a torn record") {
+			t.Errorf("unexpected log entry: %s", line)
+		}
 	}
 }
 
