@@ -154,7 +154,7 @@ func TestFailsClosed(t *testing.T) {
 				response, err := endpoint.(rest.Creater).Create(ctx, newRequest(t), nil, &metav1.CreateOptions{})
 				code, wantRecords := 0, 1
 				if err != nil {
-					code, wantRecords = int(err.(apierrors.APIStatus).Status().Code), 0 //nolint:errorlint // the handler does not unwrap either
+					code, wantRecords = int(err.(apierrors.APIStatus).Status().Code), 0 // the handler does not unwrap either
 				} else if len(response.(*pkiv1alpha1.CertificateIssuance).Status.Certificate) == 0 {
 					t.Error("the response has no certificate")
 				}

@@ -33,7 +33,7 @@ func statusError(ctx context.Context, name string, err error) error {
 		causes = []metav1.StatusCause{{Type: r.cause, Message: r.message}}
 	} else if r, ok := errors.AsType[*signing.Refusal](err); ok {
 		causes = []metav1.StatusCause{{Type: pkiv1alpha1.CauseRefusedBySigner, Message: r.Message}, {Type: metav1.CauseType(r.Reason), Message: r.Message}}
-	} else if status, ok := err.(apierrors.APIStatus); ok { //nolint:errorlint // a wrapped error may be about another object
+	} else if status, ok := err.(apierrors.APIStatus); ok { // do not unwrap: a wrapped error may be about another object
 		return &apierrors.StatusError{ErrStatus: status.Status()}
 	} else {
 		return apierrors.NewServiceUnavailable("no certificate was issued: " + err.Error())

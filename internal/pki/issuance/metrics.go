@@ -54,7 +54,7 @@ func (a *attempt) count(err error) {
 	} else if r, ok := errors.AsType[*signing.Refusal](err); ok {
 		result = string(pkiv1alpha1.CauseRefusedBySigner)
 		shared.Failed(a.signer, r)
-	} else if status, ok := err.(apierrors.APIStatus); ok && status.Status().Code < http.StatusTooManyRequests { //nolint:errorlint // as in statusError
+	} else if status, ok := err.(apierrors.APIStatus); ok && status.Status().Code < http.StatusTooManyRequests {
 		result = "Denied"
 	} else if a.signer != nil {
 		shared.Failed(a.signer, err)
