@@ -33,6 +33,20 @@ jobs:
     - run: sudo apt-get update && sudo apt-get install --yes nginx-light
     - run: .ci/run
 
+  race:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        fetch-depth: 0
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache-dependency-path: "**/go.sum"
+    - run: make kube-binaries test-all TEST_FLAGS='-race -skip=^TestReplay'
+
   extended:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
