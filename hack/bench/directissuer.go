@@ -21,7 +21,7 @@ type directIssuer struct{ csrIssuer }
 
 func (directIssuer) encode(a nodeRequest) (request, error) {
 	body, err := json.Marshal(&pkiv1alpha1.CertificateIssuance{
-		TypeMeta: metav1.TypeMeta{APIVersion: pkiv1alpha1.SchemeGroupVersion.String(), Kind: "CertificateIssuance"},
+		TypeMeta: metav1.TypeMeta{APIVersion: pkiv1alpha1.GroupVersion.String(), Kind: "CertificateIssuance"},
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
 			SignerName: certificatesv1.KubeAPIServerClientKubeletSignerName,
 			Usages:     []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth},
@@ -30,7 +30,7 @@ func (directIssuer) encode(a nodeRequest) (request, error) {
 			RequireApprovalRule: true,
 		},
 	})
-	return request{method: http.MethodPost, path: "/apis/" + pkiv1alpha1.SchemeGroupVersion.String() + "/certificateissuances", contentType: jsonType, body: body}, err
+	return request{method: http.MethodPost, path: "/apis/" + pkiv1alpha1.GroupVersion.String() + "/certificateissuances", contentType: jsonType, body: body}, err
 }
 
 func (directIssuer) obtain(ctx context.Context, c *client, create request) ([]byte, error) {
