@@ -108,12 +108,8 @@ func (i csrIssuer) encode(a nodeRequest) (request, error) {
 }
 
 func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byte, error) {
-	response, err := openWithRetry(ctx, c, create)
+	body, err := readWithRetry(ctx, c, create)
 	if err != nil {
-		return nil, err
-	}
-	body, err := io.ReadAll(response)
-	if err := errors.Join(err, response.Close()); err != nil {
 		return nil, err
 	}
 	var csr certificatesv1.CertificateSigningRequest
@@ -185,4 +181,14 @@ func openWithRetry(ctx context.Context, c *client, r request) (io.ReadCloser, er
 		case <-time.After(time.Second):
 		}
 	}
+}
+
+// readWithRetry is like openWithRetry, but returns the whole body.
+func readWithRetry(ctx context.Context, c *client, r request) ([]byte, error) {
+	response, err := openWithRetry(ctx, c, r)
+	if err != nil {
+		return nil, err
+	}
+	body, err := io.ReadAll(response)
+	return body, errors.Join(err, response.Close())
 }

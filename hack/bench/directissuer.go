@@ -6,8 +6,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io"
 	"net/http"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -34,12 +32,8 @@ func (directIssuer) encode(a nodeRequest) (request, error) {
 }
 
 func (directIssuer) obtain(ctx context.Context, c *client, create request) ([]byte, error) {
-	response, err := openWithRetry(ctx, c, create)
+	body, err := readWithRetry(ctx, c, create)
 	if err != nil {
-		return nil, err
-	}
-	body, err := io.ReadAll(response)
-	if err := errors.Join(err, response.Close()); err != nil {
 		return nil, err
 	}
 	var issuance struct {
