@@ -293,7 +293,7 @@ func testTokenNeedsApprovalRights(t *testing.T, s server) {
 	// This user may do anything in pki.pinnace.dev, but may not approve.
 	writer := s.revoker(t, deviceSigner)
 	secret, token := newToken(webOrder())
-	token.Status.Creator.Username = "somebody"
+	token.Status.Creator.Username = "other-user"
 	body, err := json.Marshal(token)
 	require.NoError(t, err)
 	_, err = writer.pki.EnrollmentTokens().Create(t.Context(), token, metav1.CreateOptions{})
