@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"k8s.io/utils/lru"
 )
 
 // Gate tracks the clients of a server and their calls in flight. It drains those calls at shutdown, as a gRPC server would.
@@ -29,6 +30,8 @@ type Gate struct {
 	// EntryBytes, if positive, bounds the average size of a Raft entry.
 	EntryBytes int64
 
+	counts *lru.Cache // a keyCount for each listID
+
 	mu      sync.RWMutex
 	closed  bool                      // guarded by mu
 	clients map[*clientv3.Client]bool // guarded by mu: the clients that are not closed
@@ -36,7 +39,9 @@ type Gate struct {
 }
 
 // NewGate returns an open gate.
-func NewGate() *Gate { return &Gate{clients: map[*clientv3.Client]bool{}} }
+func NewGate() *Gate {
+	return &Gate{counts: lru.New(maxCountedLists), clients: map[*clientv3.Client]bool{}}
+}
 
 // Enter admits a call, which must end with Leave. After Close it returns rpctypes.ErrStopped.
 func (g *Gate) Enter() error {
@@ -129,10 +134,13 @@ func admit[Request, Response any](ctx context.Context, g *Gate, call func(contex
 
 // Range implements pb.KVServer.
 func (s *gatedKV) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
-	if s.gate.BufferBytes > 0 && isPlainList(r) {
+	switch {
+	case !isPlainList(r):
+		return admit(ctx, s.gate, s.server.Range, r)
+	case s.gate.BufferBytes > 0:
 		return admit(ctx, s.gate, s.boundedRange, r)
 	}
-	return admit(ctx, s.gate, s.server.Range, r)
+	return admit(ctx, s.gate, s.rangePage, r)
 }
 
 // maxRequestBytes is clientv3's defaultMaxCallSendMsgSize.

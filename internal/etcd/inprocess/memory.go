@@ -5,10 +5,8 @@ package inprocess
 
 import (
 	"context"
-	"errors"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"google.golang.org/protobuf/proto"
 )
@@ -25,14 +23,11 @@ const paddingKey = "\x01padding"
 func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
 	first := proto.CloneOf(r)
 	first.Limit = rangeStep
-	response, err := s.server.Range(ctx, first)
+	response, err := s.rangePage(ctx, first)
 	if err != nil {
 		return nil, err
 	}
-	revision, wanted := r.Revision, response.Count
-	if revision <= 0 {
-		revision = response.Header.Revision
-	}
+	revision, wanted := readRevision(r, response), response.Count
 	if r.Limit > 0 {
 		wanted = min(wanted, r.Limit)
 	}
@@ -45,12 +40,9 @@ func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.Ran
 		if missing <= 0 || size >= s.gate.BufferBytes {
 			break
 		}
-		// Call the MVCC store directly, because EtcdServer.Range would count all keys in the range again on each call.
 		next := []byte(string(added[len(added)-1].Key) + "\x00")
-		result, err := s.etcd.KV().Range(ctx, next, r.RangeEnd, mvcc.RangeOptions{Limit: min(missing, rangeStep), Rev: revision})
-		if errors.Is(err, mvcc.ErrCompacted) {
-			return nil, rpctypes.ErrGRPCCompacted
-		} else if err != nil {
+		result, err := s.readStore(ctx, next, r.RangeEnd, mvcc.RangeOptions{Limit: min(missing, rangeStep), Rev: revision})
+		if err != nil {
 			return nil, err
 		}
 		added = result.KVs
@@ -62,8 +54,8 @@ func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.Ran
 
 // isPlainList reports whether r reads the values of a prefix in key order, as k8s.io/apiserver does.
 func isPlainList(r *pb.RangeRequest) bool {
-	plain := &pb.RangeRequest{Key: r.Key, RangeEnd: r.RangeEnd, Limit: r.Limit, Revision: r.Revision}
-	return len(r.RangeEnd) > 1 && (r.Limit == 0 || r.Limit > rangeStep) && proto.Equal(r, plain)
+	return len(r.RangeEnd) > 1 && (r.Limit == 0 || r.Limit > rangeStep) &&
+		proto.Equal(r, &pb.RangeRequest{Key: r.Key, RangeEnd: r.RangeEnd, Limit: r.Limit, Revision: r.Revision})
 }
 
 // paddedTxn runs a transaction. After a large write, it adds one no-op Raft entry per Gate.EntryBytes written. etcd limits the
