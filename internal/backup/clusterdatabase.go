@@ -18,6 +18,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -32,7 +33,6 @@ const (
 )
 
 const (
-	pageSize         = 500
 	restorePoll      = 500 * time.Millisecond
 	restoreLogPeriod = 10 * time.Second
 )
@@ -89,8 +89,8 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 	return func(yield func(object, error) bool) {
 		for _, prefix := range ranges {
 			end := clientv3.WithRange(clientv3.GetPrefixRangeEnd(d.key(prefix)))
-			for from, more := d.key(prefix), true; more; {
-				page, err := d.KV.Get(ctx, from, end, clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
+			for from, read, more := d.key(prefix), 0, true; more; {
+				page, err := d.KV.Get(ctx, from, end, clientv3.WithLimit(certrecords.PageSize(read)), clientv3.WithRev(revision))
 				if errors.Is(err, rpctypes.ErrCompacted) {
 					err = fmt.Errorf("the backup took longer than etcd keeps old revisions; try again, or increase the server's --etcd-compaction-interval: %w", err)
 				}
@@ -104,7 +104,7 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 					}
 					from = string(kv.Key) + "\x00"
 				}
-				more = page.More
+				read, more = read+len(page.Kvs), page.More
 			}
 		}
 	}

@@ -28,6 +28,9 @@ const (
 	// delayPerRecord is multiplied by the number of scanned records to get the minimum pause between cleanups. This limits
 	// cleanups to about 1% of a CPU.
 	delayPerRecord = 5 * time.Millisecond
+	// A cleanup pauses for batchPause after each batch of records that it keeps, which leaves about 90% of a CPU to requests.
+	// Deletions cause no pause, so that they keep up with issuance.
+	batchSize, batchPause = 500, 250 * time.Millisecond
 	// After startup, the cleaner deletes no revocations for maxRevocationDelay, or for Retention if that is shorter. This leaves
 	// time to correct a wrong system clock, which could make the revoked certificates look expired.
 	maxRevocationDelay = 24 * time.Hour
@@ -56,12 +59,7 @@ type Cleaner struct {
 func (c Cleaner) Run(ctx context.Context) {
 	started, startedAt := time.Now(), c.Clock.Now().Round(0)
 	period := min(max(c.Retention, minCleanupPeriod), maxCleanupPeriod)
-	for delay := min(period, firstCleanupDelay); ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait.Jitter(delay, 0.1)):
-		}
+	for delay := min(period, firstCleanupDelay); sleep(ctx, wait.Jitter(delay, 0.1)); {
 		// Ignore forward jumps of the wall clock. They would make valid certificates look expired, and deletion cannot be undone.
 		uptime, now := time.Since(started), c.Clock.Now().Round(0)
 		if steady := startedAt.Add(uptime); steady.Before(now) {
@@ -82,22 +80,27 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 			first = fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	revocations := c.Revocations.All()
 	revokedSerials := map[string]bool{}
-	for _, revocation := range revocations {
+	for _, revocation := range c.Revocations.All() {
 		revokedSerials[revocation.Status.SerialNumber] = true
 	}
+	kept := 0
 	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
 		switch scanned++; {
 		case err != nil:
 			return scanned, errors.Join(first, err)
 		case record.Spec.NotAfter.Time.Before(cutoff):
 			report(record.Name, c.Records.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID))))
+			continue
 		case record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber]:
 			report(record.Name, c.markIfRevoked(ctx, record))
 		}
+		if kept++; kept%batchSize == 0 && !sleep(ctx, batchPause) {
+			return scanned, ctx.Err()
+		}
 	}
-	for _, revocation := range revocations {
+	// Read the revocations again, because a reason may have changed during the scan.
+	for _, revocation := range c.Revocations.All() {
 		// Revocations for keyCompromise are never deleted, because they prevent new certificates for the key.
 		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
 			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
@@ -113,4 +116,14 @@ func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCe
 		}
 	}
 	return nil
+}
+
+// sleep returns false if ctx is done first.
+func sleep(ctx context.Context, duration time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(duration):
+		return true
+	}
 }

@@ -6,6 +6,7 @@ package records
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -93,5 +94,39 @@ func TestCleanerDeletesExpiredRecordsAndMarksRevokedOnes(t *testing.T) {
 	}
 	if diff := cmp.Diff(map[string]bool{"01": false, "02": true, "03": false}, revoked); diff != "" {
 		t.Errorf("remaining records and whether they are revoked (-want +got):\n%s", diff)
+	}
+}
+
+func TestCleanerPausesOnlyForRecordsThatItKeeps(t *testing.T) {
+	for name, test := range map[string]struct{ lifetime, timeout, want time.Duration }{
+		"kept":     {time.Hour, time.Hour, time.Second},
+		"deleted":  {-time.Hour, time.Hour, 0},
+		"canceled": {time.Hour, time.Millisecond, time.Millisecond},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, clientset := newClient()
+			began := time.Now()
+			serveRecords(clientset, 2000, began.Add(test.lifetime), func(int64) {})
+			ctx, cancel := context.WithTimeout(t.Context(), test.timeout)
+			defer cancel()
+			_, err := Cleaner{Records: c, Revocations: revocationList{}}.clean(ctx, began, false)
+			if took := time.Since(began); took != test.want || !errors.Is(err, ctx.Err()) {
+				t.Errorf("%s: got %v after %s, want %v after %s", name, err, took, ctx.Err(), test.want)
+			}
+		})
+	}
+}
+
+func TestCleanerKeepsRevocationThatBecomesKeyCompromiseDuringScan(t *testing.T) {
+	c, clientset := newClient()
+	revocations := &revocationList{{}}
+	serveRecords(clientset, 0, time.Now(), func(int64) {
+		*revocations = revocationList{{Spec: pkiv1alpha1.CertificateRevocationSpec{Reason: pkiv1alpha1.ReasonKeyCompromise}}}
+	})
+	cleaner := Cleaner{Records: c, Revocations: revocations, RevocationsAPI: clientset.PKIV1alpha1().CertificateRevocations()}
+	_, err := cleaner.clean(t.Context(), time.Now(), true)
+	require.NoError(t, err)
+	if actions := clientset.Actions(); len(actions) != 1 {
+		t.Errorf("got the requests %v, want only a list", actions)
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"crypto/x509/pkix"
 	"errors"
 	"math/big"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +20,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
@@ -137,5 +140,36 @@ func TestScanContinuesAfterCompaction(t *testing.T) {
 	}
 	if _, err := c.FindSerial(t.Context(), "02"); err == nil {
 		t.Error("a failed list returned no error")
+	}
+}
+
+// serveRecords makes clientset list n records that expire at notAfter. It calls onList with the limit of each request.
+func serveRecords(clientset *fake.Clientset, n int, notAfter time.Time, onList func(limit int64)) {
+	clientset.PrependReactor("list", "issuedcertificates", func(action clienttesting.Action) (bool, runtime.Object, error) {
+		options := action.(clienttesting.ListActionImpl).ListOptions
+		onList(options.Limit)
+		from, _ := strconv.Atoi(options.Continue) // 0 for the first page
+		to := min(from+int(options.Limit), n)
+		record := pkiv1alpha1.IssuedCertificate{Spec: pkiv1alpha1.IssuedCertificateSpec{NotAfter: metav1.NewTime(notAfter)}}
+		page := &pkiv1alpha1.IssuedCertificateList{Items: slices.Repeat([]pkiv1alpha1.IssuedCertificate{record}, to-from)}
+		if to < n {
+			page.Continue = strconv.Itoa(to)
+		}
+		return true, page, nil
+	})
+}
+
+func TestLongScanUsesLargerPages(t *testing.T) {
+	const n = 100_000
+	c, clientset := newClient()
+	var limits []int64
+	serveRecords(clientset, n, time.Now(), func(limit int64) { limits = append(limits, limit) })
+	read := 0
+	for _, err := range c.Scan(t.Context(), fields.Everything()) {
+		require.NoError(t, err)
+		read++
+	}
+	if read != n || len(limits) > 50 || limits[10] != 500 || slices.Max(limits) != 5000 {
+		t.Errorf("read %d records with the limits %v; want %d in at most 50 pages, from 500 to 5000", read, limits, n)
 	}
 }
