@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// profileIssuance writes a CPU profile and an allocation profile of Pinnace while it issues certificates.
+// profileIssuance writes a CPU profile and an allocation profile of Pinnace while it issues certificates, and then a heap profile.
 func profileIssuance(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench profile", flag.ExitOnError)
 	binary := set.String("binary", program, "path of the pinnace binary")
@@ -24,6 +24,7 @@ func profileIssuance(ctx context.Context, args []string) (err error) {
 	csr := set.Bool("csr", false, "request the certificates with CSRs instead of CertificateIssuances")
 	count := set.Int("count", 12000, "number of certificates; the load should last longer than --seconds")
 	stored := set.Int("stored", 0, "number of records, and with --csr of CSRs, that the server stores beforehand")
+	cleanup := set.Bool("cleanup", false, "start the load when the server starts to look for expired records")
 	seconds := set.Int("seconds", 8, "duration of the profiles")
 	_ = set.Parse(args) // exits on error
 	if *clients < 1 || *count < 1 || *seconds < 1 {
@@ -50,6 +51,11 @@ func profileIssuance(ctx context.Context, args []string) (err error) {
 	if err := s.warmUpPrefilled(ctx, nodes); err != nil {
 		return err
 	}
+	if *cleanup {
+		if err := s.awaitCleanup(ctx); err != nil {
+			return err
+		}
+	}
 	err = enrollment{nodes, *clients, *count}.run(ctx, s, func(send func() ([]time.Duration, error)) error {
 		var profiles errgroup.Group
 		for name, endpoint := range map[string]string{"issuance-cpu.pprof": "profile", "issuance-allocs.pprof": "allocs"} {
@@ -65,15 +71,19 @@ func profileIssuance(ctx context.Context, args []string) (err error) {
 			_, err := send()
 			return err
 		})
-		return errors.Join(err, profiles.Wait())
+		return errors.Join(err, s.recordMemory(), profiles.Wait())
 	})
 	if err != nil {
 		return err
 	}
-	for _, f := range []figure{cpuPerRequest, bytesPerRequest, allocsPerRequest, requestRate} {
+	heap, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/debug/pprof/heap"})
+	if err := errors.Join(err, os.WriteFile("bin/issuance-heap.pprof", heap, 0o644)); err != nil {
+		return err
+	}
+	for _, f := range []figure{cpuPerRequest, bytesPerRequest, allocsPerRequest, requestRate, anonymousMiB} {
 		title, _ := f.heading()
 		fmt.Printf("%s: %s\n", title, digits(s.measured[point{figure: f}]))
 	}
-	fmt.Println("Profiles: bin/issuance-cpu.pprof, bin/issuance-allocs.pprof")
+	fmt.Println("Profiles: bin/issuance-cpu.pprof, bin/issuance-allocs.pprof, bin/issuance-heap.pprof")
 	return nil
 }

@@ -10,7 +10,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 // storedCount is the number of certificates to issue in each round on a prefilled server. A round must span a garbage collection,
@@ -28,7 +31,8 @@ type storedServer struct {
 }
 
 // measureStored measures how the cost of a CertificateIssuance, memory and the database grow with the number of records. It
-// returns a Markdown table. The servers take turns, and keep running because the large one takes long to fill and start.
+// returns a Markdown table. The servers take turns, and keep running because the large one takes long to fill and start. Its rounds
+// run during a cleanup, which is the worst case.
 func measureStored(ctx context.Context, r run, nodes *nodeRequests) (_ string, err error) {
 	seed := filepath.Join(r.dir, "seed")
 	if err := issueSeed(ctx, issuingPinnace("", program, directly), seed, nodes); err != nil {
@@ -45,6 +49,10 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (_ string, e
 		if err := s.prepareRounds(ctx, nodes); err != nil {
 			return "", fmt.Errorf("%s stored records: %w", s.label, err)
 		}
+	}
+	r.log("waiting for the cleanup of expired records to start")
+	if err := servers[len(servers)-1].awaitCleanup(ctx); err != nil {
+		return "", err
 	}
 	for round := range r.rounds {
 		for _, i := range order(round, len(servers)) {
@@ -154,3 +162,17 @@ func (s *session) awaitIdle(ctx context.Context) error {
 		}
 	}
 }
+
+// awaitCleanup waits until the server has read a page of records, which it first does to delete the expired ones.
+func (s *session) awaitCleanup(ctx context.Context) error {
+	err := wait.PollUntilContextTimeout(ctx, time.Second, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
+		metrics, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/metrics"})
+		return recordPages.Match(metrics), err
+	})
+	if err != nil {
+		return fmt.Errorf("waiting for the cleanup of expired records: %w", err)
+	}
+	return nil
+}
+
+var recordPages = regexp.MustCompile(`(?m)^etcd_requests_total\{.*operation="list",resource="issuedcertificates"`)
