@@ -14,6 +14,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -34,6 +35,9 @@ const (
 	approvalAnnotation = "pki.pinnace.dev/approved-by"
 	serialAnnotation   = "pki.pinnace.dev/serial-number"
 )
+
+// backdate is how much longer than requested a short-lived certificate is valid, because signers allow for clock skew.
+const backdate = 5 * time.Minute
 
 // Config configures the endpoint.
 type Config struct {
@@ -134,13 +138,34 @@ func (a *attempt) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if a.result.DroppedNames != "" {
-		warning.AddWarning(ctx, "", fmt.Sprintf("the certificate omits names that signer %s does not allow: %s", a.signer.Name(), a.result.DroppedNames))
-	}
+	a.warnAboutDifferences(ctx)
 	a.respond(ctx, pkiv1alpha1.CertificateIssuanceStatus{
 		Certificate: a.result.Chain, SerialNumber: record.Spec.SerialNumber, SelfRenewal: record.Spec.SelfRenewal != nil,
 	})
 	return nil
+}
+
+// warnAboutDifferences reports how the certificate differs from the request. Only a dry run reports the lifetime, because its client
+// has no certificate to read it from.
+func (a *attempt) warnAboutDifferences(ctx context.Context) {
+	warn := func(format string, args ...any) { warning.AddWarning(ctx, "", fmt.Sprintf(format, args...)) }
+	if a.result.DroppedNames != "" {
+		verb := "omits"
+		if a.dryRun {
+			verb = "would omit"
+		}
+		warn("the certificate %s names that signer %s does not allow: %s", verb, a.signer.Name(), a.result.DroppedNames)
+	}
+	spec, certificate := a.request.Spec, a.result.Certificate
+	if !a.dryRun || spec.ExpirationSeconds == nil {
+		return
+	}
+	switch lifetime, requested := certificate.NotAfter.Sub(certificate.NotBefore), time.Duration(*spec.ExpirationSeconds)*time.Second; {
+	case lifetime < requested:
+		warn("signer %s would shorten the lifetime to %s", spec.SignerName, duration.HumanDuration(lifetime))
+	case lifetime > requested+backdate:
+		warn("signer %s would extend the lifetime to %s", spec.SignerName, duration.HumanDuration(lifetime))
+	}
 }
 
 // respond releases a certificate, except in a dry run.

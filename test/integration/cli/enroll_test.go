@@ -4,6 +4,8 @@
 package cli
 
 import (
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,10 +18,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
@@ -38,6 +42,7 @@ signers:
   authority: serving
   rules: [{name: no-banks, expression: "!('bank.test' in csr.dnsNames)", message: not for banks}]
 - {signerName: pinnace.dev/client, authority: clients}
+- {signerName: example.com/limited, authority: serving, minDuration: 1d, maxDuration: 30d}
 - {signerName: example.com/self, authority: serving, selfRenewal: true}
 - {signerName: example.com/ruled, authority: serving, approval: [{name: all, expression: "true"}]}
 - {signerName: example.com/rotating, authority: rotating}
@@ -56,6 +61,7 @@ func TestEnrollment(t *testing.T) {
 			"direct": testDirectIssuance, "fallback": testFallbackToCSR, "enroll": testEnroll, "token creation": testTokenCreation,
 			"unusable tokens": testUnusableTokens, "first contact": testFirstContact, "lost response": testLostResponse,
 			"signer opts in": testSignerOptsIn, "revoked": testRevokedSelfRenewal, "kubeconfig": testKubeconfigEnrollment,
+			"token differences": testTokenDifferences,
 		} {
 			t.Run(name, func(t *testing.T) { test(t, admin.forSubtest(t)) })
 		}
@@ -220,6 +226,33 @@ func testTokenCreation(_ *testing.T, s session) {
 		"--dns=a.test --server-address=http://a.test": "https://host", "--login=a --signer=pinnace.dev/client": "cannot log in", "--dns=a.test --path=/etc/": "end in a file name",
 	} {
 		s.start("token create "+flags).exits(exitUsage, want)
+	}
+}
+
+func testTokenDifferences(t *testing.T, s session) {
+	const limited, unreachable = " --dns=a.test --signer=example.com/limited --duration=", `^Warning: other machines[^\n]*\n`
+	for duration, warning := range map[string]string{
+		"90d": "Warning: signer example.com/limited would shorten the lifetime to 30d\n",
+		"1h":  "Warning: signer example.com/limited would extend the lifetime to 24h\n",
+		"30d": "",
+	} {
+		s.ok("token create"+limited+duration, unreachable+warning+"Created")
+	}
+	s.ok("token create --dns=a.test --duration=1h", unreachable+"Created")
+	s.ok("certificate request @a --approve"+limited+"90d", `^Warning: [^\n]* shortened the lifetime to 30d\nIssued`)
+
+	// No flag sets a name that a signer drops.
+	var messages output
+	report := func(format string, args ...any) { fmt.Fprintf(&messages, format+"\n", args...) }
+	client, err := caclient.New(t.Context(), s.restConfig(), "", report)
+	require.NoError(t, err)
+	subject := pkix.Name{CommonName: "a.test", ExtraNames: []pkix.AttributeTypeAndValue{{Type: []int{2, 5, 4, 12}, Value: "boss"}}}
+	_, err = enrollment.TokenRequest{
+		Options: enrollment.Options{Report: report}, TTL: time.Hour, Template: &x509.CertificateRequest{Subject: subject, DNSNames: []string{"a.test"}},
+	}.Run(t.Context(), client)
+	require.NoError(t, err)
+	if got := messages.String(); strings.Count(got, "title=boss") != 1 {
+		t.Errorf("want one warning about the title, got %q", got)
 	}
 }
 

@@ -110,7 +110,7 @@ signers: [{signerName: example.com/web, authority: web, selfRenewal: true, appro
 	if response.Status.SerialNumber != issued.serial() || !response.Status.SelfRenewal {
 		t.Errorf("got the status %+v, want serial number %s and self-renewal", response.Status, issued.serial())
 	}
-	if len(got) != 2 || got[0] != got[1] || !strings.Contains(got[0], "boss") {
+	if len(got) != 2 || !strings.Contains(got[0], "boss") || !strings.Contains(got[1], "boss") {
 		t.Errorf("got the warnings %q, want one about the title for each request", got)
 	}
 	record, err := s.pki.IssuedCertificates().Get(ctx, issued.serial(), metav1.GetOptions{})

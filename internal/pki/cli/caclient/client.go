@@ -210,7 +210,8 @@ func groupNames(groups []*Group, separator string) string {
 type warningReporter Reporter
 
 func (report warningReporter) HandleWarningHeader(_ int, _, text string) {
-	// The commands compare each certificate with its request themselves, which also works for CSRs.
+	// The commands compare each certificate with its request themselves, which also works for CSRs. A dry run returns no
+	// certificate, and its warning ("would omit") is shown.
 	if !strings.HasPrefix(text, "the certificate omits names ") {
 		report("Warning: %s", text)
 	}

@@ -129,7 +129,7 @@ func isLocal(host string) bool {
 }
 
 // describeCertificate returns the part of the token's spec that describes its certificate. It requests that certificate in a dry
-// run with a temporary key, so that the user who can fix a refusal is the one who sees it.
+// run with a temporary key, so that a refusal, or a warning about a changed lifetime, reaches the user who can fix it.
 func (t TokenRequest) describeCertificate(ctx context.Context, client *caclient.Client) (spec pkiv1alpha1.EnrollmentTokenSpec, _ error) {
 	key, err := generateKey(t.KeyType)
 	if err != nil {
