@@ -84,16 +84,23 @@ func newCARetire(o Options) *cobra.Command {
 		Short: "Distrust the previous roots of a CA now",
 		Long: `Remove the roots that no longer sign from the trust bundles, without waiting for
 their certificates to expire. Those certificates stop working, and this cannot be
-undone. Use it once every certificate is renewed. If a key has leaked, use
-"ca replace" instead.`,
-		Example: "  pinnace ca retire pinnace-serving",
-		Args:    oneArg,
+undone. If a key has leaked, use "ca replace" instead.
+
+Use it once every certificate is renewed. To check that, run
+"certificate list --retiring --state=valid --not-renewed". A certificate from a
+removed key can no longer renew itself, so its machine needs a new token. The
+command warns about such certificates after it has removed the key.`,
+		Example: `  pinnace certificate list --retiring --state=valid --not-renewed
+  pinnace ca retire pinnace-serving`,
+		Args: oneArg,
 	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		authorities, err := c.reconnectingAuthorities(ctx)
 		if err != nil {
 			return err
 		}
 		removal, err := authorities.Retire(ctx, args[0])
+		// Warn even if the wait or a later step fails, because a second run no longer knows the removed keys.
+		defer warnAboutCutOff(ctx, c, authorities, removal)
 		if err != nil {
 			return err
 		}
@@ -122,6 +129,28 @@ undone. Use it once every certificate is renewed. If a key has leaked, use
 		}
 		return nil
 	})
+}
+
+// warnAboutCutOff names the certificates that can no longer renew themselves. The keys are already removed, so an error is only a warning.
+func warnAboutCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removal caclient.Removal) {
+	names, err := authorities.CutOff(ctx, removal)
+	switch {
+	case err != nil:
+		c.report("Warning: cannot check whether self-renewing certificates came from a removed key: %v", err)
+	case len(names) == 0:
+		return
+	case len(names) == 1:
+		c.report("Warning: 1 self-renewing certificate came from a removed key, and can no longer renew:")
+	default:
+		c.report("Warning: %d self-renewing certificates came from a removed key, and can no longer renew:", len(names))
+	}
+	for _, name := range names[:min(len(names), maxListedNames)] {
+		c.report("  %s", name)
+	}
+	if more := len(names) - maxListedNames; more > 0 {
+		c.report("  and %d more", more)
+	}
+	c.report(`The machine of such a certificate needs a new token. To find them all, run "%s certificate list --state=retired --not-renewed"`, c.Root().Name())
 }
 
 func usesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {

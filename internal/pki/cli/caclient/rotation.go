@@ -4,10 +4,13 @@
 package caclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -86,6 +89,42 @@ func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal,
 		return Removal{}, err
 	}
 	return a.AwaitRemoval(ctx, removal)
+}
+
+// cutOffTimeout limits CutOff, because reading a million records takes minutes.
+const cutOffTimeout = 20 * time.Second
+
+// CutOff returns a name for each certificate that can no longer renew itself because of a removal, in alphabetical order. It omits
+// certificates that are expired, revoked or already renewed.
+func (a *Authorities) CutOff(ctx context.Context, removal Removal) ([]string, error) {
+	if len(removal.Removed) == 0 || a.InCluster() { // only a standalone server has self-renewal
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, cutOffTimeout, fmt.Errorf("reading the records took more than %s", cutOffTimeout))
+	defer cancel()
+	defer time.AfterFunc(firstPoll, func() {
+		a.report("Waiting for the server to list the certificate records, for at most %s, to find machines that can no longer renew", cutOffTimeout)
+	}).Stop()
+	// The filters have no Issuers, so the removed keys' certificates still count as valid, and each machine is counted only once.
+	now, names := time.Now(), map[string]string{}
+	err := EachRecord(ctx, a.pki, Filter{State: pkiv1alpha1.StateValid}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
+		spec := record.Spec
+		if spec.SelfRenewal != nil && slices.ContainsFunc(removal.Removed, func(key pkiv1alpha1.AuthorityKey) bool { return key.Subject == spec.Issuer }) {
+			names[record.Name] = cmp.Or(append(spec.SubjectAltNames, spec.Subject)...)
+		}
+		return nil
+	})
+	var renewals map[string]Renewal
+	if err == nil && len(names) > 0 {
+		renewals, err = Renewals(ctx, a.pki, Filter{}, now)
+	}
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	for name := range renewals {
+		delete(names, name)
+	}
+	return slices.Sorted(maps.Values(names)), nil
 }
 
 // Replace asks the server to discard all keys of the given generated CAs. The CA objects must come from Refresh, so that their

@@ -11,9 +11,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/client-go/rest"
 
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -81,4 +85,30 @@ func TestKeyChanges(t *testing.T) {
 	if _, err := fakeAuthority(t, false).Rotate(t.Context(), "web", nil); err == nil || !strings.Contains(err.Error(), "comes from files") {
 		t.Errorf("Rotate returned %v, want an error that the CA comes from files", err)
 	}
+}
+
+// stalledServer never responds.
+type stalledServer struct{}
+
+func (stalledServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, r.Context().Err()
+}
+
+func TestCutOffGivesUpOnASlowServer(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		pki, err := pkiclient.New(&rest.Config{Host: "https://server.test", Transport: stalledServer{}}, pkiv1alpha1.GroupName)
+		require.NoError(t, err)
+		messages := make(chan string, 1)
+		a := Authorities{client: &Client{}, pki: pki, report: func(format string, args ...any) { messages <- fmt.Sprintf(format, args...) }}
+		start := time.Now()
+		_, err = a.CutOff(t.Context(), Removal{Removed: []pkiv1alpha1.AuthorityKey{{ID: "old"}}})
+		if err == nil || !strings.Contains(err.Error(), "took more than") || time.Since(start) != cutOffTimeout {
+			t.Errorf("got %v after %s", err, time.Since(start))
+		}
+		if got := <-messages; !strings.Contains(got, "list the certificate records") {
+			t.Errorf("the progress message is %q", got)
+		}
+	})
 }
