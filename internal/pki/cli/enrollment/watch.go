@@ -51,9 +51,13 @@ type renewer interface {
 }
 
 func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result)) error {
-	first, retry, rejections := true, time.Second, 0
+	first, retry, rejections, failures := true, time.Second, 0, 0
 	for ctx.Err() == nil {
-		err := r.runIteration(ctx, steps, func(result Result) {
+		err := r.runIteration(ctx, steps, func(result Result, err error) {
+			if err == nil && failures > 0 {
+				r.Report("Recovered: attempt %d succeeded", failures+1)
+				failures = 0
+			}
 			if first || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
 				onChange(result)
 			}
@@ -72,6 +76,7 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 			errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
 			return err
 		case err != nil:
+			failures++
 			for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", retry, err), "\n") {
 				r.Report("%s", line)
 			}
@@ -85,9 +90,9 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 	return nil
 }
 
-// runIteration runs one iteration of Watch: it updates the files and then sleeps until the next check. Each call reconnects to
-// the server, so that changes to the kubeconfig take effect.
-func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result)) error {
+// runIteration runs one iteration of Watch: it updates the files, calls done, and then sleeps until the next check. Each call
+// reconnects to the server, so that changes to the kubeconfig take effect.
+func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result, error)) error {
 	state, err := steps.read(ctx)
 	if err != nil {
 		return err
@@ -116,7 +121,7 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	}
 	result, err := steps.update(ctx, renewalCtx, state)
 	if result.CertificateFile != "" {
-		done(result)
+		done(result, err)
 	}
 	// Postpone the next attempt if the CSR was refused or the new certificate is already due. Otherwise Watch would retry in a loop.
 	_, refused := errors.AsType[*caclient.RefusedError](err)

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -77,6 +78,23 @@ func TestWatch(t *testing.T) {
 		require.NoError(t, err)
 		wantEqual(t, "changes", changes, []time.Duration{0, time.Minute})
 		s.wantRoots("web-ca", "web-ca-2")
+	})
+	withServer(t, "reports once, and at once, that it has recovered", func(t *testing.T, s *fakeServer) {
+		s.succeeds(s.request())
+		ctx, cancel := context.WithTimeout(t.Context(), 3*recheckPeriod)
+		defer cancel()
+		start, attempts, renewal := time.Now(), 0, s.renewal()
+		var got []string
+		renewal.Report = func(format string, args ...any) {
+			got = append(got, fmt.Sprint(time.Since(start).Truncate(time.Second), " ", fmt.Sprintf(format, args...)))
+		}
+		require.NoError(t, renewal.Watch(ctx, func(ctx context.Context) (*caclient.Client, error) {
+			if attempts++; attempts <= 2 {
+				return nil, errors.New("down")
+			}
+			return s.connect(ctx)
+		}, func(Result) {}))
+		wantEqual(t, "messages", got, []string{"0s Retrying in 1s: down", "1s Retrying in 2s: down", "3s Recovered: attempt 3 succeeded"})
 	})
 	withServer(t, "fails within the recheck period after a revocation", func(t *testing.T, s *fakeServer) {
 		serial := s.succeeds(s.request()).SerialNumber
