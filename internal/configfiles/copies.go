@@ -38,11 +38,20 @@ func (c *Copies) YAML(_ context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// ReloadedYAML returns the path of a normalized copy of a YAML file that k8s.io/apiserver polls. If the original becomes invalid,
-// the copy is emptied. k8s.io/apiserver then records a failed reload in its metrics and keeps its previous configuration.
+// RequiredYAML is like YAML, but rejects an empty file.
+func (c *Copies) RequiredYAML(_ context.Context, path string) (string, error) {
+	content, err := userfile.ReadRequiredYAML(path)
+	if err != nil {
+		return "", err
+	}
+	return c.static(path, content)
+}
+
+// ReloadedYAML is like RequiredYAML, for a file that k8s.io/apiserver polls. If the original becomes invalid, the copy is
+// emptied. k8s.io/apiserver then records a failed reload in its metrics and keeps its previous configuration.
 func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
 	return c.watched(ctx, func(_ context.Context, file privateFile) error {
-		content, err := userfile.ReadYAML(path)
+		content, err := userfile.ReadRequiredYAML(path)
 		return errors.Join(err, file.replace(content))
 	}, path)
 }

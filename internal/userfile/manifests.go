@@ -38,9 +38,9 @@ func Manifests(content []byte) ([]Manifest, Warnings, error) {
 	if manifests, isJSON := splitJSON(text); isJSON {
 		return manifests, nil, nil
 	}
-	documents, _, err := parseDocuments(text)
+	documents, _, err := parseFile(text)
 	if err != nil {
-		return nil, nil, explainSyntax(err, strings.Split(text, "\n"))
+		return nil, nil, err
 	}
 	stream, keys := &yaml.Node{Content: documents}, &yamlLinter{}
 	walk(stream, func(node *yaml.Node) {

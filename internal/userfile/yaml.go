@@ -4,6 +4,7 @@
 package userfile
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,11 +17,16 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+const fenceAdvice = "remove the Markdown code fence, and any text outside it"
+
 var (
 	yamlErrorLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
 	// jsonOnlyEscape matches the JSON escapes that the YAML parser does not support. It also matches "\\", so that an escaped
 	// backslash is not mistaken for the start of an escape.
 	jsonOnlyEscape = regexp.MustCompile(`(?i)\\[\\/]|\\ud[89ab]..\\ud[c-f]..`)
+	// codeFence matches the first Markdown code fence that cannot be part of a multi-line value: one that is not indented, or that
+	// starts the file.
+	codeFence = regexp.MustCompile("(?m)(?:\\A\\s*|^)(?:```|~~~)")
 	// needsQuotes matches a line whose value starts with a YAML indicator, continues after a closing quote, or contains ": ".
 	needsQuotes = regexp.MustCompile(`^[^#"']*(: |- |\[)\s*([!*&@%\x60]|('[^']*'|"[^"]*") *[^\s#,:\]}'])|^[\s\w-]+: +[^\s"'{\[#][^#]*:( |$)`)
 )
@@ -39,13 +45,12 @@ func YAML(content []byte) ([]byte, error) {
 	if isJSON {
 		text = jsonOnlyEscape.ReplaceAllStringFunc(text, unescapeJSON)
 	}
-	lines := strings.Split(text, "\n")
-	documents, skipped, err := parseDocuments(text)
+	documents, skipped, err := parseFile(text)
 	switch {
 	case err != nil && isJSON: // some valid JSON is not valid YAML, such as a line break before a colon
 		return []byte(text), nil
 	case err != nil:
-		return nil, explainSyntax(err, lines)
+		return nil, err
 	case len(documents) == 0:
 		return []byte(text), nil
 	}
@@ -57,7 +62,7 @@ func YAML(content []byte) ([]byte, error) {
 	case len(errs) > 0:
 		return nil, errors.Join(errs...)
 	case skipped:
-		lines = parserLines(text)
+		lines := parserLines(text)
 		clear(lines[:documents[0].Line-1])
 		return []byte(strings.Join(lines, "\n")), nil
 	case text == strings.ReplaceAll(string(content), "\r\n", "\n"):
@@ -67,12 +72,42 @@ func YAML(content []byte) ([]byte, error) {
 	return []byte(text), nil
 }
 
+// RequiredYAML is like YAML, for a file that must have content. Decoders would report an empty one as a missing or unknown kind.
+func RequiredYAML(content []byte) ([]byte, error) {
+	content, err := YAML(content)
+	if err != nil {
+		return nil, err
+	}
+	if len(bytes.TrimSpace(content)) == 0 {
+		return nil, errors.New("the file is empty")
+	}
+	if documents, _, err := parseDocuments(string(content)); err == nil && len(documents) == 0 {
+		return nil, errors.New("the file is empty, except for comments or blank documents")
+	}
+	return content, nil
+}
+
 func unescapeJSON(escape string) string {
 	var text string
 	if escape == `\\` || json.Unmarshal([]byte(`"`+escape+`"`), &text) != nil {
 		return escape
 	}
 	return text
+}
+
+// parseFile is like parseDocuments, but its errors name the likely cause.
+func parseFile(text string) (documents []*yaml.Node, skipped bool, err error) {
+	documents, skipped, err = parseDocuments(text)
+	// A fence need not be a syntax error: YAML can read it and the lines after it as one string.
+	if err != nil || len(documents) > 0 && documents[0].Content[0].Kind == yaml.ScalarNode {
+		if fence := codeFence.FindStringIndex(text); fence != nil {
+			return nil, false, fmt.Errorf("line %d: invalid YAML: %s", lineAt(text, fence[1]), fenceAdvice)
+		}
+	}
+	if err != nil {
+		return nil, false, explainSyntax(err, strings.Split(text, "\n"))
+	}
+	return documents, skipped, nil
 }
 
 // parseDocuments returns the non-empty YAML documents in text. It also reports whether an empty document comes before them.
@@ -114,8 +149,8 @@ func explainSyntax(err error, lines []string) error {
 			advice = "save the file as UTF-8"
 		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
 			advice = "indent with spaces, not tabs"
-		case strings.HasPrefix(line, "```"):
-			advice = "remove the Markdown code fence"
+		case codeFence.MatchString(line):
+			advice = fenceAdvice
 		case strings.Contains(line, ":\u00a0"):
 			return fmt.Errorf("line %d: invalid YAML: replace the no-break space after the colon with a normal space", i+1)
 		case strings.HasPrefix(strings.TrimSpace(line), "//"):
@@ -141,4 +176,13 @@ func ReadYAML(path string) ([]byte, error) {
 		return nil, err
 	}
 	return YAML(content)
+}
+
+// ReadRequiredYAML is like ReadYAML, but uses the RequiredYAML function.
+func ReadRequiredYAML(path string) ([]byte, error) {
+	content, err := Read(path)
+	if err != nil {
+		return nil, err
+	}
+	return RequiredYAML(content)
 }

@@ -22,6 +22,7 @@ func TestYAMLAccepts(t *testing.T) {
 		`{"a": "\/\\/\ud83d\ude00"}`:      `{"a":"/\\/😀"}`,
 		"a: '!b'":                         `{"a":"!b"}`,
 		"a: |\n  !b\n  ---\n":             `{"a":"!b\n---\n"}`,
+		"a: |\n  ```\n  ~~~\n":            `{"a":"` + "```" + `\n~~~\n"}`,
 		"a: x != 'y' # it's fine":         `{"a":"x != 'y'"}`,
 		"a: don't #isn't":                 `{"a":"don't"}`,
 		"!!str a: !!str 010":              `{"a":"010"}`,
@@ -87,5 +88,26 @@ func TestYAMLExplainsCommentInJSON(t *testing.T) {
 	_, err := YAML([]byte("// exported\n{\n  \"a\": \"b\"\n}\n"))
 	if err == nil || !strings.HasPrefix(err.Error(), "line 1: ") || !strings.Contains(err.Error(), "comment") {
 		t.Errorf("got %v, want an error about a comment on line 1", err)
+	}
+}
+
+func TestCodeFenceIsNamed(t *testing.T) {
+	for input, want := range map[string]string{
+		"```yaml\na: b\n```\n":                   "line 1: ",
+		"\n  ```yaml\n  a: b\n  ```\n":           "line 2: ",
+		"~~~yaml\na: b\n~~~\n":                   "line 1: ",
+		"~~~\n{\"a\":1}\n~~~\n":                  "line 1: ", // valid YAML: one long string
+		"Save this file\n```yaml\na: b\n```\n":   "line 2: ",
+		"Note: save as: x\n```yaml\na: b\n```\n": "line 2: ",
+		"Step 1:\n  ```yaml\n  a: b\n  ```\n":    "line 2: ",
+		"a: |\n  ```\n  b\n  ```\nc: [\n":        "", // these fences are part of a value
+	} {
+		_, err := YAML([]byte(input))
+		_, _, manifestsErr := Manifests([]byte(input))
+		for _, err := range []error{err, manifestsErr} {
+			if err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "code fence") != (want != "") {
+				t.Errorf("%q: got %v, want the fence at %q", input, err, want)
+			}
+		}
 	}
 }

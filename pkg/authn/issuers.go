@@ -52,12 +52,9 @@ func ReadConfigurationFile(path string) (*apiserver.AuthenticationConfiguration,
 }
 
 func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.AuthenticationConfiguration, error) {
-	content, err := userfile.YAML(content)
+	content, err := userfile.RequiredYAML(content)
 	if err != nil {
 		return nil, err
-	}
-	if len(content) == 0 {
-		return nil, errors.New("the file is empty")
 	}
 	scheme := runtime.NewScheme()
 	install.Install(scheme)

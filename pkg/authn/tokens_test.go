@@ -267,7 +267,7 @@ func TestNewFails(t *testing.T) {
 		"no file of tokens":         {change: func(c *authn.Config) { c.TokenFile = "/nonexistent" }, want: "open /nonexistent: no such file or directory"},
 		"no configuration":          {change: func(c *authn.Config) { c.ConfigurationFile = "/nonexistent" }, want: "open /nonexistent: no such file or directory"},
 		"tokens without users":      {tokens: "a,b\n", want: "must have at least 3 columns (token, user name, user uid), found 2"},
-		"an empty configuration":    {configuration: "\n", want: "Object 'Kind' is missing"},
+		"an empty configuration":    {configuration: "\n", want: "the file is empty"},
 		"a field that isn't known":  {configuration: configuration(i, mappings+"unknown: field\n"), want: `unknown field "unknown"`},
 		"another kind":              {configuration: "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: []\n", want: "kind must be AuthenticationConfiguration, found EncryptionConfiguration"},
 		"an expression that is bad": {configuration: configuration(i, strings.ReplaceAll(mappings, "claims.sub", "claims.")), want: "jwt[0].claimMappings.username.expression: Invalid value"},

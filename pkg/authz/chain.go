@@ -98,7 +98,7 @@ func CheckFile(path string) error {
 }
 
 func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfiguration, error) {
-	content, err := userfile.YAML(content)
+	content, err := userfile.RequiredYAML(content)
 	if err != nil {
 		return nil, err
 	}

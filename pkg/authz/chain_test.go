@@ -160,7 +160,7 @@ func TestCheckFile(t *testing.T) {
 	const head = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\n"
 	for name, c := range map[string]struct{ text, want string }{
 		"valid":                {text: head + "authorizers: [{type: RBAC, name: rbac}]"},
-		"empty file":           {want: "at least one authorization mode must be defined"},
+		"empty file":           {want: "the file is empty"},
 		"no authorizers":       {text: head, want: "at least one authorization mode must be defined"},
 		"without RBAC":         {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "must include an authorizer of type RBAC"},
 		"missing kubeconfig":   {text: configuration("/none", true), want: "no such file"},

@@ -38,7 +38,7 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 		transport.KeyFile, err = copies.KeyPair(ctx, certFile, transport.KeyFile)
 		return transport.KeyFile, err
 	})
-	encryption := copies.YAML
+	encryption := copies.RequiredYAML
 	if o.Etcd.EncryptionProviderConfigAutomaticReload {
 		encryption = copies.ReloadedYAML
 	}
@@ -91,7 +91,7 @@ func validateFiles(o *Options) []error {
 		}
 	}
 	if o.Audit.PolicyFile != "" {
-		content, err := userfile.ReadYAML(o.Audit.PolicyFile)
+		content, err := userfile.ReadRequiredYAML(o.Audit.PolicyFile)
 		if err == nil {
 			_, err = policy.LoadPolicyFromBytes(content)
 		}

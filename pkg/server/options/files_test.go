@@ -6,6 +6,7 @@ package options
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -67,5 +68,30 @@ func TestOpenFiles(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestEmptyFiles(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "file")
+	require.NoError(t, os.WriteFile(path, []byte("# to do\n"), 0o600))
+	for flags, required := range map[string]bool{
+		"--signers-config": true, "--authentication-config": true, "--authorization-config": true, "--audit-policy-file": true,
+		"--encryption-provider-config": true, "--encryption-provider-config-automatic-reload --encryption-provider-config": true,
+		"--tracing-config-file": false,
+	} {
+		o, err := NewStandalone()
+		require.NoError(t, err)
+		require.NoError(t, o.Parse(append(strings.Fields(flags), path, "--data-dir="+t.TempDir())))
+		completed, err := o.Complete()
+		require.NoError(t, err)
+		if err = completed.Validate(); err == nil {
+			var files io.Closer
+			if _, files, err = completed.OpenFiles(t.Context()); err == nil {
+				require.NoError(t, files.Close())
+			}
+		}
+		if (err != nil) != required || required && !strings.Contains(err.Error(), ": the file is empty") {
+			t.Errorf("%s: got %v", flags, err)
+		}
 	}
 }
