@@ -46,12 +46,17 @@ func recordPGO(ctx context.Context, args []string) (err error) {
 	if err := writeProfile(requestsProfile, requests); err != nil {
 		return err
 	}
-	issue := []workload{{"issuance", "", enrollment{new(nodeRequests), 16, 1500}.measure}}
-	issuance, err := profileWorkloads(ctx, issuingPinnace("CSRs", *binary, viaCSR), dir, *share, issue)
-	if err != nil {
-		return err
+	profiles := []*profile.Profile{requests}
+	// A CertificateIssuance costs about a third of a CSR, so these counts give both paths a similar weight.
+	for path, count := range map[issuancePath]int{viaCSR: 1500, directly: 4000} {
+		issue := []workload{{"issuance", "", enrollment{new(nodeRequests), 16, count}.measure}}
+		issuance, err := profileWorkloads(ctx, issuingPinnace(string(path), *binary, path), dir, *share, issue)
+		if err != nil {
+			return err
+		}
+		profiles = append(profiles, issuance)
 	}
-	merged, err := profile.Merge([]*profile.Profile{requests, issuance})
+	merged, err := profile.Merge(profiles)
 	if err != nil {
 		return err
 	}
