@@ -16,8 +16,12 @@ import (
 )
 
 // headroom is how far the heap may grow beyond twice its live size. With the default GOGC, a small heap is collected
-// many times a second under load. A very small heap is cheap to collect, so it grows to at most four times its live size.
+// many times a second under load.
 const headroom = 96 << 20
+
+// A server that caches few objects has a live heap below smallHeap. That is cheap to collect, so it gets no headroom. A live heap
+// of mediumHeap gets all of it.
+const smallHeap, mediumHeap = 40 << 20, 64 << 20
 
 // minGrowth spreads the fixed cost of a collection over enough allocations.
 const minGrowth = 48 << 20
@@ -66,7 +70,8 @@ func gcPercent(heap, roots uint64, connectionBurst bool) int {
 	if connectionBurst {
 		return int(max(headroom/8, inUse/16) * 100 / inUse)
 	}
-	return int(max(heap+min(headroom, 2*heap), minGrowth) * 100 / inUse)
+	extra := headroom * (min(max(heap, smallHeap), mediumHeap) - smallHeap) / (mediumHeap - smallHeap)
+	return int(max(heap+extra, minGrowth) * 100 / inUse)
 }
 
 // ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. Without this, the Go

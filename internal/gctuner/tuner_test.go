@@ -13,7 +13,8 @@ func TestGCPercent(t *testing.T) {
 		want            int
 	}{
 		"an empty heap gets a limit, too":             {0, 0, false, 4800},
-		"a small heap quadruples":                     {24 * mib, 0, false, 300},
+		"a small heap grows by the minimum":           {24 * mib, 0, false, 200},
+		"a larger heap gets part of the headroom":     {48 * mib, 0, false, 166},
 		"a medium heap grows mostly by the headroom":  {64 * mib, 0, false, 250},
 		"a heap of the headroom triples":              {96 * mib, 0, false, 200},
 		"a large heap doubles, as in other programs":  {10_000 * mib, 0, false, 100},
