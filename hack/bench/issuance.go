@@ -31,7 +31,7 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 		{"warm-up", "Not measured.", func(ctx context.Context, s *session) error {
 			return enrollment{nodes, 16, warmUpCount}.scaled(s.share).warmUp(ctx, s)
 		}},
-		{"1 client", "300 certificates, one at a time.", enrollment{nodes, 1, 300}.measure},
+		{"1 client", "600 certificates, one at a time.", enrollment{nodes, 1, 600}.measure},
 		{headlineIssuance, "2,000 certificates. Each client requests its next one when it has the last.", enrollment{nodes, 16, 2000}.measure},
 		{"256 clients", "1,500 certificates, as above.", enrollment{nodes, 256, 1500}.measure},
 		{"burst of 5,000 clients", "All clients start at once, and each waits for one certificate.", enrollment{nodes, 5000, 5000}.measure},
@@ -41,7 +41,7 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 // measureIssuance compares the cost of issuing a certificate in Kubernetes, step-ca and both of Pinnace's paths. It then measures
 // how the cost of a CertificateIssuance changes when the server already stores many records.
 func measureIssuance(ctx context.Context, args []string) (err error) {
-	set, f := newFlags("bench issuance", run{rounds: 3, minRounds: 3, limit: 15 * time.Minute, allowNoisy: true, extraTimeout: 2 * time.Minute})
+	set, f := newFlags("bench issuance", run{rounds: 5, minRounds: 3, limit: 15 * time.Minute, allowNoisy: true, extraTimeout: 2 * time.Minute})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
 	csr := set.Bool("csr", false, "with --before, request the certificates with CSRs instead of CertificateIssuances")
