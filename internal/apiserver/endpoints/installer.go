@@ -112,11 +112,12 @@ func (i installer) install(apis []API) error {
 	return nil
 }
 
-// cacheableObjects returns an empty object of each kind that meets the requirements of listcache.New.
+// cacheableObjects returns an empty object of each kind that meets the requirements of listcache.New. Without a watch cache, each
+// list decodes its objects anew, so their entries would never be used.
 func cacheableObjects(apis []API) (objects []runtime.Object) {
 	for _, a := range apis {
 		for _, resource := range a.Resources {
-			if !a.ServedAsStored || !resource.Stored() || resource.Transient {
+			if !a.ServedAsStored || !resource.Stored() || !storage.HasWatchCache(resource) {
 				continue
 			}
 			if object := resource.New(); reflect.TypeOf(object).Elem().Name() == resource.Kind {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
@@ -112,12 +113,19 @@ func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {
-			_, isRecord := resource.New().(*pkiv1alpha1.IssuedCertificate)
-			_, isRevocation := resource.New().(*pkiv1alpha1.CertificateRevocation)
-			resources[schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}] = resource.Transient || isRecord || isRevocation
+			resources[schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}] = !HasWatchCache(resource)
 		}
 	}
 	return resources
+}
+
+// HasWatchCache reports whether a stored resource is kept in memory.
+func HasWatchCache(r resource.Resource) bool {
+	switch r.New().(type) {
+	case *pkiv1alpha1.IssuedCertificate, *pkiv1alpha1.CertificateRevocation:
+		return false
+	}
+	return !r.Transient
 }
 
 // shareStorage makes Kubernetes resources that have the same Go type use the same etcd keys. An example is Events in the core and

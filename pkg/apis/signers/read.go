@@ -27,7 +27,7 @@ func Read(content []byte) (*Configuration, error) {
 // permissive than intended. The error lists each field that is unknown, duplicated or of the wrong type. Values are checked later
 // by Validate, and CA files and CEL expressions by signing.New.
 func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
-	checked, syntaxErr := userfile.RequiredYAML(content)
+	checked, syntaxErr := userfile.YAML(content)
 	if syntaxErr == nil {
 		content = checked
 	}

@@ -82,8 +82,6 @@ func TestReadErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ content, want string }{
 		"not YAML": {"a: b: c", "line 1: invalid YAML: mapping values are not allowed in this context; if the value is text, quote it"},
-		"empty":    {"", "the file is empty"},
-		"comments": {"# to do\n---\n", "the file is empty, except for comments or blank documents"},
 		"a list":   {"[]", "the file must be a mapping with apiVersion and kind"},
 		"unknown and duplicate fields": {
 			header + "signer: []\nsigners:\n- authority: a\n  authority: b\n  maxduration: 1h\nkind: x\n",
@@ -113,7 +111,7 @@ func TestValidate(t *testing.T) {
 	const signer = "signers:\n- signerName: example.com/a\n  authority: pinnace\n  "
 	const kubelet = "signers:\n- signerName: kubernetes.io/kube-apiserver-client-kubelet\n  authority: pinnace\n  "
 	for name, tt := range map[string]struct{ content, want string }{
-		"nothing at all": {"{}", `apiVersion: Unsupported value: "": supported values: "pinnace.dev/v1alpha1"
+		"nothing at all": {"", `apiVersion: Unsupported value: "": supported values: "pinnace.dev/v1alpha1"
 kind: Unsupported value: "": supported values: "SignersConfiguration"`},
 		"an empty file": {header, ""},
 		"names of authorities": {
