@@ -18,7 +18,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
-	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -89,8 +89,8 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 	return func(yield func(object, error) bool) {
 		for _, prefix := range ranges {
 			end := clientv3.WithRange(clientv3.GetPrefixRangeEnd(d.key(prefix)))
-			for from, read, more := d.key(prefix), 0, true; more; {
-				page, err := d.KV.Get(ctx, from, end, clientv3.WithLimit(certrecords.PageSize(read)), clientv3.WithRev(revision))
+			for from, pager, more := d.key(prefix), (etcdkeys.Pager{}), true; more; {
+				page, err := d.KV.Get(ctx, from, end, clientv3.WithLimit(pager.Limit()), clientv3.WithRev(revision))
 				if errors.Is(err, rpctypes.ErrCompacted) {
 					err = fmt.Errorf("the backup took longer than etcd keeps old revisions; try again, or increase the server's --etcd-compaction-interval: %w", err)
 				}
@@ -103,8 +103,9 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 						return
 					}
 					from = string(kv.Key) + "\x00"
+					pager.Add(len(kv.Value))
 				}
-				read, more = read+len(page.Kvs), page.More
+				more = page.More
 			}
 		}
 	}

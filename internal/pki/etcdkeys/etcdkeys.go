@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package etcdkeys locates pki.pinnace.dev objects in etcd, for the code that reads them without a registry: the
-// revocation mirror and restore. A key has the form <etcd prefix>/<group>/<resource>/<name>.
+// revocation mirror and restore. A key has the form <etcd prefix>/<group>/<resource>/<name>. It also sizes the pages of long lists.
 package etcdkeys
 
 import (

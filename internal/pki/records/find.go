@@ -21,15 +21,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
-
-// The limits of PageSize. Pages are read from etcd, not a watch cache.
-const minPageSize, maxPageSize = 500, 5000
-
-// PageSize returns how many objects to request next, after a list has read the given number. Small pages limit memory use. But
-// external etcd counts all remaining keys for each page, so a long list needs larger ones.
-func PageSize(read int) int64 { return int64(min(max(read/10, minPageSize), maxPageSize)) }
 
 // Find returns the record of a certificate, or nil.
 func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
@@ -130,8 +124,8 @@ func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time
 func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
 	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
 		options := metav1.ListOptions{FieldSelector: selector.String()}
-		for read := 0; ; {
-			options.Limit = PageSize(read)
+		for pager := (etcdkeys.Pager{}); ; {
+			options.Limit = pager.Limit()
 			page, err := c.API.List(ctx, options)
 			// A scan need not be consistent, so continue at a newer revision if etcd has compacted the original one.
 			if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsResourceExpired(err) && status.Status().Continue != "" {
@@ -143,11 +137,11 @@ func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*p
 				return
 			}
 			for i := range page.Items {
+				pager.Add(len(page.Items[i].Spec.Certificate))
 				if !yield(&page.Items[i], nil) {
 					return
 				}
 			}
-			read += len(page.Items)
 			if options.Continue = page.Continue; options.Continue == "" {
 				return
 			}
