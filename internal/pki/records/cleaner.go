@@ -80,9 +80,14 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 			first = fmt.Errorf("%s: %w", name, err)
 		}
 	}
+	// Handle the revocations first, because they could change during a long scan.
 	revokedSerials := map[string]bool{}
 	for _, revocation := range c.Revocations.All() {
 		revokedSerials[revocation.Status.SerialNumber] = true
+		// Revocations for keyCompromise are never deleted, because they prevent new certificates for the key.
+		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
+			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
+		}
 	}
 	kept := 0
 	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
@@ -97,13 +102,6 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 		}
 		if kept++; kept%batchSize == 0 && !sleep(ctx, batchPause) {
 			return scanned, ctx.Err()
-		}
-	}
-	// Read the revocations again, because a reason may have changed during the scan.
-	for _, revocation := range c.Revocations.All() {
-		// Revocations for keyCompromise are never deleted, because they prevent new certificates for the key.
-		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
-			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
 		}
 	}
 	return scanned, first

@@ -117,16 +117,16 @@ func TestCleanerPausesOnlyForRecordsThatItKeeps(t *testing.T) {
 	}
 }
 
-func TestCleanerKeepsRevocationThatBecomesKeyCompromiseDuringScan(t *testing.T) {
+func TestCleanerDeletesRevocationsBeforeTheScan(t *testing.T) {
 	c, clientset := newClient()
-	revocations := &revocationList{{}}
-	serveRecords(clientset, 0, time.Now(), func(int64) {
-		*revocations = revocationList{{Spec: pkiv1alpha1.CertificateRevocationSpec{Reason: pkiv1alpha1.ReasonKeyCompromise}}}
-	})
-	cleaner := Cleaner{Records: c, Revocations: revocations, RevocationsAPI: clientset.PKIV1alpha1().CertificateRevocations()}
+	cleaner := Cleaner{Records: c, Revocations: revocationList{{}}, RevocationsAPI: clientset.PKIV1alpha1().CertificateRevocations()}
 	_, err := cleaner.clean(t.Context(), time.Now(), true)
 	require.NoError(t, err)
-	if actions := clientset.Actions(); len(actions) != 1 {
-		t.Errorf("got the requests %v, want only a list", actions)
+	var got []string
+	for _, action := range clientset.Actions() {
+		got = append(got, action.GetVerb()+" "+action.GetResource().Resource)
+	}
+	if diff := cmp.Diff([]string{"delete certificaterevocations", "list issuedcertificates"}, got); diff != "" {
+		t.Errorf("requests (-want +got):\n%s", diff)
 	}
 }
