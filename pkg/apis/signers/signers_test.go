@@ -111,7 +111,8 @@ func TestValidate(t *testing.T) {
 	const signer = "signers:\n- signerName: example.com/a\n  authority: pinnace\n  "
 	const kubelet = "signers:\n- signerName: kubernetes.io/kube-apiserver-client-kubelet\n  authority: pinnace\n  "
 	for name, tt := range map[string]struct{ content, want string }{
-		"nothing at all": {"", `apiVersion: Unsupported value: "": supported values: "pinnace.dev/v1alpha1"
+		"nothing at all": {"", "apiVersion: Required value: the file is empty, or has no signers"},
+		"no header": {signer, `apiVersion: Unsupported value: "": supported values: "pinnace.dev/v1alpha1"
 kind: Unsupported value: "": supported values: "SignersConfiguration"`},
 		"an empty file": {header, ""},
 		"names of authorities": {

@@ -26,6 +26,9 @@ const minRetention = time.Minute
 // Validate validates a configuration that has its defaults applied. signing.New checks the CA files and CEL
 // expressions.
 func Validate(config *Configuration) field.ErrorList {
+	if config.APIVersion == "" && config.Kind == "" && len(config.Authorities)+len(config.Signers)+len(config.PodSigners) == 0 {
+		return field.ErrorList{field.Required(field.NewPath("apiVersion"), "the file is empty, or has no signers")}
+	}
 	var errs field.ErrorList
 	if config.APIVersion != APIVersion {
 		errs = append(errs, field.NotSupported(field.NewPath("apiVersion"), config.APIVersion, []string{APIVersion}))
