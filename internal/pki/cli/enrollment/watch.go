@@ -54,7 +54,8 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 	first, retry, rejections, failures := true, time.Second, 0, 0
 	for ctx.Err() == nil {
 		err := r.runIteration(ctx, steps, func(result Result, err error) {
-			if err == nil && failures > 0 {
+			// During a hold, an iteration succeeds without trying to renew.
+			if err == nil && failures > 0 && !time.Now().Before(r.holdUntil) {
 				r.Report("Recovered: attempt %d succeeded", failures+1)
 				failures = 0
 			}

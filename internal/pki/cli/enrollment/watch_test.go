@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -95,6 +96,24 @@ func TestWatch(t *testing.T) {
 			return s.connect(ctx)
 		}, func(Result) {}))
 		wantEqual(t, "messages", got, []string{"0s Retrying in 1s: down", "1s Retrying in 2s: down", "3s Recovered: attempt 3 succeeded"})
+	})
+	withServer(t, "does not report a recovery while renewals are denied", func(t *testing.T, s *fakeServer) {
+		s.succeeds(s.request())
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		attempts, renewal := 0, s.renewal()
+		s.refusal, renewal.Approve, renewal.Force = &certificatesv1.CertificateSigningRequestCondition{Type: certificatesv1.CertificateDenied}, false, true
+		recoveries := 0
+		renewal.Report = func(format string, _ ...any) { recoveries += strings.Count(format, "Recovered") }
+		next := newCA(t, "web-ca-2")
+		time.AfterFunc(time.Minute, func() { s.publish(s.ca.Root(), next.Root()) })
+		require.NoError(t, renewal.Watch(ctx, func(ctx context.Context) (*caclient.Client, error) {
+			if attempts++; attempts == 1 {
+				return nil, errors.New("down")
+			}
+			return s.connect(ctx)
+		}, func(Result) {}))
+		wantEqual(t, "attempts and recoveries", []int{attempts, recoveries}, []int{3, 0})
 	})
 	withServer(t, "fails within the recheck period after a revocation", func(t *testing.T, s *fakeServer) {
 		serial := s.succeeds(s.request()).SerialNumber
