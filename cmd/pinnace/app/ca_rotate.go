@@ -135,6 +135,8 @@ command warns about such certificates after it has removed the key.`,
 func warnAboutCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removal caclient.Removal) {
 	names, err := authorities.CutOff(ctx, removal)
 	switch {
+	case err != nil && len(names) > 0:
+		c.report("Warning: the check for self-renewing certificates from a removed key is incomplete: %v. Unless they have renewed, these no longer can:", err)
 	case err != nil:
 		c.report("Warning: cannot check whether self-renewing certificates came from a removed key: %v", err)
 	case len(names) == 0:

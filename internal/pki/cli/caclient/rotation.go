@@ -95,10 +95,13 @@ func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal,
 const cutOffTimeout = 20 * time.Second
 
 // CutOff returns a name for each certificate that can no longer renew itself because of a removal, in alphabetical order. It omits
-// certificates that are expired, revoked or already renewed.
+// certificates that are expired, revoked or already renewed. With an error, it returns those that it has found, which may be renewed.
 func (a *Authorities) CutOff(ctx context.Context, removal Removal) ([]string, error) {
 	if len(removal.Removed) == 0 || a.InCluster() { // only a standalone server has self-renewal
 		return nil, nil
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) { // the wait for the removal has used up the command's time
+		ctx = context.WithoutCancel(ctx)
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, cutOffTimeout, fmt.Errorf("reading the records took more than %s", cutOffTimeout))
 	defer cancel()
@@ -119,7 +122,7 @@ func (a *Authorities) CutOff(ctx context.Context, removal Removal) ([]string, er
 		renewals, err = Renewals(ctx, a.pki, Filter{}, now)
 	}
 	if err != nil {
-		return nil, cmp.Or(context.Cause(ctx), err)
+		return slices.Sorted(maps.Values(names)), cmp.Or(context.Cause(ctx), err)
 	}
 	for name := range renewals {
 		delete(names, name)

@@ -4,6 +4,7 @@
 package caclient
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -103,7 +104,9 @@ func TestCutOffGivesUpOnASlowServer(t *testing.T) {
 		messages := make(chan string, 1)
 		a := Authorities{client: &Client{}, pki: pki, report: func(format string, args ...any) { messages <- fmt.Sprintf(format, args...) }}
 		start := time.Now()
-		_, err = a.CutOff(t.Context(), Removal{Removed: []pkiv1alpha1.AuthorityKey{{ID: "old"}}})
+		expired, cancel := context.WithTimeout(t.Context(), 0) // as after a wait for the removal that timed out
+		defer cancel()
+		_, err = a.CutOff(expired, Removal{Removed: []pkiv1alpha1.AuthorityKey{{ID: "old"}}})
 		if err == nil || !strings.Contains(err.Error(), "took more than") || time.Since(start) != cutOffTimeout {
 			t.Errorf("got %v after %s", err, time.Since(start))
 		}
