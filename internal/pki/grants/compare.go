@@ -14,11 +14,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 )
 
 // Signers backdate a certificate. Below shortLifetime, that adds to the requested lifetime.
-const backdate, shortLifetime = 5 * time.Minute, 8 * time.Hour
+const backdate, shortLifetime = certgen.Backdate, 8 * time.Hour
 
 // names holds the subject and, among the extensions, the SANs of a certificate or a request.
 type names struct {

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/util/dryrun"
 	"k8s.io/apiserver/pkg/warning"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -35,9 +36,6 @@ const (
 	approvalAnnotation = "pki.pinnace.dev/approved-by"
 	serialAnnotation   = "pki.pinnace.dev/serial-number"
 )
-
-// backdate is how much longer than requested a short-lived certificate is valid, because signers allow for clock skew.
-const backdate = 5 * time.Minute
 
 // Config configures the endpoint.
 type Config struct {
@@ -163,7 +161,7 @@ func (a *attempt) warnAboutDifferences(ctx context.Context) {
 	switch lifetime, requested := certificate.NotAfter.Sub(certificate.NotBefore), time.Duration(*spec.ExpirationSeconds)*time.Second; {
 	case lifetime < requested:
 		warn("signer %s would shorten the lifetime to %s", spec.SignerName, duration.HumanDuration(lifetime))
-	case lifetime > requested+backdate:
+	case lifetime > requested+certgen.Backdate: // backdating adds to a short lifetime
 		warn("signer %s would extend the lifetime to %s", spec.SignerName, duration.HumanDuration(lifetime))
 	}
 }

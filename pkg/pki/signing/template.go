@@ -18,7 +18,7 @@ import (
 
 const (
 	// backdate is subtracted from NotBefore to allow for clock skew. It must be less than the shortest certificate duration.
-	backdate = 5 * time.Minute
+	backdate = certgen.Backdate
 	// shortLifetime is the threshold for short-lived certificates, as in kube-controller-manager. For those, backdate is
 	// subtracted only from NotBefore. For all other certificates, it is also subtracted from NotAfter.
 	shortLifetime = 8 * time.Hour
