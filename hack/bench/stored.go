@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -27,12 +28,15 @@ type storedServer struct {
 	records int
 	// live and database are the sizes of the live heap and of the database before the first round, in bytes.
 	live, database float64
-	samples        map[figure][]float64
+	// samples has the rounds before and during the large server's first cleanup.
+	samples [2]map[figure][]float64
 }
 
+// The indexes of storedServer.samples.
+const beforeCleanup, duringCleanup = 0, 1
+
 // measureStored measures how the cost of a CertificateIssuance, memory and the database grow with the number of records. It
-// returns a Markdown table. The servers take turns, and keep running because the large one takes long to fill and start. Its rounds
-// run during a cleanup, which is the worst case.
+// returns a Markdown table. The servers take turns, and keep running because the large one takes long to fill and start.
 func measureStored(ctx context.Context, r run, nodes *nodeRequests) (_ string, err error) {
 	seed := filepath.Join(r.dir, "seed")
 	if err := issueSeed(ctx, issuingPinnace("", program, directly), seed, nodes); err != nil {
@@ -50,29 +54,48 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (_ string, e
 			return "", fmt.Errorf("%s stored records: %w", s.label, err)
 		}
 	}
-	r.log("waiting for the cleanup of expired records to start")
-	if err := servers[len(servers)-1].awaitCleanup(ctx); err != nil {
-		return "", err
-	}
-	for round := range r.rounds {
-		for _, i := range order(round, len(servers)) {
-			s := servers[i]
-			r.log("round %d of %d, %s stored records", round+1, r.rounds, s.label)
-			s.issued = 0 // nothing is stored under a node's name, so its request can be sent again
-			if err := (enrollment{nodes, 16, storedCount}).measure(ctx, s.session); err != nil {
-				return "", fmt.Errorf("%s stored records: %w", s.label, err)
+	large := servers[len(servers)-1]
+	for phase := range large.samples {
+		if phase == duringCleanup {
+			r.log("waiting for the cleanup of expired records to start")
+			if err := large.awaitCleanup(ctx); err != nil {
+				return "", err
 			}
-			for p, value := range s.measured {
-				s.samples[p.figure] = append(s.samples[p.figure], value)
+		}
+		for round := range r.rounds {
+			r.log("round %d of %d with stored records", round+1, r.rounds)
+			if err := measureRound(ctx, servers, round, nodes); err != nil {
+				return "", err
+			}
+			if started, err := large.cleanupStarted(ctx); err != nil {
+				return "", err
+			} else if started && phase == beforeCleanup {
+				break
+			}
+			for _, s := range servers {
+				for p, value := range s.measured {
+					s.samples[phase][p.figure] = append(s.samples[phase][p.figure], value)
+				}
 			}
 		}
 	}
 	return storedTable(servers), nil
 }
 
+func measureRound(ctx context.Context, servers []*storedServer, round int, nodes *nodeRequests) error {
+	for _, i := range order(round, len(servers)) {
+		s := servers[i]
+		s.issued = 0 // nothing is stored under a node's name, so its request can be sent again
+		if err := (enrollment{nodes, 16, storedCount}).measure(ctx, s.session); err != nil {
+			return fmt.Errorf("%s stored records: %w", s.label, err)
+		}
+	}
+	return nil
+}
+
 // prepareRounds warms up the server, and measures its live heap and database.
 func (s *storedServer) prepareRounds(ctx context.Context, nodes *nodeRequests) (err error) {
-	s.samples = map[figure][]float64{}
+	s.samples = [2]map[figure][]float64{{}, {}}
 	if err := s.warmUpPrefilled(ctx, nodes); err != nil {
 		return err
 	}
@@ -89,19 +112,25 @@ func (s *storedServer) prepareRounds(ctx context.Context, nodes *nodeRequests) (
 	return err
 }
 
-// storedTable compares each server with the first.
+// storedTable compares each server with the first, in the same rounds.
 func storedTable(servers []*storedServer) string {
-	rows := [][]string{{"Records at the start", "CPU per CertificateIssuance (ms)", "Ratio", "Certificates/s", "Memory (MiB)",
+	rows := [][]string{{"Records at the start", "Rounds", "CPU per CertificateIssuance (ms)", "Ratio", "Certificates/s", "Memory (MiB)",
 		"Live heap per record (bytes)", "Database per record (bytes)"}, nil}
 	first := servers[0]
-	for _, s := range servers {
-		cpu := s.samples[cpuPerRequest]
-		row := []string{s.label, medianAndRange(cpu, 1e-3), digits(median(cpu) / median(first.samples[cpuPerRequest])),
-			digits(median(s.samples[requestRate])), digits(median(s.samples[anonymousMiB])), "", ""}
-		if more := float64(s.records - first.records); more > 0 {
-			row[5], row[6] = digits((s.live-first.live)/more), digits((s.database-first.database)/more)
+	for phase, suffix := range [...]string{beforeCleanup: "", duringCleanup: ", during a cleanup"} {
+		for _, s := range servers {
+			samples := s.samples[phase]
+			cpu := samples[cpuPerRequest]
+			if len(cpu) == 0 {
+				continue // on a slow machine, the cleanup starts during the first round
+			}
+			row := []string{s.label, strconv.Itoa(len(cpu)), medianAndRange(cpu, 1e-3), digits(median(cpu) / median(first.samples[phase][cpuPerRequest])),
+				digits(median(samples[requestRate])), digits(median(samples[anonymousMiB])), "", ""}
+			if more := float64(s.records - first.records); more > 0 {
+				row[0], row[6], row[7] = s.label+suffix, digits((s.live-first.live)/more), digits((s.database-first.database)/more)
+			}
+			rows = append(rows, row)
 		}
-		rows = append(rows, row)
 	}
 	return markdown(rows)
 }
@@ -163,16 +192,17 @@ func (s *session) awaitIdle(ctx context.Context) error {
 	}
 }
 
-// awaitCleanup waits until the server has read a page of records, which it first does to delete the expired ones.
+var recordPages = regexp.MustCompile(`(?m)^etcd_requests_total\{.*operation="list",resource="issuedcertificates"`)
+
+// cleanupStarted reports whether the server has read a page of records, which it first does to delete the expired ones.
+func (s *session) cleanupStarted(ctx context.Context) (bool, error) {
+	metrics, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/metrics"})
+	return recordPages.Match(metrics), err
+}
+
 func (s *session) awaitCleanup(ctx context.Context) error {
-	err := wait.PollUntilContextTimeout(ctx, time.Second, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
-		metrics, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/metrics"})
-		return recordPages.Match(metrics), err
-	})
-	if err != nil {
+	if err := wait.PollUntilContextTimeout(ctx, time.Second, 2*time.Minute, true, s.cleanupStarted); err != nil {
 		return fmt.Errorf("waiting for the cleanup of expired records: %w", err)
 	}
 	return nil
 }
-
-var recordPages = regexp.MustCompile(`(?m)^etcd_requests_total\{.*operation="list",resource="issuedcertificates"`)
