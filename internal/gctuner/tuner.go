@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// headroom is how far the heap may grow beyond twice its live size. With the default GOGC, a small heap is collected
-// many times a second under load.
+// headroom is how far the heap may grow beyond twice its live size. With the default GOGC, a server that caches thousands of
+// objects scans them several times a second under load.
 const headroom = 96 << 20
 
 // A server that caches few objects has a live heap below smallHeap. That is cheap to collect, so it gets no headroom. A live heap

@@ -33,6 +33,6 @@
 // # Differences from a networked etcd
 //
 // In-process calls bypass etcd's authentication, TLS and gRPC interceptors, including their metrics. The in-process
-// adapter does not support RangeStream, so the storage layer paginates large lists. Only the first page of a list makes etcd
-// count its keys.
+// adapter does not support RangeStream, so the storage layer paginates large lists. The number of remaining keys is usually
+// derived from the previous page, instead of being counted.
 package etcd
