@@ -80,17 +80,27 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	if m.tryAdmit(ctx, size, p) {
 		return nil
 	}
-	if reclaimDone := m.scheduleReclaim(ctx); reclaimDone != nil {
+	reclaimDone := m.scheduleReclaim(ctx)
+	ctx, cancel := context.WithTimeout(ctx, reclaimWait)
+	defer cancel()
+	// Keep trying during the reclaim. If later requests overtook this one, a garbage collection would count all that they allocate
+	// as live, and this request would be refused although there is space.
+	for waiting := reclaimDone != nil; ; {
+		used, ceiling, ok := m.tryReserve(size, p)
+		if ok {
+			return nil
+		}
+		if !waiting {
+			return m.source.refusal(used, ceiling)
+		}
 		select {
+		case <-time.After(readPeriod / 4):
 		case <-reclaimDone:
-		case <-time.After(reclaimWait):
+			waiting = false
 		case <-ctx.Done():
+			waiting = false
 		}
 	}
-	if used, ceiling, ok := m.tryReserve(size, p); !ok {
-		return m.source.refusal(used, ceiling)
-	}
-	return nil
 }
 
 // release ends a reservation of size bytes. retainedBytes is the part that remains in use. After a deletion, call release(0, 0),
