@@ -51,6 +51,10 @@ type meter struct {
 	source usageSource
 	// minPause is the shortest time between two reclaims.
 	minPause time.Duration
+	// retryPeriod is how often a request tries again while it waits for a reclaim, or 0 for never. Memory needs this: if later
+	// requests overtook the waiting one, the garbage collection would count all that they allocate as live, and the request would be
+	// refused although there is space. In etcd, space is certain only once the reclaim has ended.
+	retryPeriod time.Duration
 
 	mu     sync.Mutex
 	last   reading
@@ -83,24 +87,23 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	reclaimDone := m.scheduleReclaim(ctx)
 	ctx, cancel := context.WithTimeout(ctx, reclaimWait)
 	defer cancel()
-	// Keep trying during the reclaim. If later requests overtook this one, a garbage collection would count all that they allocate
-	// as live, and this request would be refused although there is space.
-	for waiting := reclaimDone != nil; ; {
-		used, ceiling, ok := m.tryReserve(size, p)
-		if ok {
-			return nil
-		}
-		if !waiting {
-			return m.source.refusal(used, ceiling)
-		}
+	retry := time.Tick(m.retryPeriod) // nil if the period is 0
+	for waiting := reclaimDone != nil; waiting; {
 		select {
-		case <-time.After(readPeriod / 4):
+		case <-retry:
+			if _, _, ok := m.tryReserve(size, p); ok {
+				return nil
+			}
 		case <-reclaimDone:
 			waiting = false
 		case <-ctx.Done():
 			waiting = false
 		}
 	}
+	if used, ceiling, ok := m.tryReserve(size, p); !ok {
+		return m.source.refusal(used, ceiling)
+	}
+	return nil
 }
 
 // release ends a reservation of size bytes. retainedBytes is the part that remains in use. After a deletion, call release(0, 0),

@@ -34,7 +34,7 @@ func TestAdmitDuringReclaim(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			heap := new(busyHeap)
 			heap.used.Store(100)
-			m, result := &meter{source: heap}, make(chan error)
+			m, result := &meter{source: heap, retryPeriod: readPeriod}, make(chan error)
 			go func() { result <- m.admit(t.Context(), 1, ordinary) }()
 			time.Sleep(time.Second)
 			heap.used.Store(tt.usedMeanwhile)

@@ -64,7 +64,8 @@ func New(config Config) *Guard {
 		g.disk.minPause = externalPause
 	}
 	if gctuner.EnforcesLimit() {
-		g.memory, g.requests, g.accounts.byUser = &meter{source: &g.heap}, semaphore.NewWeighted(requestsShare), map[string]*account{}
+		g.memory = &meter{source: &g.heap, retryPeriod: readPeriod / 4}
+		g.requests, g.accounts.byUser = semaphore.NewWeighted(requestsShare), map[string]*account{}
 	}
 	return g
 }
