@@ -65,7 +65,7 @@ records, in the order of their names, each with an added field "state".`,
 	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired, revoked or retired.")
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
 	durationFlag(flags, &f.filter.ExpiresWithin, "expires-within", 0, "Only unexpired certificates that expire within this time.")
-	flags.BoolVar(&f.notRenewed, "not-renewed", false, "Only certificates that no valid certificate has replaced.")
+	flags.BoolVar(&f.notRenewed, "not-renewed", false, "Only certificates that no valid certificate has replaced. With --state=retired, a retired replacement counts too.")
 	flags.BoolVar(&f.retiring, "retiring", false, "Only certificates from a CA key that no longer signs, and that \"ca retire\" removes.")
 	return command
 }

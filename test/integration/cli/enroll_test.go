@@ -201,7 +201,7 @@ func testEnroll(t *testing.T, s session) {
 	if second := s.verify("web"); second.Equal(first) || s.read("web.key") == key {
 		t.Error("want a new certificate for a new key")
 	}
-	machine.ok("certificate renew @web --force --duration=30d", "shortened the lifetime.*Renewed")
+	machine.ok("certificate renew @web --force --duration=30d", "keeps the old certificate's lifetime.*the server shortened the lifetime.*Renewed")
 	require.NoError(t, ts.DiffError(want, describe()))
 	machine.fails("certificate renew @web --force --signer=pinnace.dev/client", `is from signer "pinnace.dev/serving"`)
 	machine.fails("certificate renew @web --force --via-csr", "--via-csr needs")
@@ -336,6 +336,7 @@ func testSignerOptsIn(t *testing.T, s session) {
 	require.NoError(t, os.Remove(s.path(".direct.state")))
 	ts.WriteFile(t, s.path("root.crt"), saved.Roots)
 	s.machine().fails("certificate renew @direct", "cannot load a kubeconfig")
+	s.machine().fails("certificate renew @direct --server="+saved.URL, "unknown authority\n[^\n]*set --certificate-authority")
 	s.machine().ok("certificate renew @direct --certificate-authority=@root.crt --server="+saved.URL, `^\S+ is due for renewal`)
 	s.machine().ok("certificate renew @direct --force", "^Renewed")
 

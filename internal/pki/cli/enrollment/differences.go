@@ -13,6 +13,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
@@ -47,9 +48,13 @@ func (o Options) warnAboutNames(order order) {
 }
 
 // warnAboutDifferences warns about a shortened lifetime, and about requested names, usages and extensions that the certificate lacks.
-func (o Options) warnAboutDifferences(order order, certificate *x509.Certificate) {
+func (o Options) warnAboutDifferences(group *caclient.Group, order order, certificate *x509.Certificate) {
 	if lifetime := certificate.NotAfter.Sub(certificate.NotBefore); lifetime < o.Duration-backdate {
-		o.Report("Warning: signer %s shortened the lifetime to %s", o.Signer, duration.HumanDuration(lifetime))
+		cause := "signer " + o.Signer
+		if group.HasNoLogin() { // the token or the old certificate also limits the lifetime
+			cause = "the server"
+		}
+		o.Report("Warning: %s shortened the lifetime to %s", cause, duration.HumanDuration(lifetime))
 	}
 	granted := contentsOf(certificate.RawSubject, certificate.Extensions)
 	lacking := func(requested []string) []string {

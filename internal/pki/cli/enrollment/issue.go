@@ -98,7 +98,7 @@ func (o Options) issue(ctx context.Context, group *caclient.Group, order order) 
 		}
 		return issued{}, fmt.Errorf("signer %s put a certificate for a different key in %s", o.Signer, place)
 	}
-	o.warnAboutDifferences(order, got.chain[0])
+	o.warnAboutDifferences(group, order, got.chain[0])
 	if got.fromEarlierRun {
 		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, got.chain, order.roots))
 	}

@@ -41,7 +41,7 @@ func (o Options) connectAsHolder(ctx context.Context, config *rest.Config, certi
 	case reason != "":
 		return nil, "", fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
 	case apierrors.IsUnauthorized(err):
-		return nil, "", fmt.Errorf("%s does not accept certificate %s, whose CA key may have been retired: %w", config.Host, serial, err)
+		return nil, "", fmt.Errorf("%s does not accept certificate %s, whose CA key may have been retired, or removed with its signer: %w", config.Host, serial, err)
 	case apierrors.IsForbidden(err):
 		return nil, "", fmt.Errorf("%w: %w", errNoGrant, cmp.Or(errors.Unwrap(err), err))
 	case err != nil:
@@ -101,6 +101,9 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 	// Without a saved address, self-renewal was only a guess: a kubeconfig for an authenticating proxy has no credentials either.
 	if state.client, err = login(ctx); ctx.Err() == nil && (saved.URL != "" || err != nil) {
 		r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", selfErr)
+	}
+	if errors.As(err, new(x509.UnknownAuthorityError)) {
+		return fmt.Errorf("%w\nset --certificate-authority to a file that holds the server's root", err)
 	}
 	return err
 }
