@@ -78,11 +78,13 @@ func installPreviousRenamed(sh *shell) {
 	installPrevious(sh, "renamed")
 	sh.run(`kubectl rollout status deployment/pinnace -n pinnace-system; kubectl create namespace demo`)
 	sh.retry(`kubectl apply -n demo -f testdata/agent.yaml`)
+	// A rollout replaces all members at once unless they have been ready for the minReadySeconds of the new StatefulSet.
+	sh.run(`kubectl rollout status statefulset/pinnace-etcd -n pinnace-system; sleep 15`)
 }
 
 func upgradeRenamed(sh *shell) {
 	sh.preserves(secretChecksum("pinnace-serving")+`; kubectl get -o yaml`+agent, func() {
-		rollOut(sh, `kubectl apply -k artifacts/overlays/renamed`)
+		rollOut(sh, `kubectl apply -k artifacts/overlays/renamed; kubectl rollout status statefulset/pinnace-etcd -n pinnace-system`)
 	})
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
 }
