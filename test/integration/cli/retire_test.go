@@ -28,6 +28,7 @@ func TestRetireWarnsAboutSelfRenewal(t *testing.T) {
 	s.ok("certificate renew @renewed", "Renewed")
 	const list = "certificate list --state=retired --not-renewed"
 	s.ok("ca retire serving", `^Warning: 1 self-renewing certificate [^\n]*\n  DNS:idle.test\n[^\n]*"pinnace `+list+`"[^\n]*\nCA serving no longer trusts`)
+	s.ok(list, s.serial("idle"))
 	s.ok(list+" --name=idle.test", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
 
 	for _, name := range []string{"a", "b", "c", "d"} {

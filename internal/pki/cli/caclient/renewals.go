@@ -30,15 +30,14 @@ type Renewal struct {
 // Renewals maps IssuedCertificate names to their renewals, for the certificates that match filter.Signer and filter.Name.
 // If the filter selects retired certificates, a retired renewal counts too, so that only a machine's last certificate has no renewal.
 func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time) (map[string]Renewal, error) {
+	if filter.State == StateRetired {
+		filter.Issuers = nil
+	}
 	byNames := map[string][]issuance{}
 	err := EachRecord(ctx, pki, Filter{Signer: filter.Signer, Name: filter.Name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
 		names := certid.Hash(fmt.Appendf(nil, "%q %q %q", spec.SignerName, spec.Subject, slices.Sorted(slices.Values(spec.SubjectAltNames))))
-		state := filter.StateOf(record, now)
-		if state == StateRetired && filter.State == StateRetired {
-			state = pkiv1alpha1.StateValid
-		}
-		byNames[names] = append(byNames[names], newIssuance(record, state))
+		byNames[names] = append(byNames[names], newIssuance(record, filter.StateOf(record, now)))
 		return nil
 	})
 	renewals := map[string]Renewal{}
