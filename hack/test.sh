@@ -16,14 +16,8 @@ status=0
 
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/...)
-# With -race, "all" detects races in these packages. They include all product code that starts goroutines, and the suites that
-# run several components together. In the others, the detector would mainly multiply the time of sequential loops.
-concurrent=(
-  ./test/integration/{aggregated,auth,certificates} ./cmd/pinnace/app
-  ./pkg/{etcd,controllers,envtest,authn,authz,follow}/... ./pkg/server{,/listcache,/sharedwatch} ./pkg/registry/metadataview
-  ./internal/{aggregated,backup,configfiles,controllermanager,etcd,gctuner,pki}/...
-  ./internal/apiserver/{audit,endpoints,filters,flowcontrol,serving,storage,workerpool}/...
-)
+# With -race, "all" detects races in these suites, which run several components together, and in concurrent_packages.
+race_suites=(./test/integration/{revocation,aggregated,certificates,auth})
 # This test runs by itself. On a busy machine, its requests exceed the server's fixed timeout.
 alone='^TestHostileInput$'
 
@@ -45,6 +39,14 @@ except() {
   go list "${wanted[@]}" | grep -Fxv -f <(go list "${@:2}")
 }
 
+# concurrent_packages prints the packages whose code or unit tests start goroutines. In the others, the race detector would
+# mainly multiply the time of sequential loops.
+concurrent_packages() {
+  local starts='^[[:space:]]*go [[:alpha:]_(]|\.(Go|AfterFunc|StartWith(Context|Channel)|ParallelizeUntil)\(|AddPostStartHook'
+  find_files -name '*.go' ! -path './test/*_test.go' | xargs -0 grep -lE "$starts" | sed 's|/[^/]*$||' | sort -u |
+    grep -Fx -f <(go list ./... | sed "s|^$(go list -m)|.|")
+}
+
 build_binary() {
   [[ -z ${PINNACE_TEST_BINARY:-} ]] || return 0
   # The path is fixed because it is part of the key of cached test results.
@@ -59,7 +61,7 @@ test_covered() {
 }
 
 test_all() {
-  local flag plain=() race=false skip=$alone rest
+  local flag plain=() race=false skip=$alone rest concurrent
   for flag; do
     if [[ $flag == -race ]]; then race=true; else plain+=("$flag"); fi
     if [[ $flag == -skip=* ]]; then skip+="|${flag#*=}"; fi
@@ -69,6 +71,10 @@ test_all() {
   # Packages start in the order given. The slow ones go first, so that the others run while they wait.
   rest=(./test/integration/docs ./test/... ./internal/testing/parity ./... -- "${covered[@]}")
   if $race; then
+    concurrent=$(concurrent_packages)
+    # Those that the coverage gate applies to run a second time: with -race, counting statements needs slow atomic operations.
+    # shellcheck disable=SC2206 # import paths have no spaces
+    concurrent=("${race_suites[@]}" $concurrent)
     go_test race -race "${concurrent[@]}" "$@"
     rest+=("${concurrent[@]}")
   fi

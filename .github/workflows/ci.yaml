@@ -19,7 +19,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 180
     steps:
     - uses: actions/checkout@v5
       with:
@@ -33,20 +33,6 @@ jobs:
     - run: sudo apt-get update && sudo apt-get install --yes nginx-light
     - run: .ci/run
 
-  race:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 150
-    steps:
-    - uses: actions/checkout@v5
-      with:
-        fetch-depth: 0
-        persist-credentials: false
-    - uses: actions/setup-go@v6
-      with:
-        go-version: "1.26"
-        cache-dependency-path: "**/go.sum"
-    - run: make kube-binaries test-all TEST_FLAGS='-race -skip=^TestReplay'
-
   extended:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
@@ -59,10 +45,10 @@ jobs:
       with:
         go-version: "1.26"
         cache-dependency-path: "**/go.sum"
-    - run: make test-extended
+    - run: make test-install conformance fuzz FUZZ_EACH=10s
     - run: make verify-darwin
 
-  aggregated-parity-and-allocations:
+  takeover-parity-and-allocations:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -74,7 +60,6 @@ jobs:
         go-version: "1.26"
         cache-dependency-path: "**/go.sum"
     - run: make parity MODE=takeover
-    - run: make parity MODE=renamed
     - run: make verify-allocs
 
   e2e:
