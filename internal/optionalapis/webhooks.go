@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
+	"k8s.io/apiserver/pkg/authentication/user"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/informers"
@@ -48,7 +49,7 @@ func EnableWebhooks(o *genericoptions.AdmissionOptions) {
 			return nil, err
 		}
 		configure(plugin.Webhook, config != nil)
-		return plugin, nil
+		return validatingPlugin{plugin}, nil
 	})
 	o.RecommendedPluginOrder = append(o.RecommendedPluginOrder, mutating.PluginName, validating.PluginName)
 }
@@ -108,10 +109,39 @@ func (p *mutatingPlugin) ValidateInitialization() error {
 
 // Admit implements admission.MutationInterface.
 func (p *mutatingPlugin) Admit(ctx context.Context, attributes admission.Attributes, interfaces admission.ObjectInterfaces) error {
+	if isExempt(attributes) {
+		return nil
+	}
 	if slices.ContainsFunc(p.synced, func(checker cache.DoneChecker) bool { return !cache.IsDone(checker) }) {
 		waiting, cancel := context.WithTimeout(ctx, syncTimeout)
 		cache.WaitFor(waiting, "", p.synced...)
 		cancel()
 	}
 	return p.Plugin.Admit(ctx, attributes, interfaces)
+}
+
+type validatingPlugin struct{ *validating.Plugin }
+
+// Validate implements admission.ValidationInterface.
+func (p validatingPlugin) Validate(ctx context.Context, attributes admission.Attributes, interfaces admission.ObjectInterfaces) error {
+	if isExempt(attributes) {
+		return nil
+	}
+	return p.Plugin.Validate(ctx, attributes, interfaces)
+}
+
+// isExempt reports whether replacing a leaked CA needs a write. A webhook that was registered with the leaked key could
+// otherwise refuse or change the request, forge its result, or keep every replica from becoming the leader.
+func isExempt(a admission.Attributes) bool {
+	who := a.GetUserInfo()
+	if who == nil || !slices.Contains(who.GetGroups(), user.SystemPrivilegedGroup) {
+		return false
+	}
+	switch a.GetResource().GroupResource().String() {
+	case "certificateauthorities.pki.pinnace.dev":
+		return true
+	case "leases.coordination.k8s.io", "clustertrustbundles.certificates.k8s.io":
+		return who.GetName() == user.APIServerUser
+	}
+	return false
 }

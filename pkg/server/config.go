@@ -254,7 +254,11 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
-	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion, loopbackInitializer{c})
+	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion,
+		loopbackInitializer{c}, c.webhookInitializer())
+	if err == nil {
+		err = c.guardAdmission()
+	}
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
 	}

@@ -5,18 +5,22 @@ package server
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	genericadmission "k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
+	webhookinit "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
+	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/customkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
@@ -41,6 +45,7 @@ func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Han
 		ClientConfig: c.controllerClientConfig(),
 		Discovery:    c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
 		NotFound:     notFound,
+		Guard:        replacement.Guard{Latest: c.pki.Replacement},
 	})
 	if err != nil {
 		return nil, err
@@ -65,6 +70,30 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 		o.Decorators = append(slices.Clip(o.Decorators), customresources.QualifyResourceNames(own, c.Served))
 	}
 	return o
+}
+
+// guardAdmission makes the admission chain and the webhooks of a standalone server heed a replacement of its CA.
+func (c *Config) guardAdmission() error {
+	if c.pki == nil || c.Generic.AdmissionControl == nil {
+		return nil
+	}
+	c.Generic.AdmissionControl = genericadmission.NewChainHandler(c.Generic.AdmissionControl, replacement.Guard{Latest: c.pki.Replacement})
+	if !c.options.CustomResources {
+		return nil
+	}
+	informers := c.Informers.Admissionregistration().V1()
+	return errors.Join(
+		informers.MutatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
+		informers.ValidatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
+	)
+}
+
+// webhookInitializer guards the clients of the admission plugins that call webhooks.
+func (c *Config) webhookInitializer() genericadmission.PluginInitializer {
+	if !c.options.CustomResources {
+		return genericadmission.PluginInitializers{}
+	}
+	return webhookinit.NewPluginInitializer(replacement.Guard{Latest: c.pki.Replacement}.WrapResolver, nil)
 }
 
 // reportUnservedObjects tells the user why stored custom resources seem to be gone, and that stored webhooks have no effect.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -32,7 +33,8 @@ Replacing the CA "pinnace" also replaces the serving key, the administrator's ke
 and the key that replicas share. Run it with the admin.kubeconfig in the data
 directory, which the server rewrites, and while all replicas are running.
 A replica of a release without this command keeps trusting the previous keys,
-and is not detected: finish a rolling upgrade first.
+and is not detected: finish a rolling upgrade first. All webhooks are then
+suspended and listed, until you delete them or run "webhook confirm".
 
 The command waits until no replica trusts the previous keys, and prints what must
 be reissued. It fails if something that it cannot change still trusts them.`,
@@ -99,6 +101,11 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 		}
 		remaining = append(remaining, replacementErrors(authority, all)...)
 	}
+	var webhooks []caclient.Webhook
+	own := slices.Contains(names, signers.OwnAuthority) && !authorities.InCluster()
+	if own {
+		webhooks, _ = authorities.Webhooks(ctx) // shown only if the wait fails, after which the user may have no login
+	}
 	removals, err := authorities.Replace(ctx, generated)
 	if err != nil {
 		return err
@@ -108,6 +115,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 	var result pkiv1alpha1.CertificateAuthorityList
 	for i := range removals {
 		if removals[i], err = authorities.AwaitRemoval(ctx, removals[i]); err != nil {
+			printWebhookReview(c, "Before the replacement, the server had these webhooks:", webhooks)
 			return errors.Join(append(remaining, err)...)
 		}
 		result.Items = append(result.Items, *removals[i].CertificateAuthority)
@@ -117,6 +125,9 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 		}
 	}
 
+	if own {
+		remaining = append(remaining, reviewWebhooks(ctx, c, authorities, removals))
+	}
 	bundles, err := authorities.PublishedBundles(ctx)
 	remaining = append(remaining, err)
 	for _, removal := range removals {
@@ -134,6 +145,35 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 		return printJSON(c.OutOrStdout(), result)
 	}
 	return nil
+}
+
+// reviewWebhooks lists the webhooks. It fails if there are any that the removals have not suspended.
+func reviewWebhooks(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removals []caclient.Removal) error {
+	webhooks, err := authorities.Webhooks(ctx)
+	if apierrors.IsForbidden(err) {
+		c.report(`Warning: an administrator must check "pinnace webhook list": %v`, err)
+		return nil
+	}
+	printWebhookReview(c, "A leaked key may have registered or changed these webhooks:", webhooks)
+	if len(webhooks) > 0 && !slices.ContainsFunc(removals, caclient.Removal.SuspendedWebhooks) {
+		return errors.New("the webhooks were not suspended, because you provided the server's CA or its version is too old: " +
+			"delete those that are not yours before you issue a login or change a Secret")
+	}
+	return err
+}
+
+func printWebhookReview(c *clientCommand, heading string, webhooks []caclient.Webhook) {
+	if len(webhooks) == 0 {
+		return
+	}
+	out := c.OutOrStdout()
+	if c.json {
+		out = c.ErrOrStderr()
+	}
+	_, _ = fmt.Fprintln(out, heading)
+	_ = printWebhookTable(out, webhooks) // like the other lines of the result
+	_, _ = fmt.Fprintln(out, `Run "pinnace webhook confirm OBJECT" for those that are yours and unchanged, and delete the others.`)
+	_, _ = fmt.Fprintln(out, "A suspended webhook is not called. If its failure policy is Fail, the requests that it matches are refused.")
 }
 
 // replacementErrors returns an error for each key that the server cannot replace. Each error tells the user what to do.

@@ -103,7 +103,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	root.AddCommand(newPrepareEtcdMember())
 	root.AddCommand(newSetupEnvtest(o), newEnvtestStandIn(o))
 	if !o.OmitBuiltinAPIs {
-		root.AddCommand(newCertificate(o), newCA(o), newToken(o))
+		root.AddCommand(newCertificate(o), newCA(o), newToken(o), newWebhook(o))
 	}
 	return root
 }

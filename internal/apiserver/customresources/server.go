@@ -27,6 +27,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/lru"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 )
 
@@ -44,6 +45,8 @@ type Config struct {
 	Discovery aggregated.ResourceManager
 	// NotFound serves the paths that belong to no CRD.
 	NotFound http.Handler
+	// Guard suspends conversion webhooks.
+	Guard replacement.Guard
 }
 
 // Server is the delegate of the main server. The main server does not inherit the upstream hooks, because they poll every 100 ms
@@ -80,7 +83,9 @@ func New(c Config) (*Server, error) {
 	s.upstream, err = (&apiserver.Config{GenericConfig: generic, ExtraConfig: apiserver.ExtraConfig{
 		CRDRESTOptionsGetter: s.storages.forResources(),
 		ServiceResolver:      webhook.NewDefaultServiceResolver(),
-		AuthResolverWrapper:  withoutCredentials,
+		AuthResolverWrapper: func(resolver webhook.AuthenticationInfoResolver) webhook.AuthenticationInfoResolver {
+			return c.Guard.WrapResolver(withoutCredentials(resolver))
+		},
 	}}).Complete().New(genericapiserver.NewEmptyDelegateWithCustomHandler(c.NotFound))
 	if err != nil {
 		s.storages.destroy()
@@ -95,7 +100,7 @@ func New(c Config) (*Server, error) {
 				backdateEstablished(crd)
 			}
 		}
-		return object, nil
+		return replacement.MarkConfirmed(object)
 	})
 	if err != nil {
 		s.Destroy()

@@ -111,7 +111,7 @@ func Resolve(state []byte, chain []*x509.Certificate, signer crypto.Signer) (Rin
 			return ring, nil
 		}
 	}
-	fresh.Revision, fresh.Former = ring.Revision+1, ring.Former
+	fresh.Revision, fresh.Former, fresh.Replacement = ring.Revision+1, ring.Former, ring.Replacement
 	for _, key := range ring.Keys {
 		fresh.Former = append(fresh.Former, key.ID())
 	}

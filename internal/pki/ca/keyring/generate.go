@@ -49,7 +49,7 @@ func (r Ring) Replaced(authority string, now time.Time) (Ring, error) {
 	}
 	key := next.Keys[len(next.Keys)-1]
 	key.Phase = Active
-	next.Keys, next.Former = []Key{key}, slices.Clone(r.Former)
+	next.Keys, next.Former, next.Replacement = []Key{key}, slices.Clone(r.Former), key.ID()
 	for _, old := range r.Keys {
 		next.Former = append(next.Former, old.ID())
 	}

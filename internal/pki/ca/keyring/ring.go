@@ -23,6 +23,10 @@ import (
 // MaxStaleness is how long a replica may keep trusting the keys of the server's own CA before it must check them against etcd.
 const MaxStaleness = 10 * time.Second
 
+// ReplacementAnnotation holds the Ring.Replacement of the server's own CA. It is on that CertificateAuthority, and on each
+// webhook configuration or CRD whose webhooks have been created or confirmed since that replacement.
+const ReplacementAnnotation = "pki.pinnace.dev/replacement"
+
 // ErrConflict means that the stored ring has changed since the caller loaded it.
 var ErrConflict = errors.New("the CA was changed by another replica")
 
@@ -63,6 +67,8 @@ type Ring struct {
 	SharingKey         []byte `json:"sharingKey"`
 	SharingEpoch       int    `json:"sharingEpoch,omitempty"`
 	PreviousSharingKey []byte `json:"previousSharingKey,omitempty"`
+	// Replacement is the ID of the key that the Replaced method last generated. Nobody can know it beforehand.
+	Replacement string `json:"replacement,omitempty"`
 	// Former holds the IDs of removed keys. RemovedAt is when a key was last removed.
 	Former    []string  `json:"former,omitempty"`
 	RemovedAt time.Time `json:"removedAt,omitzero"`

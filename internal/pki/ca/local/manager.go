@@ -58,6 +58,8 @@ type Manager struct {
 	ring atomic.Pointer[keyring.Ring]
 	// confirmedAt is when this replica last verified that etcd has no newer key ring.
 	confirmedAt atomic.Pointer[time.Time]
+	// replacedAt is when this process last stopped trusting replaced keys.
+	replacedAt atomic.Pointer[time.Time]
 	// outdated is true while a newer key ring may have been stored but not yet loaded.
 	outdated atomic.Bool
 	// clientCA, if set, is reloaded before the kubeconfig gets a certificate that was signed by a new CA key.
@@ -200,6 +202,9 @@ func (m *Manager) renewLocked(ctx context.Context) (err error) {
 		if err := m.clientCA.Reload(ctx); err != nil {
 			return err
 		}
+	}
+	if ring.Replacement != m.Ring().Replacement {
+		m.replacedAt.Store(new(time.Now()))
 	}
 	old := m.bundle
 	m.bundle = bundle

@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/datadir"
@@ -29,6 +30,13 @@ const (
 
 // Ring returns the keys of the server's own CA.
 func (m *Manager) Ring() keyring.Ring { return *m.ring.Load() }
+
+// Replacement returns the Replacement of the server's own CA. A request that arrived before loadedAt may have been
+// authenticated by a discarded key.
+func (m *Manager) Replacement() (id string, loadedAt time.Time) {
+	id = m.Ring().Replacement // read first, because it is written last
+	return id, ptr.Deref(m.replacedAt.Load(), time.Time{})
+}
 
 // ensure updates the CA and then the certificates that the CA issues. The caller holds mu.
 func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error) {
