@@ -6,6 +6,7 @@ package app
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +18,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const authorityTimeout = 2 * time.Minute
+const authorityTimeout, forcedCheckTimeout = 2 * time.Minute, 20 * time.Second
 
 func newCARotate(o Options) *cobra.Command {
 	var publishFor time.Duration
@@ -79,7 +80,8 @@ func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority
 }
 
 func newCARetire(o Options) *cobra.Command {
-	return newClientCommand(o, &cobra.Command{
+	var force bool
+	command := newClientCommand(o, &cobra.Command{
 		Use:   "retire NAME",
 		Short: "Distrust the previous roots of a CA now",
 		Long: `Remove the roots that no longer sign from the trust bundles, without waiting for
@@ -87,9 +89,11 @@ their certificates to expire. Those certificates stop working, and this cannot b
 undone. If a key has leaked, use "ca replace" instead.
 
 Use it once every certificate is renewed. To check that, run
-"certificate list --retiring --state=valid --not-renewed". A certificate from a
-removed key can no longer renew itself, so its machine needs a new token. The
-command warns about such certificates after it has removed the key.`,
+"certificate list --retiring --state=valid --not-renewed".
+
+Without --force, the command names the machines that it would cut off from the
+server, and changes nothing: those whose login or self-renewing certificate is
+from a previous key, and those that may not have the server's new root.`,
 		Example: `  pinnace certificate list --retiring --state=valid --not-renewed
   pinnace ca retire pinnace-serving`,
 		Args: oneArg,
@@ -98,25 +102,23 @@ command warns about such certificates after it has removed the key.`,
 		if err != nil {
 			return err
 		}
-		removal, err := authorities.Retire(ctx, args[0])
-		// Warn even if the wait or a later step fails, because a second run no longer knows the removed keys.
-		defer warnAboutCutOff(ctx, c, authorities, removal)
+		plan, err := authorities.PlanRetirement(ctx, args[0])
 		if err != nil {
 			return err
 		}
-		bundles, err := authorities.PublishedBundles(ctx)
-		if err != nil {
+		if err := checkCutOff(ctx, c, authorities, plan, force); err != nil {
 			return err
 		}
-		if err := removal.CheckBundles(bundles); err != nil {
-			return err
-		}
-		for _, bundle := range bundles {
-			if bundle.Authority == removal.Name && !usesSigner(removal.CertificateAuthority, bundle.Signer) {
-				c.report(`Warning: signer %s no longer uses CA %s, but still trusts its current key; to end that, run "kubectl delete %s"`, bundle.Signer, removal.Name, bundle.Ref)
-			}
+		removal, loginEnded, err := authorities.Retire(ctx, plan)
+		if loginEnded {
+			c.report("Warning: your kubeconfig depended on a removed key, so it no longer works, and the trust bundles " +
+				"that others maintain were not checked; the server has a current admin.kubeconfig in its data directory")
+		} else if err == nil {
+			err = checkRetiredBundles(ctx, c, authorities, removal)
 		}
 		switch {
+		case err != nil:
+			return err
 		case c.json:
 			return printJSON(c.OutOrStdout(), removal.CertificateAuthority)
 		case len(removal.Removed) == 0:
@@ -129,30 +131,54 @@ command warns about such certificates after it has removed the key.`,
 		}
 		return nil
 	})
+	command.Flags().BoolVar(&force, "force", false, "Retire the keys even if that cuts off machines, or if that cannot be checked.")
+	return command
 }
 
-// warnAboutCutOff names the certificates that can no longer renew themselves. The keys are already removed, so an error is only a warning.
-func warnAboutCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removal caclient.Removal) {
-	names, err := authorities.CutOff(ctx, removal)
+// checkCutOff names the machines that a retirement cuts off. Unless force is set, it fails if there may be any.
+func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, plan caclient.Removal, force bool) error {
+	if force { // reading a million records takes minutes
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, forcedCheckTimeout, fmt.Errorf("it took more than %s", forcedCheckTimeout))
+		defer cancel()
+	}
+	machines, err := authorities.CutOff(ctx, plan)
 	switch {
-	case err != nil && len(names) > 0:
-		c.report("Warning: the check for self-renewing certificates from a removed key is incomplete: %v. Unless they have renewed, these no longer can:", err)
+	case err != nil && force:
+		c.report("Warning: cannot check which machines this cuts off: %v", err)
+		return nil
 	case err != nil:
-		c.report("Warning: cannot check whether self-renewing certificates came from a removed key: %v", err)
-	case len(names) == 0:
-		return
-	case len(names) == 1:
-		c.report("Warning: 1 self-renewing certificate came from a removed key, and can no longer renew:")
-	default:
-		c.report("Warning: %d self-renewing certificates came from a removed key, and can no longer renew:", len(names))
+		return fmt.Errorf("cannot check which machines this would cut off: %w\nno key was changed; --force retires it anyway", err)
+	case len(machines) == 0:
+		return nil
 	}
-	for _, name := range names[:min(len(names), maxListedNames)] {
-		c.report("  %s", name)
+	c.report("Warning: retiring cuts off %s:", counted(len(machines), "machine"))
+	for _, machine := range machines {
+		c.report("  %s", machine)
 	}
-	if more := len(names) - maxListedNames; more > 0 {
-		c.report("  and %d more", more)
+	if force {
+		c.report("A machine that is cut off needs a new token or kubeconfig.")
+		return nil
 	}
-	c.report(`The machine of such a certificate needs a new token. To find them all, run "%s certificate list --state=retired --not-renewed"`, c.Root().Name())
+	return fmt.Errorf(`no key was changed: first run "%s certificate renew --force" or "%[1]s kubeconfig renew --force" `+
+		"on those machines, or add --force to cut them off", c.Root().Name())
+}
+
+// checkRetiredBundles fails if a trust bundle still has a removed root.
+func checkRetiredBundles(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removal caclient.Removal) error {
+	bundles, err := authorities.PublishedBundles(ctx)
+	if err != nil {
+		return err
+	}
+	if err := removal.CheckBundles(bundles); err != nil {
+		return err
+	}
+	for _, bundle := range bundles {
+		if bundle.Authority == removal.Name && !usesSigner(removal.CertificateAuthority, bundle.Signer) {
+			c.report(`Warning: signer %s no longer uses CA %s, but still trusts its current key; to end that, run "kubectl delete %s"`, bundle.Signer, removal.Name, bundle.Ref)
+		}
+	}
+	return nil
 }
 
 func usesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {

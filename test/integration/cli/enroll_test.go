@@ -443,7 +443,7 @@ func testUnattendedRotation(t *testing.T, s session) {
 	s.ok("ca rotate rotating --publish-for=0s", "signs now")
 	files.await("(?s)because its CA has a new key.*Renewed")
 	s.ok("certificate list --retiring --state=valid --not-renewed", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
-	s.ok("ca retire rotating", "no longer trusts")
+	s.ok("ca retire rotating --force", "no longer trusts")
 
 	s.ok("ca rotate pinnace", "Published")
 	roots(2)
@@ -451,7 +451,7 @@ func testUnattendedRotation(t *testing.T, s session) {
 	_, enroll = s.createToken("@during", "--dns=during.test")
 	s.ok("ca rotate pinnace --publish-for=0s", "signs now")
 	login.await("Renewed")
-	s.ok("ca retire pinnace", "no longer trusts")
+	s.ok("ca retire pinnace --force", "no longer trusts")
 	roots(1)
 	for _, watch := range []*backgroundCommand{files, login} {
 		watch.interrupt()

@@ -8,51 +8,72 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-func TestRetireWarnsAboutSelfRenewal(t *testing.T) {
+func TestRetireChecksForMachines(t *testing.T) {
 	s := startServer(t, enrollmentSigners)
 	s.t, s.dir = t, t.TempDir()
-	request := func(name, signer string) {
+	rotate := func() { s.ok("ca rotate serving --publish-for=0s", "signs now") }
+	for name, signer := range map[string]string{"idle": "self", "renewed": "self", "revoked": "self", "manual": "ruled"} {
 		s.ok(fmt.Sprintf("certificate request @%s --dns=%[1]s.test --approve --signer=example.com/%s", name, signer), "Issued")
 	}
-	rotate := func() { s.ok("ca rotate serving --publish-for=0s", "signs now") }
-
-	for _, name := range []string{"idle", "renewed", "revoked"} {
-		request(name, "self")
-	}
-	request("manual", "ruled")
 	s.ok("certificate renew @idle --force", "Renewed") // only the machine's current certificate counts
 	s.ok("certificate revoke @revoked.crt", "Revoked")
 	rotate()
 	s.ok("certificate renew @renewed", "Renewed")
-	const list = "certificate list --state=retired --not-renewed"
-	s.ok("ca retire serving", `^Warning: 1 self-renewing certificate [^\n]*\n  DNS:idle.test\n[^\n]*"pinnace `+list+`"[^\n]*\nCA serving no longer trusts`)
-	s.ok(list, s.serial("idle"))
-	s.ok(list+" --name=idle.test", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
 
-	for _, name := range []string{"a", "b", "c", "d"} {
-		request(name, "self")
-	}
+	const idle = `^Warning: retiring cuts off 1 machine:\n  DNS:idle.test: [^\n]*\n`
+	s.fails("ca retire serving", idle+"error: no key was changed.*--force")
+	s.ok("ca list", `serving +\w+ +Retiring`)
+	s.ok("ca retire serving --force", idle+`[^\n]*new token[^\n]*\nCA serving no longer trusts`)
+	s.ok("certificate list --state=retired --not-renewed --name=idle.test", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
+
 	rotate()
-	s.ok("ca retire serving -o json", `^Warning: 5 self-renewing certificates [^\n]*\n  DNS:a.test\n  DNS:b.test\n  DNS:c.test\n  and 2 more\n[^\n]*\n{`)
-	rotate()
-	s.ok("ca retire serving", "^CA serving no longer trusts")
+	blind := s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if strings.HasSuffix(r.URL.Path, "/issuedcertificates") {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	})
+	blind.fails("ca retire serving", "^error: cannot check.*no key was changed")
+	blind.ok("ca retire serving --force -o json", `^Warning: cannot check [^\n]*\n{`)
+}
 
-	for _, code := range []int{http.StatusForbidden, http.StatusUnauthorized} {
-		rotate()
-		s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
-			if strings.HasSuffix(r.URL.Path, "/issuedcertificates") {
-				w.WriteHeader(code)
-				return
-			}
-			forward.ServeHTTP(w, r)
-		}).ok("ca retire serving", `^Warning: cannot check [^\n]*\n[^\n]*`+list+`[^\n]*\nCA serving no longer trusts`)
+func TestRetireChecksTrustInTheServer(t *testing.T) {
+	t.Parallel()
+	s := adminOf(t, t.TempDir())
+	ts.StartProcess(t, s.dir)
+	for path, flags := range map[string]string{"@web": "--dns=web.example.test", "@lou": "--login=lou"} {
+		_, enroll := s.createToken(path, flags)
+		s.machine().ok(enroll, "^Issued")
 	}
-
-	// The check also works when the server's own CA changes.
-	_, enroll := s.createToken("@login", "--login=lou")
-	s.machine().ok(enroll, "^Issued")
+	s.newUser("paul", "")
 	s.ok("ca rotate pinnace --publish-for=0s", "signs now")
-	s.ok("ca retire pinnace", `Warning: 1 self-renewing certificate [^\n]*\n  CN=lou\n.*no longer trusts`)
+	s.fails("ca retire pinnace", `3 machines:\n  CN=lou: [^\n]*\n  CN=paul: [^\n]*\n  DNS:web.example.test: it may trust.*no key was changed`)
+
+	s.machine().ok("certificate renew @web --force", "Renewed")
+	s.machine().ok("kubeconfig renew @lou --force", "Renewed")
+	s.ok("certificate revoke @paul.kubeconfig", "Revoked")
+	s.ok("ca retire pinnace", "CA pinnace no longer trusts")
+	s.machine().ok("certificate renew @web --force", "Renewed")
+	s.machine().ok("kubeconfig renew @lou --force", "Renewed")
+}
+
+func TestRetireEndsTheUsersLogin(t *testing.T) {
+	t.Parallel()
+	s := adminOf(t, t.TempDir())
+	ts.StartProcess(t, s.dir)
+	_, enroll := s.createToken("@web", "--dns=web.example.test")
+	s.machine().ok(enroll, "^Issued")
+	copied := session{t: t, kubeconfig: s.path("copy"), dir: s.dir}
+	ts.WriteFile(t, copied.kubeconfig, s.read("admin.kubeconfig"))
+	s.ok("ca rotate pinnace --publish-for=0s", "signs now")
+
+	copied.ok("ca retire pinnace --force", "DNS:web.example.test.*your kubeconfig depended on a removed key.*no longer trusts")
+	if keys := s.ring("pki").Keys; len(keys) != 1 {
+		t.Errorf("the CA has %d keys, want only the new one", len(keys))
+	}
 }

@@ -26,6 +26,8 @@ const (
 	noKeyID = "0000000000000000"
 )
 
+var errRejected = errors.New("the server no longer accepts your credentials, or has a new root")
+
 // Refresh forces the server to reconcile a CA, and returns the new status. Call it before changing the CA's keys, because the
 // stored status can list keys that the CA no longer has, for example after an etcd restore. A request to rotate such a key would
 // do nothing, but would appear to have succeeded.
@@ -77,19 +79,21 @@ func (a *Authorities) await(ctx context.Context, authority *pkiv1alpha1.Certific
 func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, isDone func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
 	name, generation := authority.Name, authority.Generation
 	var reported string
+	var rejection error
 	start := time.Now()
 	for accepted := start; ; {
 		status := "Waiting for the server to " + goal
 		authority, err := a.Get(ctx, name)
-		if !isRejected(err) {
-			accepted = time.Now()
+		if isRejected(err) {
+			rejection = err
+		} else if ctx.Err() == nil {
+			accepted, rejection = time.Now(), nil
 		}
 		switch {
+		case rejection != nil && (a.Reconnect == nil || ctx.Err() != nil || time.Since(accepted) > newCredentialsTimeout):
+			return nil, fmt.Errorf("%w (%w); a standalone server writes a new admin.kubeconfig to its data directory", errRejected, rejection)
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("%w while waiting for the server to %s", context.Cause(ctx), goal)
-		case isRejected(err) && (a.Reconnect == nil || time.Since(accepted) > newCredentialsTimeout):
-			return nil, fmt.Errorf("the server no longer accepts your credentials, or has a new root (%w); "+
-				"a standalone server writes a new admin.kubeconfig to its data directory", err)
 		case isRejected(err):
 			status = "Waiting for a new login in the kubeconfig, because the previous one no longer works"
 			if next, err := a.Reconnect(ctx); err == nil {

@@ -4,13 +4,10 @@
 package caclient
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -71,65 +68,6 @@ func (r Removal) RemovedIDs() (ids []string) {
 	return ids
 }
 
-// Retire removes the CA keys that are no longer used for signing, and waits until no replica trusts them.
-func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal, err error) {
-	if _, err := a.Refresh(ctx, name); err != nil {
-		return Removal{}, err
-	}
-	removal.CertificateAuthority, err = a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
-		removal.Removed = slices.DeleteFunc(slices.Clone(authority.Status.Keys), func(key pkiv1alpha1.AuthorityKey) bool { return key.Phase != pkiv1alpha1.KeyRetiring })
-		if len(removal.Removed) > 0 {
-			authority.Spec.RetireKeyIDs = removal.RemovedIDs()
-		} else if len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0 {
-			return fmt.Errorf("the old key of CA %s still signs; wait for the switch, or rotate with --publish-for=0s to switch now", name)
-		}
-		return nil
-	})
-	if err != nil {
-		return Removal{}, err
-	}
-	return a.AwaitRemoval(ctx, removal)
-}
-
-// cutOffTimeout limits CutOff, because reading a million records takes minutes.
-const cutOffTimeout = 20 * time.Second
-
-// CutOff returns a name for each certificate that can no longer renew itself because of a removal, in alphabetical order. It omits
-// certificates that are expired, revoked or already renewed. With an error, it returns those that it has found, which may be renewed.
-func (a *Authorities) CutOff(ctx context.Context, removal Removal) ([]string, error) {
-	if len(removal.Removed) == 0 || a.InCluster() { // only a standalone server has self-renewal
-		return nil, nil
-	}
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) { // the wait for the removal has used up the command's time
-		ctx = context.WithoutCancel(ctx)
-	}
-	ctx, cancel := context.WithTimeoutCause(ctx, cutOffTimeout, fmt.Errorf("reading the records took more than %s", cutOffTimeout))
-	defer cancel()
-	defer time.AfterFunc(firstPoll, func() {
-		a.report("Waiting for the server to list the certificate records, for at most %s, to find machines that can no longer renew", cutOffTimeout)
-	}).Stop()
-	// The filters have no Issuers, so the removed keys' certificates still count as valid, and each machine is counted only once.
-	now, names := time.Now(), map[string]string{}
-	err := EachRecord(ctx, a.pki, Filter{State: pkiv1alpha1.StateValid}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-		spec := record.Spec
-		if spec.SelfRenewal != nil && slices.ContainsFunc(removal.Removed, func(key pkiv1alpha1.AuthorityKey) bool { return key.Subject == spec.Issuer }) {
-			names[record.Name] = cmp.Or(append(spec.SubjectAltNames, spec.Subject)...)
-		}
-		return nil
-	})
-	var renewals map[string]Renewal
-	if err == nil && len(names) > 0 {
-		renewals, err = Renewals(ctx, a.pki, Filter{}, now)
-	}
-	if err != nil {
-		return slices.Sorted(maps.Values(names)), cmp.Or(context.Cause(ctx), err)
-	}
-	for name := range renewals {
-		delete(names, name)
-	}
-	return slices.Sorted(maps.Values(names)), nil
-}
-
 // Replace asks the server to discard all keys of the given generated CAs. The CA objects must come from Refresh, so that their
 // key lists are current. This guarantees that only newly generated keys remain after AwaitRemoval.
 func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.CertificateAuthority) (removals []Removal, _ error) {
@@ -154,8 +92,9 @@ func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.Ce
 		if err != nil {
 			return nil, fmt.Errorf("requesting the replacement of CA %s: %w", name, err)
 		}
-		if len(updated.Spec.ReplaceKeyIDs) == 0 {
-			return nil, errors.New("this version of the server cannot replace a CA, and no key was changed; upgrade it first")
+		if slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(updated.Spec.ReplaceKeyIDs, id) }) {
+			return nil, errors.New("the server did not store the request: an admission webhook changed it, " +
+				"or this version of the server cannot replace a CA; delete that webhook, or upgrade the server")
 		}
 	}
 	return removals, nil

@@ -6,6 +6,7 @@ package caclient
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -67,12 +68,14 @@ func TestKeyChanges(t *testing.T) {
 		}
 	}
 	a := fakeAuthority(t, true)
-	removal, err := a.Retire(t.Context(), "web")
+	plan, err := a.PlanRetirement(t.Context(), "web")
+	check("PlanRetirement", plan.CertificateAuthority, err, "old Retiring", "current Active")
+	removal, _, err := a.Retire(t.Context(), plan)
 	check("Retire", removal.CertificateAuthority, err, "current Active")
 	ca, err := a.Rotate(t.Context(), "web", nil)
 	check("Rotate", ca, err, "current Active", "new Pending")
-	if _, err := a.Retire(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "still signs") {
-		t.Errorf("Retire returned %v, want an error that the old key still signs", err)
+	if _, err := a.PlanRetirement(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "still signs") {
+		t.Errorf("PlanRetirement returned %v, want an error that the old key still signs", err)
 	}
 
 	a = fakeAuthority(t, true)
@@ -103,12 +106,11 @@ func TestCutOffGivesUpOnASlowServer(t *testing.T) {
 		require.NoError(t, err)
 		messages := make(chan string, 1)
 		a := Authorities{client: &Client{}, pki: pki, report: func(format string, args ...any) { messages <- fmt.Sprintf(format, args...) }}
-		start := time.Now()
-		expired, cancel := context.WithTimeout(t.Context(), 0) // as after a wait for the removal that timed out
+		limited, cancel := context.WithTimeoutCause(t.Context(), time.Minute, errors.New("timed out"))
 		defer cancel()
-		_, err = a.CutOff(expired, Removal{Removed: []pkiv1alpha1.AuthorityKey{{ID: "old"}}})
-		if err == nil || !strings.Contains(err.Error(), "took more than") || time.Since(start) != cutOffTimeout {
-			t.Errorf("got %v after %s", err, time.Since(start))
+		_, err = a.CutOff(limited, Removal{Removed: []pkiv1alpha1.AuthorityKey{{ID: "old"}}})
+		if err == nil || err.Error() != "timed out" {
+			t.Errorf("got %v, want the cause of the timeout", err)
 		}
 		if got := <-messages; !strings.Contains(got, "list the certificate records") {
 			t.Errorf("the progress message is %q", got)

@@ -1,0 +1,147 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// PlanRetirement returns the removal of the keys of a CA that no longer sign. It changes no key.
+func (a *Authorities) PlanRetirement(ctx context.Context, name string) (Removal, error) {
+	authority, err := a.Refresh(ctx, name)
+	if err != nil {
+		return Removal{}, err
+	}
+	retiring := slices.DeleteFunc(slices.Clone(authority.Status.Keys), func(key pkiv1alpha1.AuthorityKey) bool {
+		return key.Phase != pkiv1alpha1.KeyRetiring
+	})
+	if len(retiring) == 0 && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0 {
+		return Removal{}, fmt.Errorf("the old key of CA %s still signs; wait for the switch, or rotate with --publish-for=0s to switch now", name)
+	}
+	return Removal{authority, retiring}, nil
+}
+
+// Retire carries out a plan, and waits until no replica trusts the removed keys. loginEnded is true if the client's
+// login or its trust in the server depended on them.
+func (a *Authorities) Retire(ctx context.Context, plan Removal) (_ Removal, loginEnded bool, err error) {
+	plan.CertificateAuthority, err = a.update(ctx, plan.Name, func(authority *pkiv1alpha1.CertificateAuthority) error {
+		if len(plan.Removed) > 0 {
+			authority.Spec.RetireKeyIDs = plan.RemovedIDs()
+		}
+		return nil
+	})
+	if err != nil {
+		return Removal{}, false, err
+	}
+	removal, err := a.AwaitRemoval(ctx, plan)
+	// The wait for a new login may have used up the command's time.
+	if !errors.Is(err, errRejected) || !a.isRemoved(context.WithoutCancel(ctx), plan) {
+		return removal, false, err
+	}
+	plan.Status.Keys = slices.DeleteFunc(plan.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool {
+		return slices.Contains(plan.RemovedIDs(), key.ID)
+	})
+	return plan, true, nil
+}
+
+// isRemoved reports whether the roots that a standalone server shows to anyone lack the removed keys.
+func (a *Authorities) isRemoved(ctx context.Context, removal Removal) bool {
+	config := rest.CopyConfig(a.client.Config)
+	config.Insecure = false
+	address, err := AddressOf(config)
+	roots, active := removal.rootsAndActive()
+	if err != nil || active == nil || a.InCluster() {
+		return false
+	}
+	if address.Roots != "" || a.client.Config.Insecure {
+		address = address.withRoots(slices.Concat(address.roots(), roots))
+	}
+	current, _ := address.server().RootsOfCA(ctx, active)
+	return len(current) > 0 && !slices.ContainsFunc(current, func(root *x509.Certificate) bool {
+		return slices.Contains(removal.RemovedIDs(), certid.Key(root))
+	})
+}
+
+// rootsAndActive returns the roots in the CA's status, and that of its Active key or nil.
+func (r Removal) rootsAndActive() (roots []*x509.Certificate, active *x509.Certificate) {
+	roots, _ = rootsOf(r.CertificateAuthority)
+	for _, root := range roots {
+		if slices.Contains(KeyIDs(r.CertificateAuthority, pkiv1alpha1.KeyActive), certid.Key(root)) {
+			active = root
+		}
+	}
+	return roots, active
+}
+
+// CutOff describes the machines that could no longer reach the server after a planned removal, in alphabetical order.
+// It omits certificates that are expired, revoked or already renewed.
+func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err error) {
+	if len(plan.Removed) == 0 || a.InCluster() { // only a standalone server has self-renewal and logins
+		return nil, nil
+	}
+	defer time.AfterFunc(firstPoll, func() {
+		a.report("Waiting for the server to list the certificate records, to find the machines that need the previous root")
+	}).Stop()
+	filter := Filter{State: pkiv1alpha1.StateValid}
+	if filter.Issuers, err = Issuers(ctx, a.pki); err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	newRootSince, err := a.newServerRootSince(ctx, plan)
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	now, machines := time.Now(), map[string]string{}
+	err = EachRecord(ctx, a.pki, filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
+		spec := record.Spec
+		name, renews := cmp.Or(append(spec.SubjectAltNames, spec.Subject)...), spec.SelfRenewal != nil
+		removed := slices.ContainsFunc(plan.Removed, func(key pkiv1alpha1.AuthorityKey) bool { return key.Subject == spec.Issuer })
+		switch {
+		case removed && (renews || plan.Name == signers.OwnAuthority):
+			machines[record.Name] = name + ": its certificate is from the previous key"
+		case renews && !record.CreationTimestamp.After(newRootSince):
+			// A machine saves the server's roots with each certificate. It also does so in between, but that leaves no record.
+			machines[record.Name] = name + ": it may trust the server only through the previous root"
+		}
+		return nil
+	})
+	var renewals map[string]Renewal
+	if err == nil && len(machines) > 0 {
+		renewals, err = Renewals(ctx, a.pki, Filter{}, now)
+	}
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	for name := range renewals {
+		delete(machines, name)
+	}
+	return slices.Sorted(maps.Values(machines)), nil
+}
+
+// newServerRootSince returns when the CA's Active key was generated, or the zero time if machines do not verify the server
+// with that CA.
+func (a *Authorities) newServerRootSince(ctx context.Context, plan Removal) (time.Time, error) {
+	chain, err := a.client.ServingChain(ctx)
+	roots, active := plan.rootsAndActive()
+	// Without a client certificate, the user may be behind a proxy that hides the certificate that machines see.
+	config := a.client.Config
+	mayBeHidden := plan.Name == signers.OwnAuthority && config.CertFile == "" && len(config.CertData) == 0
+	if err != nil || active == nil || RootOf(chain, roots) == nil && !mayBeHidden {
+		return time.Time{}, err
+	}
+	return active.NotBefore.Add(certgen.Backdate), nil
+}
