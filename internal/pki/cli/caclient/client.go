@@ -63,28 +63,37 @@ func New(ctx context.Context, config *rest.Config, csrGroup string, report Repor
 		}
 		return nil, fmt.Errorf("connecting to %s: %w", config.Host, err)
 	}
-	var served, names []string
+	var served []string
 	for _, group := range list.Groups {
 		served = append(served, group.Name)
-		if strings.HasPrefix(group.Name, csrPrefix) && mayServeCSRs(ctx, api.RESTClient(), group.Name) {
-			names = append(names, group.Name)
-		}
 	}
+	// A CRD can have any name in almost any group. So recognize a group by what no CRD has: a resource in the core
+	// group, or a subresource other than status and scale.
+	has := func(path, resource string) bool { return mayServe(ctx, api.RESTClient(), path, resource) }
+	inCluster := slices.Contains(served, "apiregistration.k8s.io") && has("/api/v1", "services")
+	standalone := !inCluster && slices.Contains(served, certificatesv1.GroupName)
+	names := slices.DeleteFunc(slices.Clone(served), func(name string) bool {
+		return name != certificatesv1.GroupName &&
+			(standalone || !strings.HasPrefix(name, csrPrefix) || !has("/apis/"+name+"/v1", "certificatesigningrequests/approval"))
+	})
 	if len(names) == 0 {
 		return nil, fmt.Errorf("%s does not serve CertificateSigningRequests", config.Host)
 	}
 	if csrGroup != "" && !slices.Contains(names, csrGroup) {
 		return nil, fmt.Errorf("--api-group must be a group that serves CSRs (%s), not %q", strings.Join(names, ", "), csrGroup)
 	}
-	client := &Client{Config: config, InCluster: slices.Contains(served, "apiregistration.k8s.io"), report: report}
+	client := &Client{Config: config, InCluster: inCluster, report: report}
 	for _, name := range names {
-		if pki := pkiGroupOf(name, served); pki != "" {
+		pki := pkiGroupOf(name, names)
+		if slices.Contains(served, pki) && (standalone || has("/apis/"+pki+"/v1alpha1", "certificateauthorities/crl")) {
 			client.pkiGroups = append(client.pkiGroups, pki)
+		} else {
+			pki = ""
 		}
 		if csrGroup != "" && name != csrGroup {
 			continue
 		}
-		group, err := newGroup(config, name, pkiGroupOf(name, served), report)
+		group, err := newGroup(config, name, pki, report)
 		if err != nil {
 			return nil, err
 		}
@@ -94,33 +103,26 @@ func New(ctx context.Context, config *rest.Config, csrGroup string, report Repor
 	return client, nil
 }
 
-// mayServeCSRs returns false only if discovery confirms that the group has no CSRs.
-func mayServeCSRs(ctx context.Context, api rest.Interface, group string) bool {
-	if group == certificatesv1.GroupName {
-		return true
-	}
+// mayServe returns false only if discovery confirms that the group version at path lacks the resource.
+func mayServe(ctx context.Context, api rest.Interface, path, resource string) bool {
 	var list metav1.APIResourceList
-	if err := api.Get().AbsPath("/apis", group, "v1").MaxRetries(0).Do(ctx).Into(&list); err != nil {
+	if err := api.Get().AbsPath(path).MaxRetries(0).Do(ctx).Into(&list); err != nil {
 		return !apierrors.IsNotFound(err)
 	}
-	return slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Name == "certificatesigningrequests" })
+	return slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Name == resource })
 }
 
-// pkiGroupOf returns the API group that serves the IssuedCertificates and CAs for csrGroup, or "" if there is none.
-func pkiGroupOf(csrGroup string, served []string) string {
-	name := pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
-	if csrGroup == certificatesv1.GroupName {
-		name = pkiv1alpha1.GroupName
-		// With the group suffix pinnace.dev, pki.pinnace.dev keeps its name. So if certificates.pinnace.dev is served,
-		// pki.pinnace.dev belongs to that CSR group, not to certificates.k8s.io.
-		if slices.Contains(served, csrPrefix+strings.TrimPrefix(name, pkiPrefix)) {
-			return ""
-		}
+// pkiGroupOf returns the API group that would serve the IssuedCertificates and CAs for one of csrGroups, or "".
+func pkiGroupOf(csrGroup string, csrGroups []string) string {
+	if csrGroup != certificatesv1.GroupName {
+		return pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
 	}
-	if !slices.Contains(served, name) {
+	// With the group suffix pinnace.dev, pki.pinnace.dev keeps its name. So if certificates.pinnace.dev serves CSRs,
+	// pki.pinnace.dev belongs to that group, not to certificates.k8s.io.
+	if slices.Contains(csrGroups, csrPrefix+strings.TrimPrefix(pkiv1alpha1.GroupName, pkiPrefix)) {
 		return ""
 	}
-	return name
+	return pkiv1alpha1.GroupName
 }
 
 // GroupFor returns the API group in which to create a CSR for a signer. kubernetes.io signers use certificates.k8s.io, because only

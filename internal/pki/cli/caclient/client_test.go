@@ -22,7 +22,7 @@ import (
 )
 
 // fakeServer serves discovery for the given API groups. The group certificates.down.test is unavailable, and the group
-// certificates.other.test has no CSRs.
+// certificates.other.test has no CSRs. Those in crd.test, and pki.pinnace.dev if they are present, come from CRDs.
 func fakeServer(t *testing.T, groups string, others http.HandlerFunc) *rest.Config {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -38,8 +38,12 @@ func fakeServer(t *testing.T, groups string, others http.HandlerFunc) *rest.Conf
 			w.WriteHeader(http.StatusServiceUnavailable)
 		case strings.Contains(path, "other.test"):
 			fmt.Fprint(w, `{"resources": [{"name": "widgets"}]}`)
-		case strings.HasSuffix(path, "/v1"):
-			fmt.Fprint(w, `{"resources": [{"name": "certificatesigningrequests"}]}`)
+		case strings.Contains(path, "crd.test"), strings.Contains(groups, "crd.test") && strings.Contains(path, "pinnace.dev"):
+			fmt.Fprint(w, `{"resources": [{"name": "certificatesigningrequests"}, {"name": "certificateauthorities"}]}`)
+		case path == "/api/v1":
+			fmt.Fprint(w, `{"resources": [{"name": "services"}]}`)
+		case strings.HasSuffix(path, "/v1"), strings.HasSuffix(path, "/v1alpha1"):
+			fmt.Fprint(w, `{"resources": [{"name": "certificatesigningrequests/approval"}, {"name": "certificateauthorities/crl"}]}`)
 		default:
 			others(w, r)
 		}
@@ -62,12 +66,17 @@ func TestGroupSelection(t *testing.T) {
 		"renamed, native chosen": {groups: renamed + " pki.pinnace.dev", only: native, want: choice{native, native, ""}},
 		"renamed and down":       {groups: "certificates.down.test pki.down.test", want: choice{native, "certificates.down.test", "pki.down.test"}},
 		"takeover and renamed":   {groups: "pki.pinnace.dev certificates.a.test pki.a.test", want: choice{native, ambiguous, ambiguous}},
+		"renamed, and CRDs": {
+			groups: "certificates.a.test pki.a.test certificates.crd.test pki.crd.test pki.pinnace.dev",
+			want:   choice{native, "certificates.a.test", "pki.a.test"},
+		},
+		"only CRDs": {groups: "certificates.crd.test pki.crd.test pki.pinnace.dev " + renamed, want: choice{native, native, ""}},
 		"two renamed, one chosen": {
 			groups: renamed + " pki.pinnace.dev certificates.a.test pki.a.test", only: "certificates.a.test",
 			want: choice{"certificates.a.test", "certificates.a.test", "pki.a.test"},
 		},
 	} {
-		client, err := New(t.Context(), fakeServer(t, native+" "+test.groups, nil), test.only, t.Logf)
+		client, err := New(t.Context(), fakeServer(t, "apiregistration.k8s.io "+native+" "+test.groups, nil), test.only, t.Logf)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -91,7 +100,7 @@ func TestGroupSelection(t *testing.T) {
 
 func TestFindCSRDoesNotGuessWhileAGroupIsDown(t *testing.T) {
 	t.Parallel()
-	config := fakeServer(t, "certificates.k8s.io certificates.down.test", func(w http.ResponseWriter, _ *http.Request) {
+	config := fakeServer(t, "apiregistration.k8s.io certificates.k8s.io certificates.down.test", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `{"metadata": {"name": "web"}}`)
 	})
 	client, err := New(t.Context(), config, "", t.Logf)
