@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"time"
 
@@ -53,9 +54,10 @@ func (f *bootstrapFlags) create(ctx context.Context, c *clientCommand, ttl time.
 	if err := f.validate(c, ttl, address); err != nil {
 		return usageError{err}
 	}
+	var server *url.URL
 	if address != "" {
-		server, err := caclient.ParseServer(address)
-		if err != nil {
+		var err error
+		if server, err = caclient.ParseServer(address); err != nil {
 			return usageError{fmt.Errorf("--server-address %w", err)}
 		}
 		address = server.String()
@@ -69,6 +71,11 @@ func (f *bootstrapFlags) create(ctx context.Context, c *clientCommand, ttl time.
 	}
 	if err := restrictOutput(c.OutOrStdout()); err != nil {
 		return err
+	}
+	if server != nil && !client.Config.Insecure {
+		if _, err := client.CheckMachineAddress(ctx, server, true); err != nil {
+			return fmt.Errorf("--server-address: %w", err)
+		}
 	}
 	var cluster *clientcmdapi.Cluster
 	if f.printKubeconfig {

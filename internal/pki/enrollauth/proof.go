@@ -14,6 +14,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"path"
 	"strings"
 	"time"
 
@@ -43,11 +45,22 @@ type claims struct {
 
 // SelfRenewal returns a wrapper for rest.Config.Wrap that authenticates each request with a certificate's key.
 func SelfRenewal(certificate *x509.Certificate, key crypto.Signer) func(http.RoundTripper) http.RoundTripper {
-	return func(next http.RoundTripper) http.RoundTripper { return &proofTransport{next, certificate, key} }
+	return Server{}.SelfRenewal(certificate, key)
+}
+
+// SelfRenewal is like the function of that name, for a URL that may have a path. A reverse proxy removes that prefix,
+// so the proofs omit it.
+func (s Server) SelfRenewal(certificate *x509.Certificate, key crypto.Signer) func(http.RoundTripper) http.RoundTripper {
+	var prefix string
+	if address, err := url.Parse(s.URL); err == nil {
+		prefix = strings.TrimSuffix(path.Join("/", address.Path), "/")
+	}
+	return func(next http.RoundTripper) http.RoundTripper { return &proofTransport{next, prefix, certificate, key} }
 }
 
 type proofTransport struct {
 	next        http.RoundTripper
+	prefix      string
 	certificate *x509.Certificate
 	key         crypto.Signer
 }
@@ -67,7 +80,7 @@ func (t *proofTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	now := time.Now()
 	signed, err := jwt.NewWithClaims(method, claims{
 		RegisteredClaims: jwt.RegisteredClaims{Audience: []string{audience}, IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(maxClockSkew))},
-		Certificate:      t.certificate.Raw, Request: requestLine(r), BodyHash: bodyHash,
+		Certificate:      t.certificate.Raw, Request: requestLine(r, t.prefix), BodyHash: bodyHash,
 	}).SignedString(t.key)
 	if err != nil {
 		return nil, fmt.Errorf("signing with the certificate's key: %w", err)
@@ -91,7 +104,7 @@ func VerifyProof(bearer string, r *http.Request, trusted func(*x509.Certificate)
 	var c claims
 	var certificate *x509.Certificate
 	_, err := jwt.ParseWithClaims(strings.TrimPrefix(bearer, ProofPrefix), &c, func(token *jwt.Token) (_ any, err error) {
-		if len(c.Audience) != 1 || c.Audience[0] != audience || c.IssuedAt == nil || c.Request != requestLine(r) {
+		if len(c.Audience) != 1 || c.Audience[0] != audience || c.IssuedAt == nil || c.Request != requestLine(r, "") {
 			return nil, errors.New("it was made for another request")
 		}
 		if certificate, err = x509.ParseCertificate(c.Certificate); err != nil || !trusted(certificate) {
@@ -122,7 +135,9 @@ func (p Proof) CheckTime(now time.Time) error {
 	return nil
 }
 
-func requestLine(r *http.Request) string { return r.Method + " " + r.URL.RequestURI() }
+func requestLine(r *http.Request, prefix string) string {
+	return r.Method + " " + strings.TrimPrefix(r.URL.RequestURI(), (&url.URL{Path: prefix}).EscapedPath())
+}
 
 // hashBody reads the body of a request, and replaces it with a copy.
 func hashBody(r *http.Request) (string, error) {

@@ -19,6 +19,8 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/util/cert"
 )
@@ -46,6 +48,30 @@ type Server struct {
 	Name string
 	// Roots verify the serving certificate. If there are none, the system's roots do.
 	Roots []*x509.Certificate
+	// Proxy selects the proxy. The default is that of the environment.
+	Proxy func(*http.Request) (*url.URL, error)
+}
+
+// Handshake is what a TLS server shows to a client that does not verify it.
+type Handshake struct {
+	Chain []*x509.Certificate
+	// AsksForCertificate is true for a Pinnace server, but not for most load balancers that end TLS.
+	AsksForCertificate bool
+}
+
+// Handshake connects to the server without verifying it.
+func (s Server) Handshake(ctx context.Context) (Handshake, error) {
+	response, err := s.get(ctx, "", false)
+	if len(response.presented) == 0 {
+		return Handshake{}, err
+	}
+	return Handshake{Chain: response.presented, AsksForCertificate: response.asksForCertificate}, nil
+}
+
+// RootsOfCA returns the current roots of the server's CA that has the given root, or none if there is no such CA.
+func (s Server) RootsOfCA(ctx context.Context, root *x509.Certificate) ([]*x509.Certificate, error) {
+	response, err := s.get(ctx, Fingerprint(root), true)
+	return response.roots, err
 }
 
 // Pins returns what a new machine passes to Discover. leafOnly is true if they identify the serving certificate and not a CA, so
@@ -170,7 +196,8 @@ func pool(certificates []*x509.Certificate) *x509.CertPool {
 
 type rootsResponse struct {
 	// presented is the server's TLS chain. roots is empty if the server does not know the fingerprint.
-	presented, roots []*x509.Certificate
+	presented, roots   []*x509.Certificate
+	asksForCertificate bool
 }
 
 func (s Server) get(ctx context.Context, fingerprint string, verify bool) (rootsResponse, error) {
@@ -183,19 +210,26 @@ func (s Server) get(ctx context.Context, fingerprint string, verify bool) (roots
 	if err != nil {
 		return rootsResponse{}, err
 	}
+	var result rootsResponse
+	config := &tls.Config{ServerName: s.Name, RootCAs: pool(s.Roots), InsecureSkipVerify: !verify}
+	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		result.asksForCertificate = true
+		return &tls.Certificate{}, nil
+	}
 	// Use the transport directly, so that redirects are not followed.
-	transport := &http.Transport{
-		Proxy: utilnet.NewProxierWithNoProxyCIDR(http.ProxyFromEnvironment), DisableKeepAlives: true,
-		TLSClientConfig: &tls.Config{ServerName: s.Name, RootCAs: pool(s.Roots), InsecureSkipVerify: !verify},
+	transport := &http.Transport{Proxy: s.Proxy, DisableKeepAlives: true, TLSClientConfig: config}
+	if s.Proxy == nil {
+		transport.Proxy = utilnet.NewProxierWithNoProxyCIDR(http.ProxyFromEnvironment)
 	}
 	response, err := transport.RoundTrip(request)
 	if err != nil {
 		return rootsResponse{}, fmt.Errorf("fetching the roots of %s: %w", s.URL, err)
 	}
 	defer response.Body.Close()
-	result := rootsResponse{presented: response.TLS.PeerCertificates}
+	result.presented = response.TLS.PeerCertificates
 	if response.StatusCode >= http.StatusTooManyRequests {
-		return rootsResponse{}, fmt.Errorf("fetching the roots of %s: status %d", s.URL, response.StatusCode)
+		status := apierrors.NewGenericServerResponse(response.StatusCode, "", schema.GroupResource{}, "", "", 0, true)
+		return result, fmt.Errorf("fetching the roots of %s: status %d: %w", s.URL, response.StatusCode, status)
 	} else if response.StatusCode != http.StatusOK {
 		return result, nil
 	}

@@ -217,7 +217,6 @@ func testEnroll(t *testing.T, s session) {
 func testTokenCreation(_ *testing.T, s session) {
 	s.ok("token create --dns=*.a.test", `^Warning: other machines cannot reach https://127[^\n]*\nCreated token \w+ [^\n]*\n`+
 		`echo \S+ \| pinnace certificate enroll a.test --token-file=- --server=https://\S+ --fingerprint=sha256:[0-9a-f]{64}\n$`)
-	s.ok("token create --dns=a.test --server-address=pki.example.test:8443", `^Warning: the serving certificate is not valid for pki.example.test[^\n]*\nCreated.* --server=https://pki.example.test:8443 `)
 	s.fails("token create --dns=bank.test", `rule "no-banks": not for banks\n[^\n]*no token was created`)
 	s.fails("token create --dns=a.test --signer=example.net/absent", "example.net/absent")
 	s.newUser("tom", "--group=requesters").fails("token create --dns=a.test", `"tom" cannot create resource "enrollmenttokens"`)

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strings"
 
@@ -24,6 +25,8 @@ type Address struct {
 	Name string
 	// Roots holds the server's root certificates in PEM form. If it is empty, the system's roots are used.
 	Roots string
+	// Proxy is the URL of the proxy. If it is empty, the environment selects one.
+	Proxy string
 }
 
 // ParseServer checks the URL of a server that machines enroll with. The scheme may be omitted.
@@ -33,7 +36,7 @@ func ParseServer(text string) (*url.URL, error) {
 	}
 	server, err := url.Parse(strings.TrimSuffix(text, "/"))
 	if err != nil || server.Scheme != "https" || server.Hostname() == "" || server.User != nil || server.RawQuery+server.Fragment != "" {
-		return nil, errors.New("must have the form https://host[:port]")
+		return nil, errors.New("must have the form https://host[:port][/path]")
 	}
 	return server, nil
 }
@@ -51,6 +54,11 @@ func AddressOf(config *rest.Config) (Address, error) {
 		}
 	}
 	address := Address{URL: server.String(), Name: config.ServerName}
+	if config.Proxy != nil {
+		if proxy, err := config.Proxy(&http.Request{URL: server}); err == nil && proxy != nil {
+			address.Proxy = proxy.String()
+		}
+	}
 	if len(content) == 0 {
 		return address, nil
 	}
@@ -64,7 +72,16 @@ func AddressOf(config *rest.Config) (Address, error) {
 
 // Config returns a client configuration without credentials.
 func (a Address) Config() *rest.Config {
-	return &rest.Config{Host: a.URL, TLSClientConfig: rest.TLSClientConfig{ServerName: a.Name, CAData: []byte(a.Roots)}}
+	return &rest.Config{
+		Host: a.URL, Proxy: a.proxy(), TLSClientConfig: rest.TLSClientConfig{ServerName: a.Name, CAData: []byte(a.Roots)},
+	}
+}
+
+func (a Address) proxy() func(*http.Request) (*url.URL, error) {
+	if a.Proxy == "" {
+		return nil
+	}
+	return func(*http.Request) (*url.URL, error) { return url.Parse(a.Proxy) }
 }
 
 func (a Address) roots() []*x509.Certificate {
@@ -78,7 +95,7 @@ func (a Address) withRoots(roots []*x509.Certificate) Address {
 }
 
 func (a Address) server() enrollauth.Server {
-	return enrollauth.Server{URL: a.URL, Name: a.Name, Roots: a.roots()}
+	return enrollauth.Server{URL: a.URL, Name: a.Name, Roots: a.roots(), Proxy: a.proxy()}
 }
 
 // Fingerprints returns the values with which Discover recognizes the server. If leafOnly is true, they identify only its current

@@ -32,7 +32,7 @@ func NewWithToken(ctx context.Context, server Address, token enrollauth.Token, r
 func NewWithCertificate(ctx context.Context, config *rest.Config, certificate *x509.Certificate, key crypto.Signer, report Reporter) (*Client, error) {
 	anonymous := rest.AnonymousClientConfig(config)
 	anonymous.Transport = config.Transport
-	anonymous.Wrap(enrollauth.SelfRenewal(certificate, key))
+	anonymous.Wrap(enrollauth.Server{URL: config.Host}.SelfRenewal(certificate, key))
 	return newWithoutLogin(ctx, anonymous, report)
 }
 

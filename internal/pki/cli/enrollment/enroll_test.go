@@ -9,7 +9,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"testing"
 	"time"
@@ -46,8 +45,7 @@ func createToken(t *testing.T, s *fakeServer, request TokenRequest) Credentials 
 func TestEnrollAndRenew(t *testing.T) {
 	t.Parallel()
 	s := newFakeServer(t)
-	credentials := createToken(t, s, TokenRequest{Template: s.request().Template, Server: &url.URL{Scheme: "https", Host: "pki.test"}})
-	s.wantMessage("the serving certificate is not valid for pki.test")
+	credentials := createToken(t, s, TokenRequest{Template: s.request().Template})
 	s.wantMessage("will trust only the server's current certificate")
 	request := Request{Options: s.options(), Files: s.files}
 	enroll := func(request Request) error {

@@ -59,7 +59,8 @@ func (o Options) connectAsHolder(ctx context.Context, config *rest.Config, certi
 
 // connect connects as the holder of the certificate if that renews itself, and otherwise with the user's login.
 func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalState) (err error) {
-	saved := caclient.Address(r.Files.Server())
+	server := r.Files.Server()
+	saved := caclient.Address{URL: server.URL, Name: server.Name, Roots: server.Roots}
 	var config *rest.Config
 	hasLogin := true
 	if r.Locate != nil {
@@ -184,5 +185,6 @@ func (o Options) saveServer(ctx context.Context, files certfiles.Set, client *ca
 	if address, err = address.Refresh(ctx); err != nil {
 		o.Report("Warning: %v", err)
 	}
-	return files.SetServer(ctx, certfiles.Server(address))
+	// The proxy is not saved, because its URL can hold a password.
+	return files.SetServer(ctx, certfiles.Server{URL: address.URL, Name: address.Name, Roots: address.Roots})
 }

@@ -100,6 +100,15 @@ func (t TokenRequest) identifyServer(ctx context.Context, client *caclient.Clien
 	if err != nil {
 		return address, nil, fmt.Errorf("the server's fingerprint is not known: %w", err)
 	}
+	if t.Server != nil {
+		if address, err = client.CheckMachineAddress(ctx, t.Server, t.Kubeconfig); err != nil {
+			return address, nil, fmt.Errorf("--server-address: %w\nno token was created", err)
+		}
+	} else if t.Kubeconfig {
+		if err := address.CheckPassThrough(ctx); err != nil {
+			return address, nil, err
+		}
+	}
 	fingerprints, leafOnly, err := address.Fingerprints(ctx)
 	if err != nil {
 		return address, nil, fmt.Errorf("reading the server's fingerprint: %w", err)
@@ -109,13 +118,6 @@ func (t TokenRequest) identifyServer(ctx context.Context, client *caclient.Clien
 	}
 	if t.Server != nil {
 		address = caclient.Address{URL: t.Server.String()}
-		chain, err := client.ServingChain(ctx)
-		if err != nil {
-			return address, nil, err
-		}
-		if len(chain) > 0 && chain[0].VerifyHostname(t.Server.Hostname()) != nil {
-			t.Report("Warning: the serving certificate is not valid for %s, so the command fails until it is: see the server's --serving-names", t.Server.Hostname())
-		}
 	}
 	if server, err := url.Parse(address.URL); err == nil && isLocal(server.Hostname()) {
 		t.Report("Warning: other machines cannot reach %s: for them, put another address in --server-address", address.URL)
@@ -153,13 +155,29 @@ func (t TokenRequest) describeCertificate(ctx context.Context, client *caclient.
 	if _, refused := errors.AsType[*caclient.RefusedError](err); refused {
 		return spec, fmt.Errorf("%w\nno token was created; the request was for the usages %q and a key of type %s (--usage, --key-type)", err, order.usages, keyTypeOf(key.Public()))
 	}
-	// Creating the token fails with a better message if the signer is unknown or the user may not approve.
-	if err != nil && !apierrors.IsNotFound(err) && !apierrors.HasStatusCause(err, pkiv1alpha1.CauseSignerNotServed) && !apierrors.HasStatusCause(err, pkiv1alpha1.CauseApprovalRequired) {
-		t.Report("Warning: cannot check whether signer %s will issue the certificate: %v", t.Signer, err)
+	if err := t.judgeDryRun(err); err != nil {
+		return spec, fmt.Errorf("%w\nno token was created, because a dry run of the request for its certificate failed", err)
 	}
 	spec = pkiv1alpha1.EnrollmentTokenSpec{SignerName: t.Signer, Usages: order.usages, ExpirationSeconds: issuance.Spec.ExpirationSeconds, SelfRenewal: t.SelfRenewal}
 	spec.Subject, spec.SubjectAltNames, err = enrollauth.Names(order.request.RawSubject, order.request.Extensions)
 	return spec, err
+}
+
+// judgeDryRun returns the error of a dry run, unless that says nothing about whether the token would work.
+func (t TokenRequest) judgeDryRun(err error) error {
+	switch {
+	case err == nil, strings.Contains(err.Error(), "admission webhook"): // a webhook can refuse with any status
+		return err
+	case apierrors.IsNotFound(err), apierrors.HasStatusCause(err, pkiv1alpha1.CauseSignerNotServed),
+		apierrors.HasStatusCause(err, pkiv1alpha1.CauseApprovalRequired):
+		return nil // creating the token fails with a better message
+	case apierrors.IsServiceUnavailable(err),
+		// No role allows dry runs. An authorizer that denies them appends its reason.
+		apierrors.IsForbidden(err) && strings.HasSuffix(err.Error(), "at the cluster scope"):
+		t.Report("Warning: cannot check whether signer %s will issue the certificate: %v", t.Signer, err)
+		return nil
+	}
+	return err
 }
 
 func (t TokenRequest) firstName() string {
