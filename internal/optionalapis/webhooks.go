@@ -123,11 +123,11 @@ func (p *mutatingPlugin) Admit(ctx context.Context, attributes admission.Attribu
 type validatingPlugin struct{ *validating.Plugin }
 
 // Validate implements admission.ValidationInterface.
-func (p validatingPlugin) Validate(ctx context.Context, attributes admission.Attributes, interfaces admission.ObjectInterfaces) error {
-	if isExempt(attributes) {
+func (p validatingPlugin) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	if isExempt(a) {
 		return nil
 	}
-	return p.Plugin.Validate(ctx, attributes, interfaces)
+	return p.Plugin.Validate(ctx, a, o)
 }
 
 // isExempt reports whether replacing a leaked CA needs a write. A webhook that was registered with the leaked key could

@@ -254,8 +254,8 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
-	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion,
-		loopbackInitializer{c}, c.webhookInitializer())
+	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
+		config.EffectiveVersion, loopbackInitializer{c}, c.webhookInitializer())
 	if err == nil {
 		err = c.guardAdmission()
 	}

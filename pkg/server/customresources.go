@@ -77,7 +77,8 @@ func (c *Config) guardAdmission() error {
 	if c.pki == nil || c.Generic.AdmissionControl == nil {
 		return nil
 	}
-	c.Generic.AdmissionControl = genericadmission.NewChainHandler(c.Generic.AdmissionControl, replacement.Guard{Latest: c.pki.Replacement})
+	guard := replacement.Guard{Latest: c.pki.Replacement}
+	c.Generic.AdmissionControl = genericadmission.NewChainHandler(c.Generic.AdmissionControl, guard)
 	if !c.options.CustomResources {
 		return nil
 	}

@@ -148,7 +148,9 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 }
 
 // reviewWebhooks lists the webhooks. It fails if there are any that the removals have not suspended.
-func reviewWebhooks(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removals []caclient.Removal) error {
+func reviewWebhooks(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
+	removals []caclient.Removal,
+) error {
 	webhooks, err := authorities.Webhooks(ctx)
 	if apierrors.IsForbidden(err) {
 		c.report(`Warning: an administrator must check "pinnace webhook list": %v`, err)
@@ -156,8 +158,8 @@ func reviewWebhooks(ctx context.Context, c *clientCommand, authorities *caclient
 	}
 	printWebhookReview(c, "A leaked key may have registered or changed these webhooks:", webhooks)
 	if len(webhooks) > 0 && !slices.ContainsFunc(removals, caclient.Removal.SuspendedWebhooks) {
-		return errors.New("the webhooks were not suspended, because you provided the server's CA or its version is too old: " +
-			"delete those that are not yours before you issue a login or change a Secret")
+		return errors.New("the webhooks were not suspended, because you provided the server's CA or its version " +
+			"is too old: delete those that are not yours before you issue a login or change a Secret")
 	}
 	return err
 }
@@ -172,8 +174,9 @@ func printWebhookReview(c *clientCommand, heading string, webhooks []caclient.We
 	}
 	_, _ = fmt.Fprintln(out, heading)
 	_ = printWebhookTable(out, webhooks) // like the other lines of the result
-	_, _ = fmt.Fprintln(out, `Run "pinnace webhook confirm OBJECT" for those that are yours and unchanged, and delete the others.`)
-	_, _ = fmt.Fprintln(out, "A suspended webhook is not called. If its failure policy is Fail, the requests that it matches are refused.")
+	_, _ = fmt.Fprint(out, `Run "pinnace webhook confirm OBJECT" for those that are yours and unchanged, and delete the others.
+A suspended webhook is not called. If its failure policy is Fail, the requests that it matches are refused.
+`)
 }
 
 // replacementErrors returns an error for each key that the server cannot replace. Each error tells the user what to do.
@@ -238,5 +241,5 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	default:
 		write("- Take a new backup. Earlier ones have only the discarded keys.")
 	}
-	write("- Check the audit log for certificates and role bindings that were created with a leaked key.")
+	write("- Check the audit log for certificates, CSRs and role bindings that were created with a leaked key.")
 }

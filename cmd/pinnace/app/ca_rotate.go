@@ -111,8 +111,8 @@ from a previous key, and those that may not have the server's new root.`,
 		}
 		removal, loginEnded, err := authorities.Retire(ctx, plan)
 		if loginEnded {
-			c.report("Warning: your kubeconfig depended on a removed key, so it no longer works, and the trust bundles " +
-				"that others maintain were not checked; the server has a current admin.kubeconfig in its data directory")
+			c.report("Warning: your kubeconfig depended on a removed key, so it no longer works, and the trust " +
+				"bundles that others maintain were not checked; the data directory has a current admin.kubeconfig")
 		} else if err == nil {
 			err = checkRetiredBundles(ctx, c, authorities, removal)
 		}
@@ -131,15 +131,19 @@ from a previous key, and those that may not have the server's new root.`,
 		}
 		return nil
 	})
-	command.Flags().BoolVar(&force, "force", false, "Retire the keys even if that cuts off machines, or if that cannot be checked.")
+	command.Flags().BoolVar(&force, "force", false,
+		"Retire the keys even if that cuts off machines, or if that cannot be checked.")
 	return command
 }
 
 // checkCutOff names the machines that a retirement cuts off. Unless force is set, it fails if there may be any.
-func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, plan caclient.Removal, force bool) error {
+func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
+	plan caclient.Removal, force bool,
+) error {
 	if force { // reading a million records takes minutes
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, forcedCheckTimeout, fmt.Errorf("it took more than %s", forcedCheckTimeout))
+		ctx, cancel = context.WithTimeoutCause(ctx, forcedCheckTimeout,
+			fmt.Errorf("it took more than %s", forcedCheckTimeout))
 		defer cancel()
 	}
 	machines, err := authorities.CutOff(ctx, plan)
@@ -148,7 +152,8 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 		c.report("Warning: cannot check which machines this cuts off: %v", err)
 		return nil
 	case err != nil:
-		return fmt.Errorf("cannot check which machines this would cut off: %w\nno key was changed; --force retires it anyway", err)
+		return fmt.Errorf("cannot check which machines this would cut off: %w\n"+
+			"no key was changed; --force retires it anyway", err)
 	case len(machines) == 0:
 		return nil
 	}
@@ -160,12 +165,14 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 		c.report("A machine that is cut off needs a new token or kubeconfig.")
 		return nil
 	}
-	return fmt.Errorf(`no key was changed: first run "%s certificate renew --force" or "%[1]s kubeconfig renew --force" `+
-		"on those machines, or add --force to cut them off", c.Root().Name())
+	return fmt.Errorf(`no key was changed: first run "%s certificate renew --force" or `+
+		`"%[1]s kubeconfig renew --force" on those machines, or add --force to cut them off`, c.Root().Name())
 }
 
 // checkRetiredBundles fails if a trust bundle still has a removed root.
-func checkRetiredBundles(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, removal caclient.Removal) error {
+func checkRetiredBundles(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
+	removal caclient.Removal,
+) error {
 	bundles, err := authorities.PublishedBundles(ctx)
 	if err != nil {
 		return err

@@ -15,7 +15,8 @@ import (
 )
 
 func newWebhook(o Options) *cobra.Command {
-	return newCommandGroup("webhook", `List webhooks, and confirm them after "ca replace"`, newWebhookList(o), newWebhookConfirm(o))
+	return newCommandGroup("webhook", `List webhooks, and confirm them after "ca replace"`,
+		newWebhookList(o), newWebhookConfirm(o))
 }
 
 func newWebhookList(o Options) *cobra.Command {

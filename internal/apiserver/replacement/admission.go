@@ -38,7 +38,7 @@ func (Guard) Handles(admission.Operation) bool { return true }
 func (g Guard) Validate(ctx context.Context, _ admission.Attributes, _ admission.ObjectInterfaces) error {
 	_, loadedAt := g.Latest()
 	if received, ok := request.ReceivedTimestampFrom(ctx); ok && received.Before(loadedAt) {
-		return apierrors.NewServiceUnavailable("the server's CA was replaced while this request was in flight; send it again")
+		return apierrors.NewServiceUnavailable("the server's CA was replaced during this request; send it again")
 	}
 	return nil
 }

@@ -177,7 +177,8 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 		unused, unusedErr = c.unusedAuthorities()
 	}
 	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
-	if id := r.Ring.Replacement; authority.Name == signers.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
+	id := r.Ring.Replacement
+	if authority.Name == signers.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
 		metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.ReplacementAnnotation, id)
 		if object, err = c.API.CertificateAuthorities().Update(ctx, object, metav1.UpdateOptions{}); err != nil {
 			return time.Time{}, errors.Join(stepErr, err)

@@ -23,8 +23,8 @@ import (
 // MaxStaleness is how long a replica may keep trusting the keys of the server's own CA before it must check them against etcd.
 const MaxStaleness = 10 * time.Second
 
-// ReplacementAnnotation holds the Ring.Replacement of the server's own CA. It is on that CertificateAuthority, and on each
-// webhook configuration or CRD whose webhooks have been created or confirmed since that replacement.
+// ReplacementAnnotation holds the Ring.Replacement of the server's own CA. It is on that CertificateAuthority,
+// and on each webhook configuration or CRD whose webhooks have been created or confirmed since that replacement.
 const ReplacementAnnotation = "pki.pinnace.dev/replacement"
 
 // ErrConflict means that the stored ring has changed since the caller loaded it.

@@ -73,7 +73,8 @@ func AddressOf(config *rest.Config) (Address, error) {
 // Config returns a client configuration without credentials.
 func (a Address) Config() *rest.Config {
 	return &rest.Config{
-		Host: a.URL, Proxy: a.proxy(), TLSClientConfig: rest.TLSClientConfig{ServerName: a.Name, CAData: []byte(a.Roots)},
+		Host: a.URL, Proxy: a.proxy(),
+		TLSClientConfig: rest.TLSClientConfig{ServerName: a.Name, CAData: []byte(a.Roots)},
 	}
 }
 

@@ -90,8 +90,10 @@ func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.Certifica
 			accepted, rejection = time.Now(), nil
 		}
 		switch {
-		case rejection != nil && (a.Reconnect == nil || ctx.Err() != nil || time.Since(accepted) > newCredentialsTimeout):
-			return nil, fmt.Errorf("%w (%w); a standalone server writes a new admin.kubeconfig to its data directory", errRejected, rejection)
+		case rejection != nil &&
+			(a.Reconnect == nil || ctx.Err() != nil || time.Since(accepted) > newCredentialsTimeout):
+			return nil, fmt.Errorf("%w (%w); a standalone server writes a new admin.kubeconfig to its data directory",
+				errRejected, rejection)
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("%w while waiting for the server to %s", context.Cause(ctx), goal)
 		case isRejected(err):

@@ -74,7 +74,8 @@ func New(ctx context.Context, config *rest.Config, csrGroup string, report Repor
 	standalone := !inCluster && slices.Contains(served, certificatesv1.GroupName)
 	names := slices.DeleteFunc(slices.Clone(served), func(name string) bool {
 		return name != certificatesv1.GroupName &&
-			(standalone || !strings.HasPrefix(name, csrPrefix) || !has("/apis/"+name+"/v1", "certificatesigningrequests/approval"))
+			(standalone || !strings.HasPrefix(name, csrPrefix) ||
+				!has("/apis/"+name+"/v1", "certificatesigningrequests/approval"))
 	})
 	if len(names) == 0 {
 		return nil, fmt.Errorf("%s does not serve CertificateSigningRequests", config.Host)

@@ -56,7 +56,8 @@ func (c *Client) CheckMachineAddress(ctx context.Context, server *url.URL, login
 		return own, fmt.Errorf("%s %w", server, errEndsTLS)
 	}
 	leaf := handshake.Chain[0]
-	if leaf.VerifyHostname(server.Hostname()) != nil && (leaf.Equal(served[0]) || RootOf(handshake.Chain, own.roots()) != nil) {
+	isServers := leaf.Equal(served[0]) || RootOf(handshake.Chain, own.roots()) != nil
+	if isServers && leaf.VerifyHostname(server.Hostname()) != nil {
 		c.report("Warning: the serving certificate is not valid for %s, so the command fails until it is: "+
 			"see the server's --serving-names", server.Hostname())
 		return own, nil

@@ -31,7 +31,8 @@ func (a *Authorities) PlanRetirement(ctx context.Context, name string) (Removal,
 		return key.Phase != pkiv1alpha1.KeyRetiring
 	})
 	if len(retiring) == 0 && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0 {
-		return Removal{}, fmt.Errorf("the old key of CA %s still signs; wait for the switch, or rotate with --publish-for=0s to switch now", name)
+		return Removal{}, fmt.Errorf("the old key of CA %s still signs; wait for the switch, "+
+			"or rotate with --publish-for=0s to switch now", name)
 	}
 	return Removal{authority, retiring}, nil
 }
@@ -95,7 +96,7 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err
 		return nil, nil
 	}
 	defer time.AfterFunc(firstPoll, func() {
-		a.report("Waiting for the server to list the certificate records, to find the machines that need the previous root")
+		a.report("Waiting for the server to list the certificate records, to find the machines that this cuts off")
 	}).Stop()
 	filter := Filter{State: pkiv1alpha1.StateValid}
 	if filter.Issuers, err = Issuers(ctx, a.pki); err != nil {
@@ -109,12 +110,14 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err
 	err = EachRecord(ctx, a.pki, filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
 		name, renews := cmp.Or(append(spec.SubjectAltNames, spec.Subject)...), spec.SelfRenewal != nil
-		removed := slices.ContainsFunc(plan.Removed, func(key pkiv1alpha1.AuthorityKey) bool { return key.Subject == spec.Issuer })
+		removed := slices.ContainsFunc(plan.Removed, func(key pkiv1alpha1.AuthorityKey) bool {
+			return key.Subject == spec.Issuer
+		})
 		switch {
 		case removed && (renews || plan.Name == signers.OwnAuthority):
 			machines[record.Name] = name + ": its certificate is from the previous key"
 		case renews && !record.CreationTimestamp.After(newRootSince):
-			// A machine saves the server's roots with each certificate. It also does so in between, but that leaves no record.
+			// A machine saves the server's roots with each certificate. Doing so in between leaves no record.
 			machines[record.Name] = name + ": it may trust the server only through the previous root"
 		}
 		return nil
@@ -132,8 +135,8 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err
 	return slices.Sorted(maps.Values(machines)), nil
 }
 
-// newServerRootSince returns when the CA's Active key was generated, or the zero time if machines do not verify the server
-// with that CA.
+// newServerRootSince returns when the CA's Active key was generated, or the zero time if machines do not verify
+// the server with that CA.
 func (a *Authorities) newServerRootSince(ctx context.Context, plan Removal) (time.Time, error) {
 	chain, err := a.client.ServingChain(ctx)
 	roots, active := plan.rootsAndActive()

@@ -60,8 +60,8 @@ func (a Authorities) replacement(ctx context.Context) (string, error) {
 
 // SuspendedWebhooks reports whether a completed replacement has suspended all webhooks.
 func (r Removal) SuspendedWebhooks() bool {
-	return r.Name == signers.OwnAuthority &&
-		slices.Contains(KeyIDs(r.CertificateAuthority, pkiv1alpha1.KeyActive), r.Annotations[keyring.ReplacementAnnotation])
+	active := KeyIDs(r.CertificateAuthority, pkiv1alpha1.KeyActive)
+	return r.Name == signers.OwnAuthority && slices.Contains(active, r.Annotations[keyring.ReplacementAnnotation])
 }
 
 // Webhooks lists the webhooks of a standalone server. There are none unless it serves custom resources.
@@ -94,7 +94,8 @@ func (a Authorities) Webhooks(ctx context.Context) ([]Webhook, error) {
 			}
 			for _, hook := range owner.Webhooks {
 				webhooks = append(webhooks, Webhook{
-					Object: resource.kind + "/" + owner.Metadata.Name, Name: hook.Name, Address: webhookAddress(hook.ClientConfig),
+					Object: resource.kind + "/" + owner.Metadata.Name, Name: hook.Name,
+					Address:       webhookAddress(hook.ClientConfig),
 					FailurePolicy: string(ptr.Deref(hook.FailurePolicy, admissionregistrationv1.Fail)),
 					Suspended:     id != "" && owner.Metadata.Annotations[keyring.ReplacementAnnotation] != id,
 					path:          path + "/" + owner.Metadata.Name, resourceVersion: owner.Metadata.ResourceVersion,
@@ -138,8 +139,9 @@ func (a Authorities) ConfirmWebhooks(ctx context.Context, object string) ([]Webh
 		return nil, fmt.Errorf("confirming %s: %w", object, err)
 	}
 	var stored webhookOwner
-	if content, _ := result.Raw(); json.Unmarshal(content, &stored) != nil || stored.Metadata.Annotations[keyring.ReplacementAnnotation] != id {
-		return nil, fmt.Errorf("%s is still suspended, because the CA is being replaced; try again when that has finished", object)
+	content, _ := result.Raw()
+	if json.Unmarshal(content, &stored) != nil || stored.Metadata.Annotations[keyring.ReplacementAnnotation] != id {
+		return nil, fmt.Errorf("%s is still suspended, because the CA is being replaced; try again later", object)
 	}
 	for i := range webhooks {
 		webhooks[i].Suspended = false

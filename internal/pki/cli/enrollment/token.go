@@ -156,7 +156,7 @@ func (t TokenRequest) describeCertificate(ctx context.Context, client *caclient.
 		return spec, fmt.Errorf("%w\nno token was created; the request was for the usages %q and a key of type %s (--usage, --key-type)", err, order.usages, keyTypeOf(key.Public()))
 	}
 	if err := t.judgeDryRun(err); err != nil {
-		return spec, fmt.Errorf("%w\nno token was created, because a dry run of the request for its certificate failed", err)
+		return spec, fmt.Errorf("%w\nno token was created, because a dry run for its certificate failed", err)
 	}
 	spec = pkiv1alpha1.EnrollmentTokenSpec{SignerName: t.Signer, Usages: order.usages, ExpirationSeconds: issuance.Spec.ExpirationSeconds, SelfRenewal: t.SelfRenewal}
 	spec.Subject, spec.SubjectAltNames, err = enrollauth.Names(order.request.RawSubject, order.request.Extensions)
