@@ -23,23 +23,18 @@ var (
 	errRolledBack   = errors.New("etcd has an older revision than before")
 )
 
-func (m *Mirror) list(ctx context.Context) error {
+func (f *follower) list(ctx context.Context) error {
 	began := time.Now()
-	entries, revision, err := m.store.list(ctx)
+	revision, err := f.cache.load(ctx)
 	if err != nil {
 		return err
 	}
-	var removed []string
-	for _, e := range m.entries() {
-		removed = append(removed, e.Name)
-	}
-	m.update(entries, removed)
-	m.setStatus(func(s *status) { s.revision = revision })
-	m.confirmed(began)
+	f.setStatus(func(s *status) { s.revision = revision })
+	f.confirmed(began)
 	return nil
 }
 
-// revisionRead is the result of a linearizable read of etcd's revision. Once the watch reaches that revision, the Set is
+// revisionRead is the result of a linearizable read of etcd's revision. Once the watch reaches that revision, the cache is
 // known to be current.
 type revisionRead struct {
 	began, ended time.Time
@@ -47,14 +42,14 @@ type revisionRead struct {
 	err          error
 }
 
-// listAndWatch applies changes from etcd and checks that the Set is current, until the watch fails or must be restarted.
-func (m *Mirror) listAndWatch(ctx context.Context) error {
-	if m.currentStatus().revision == 0 {
-		if err := m.list(ctx); err != nil {
+// listAndWatch applies changes from etcd and checks that the cache is current, until the watch fails or must be restarted.
+func (f *follower) listAndWatch(ctx context.Context) error {
+	if f.currentStatus().revision == 0 {
+		if err := f.list(ctx); err != nil {
 			return err
 		}
 	}
-	watcher, err := m.store.NewWatcher()
+	watcher, err := f.store.NewWatcher()
 	if err != nil {
 		return err
 	}
@@ -67,8 +62,8 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	// Calls to the watcher block while its etcd member is unresponsive. Run them in goroutines, so that the loop below can detect
 	// the stall.
 	reads, watchEnded, progressWanted := make(chan revisionRead), make(chan error, 1), make(chan struct{}, 1)
-	wg.Go(func() { m.readRevisions(ctx, reads) })
-	wg.Go(func() { watchEnded <- m.watch(ctx, watcher) })
+	wg.Go(func() { f.readRevisions(ctx, reads) })
+	wg.Go(func() { watchEnded <- f.watch(ctx, watcher) })
 	wg.Go(func() {
 		for range progressWanted {
 			_ = watcher.RequestProgress(ctx) // if this fails, the loop below returns errWatchStalled
@@ -78,13 +73,13 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 
 	relist := time.NewTicker(logPeriod)
 	defer relist.Stop()
-	m.requestConfirmation()
+	f.requestConfirmation()
 	var pending []revisionRead
 	for {
-		s := m.currentStatus()
+		s := f.currentStatus()
 		pending = slices.DeleteFunc(pending, func(r revisionRead) bool {
 			if r.revision <= s.revision {
-				m.confirmed(r.began)
+				f.confirmed(r.began)
 			}
 			return r.revision <= s.revision
 		})
@@ -103,16 +98,15 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 		select {
 		case r := <-reads:
 			if errors.Is(r.err, errRolledBack) {
-				return m.forceRelist(cancel, watchEnded, r.err)
+				return f.forceRelist(cancel, watchEnded, r.err)
 			} else if r.err != nil {
-				m.failed(r.err)
+				f.failed(r.err)
 			} else {
 				pending = append(pending, r)
 			}
 		case <-relist.C:
-			// Relist to retry unreadable revocations, because a missing encryption key may have been added.
-			if len(m.unreadable()) > 0 {
-				return m.forceRelist(cancel, watchEnded, nil)
+			if f.cache.needsReload() {
+				return f.forceRelist(cancel, watchEnded, nil)
 			}
 		case err := <-watchEnded:
 			return err
@@ -124,34 +118,34 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 
 // forceRelist forces a relist on the next attempt. It stops the watch first, so that the watch cannot set the revision
 // again.
-func (m *Mirror) forceRelist(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
+func (f *follower) forceRelist(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
 	cancel()
 	<-watchEnded //nolint:errcheck // it is the result of the cancellation
-	m.setStatus(func(s *status) { s.revision = 0 })
+	f.setStatus(func(s *status) { s.revision = 0 })
 	return err
 }
 
 // readRevisions reads etcd's revision periodically and on request, until ctx is done. If a read takes longer than retryPeriod,
 // the next read can start anyway. An unresponsive etcd member therefore delays only the reads that are sent to it.
-func (m *Mirror) readRevisions(ctx context.Context, reads chan<- revisionRead) {
+func (f *follower) readRevisions(ctx context.Context, reads chan<- revisionRead) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	for {
 		var periodic <-chan time.Time
-		if !m.exclusive {
+		if !f.exclusive {
 			periodic = time.After(wait.Jitter(confirmPeriod/2, 1))
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-m.checkRequested:
+		case <-f.checkRequested:
 		case <-periodic:
 		}
 		done := make(chan struct{})
 		wg.Go(func() {
 			defer close(done)
 			select {
-			case reads <- m.readRevision(ctx):
+			case reads <- f.readRevision(ctx):
 			case <-ctx.Done():
 			}
 		})
@@ -163,21 +157,21 @@ func (m *Mirror) readRevisions(ctx context.Context, reads chan<- revisionRead) {
 	}
 }
 
-func (m *Mirror) readRevision(ctx context.Context) revisionRead {
+func (f *follower) readRevision(ctx context.Context) revisionRead {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	known, r := m.currentStatus().revision, revisionRead{began: time.Now()}
-	if r.revision, r.err = m.store.revision(ctx); r.err == nil && r.revision < known {
+	known, r := f.currentStatus().revision, revisionRead{began: time.Now()}
+	if r.revision, r.err = f.store.revision(ctx); r.err == nil && r.revision < known {
 		r.err = errRolledBack
 	}
 	r.ended = time.Now()
 	return r
 }
 
-func (m *Mirror) watch(ctx context.Context, watcher clientv3.Watcher) error {
-	for response := range watcher.Watch(ctx, m.store.prefix, clientv3.WithPrefix(), clientv3.WithRev(m.currentStatus().revision+1)) {
+func (f *follower) watch(ctx context.Context, watcher clientv3.Watcher) error {
+	for response := range watcher.Watch(ctx, f.store.prefix, clientv3.WithPrefix(), clientv3.WithRev(f.currentStatus().revision+1)) {
 		if response.CompactRevision != 0 {
-			m.setStatus(func(s *status) { s.revision = 0 })
+			f.setStatus(func(s *status) { s.revision = 0 })
 			return nil
 		}
 		if err := response.Err(); err != nil {
@@ -188,13 +182,10 @@ func (m *Mirror) watch(ctx context.Context, watcher clientv3.Watcher) error {
 			revision = response.Header.Revision
 		}
 		for _, event := range response.Events {
-			if revision = event.Kv.ModRevision; event.Type == clientv3.EventTypeDelete {
-				m.update(nil, []string{m.store.name(event.Kv)})
-			} else {
-				m.update([]*entry{m.store.entry(ctx, event.Kv)}, nil)
-			}
+			revision = event.Kv.ModRevision
+			f.cache.apply(ctx, event)
 		}
-		m.setStatus(func(s *status) { s.revision = max(s.revision, revision) })
+		f.setStatus(func(s *status) { s.revision = max(s.revision, revision) })
 	}
 	return errors.New("the watch has ended")
 }
