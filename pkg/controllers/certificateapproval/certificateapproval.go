@@ -8,6 +8,7 @@ package certificateapproval
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -78,44 +79,35 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 		}
 		return 0, nil
 	}
-	var missing error
-	var why strings.Builder
-	for _, rule := range signer.Approvals() {
-		matches, err := rule.Matches(csr)
-		if err != nil {
-			klog.FromContext(ctx).Error(err, "Failed to evaluate approval rule; skipping it", "csr", csr.Name, "signer", signer.Name(), "rule", rule.Name)
-			fmt.Fprintf(&why, "; %v", err)
-		}
-		if err != nil || !matches {
-			continue
-		}
-		if rule.Subresource != "" {
-			allowed, err := c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "create", Resource: resource, Subresource: string(rule.Subresource)})
-			if err != nil {
-				return 0, fmt.Errorf("checking authorization for %s: %w", rule.Subresource, err)
-			}
-			if !allowed {
-				// Retry, because the permission may be granted later.
-				missing = fmt.Errorf("%w: %s may not create %s", certificaterequests.ErrNotYet, csr.Spec.Username, rule.Subresource)
-				fmt.Fprintf(&why, "; for rule %q, %s may not create certificatesigningrequests/%s", rule.Name, csr.Spec.Username, rule.Subresource)
-				continue
-			}
-		}
-		delay, err := c.selfApprovalDelay(ctx, csr)
-		if err != nil {
-			return 0, fmt.Errorf("checking whether the requestor may approve: %w", err)
-		}
-		if delay > 0 {
+	verdict, err := signer.Approve(csr, func(subresource apissigners.Subresource) (bool, error) {
+		return c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "create", Resource: resource, Subresource: string(subresource)})
+	})
+	for _, failure := range verdict.Failed {
+		klog.FromContext(ctx).Error(failure, "Failed to evaluate approval rule; skipping it", "csr", csr.Name, "signer", signer.Name())
+	}
+	if err != nil {
+		return 0, err
+	}
+	if verdict.Rule == nil {
+		if len(signer.Approvals()) > 0 {
 			c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval",
-				"The requestor may approve this CSR; unless it does, rule %q approves it %s after its creation", rule.Name, c.config.SelfApprovalGrace)
-			return delay, nil
+				"No approval rule of signer %s matches; waiting for manual approval%s", signer.Name(), verdict.Explanation())
 		}
-		return 0, c.approve(ctx, csr, signer, rule)
+		if len(verdict.Unauthorized) > 0 { // retry, because the permission may be granted later
+			return 0, fmt.Errorf("%w: %w", certificaterequests.ErrNotYet, verdict.Unauthorized[0])
+		}
+		return 0, nil
 	}
-	if len(signer.Approvals()) > 0 {
-		c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval", "No approval rule of signer %s matches; waiting for manual approval%s", signer.Name(), &why)
+	delay, err := c.selfApprovalDelay(ctx, csr)
+	if err != nil {
+		return 0, fmt.Errorf("checking whether the requestor may approve: %w", err)
 	}
-	return 0, missing
+	if delay > 0 {
+		c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval",
+			"The requestor may approve this CSR; unless it does, rule %q approves it %s after its creation", verdict.Rule.Name, c.config.SelfApprovalGrace)
+		return delay, nil
+	}
+	return 0, c.approve(ctx, csr, signer, *verdict.Rule)
 }
 
 func hasApprovalRules(signers *signing.Signers) bool {
@@ -161,6 +153,9 @@ func (c *Controller) requestorMay(ctx context.Context, csr *certificatesv1.Certi
 	}}, metav1.CreateOptions{})
 	if err != nil {
 		return false, err
+	}
+	if status := review.Status; !status.Allowed && !status.Denied && status.EvaluationError != "" {
+		return false, errors.New(status.EvaluationError)
 	}
 	return review.Status.Allowed, nil
 }

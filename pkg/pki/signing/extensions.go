@@ -74,7 +74,7 @@ func (s *Signer) copyExtensions(request *x509.CertificateRequest, isCA bool) ([]
 	var copied []pkix.Extension
 	for _, extension := range request.Extensions {
 		switch oid := extension.Id.String(); {
-		case slices.Contains(s.config.Extensions, oid):
+		case s.CopiesExtension(oid):
 			if err := validateExtension(extension, isCA); err != nil {
 				return nil, refuse("extensions: %s %v (RFC 5280)", oid, err)
 			}

@@ -6,6 +6,7 @@ package signing
 import (
 	"crypto/x509"
 	"fmt"
+	"slices"
 
 	"github.com/google/cel-go/cel"
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -57,6 +58,9 @@ func (s *Signer) KeyID() string { return s.authority.ID() }
 
 // SelfRenewal reports whether the signer's certificates may renew themselves.
 func (s *Signer) SelfRenewal() bool { return s.config.SelfRenewal }
+
+// CopiesExtension reports whether the signer copies the extension with this OID from a request.
+func (s *Signer) CopiesExtension(oid string) bool { return slices.Contains(s.config.Extensions, oid) }
 
 // Approvals returns the auto-approval rules in order. A CSR needs to match only one of them.
 func (s *Signer) Approvals() []Approval { return s.approvals }

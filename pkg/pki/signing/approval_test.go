@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing_test
+
+import (
+	"crypto/x509/pkix"
+	"errors"
+	"testing"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+func TestApproveWithAuthorizerErrors(t *testing.T) {
+	t.Parallel()
+	const name = certificatesv1.KubeAPIServerClientKubeletSignerName
+	key, err := certgen.GenerateKey()
+	require.NoError(t, err)
+	request, err := cert.MakeCSR(key, &pkix.Name{CommonName: "system:node:a", Organization: []string{"system:nodes"}}, nil, nil)
+	require.NoError(t, err)
+	loaded, err := signing.New(t.Context(), &signers.Configuration{
+		TypeMeta: signers.Standalone().TypeMeta, Authorities: []signers.Authority{{Name: "nodes"}},
+		Signers: []signers.Signer{{SignerName: name, Authority: "nodes", Approval: []signers.Approval{
+			{Name: "nodes", Subresource: signers.NodeClient}, {Name: "ann", Expression: "request.username == 'ann'"},
+		}}},
+	}, signing.Options{Dir: t.TempDir()})
+	require.NoError(t, err)
+	failure := errors.New("unreachable")
+	for _, test := range []struct {
+		user         string
+		allowed      bool
+		err, wantErr error
+		want         string
+	}{
+		{user: "bob", allowed: true, want: "nodes"},
+		{user: "bob", want: `; for rule "nodes", bob may not create certificatesigningrequests/nodeclient`},
+		{user: "bob", err: failure, wantErr: failure},
+		{user: "ann", err: failure, want: "ann"},
+	} {
+		verdict, err := loaded.Find(name).Approve(&certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
+			SignerName: name, Username: test.user, Request: request,
+			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth},
+		}}, func(signers.Subresource) (bool, error) { return test.allowed, test.err })
+		got := verdict.Explanation()
+		if verdict.Rule != nil {
+			got = verdict.Rule.Name
+		}
+		if got != test.want || !errors.Is(err, test.wantErr) {
+			t.Errorf("%+v: got %q and %v", test, got, err)
+		}
+	}
+}
