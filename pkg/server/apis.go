@@ -14,7 +14,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/optionalapis"
-	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -59,12 +58,9 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 			}
 		}
 		if c.certificates != nil {
-			if err := c.certificates.ExtendEndpoints(storage, c.Generic); err != nil {
+			if err := c.certificates.ExtendEndpoints(group.Name, storage, c.Generic); err != nil {
 				return err
 			}
-		}
-		if c.enrollment == nil {
-			grants.RefuseTokens(storage)
 		}
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)

@@ -29,6 +29,9 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 	served, err := c.servedAs(schema.GroupVersion(pkiv1alpha1.GroupVersion))
 	csrs, csrErr := c.servedAs(certificatesv1.SchemeGroupVersion)
 	if err != nil || csrErr != nil {
+		if err == nil { // its endpoints would have no guards
+			return fmt.Errorf("%s cannot be served without %s", served.Group, certificatesv1.GroupName)
+		}
 		if o.CRLAddress != "" {
 			return errors.New("--crl-address: this server does not serve CSRs")
 		}

@@ -7,19 +7,17 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
-	"math"
-	"slices"
 	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// Signers backdate a certificate. Below shortLifetime, that adds to the requested lifetime.
-const backdate, shortLifetime = certgen.Backdate, 8 * time.Hour
+const oidCRLDistribution = "2.5.29.31"
 
 // names holds the subject and, among the extensions, the SANs of a certificate or a request.
 type names struct {
@@ -38,17 +36,26 @@ func (s *Service) checkNames(grant string, got, want names) error {
 	return nil
 }
 
-// copiedExtensions returns the extensions that a signer copied from the request, by OID.
-func copiedExtensions(certificate *x509.Certificate) map[string]string {
-	// The key identifiers, usages, SANs, basic constraints and CRL distribution points.
-	generated := []string{"2.5.29.14", "2.5.29.35", "2.5.29.15", "2.5.29.37", "2.5.29.17", "2.5.29.19", "2.5.29.31"}
+// copiedExtensions returns the extensions that a signer copied from the request, by OID. ownCRL is true if the signer
+// set the CRL distribution points itself, or none.
+func copiedExtensions(certificate *x509.Certificate, ownCRL bool) map[string]string {
 	copied := map[string]string{}
 	for _, extension := range certificate.Extensions {
-		if oid := extension.Id.String(); !slices.Contains(generated, oid) {
+		if oid := extension.Id.String(); !signers.IsSetBySigner(oid) && (oid != oidCRLDistribution || !ownCRL) {
 			copied[oid] = fmt.Sprintf("%t %x", extension.Critical, extension.Value)
 		}
 	}
 	return copied
+}
+
+func requestedExtensions(signed issuance.Signed) map[string]string {
+	return copiedExtensions(signed.Certificate, !signed.Signer.CopiesExtension(oidCRLDistribution))
+}
+
+// hasOwnCRL reports whether a certificate's distribution point comes from a crlBaseURL, which may have changed since.
+func hasOwnCRL(certificate *x509.Certificate, issuerKeyID string) bool {
+	points := certificate.CRLDistributionPoints
+	return len(points) == 1 && strings.HasSuffix(points[0], "/"+issuerKeyID+".crl")
 }
 
 // gainsUsage also counts the loss of all key usages, or of all extended ones, because that lifts their restriction.
@@ -59,15 +66,12 @@ func gainsUsage(certificate, old *x509.Certificate) bool {
 
 func isSubset[T comparable](some, all []T) bool { return sets.New(all...).HasAll(some...) }
 
-func validity(certificate *x509.Certificate) time.Duration {
-	return certificate.NotAfter.Sub(certificate.NotBefore)
+// atMost returns the requested lifetime, or limit if the request is for more or for the signer's default.
+func atMost(requested *int32, limit int32) *int32 {
+	if requested == nil || *requested > limit {
+		return &limit
+	}
+	return requested
 }
 
-// requestedSeconds returns the spec.expirationSeconds that yields a certificate with the same validity.
-func requestedSeconds(certificate *x509.Certificate) int32 {
-	lifetime := validity(certificate)
-	if lifetime < shortLifetime {
-		lifetime -= backdate
-	}
-	return int32(min(max(lifetime/time.Second, 1), math.MaxInt32))
-}
+func seconds(n int32) time.Duration { return time.Duration(n) * time.Second }

@@ -22,6 +22,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -42,9 +44,12 @@ type holder struct {
 	secret *enrollauth.Token
 	proof  *enrollauth.Proof
 	err    error
-	// Filter sets token or record, once it has found that the credential is still valid.
-	token  *pkiv1alpha1.EnrollmentToken
-	record *pkiv1alpha1.IssuedCertificate
+	// issuerKeyID identifies the CA key that signed the certificate of a proof.
+	issuerKeyID string
+	// Filter sets the remaining fields, once it has found that the credential is still valid. A used token has all three.
+	token       *pkiv1alpha1.EnrollmentToken
+	record      *pkiv1alpha1.IssuedCertificate
+	certificate *x509.Certificate
 }
 
 func holderFrom(ctx context.Context) *holder {
@@ -102,14 +107,16 @@ func (s *Service) authenticateToken(r *http.Request, bearer string) (*holder, er
 
 // authenticateProof checks only signatures, so that a wrong proof causes no I/O.
 func (s *Service) authenticateProof(r *http.Request, bearer string) (*holder, error) {
-	proof, err := enrollauth.VerifyProof(bearer, r, func(certificate *x509.Certificate) bool {
-		_, _, found := s.issuerOf(certificate)
+	var issuer keyring.Key
+	proof, err := enrollauth.VerifyProof(bearer, r, func(certificate *x509.Certificate) (found bool) {
+		_, issuer, found = s.issuerOf(certificate)
 		return found
 	})
 	if err != nil {
 		return nil, fmt.Errorf("self-renewal: %w", err)
 	}
-	return &holder{DefaultInfo: user.DefaultInfo{Name: certificateUserPrefix + certid.Serial(proof.Certificate.SerialNumber)}, proof: &proof}, nil
+	name := certificateUserPrefix + certid.Serial(proof.Certificate.SerialNumber)
+	return &holder{DefaultInfo: user.DefaultInfo{Name: name}, proof: &proof, issuerKeyID: issuer.ID()}, nil
 }
 
 // Authorizer alone decides the requests of holders, and passes those of other users to next.
@@ -164,7 +171,7 @@ func (s *Service) allows(h *holder, a authorizer.Attributes) bool {
 	return false
 }
 
-// Filter refuses a holder whose credential is no longer valid. It runs after flow control, because it reads from etcd.
+// Filter refuses a holder whose credential is no longer valid, and ends its watches. It runs after flow control, because it reads from etcd.
 func (s *Service) Filter(next http.Handler, serializer runtime.NegotiatedSerializer) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if h := holderFrom(r.Context()); h != nil {
@@ -172,8 +179,29 @@ func (s *Service) Filter(next http.Handler, serializer runtime.NegotiatedSeriali
 				responsewriters.ErrorNegotiated(err, serializer, schema.GroupVersion{}, w, r)
 				return
 			}
+			if info, ok := request.RequestInfoFrom(r.Context()); ok && info.Verb == "watch" {
+				watchCtx := r.Context()
+				ctx, stop := s.EndWhen(watchCtx, func() bool { return !s.stillValid(watchCtx, h) })
+				defer stop()
+				r = r.WithContext(ctx)
+			}
 		}
 		next.ServeHTTP(w, r)
+	})
+}
+
+// stillValid repeats the checks of admit that need no read from etcd.
+func (s *Service) stillValid(ctx context.Context, h *holder) bool {
+	if h.record != nil && s.checkCertificate(h.certificate, h.record) != nil {
+		return false
+	}
+	if h.token != nil {
+		token, err := s.getToken(ctx, *h.secret, "0")
+		// Once the token is used, a new watch must check its certificate.
+		return err == nil && s.checkUnexpired(token) == nil && (token.Status.UseTime == nil || h.record != nil)
+	}
+	return slices.ContainsFunc(s.Catalog.All(), func(authority cacontroller.Authority) bool {
+		return slices.ContainsFunc(authority.Ring.Keys, func(key keyring.Key) bool { return key.ID() == h.issuerKeyID })
 	})
 }
 
@@ -186,12 +214,17 @@ func (s *Service) admit(ctx context.Context, h *holder) (err error) {
 		if h.token, err = s.validToken(ctx, *h.secret); err != nil {
 			return err
 		}
+		if h.token.Status.UseTime != nil {
+			if h.record, h.certificate, err = s.certificateOf(ctx, h.token); err != nil {
+				return err
+			}
+		}
 		own[tokensResource], own[recordsResource] = h.token.Name, h.token.Status.SerialNumber
 	default:
 		if h.record, err = s.renewableRecord(ctx, *h.proof); err != nil {
 			return err
 		}
-		own[recordsResource] = h.record.Name
+		own[recordsResource], h.certificate = h.record.Name, h.proof.Certificate
 	}
 	a, err := filters.GetAuthorizerAttributes(ctx)
 	if err != nil {

@@ -16,11 +16,13 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/warning"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // renewableRecord returns the record of a proof's certificate, if that certificate may renew itself now.
@@ -68,18 +70,37 @@ func (s *Service) checkCertificate(certificate *x509.Certificate, record *pkiv1a
 	return nil
 }
 
-// renewalGrant yields a certificate that allows no more than the old one.
+// renewalGrant yields a certificate that allows no more than the first one of its series.
 type renewalGrant struct {
 	*Service
 	old    *x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
+	// issuerKeyID identifies the CA key that signed the old certificate.
+	issuerKeyID string
 }
-
-func (g *renewalGrant) Previous() *pkiv1alpha1.CertificateIssuanceStatus { return nil }
 
 func (g *renewalGrant) Requester() pkiv1alpha1.Requester { return g.record.Spec.SelfRenewal.Requester }
 
-func (g *renewalGrant) Check(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec, _ *signing.Signer) error {
+func (*renewalGrant) Approved() bool { return true }
+
+func (*renewalGrant) Previous(context.Context, *pkiv1alpha1.CertificateIssuance) (*pkiv1alpha1.IssuedCertificate, []byte, error) {
+	return nil, nil, nil
+}
+
+func (g *renewalGrant) maxSeconds() int32 {
+	return max(g.record.Spec.SelfRenewal.ExpirationSeconds, certrecords.RequestedSeconds(g.old))
+}
+
+func (g *renewalGrant) LimitLifetime(ctx context.Context, requested *int32) *int32 {
+	limit := g.maxSeconds()
+	// Clients request the old certificate's validity, which can include the backdating.
+	if requested != nil && seconds(*requested) > seconds(limit)+certgen.Backdate {
+		warning.AddWarning(ctx, "", fmt.Sprintf("a self-renewal keeps the first certificate's lifetime, %s", seconds(limit)))
+	}
+	return atMost(requested, limit)
+}
+
+func (g *renewalGrant) Check(_ context.Context, spec certificatesv1.CertificateSigningRequestSpec) error {
 	if err := g.renewals.check(g.record.Spec.SelfRenewal.Origin, g.Clock.Now()); err != nil {
 		return err
 	}
@@ -90,12 +111,6 @@ func (g *renewalGrant) Check(ctx context.Context, spec *certificatesv1.Certifica
 	if err != nil {
 		return g.forbidden("parsing spec.request: %v", err)
 	}
-	if limit, requested := requestedSeconds(g.old), spec.ExpirationSeconds; requested == nil || *requested > limit {
-		if requested != nil && time.Duration(*requested)*time.Second > validity(g.old) {
-			warning.AddWarning(ctx, "", fmt.Sprintf("a self-renewal keeps the old certificate's lifetime, %s", time.Duration(limit)*time.Second))
-		}
-		spec.ExpirationSeconds = &limit
-	}
 	return g.checkOldNames(names{request.RawSubject, request.Extensions})
 }
 
@@ -104,18 +119,19 @@ func (g *renewalGrant) checkOldNames(got names) error {
 }
 
 // Complete compares the certificates themselves, because a signer can add to what was requested.
-func (g *renewalGrant) Complete(_ context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
+func (g *renewalGrant) Complete(signed issuance.Signed) error {
+	certificate := signed.Certificate
 	switch {
 	case certificate.IsCA || gainsUsage(certificate, g.old):
 		return g.forbidden("a self-renewal cannot have a usage that the old certificate lacks")
-	case !maps.Equal(copiedExtensions(certificate), copiedExtensions(g.old)):
+	case !maps.Equal(requestedExtensions(signed), copiedExtensions(g.old, hasOwnCRL(g.old, g.issuerKeyID))):
 		return g.forbidden("a self-renewal must have the same extensions as the old certificate")
-	case validity(certificate) > validity(g.old):
-		return g.forbidden("a self-renewal cannot have a longer lifetime than the old certificate, but the signer's minDuration is longer")
+	case certrecords.RequestedSeconds(certificate) > g.maxSeconds():
+		return g.forbidden("a self-renewal cannot have a longer lifetime than the first certificate, but the signer's minDuration is longer")
 	}
 	inherited := *g.record.Spec.SelfRenewal
-	inherited.Renews = g.record.Spec.SerialNumber
-	record.Spec.SelfRenewal = &inherited
+	inherited.Renews, inherited.ExpirationSeconds = g.record.Spec.SerialNumber, g.maxSeconds()
+	signed.Record.Spec.SelfRenewal = &inherited
 	return g.checkOldNames(names{certificate.RawSubject, certificate.Extensions})
 }
 

@@ -8,6 +8,7 @@ package grants
 import (
 	"bytes"
 	"context"
+	"crypto"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -19,7 +20,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -46,7 +49,9 @@ const (
 
 // Revocations is this replica's copy of the revocations.
 type Revocations interface {
-	issuance.Revocations
+	// Confirm waits until the copy has every revocation that was acknowledged before the call.
+	Confirm(ctx context.Context) error
+	Compromised(key crypto.PublicKey) bool
 	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
 	OriginRevoked(origin string) bool
 }
@@ -58,6 +63,8 @@ type Config struct {
 	Catalog         *cacontroller.Catalog
 	Records         certrecords.Client
 	Revocations     Revocations
+	// EndWhen cancels a watch once invalid returns true or the revocations are out of date, until stop is called.
+	EndWhen func(ctx context.Context, invalid func() bool) (_ context.Context, stop func())
 	// FindSigner returns nil for a signer that this server does not run.
 	FindSigner func(name string) *signing.Signer
 	// SingleReplica is true if no other process can change a CA.
@@ -68,7 +75,8 @@ type Config struct {
 // Service authenticates and authorizes the holders of tokens and certificates, and limits what they are issued.
 type Service struct {
 	Config
-	// ExtendEndpoints sets tokens and authorities.
+	// Endpoint sets authorizer, tokens and authorities.
+	authorizer  authorizer.Authorizer
 	tokens      *tokenstorage.REST
 	authorities rest.Getter
 	// uncachedLookups limits the reads from etcd that unknown tokens can cause.
@@ -76,38 +84,51 @@ type Service struct {
 	renewals        renewalLimits
 }
 
-// New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call ExtendEndpoints, and start Run.
+// New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call Endpoint, and start Run.
 func New(c Config) *Service {
 	return &Service{Config: c, uncachedLookups: rate.NewLimiter(20, 100), renewals: newRenewalLimits()}
 }
 
-// ExtendEndpoints adds the checks for new EnrollmentTokens, if storage has that resource.
-func (s *Service) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {
-	generated, ok := storage[tokensResource].(*tokenstorage.REST)
-	if !ok {
-		return nil
+// Endpoint returns the endpoint of EnrollmentTokens, and adds the grants' lifetime limits to the admission chain.
+func (s *Service) Endpoint(generated *tokenstorage.REST, authorities rest.Getter, config *genericapiserver.Config) rest.Storage {
+	s.tokens, s.authorities, s.authorizer = generated, authorities, config.Authorization.Authorizer
+	if config.AdmissionControl != nil {
+		config.AdmissionControl = admission.NewChainHandler(lifetimePlugin{s}, config.AdmissionControl)
 	}
-	if s.authorities, ok = storage[authoritiesResource].(rest.Getter); !ok {
-		return errors.New(tokensResource + " need the storage of " + authoritiesResource)
-	}
-	s.tokens = generated
-	storage[tokensResource] = &tokenEndpoint{REST: generated, check: func(ctx context.Context, token *pkiv1alpha1.EnrollmentToken) error {
-		return s.checkNewToken(ctx, token, config.Authorization.Authorizer)
-	}}
-	return nil
+	return &tokenEndpoint{REST: generated, check: s.checkNewToken}
 }
 
 // Find implements issuance.Grants.
-func (s *Service) Find(ctx context.Context, issuanceRequest *pkiv1alpha1.CertificateIssuance) (issuance.Grant, error) {
+func (s *Service) Find(ctx context.Context) (issuance.Grant, error) {
 	switch h := holderFrom(ctx); {
 	case h == nil:
 		return nil, nil
 	case h.token != nil:
-		return s.findTokenGrant(ctx, h.token, issuanceRequest)
+		return &tokenGrant{Service: s, token: h.token}, nil
 	case h.record != nil:
-		return &renewalGrant{Service: s, old: h.proof.Certificate, record: h.record}, nil
+		return &renewalGrant{Service: s, old: h.certificate, record: h.record, issuerKeyID: h.issuerKeyID}, nil
 	}
 	return nil, errors.New("the credential has not been checked")
+}
+
+// lifetimePlugin applies a grant's limit to a CertificateIssuance, so that the other plugins see the lifetime that will
+// be signed. The endpoint enforces the limit.
+type lifetimePlugin struct{ *Service }
+
+func (lifetimePlugin) Handles(operation admission.Operation) bool {
+	return operation == admission.Create
+}
+
+func (p lifetimePlugin) Admit(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	requested, ok := a.GetObject().(*pkiv1alpha1.CertificateIssuance)
+	if !ok {
+		return nil
+	}
+	grant, err := p.Find(ctx)
+	if grant != nil {
+		requested.Spec.ExpirationSeconds = grant.LimitLifetime(ctx, requested.Spec.ExpirationSeconds)
+	}
+	return err
 }
 
 // WithRoots serves the roots of a CA to a client that knows the fingerprint of one. It runs before authentication, because the

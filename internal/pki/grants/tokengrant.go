@@ -7,6 +7,9 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -14,86 +17,100 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// commitTimeout limits the write that uses up a token.
-const commitTimeout = 10 * time.Second
+// The write that uses up a token is attempted up to commitAttempts times, for commitTimeout each.
+const commitAttempts, commitTimeout, commitPause = 3, 5 * time.Second, 500 * time.Millisecond
 
 // tokenGrant yields the one certificate of an EnrollmentToken.
 type tokenGrant struct {
 	*Service
 	token *pkiv1alpha1.EnrollmentToken
-	// previous is the earlier response, if the token has been used for the same key.
-	previous *pkiv1alpha1.CertificateIssuanceStatus
-	// omitsUsages is true if the request has only some of the token's usages.
-	omitsUsages bool
 }
 
-// findTokenGrant accepts a used token only for the key of its certificate, which lets a machine recover from a lost response.
-func (s *Service) findTokenGrant(ctx context.Context, token *pkiv1alpha1.EnrollmentToken, repeated *pkiv1alpha1.CertificateIssuance) (issuance.Grant, error) {
-	if token.Status.UseTime == nil {
-		return &tokenGrant{Service: s, token: token}, nil
+func (g *tokenGrant) Requester() pkiv1alpha1.Requester { return g.token.Status.Creator }
+
+func (*tokenGrant) Approved() bool { return false }
+
+// Previous accepts a used token only for the key of its certificate, which lets a machine recover from a lost response.
+func (g *tokenGrant) Previous(ctx context.Context, repeated *pkiv1alpha1.CertificateIssuance) (*pkiv1alpha1.IssuedCertificate, []byte, error) {
+	if g.token.Status.UseTime == nil {
+		return nil, nil, nil
 	}
+	record, certificate, err := g.certificateOf(ctx, g.token)
+	if err != nil {
+		return nil, nil, err
+	}
+	request, err := certificates.ParseRequest(repeated.Spec.Request)
+	_, key, trusted := g.issuerOf(certificate)
+	if err != nil || !trusted || repeated.Spec.SignerName != g.token.Spec.SignerName || g.checkTokenNames(request, g.token) != nil ||
+		!bytes.Equal(certificate.RawSubjectPublicKeyInfo, request.RawSubjectPublicKeyInfo) {
+		return nil, nil, errUsed(g.token)
+	}
+	intermediates := slices.DeleteFunc(slices.Clone(key.Chain), func(ca *x509.Certificate) bool { return ca.CheckSignatureFrom(ca) == nil })
+	return record, userfile.EncodeCertificates(slices.Insert(intermediates, 0, certificate)...), nil
+}
+
+// certificateOf returns the certificate of a used token. The token is valid only as long as that certificate is.
+func (s *Service) certificateOf(ctx context.Context, token *pkiv1alpha1.EnrollmentToken) (*pkiv1alpha1.IssuedCertificate, *x509.Certificate, error) {
 	records, err := s.Records.FindSerial(ctx, token.Status.SerialNumber)
 	if err == nil {
 		err = s.Revocations.Confirm(ctx)
 	}
 	if err != nil {
-		return nil, unavailable(err)
+		return nil, nil, unavailable(err)
 	}
-	request, err := certificates.ParseRequest(repeated.Spec.Request)
-	if err != nil || len(records) != 1 || repeated.Spec.SignerName != token.Spec.SignerName || s.checkTokenNames(request, token) != nil {
-		return nil, errUsed(token)
+	if len(records) == 1 {
+		certificate, err := x509.ParseCertificate(records[0].Spec.Certificate)
+		if err == nil && s.checkCertificate(certificate, &records[0]) == nil {
+			return &records[0], certificate, nil
+		}
 	}
-	certificate, err := x509.ParseCertificate(records[0].Spec.Certificate)
-	if err != nil || !bytes.Equal(certificate.RawSubjectPublicKeyInfo, request.RawSubjectPublicKeyInfo) {
-		return nil, errUsed(token)
-	}
-	_, key, trusted := s.issuerOf(certificate)
-	if !trusted || s.checkCertificate(certificate, &records[0]) != nil {
-		return nil, errUsed(token)
-	}
-	intermediates := slices.DeleteFunc(slices.Clone(key.Chain), func(ca *x509.Certificate) bool { return ca.CheckSignatureFrom(ca) == nil })
-	return &tokenGrant{Service: s, token: token, previous: &pkiv1alpha1.CertificateIssuanceStatus{
-		Certificate:  userfile.EncodeCertificates(slices.Insert(intermediates, 0, certificate)...),
-		SerialNumber: token.Status.SerialNumber, SelfRenewal: records[0].Spec.SelfRenewal != nil,
-	}}, nil
+	return nil, nil, errUsed(token)
 }
 
 func errUsed(token *pkiv1alpha1.EnrollmentToken) error {
 	return unauthorized("the enrollment token was already used at %s, for certificate %s", formatTime(token.Status.UseTime.Time), token.Status.SerialNumber)
 }
 
-func (g *tokenGrant) Previous() *pkiv1alpha1.CertificateIssuanceStatus { return g.previous }
-
-func (g *tokenGrant) Requester() pkiv1alpha1.Requester { return g.token.Status.Creator }
-
-func (g *tokenGrant) Check(_ context.Context, spec *certificatesv1.CertificateSigningRequestSpec, _ *signing.Signer) error {
-	allowed := g.token.Spec
-	if g.token.Status.UseTime != nil {
-		return errUsed(g.token)
+func (g *tokenGrant) LimitLifetime(_ context.Context, requested *int32) *int32 {
+	if limit := g.token.Spec.ExpirationSeconds; limit != nil {
+		return atMost(requested, *limit)
 	}
+	return requested
+}
+
+func (g *tokenGrant) Check(ctx context.Context, spec certificatesv1.CertificateSigningRequestSpec) error {
+	allowed := g.token.Spec
 	if spec.SignerName != allowed.SignerName {
 		return g.forbidden("the token is for signer %q", allowed.SignerName)
 	}
 	if !isSubset(spec.Usages, allowed.Usages) {
 		return g.forbidden("the token allows only the usages %q", allowed.Usages)
 	}
-	g.omitsUsages = !isSubset(allowed.Usages, spec.Usages)
+	creator := issuance.UserOf(g.Requester())
+	decision, _, err := g.authorizer.Authorize(ctx, issuance.Creation(creator, g.Group, tokensResource))
+	if decision == authorizer.DecisionNoOpinion && err != nil {
+		return fmt.Errorf("checking the permissions of the token's creator: %w", err)
+	} else if decision != authorizer.DecisionAllow {
+		return g.forbidden("the token's creator, %q, may no longer create tokens", creator.GetName())
+	}
+	if err := issuance.MayApprove(ctx, g.authorizer, creator, g.CSRGroup, allowed.SignerName); err != nil {
+		return g.forbidden("the token's creator has lost a permission: %v", err)
+	}
 	request, err := certificates.ParseRequest(spec.Request)
 	if err != nil {
 		return g.forbidden("parsing spec.request: %v", err)
-	}
-	if limit := allowed.ExpirationSeconds; limit != nil && (spec.ExpirationSeconds == nil || *spec.ExpirationSeconds > *limit) {
-		spec.ExpirationSeconds = new(*limit)
 	}
 	return g.checkTokenNames(request, g.token)
 }
@@ -107,43 +124,62 @@ func (s *Service) checkTokenNames(request *x509.CertificateRequest, token *pkiv1
 	return s.checkNames("the token", names{request.RawSubject, request.Extensions}, names{allowed.RawSubject, allowed.ExtraExtensions})
 }
 
-func (g *tokenGrant) Complete(_ context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
-	switch limit := g.token.Spec.ExpirationSeconds; {
-	case certificate.IsCA || len(copiedExtensions(certificate)) > 0:
+func (g *tokenGrant) Complete(signed issuance.Signed) error {
+	certificate, allowed := signed.Certificate, g.token.Spec
+	switch limit := allowed.ExpirationSeconds; {
+	case certificate.IsCA || len(requestedExtensions(signed)) > 0:
 		return g.forbidden("a token yields neither a CA certificate nor requested extensions")
-	case g.omitsUsages && (certificate.KeyUsage == 0 || len(certificate.ExtKeyUsage) == 0):
-		return g.forbidden("the certificate would be valid for any usage; request the usages %q", g.token.Spec.Usages)
-	case limit != nil && validity(certificate)-backdate > time.Duration(*limit)*time.Second:
-		return g.forbidden("the signer's minDuration exceeds the lifetime that the token allows, %s", time.Duration(*limit)*time.Second)
+	case !isSubset(allowed.Usages, signed.CSR.Spec.Usages) && (certificate.KeyUsage == 0 || len(certificate.ExtKeyUsage) == 0):
+		return g.forbidden("the certificate would be valid for any usage; request the usages %q", allowed.Usages)
+	case limit != nil && certificate.NotAfter.Sub(certificate.NotBefore)-certgen.Backdate > seconds(*limit):
+		return g.forbidden("the signer's minDuration exceeds the lifetime that the token allows, %s", seconds(*limit))
 	}
-	if g.token.Spec.SelfRenewal {
-		record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{Origin: record.Spec.SerialNumber, Token: g.token.Name, Requester: g.Requester()}
+	if allowed.SelfRenewal {
+		certrecords.AllowSelfRenewal(signed.Record, certificate, signed.CSR)
+		signed.Record.Spec.SelfRenewal.Token = g.token.Name
 	}
 	return nil
 }
 
-// Commit uses up the token. etcd's compare-and-swap lets only one request of all replicas succeed. The write continues if the
-// client goes away, so that the token is not used up without its record.
-func (g *tokenGrant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(asServer(ctx)), commitTimeout)
+// Commit uses up the token. A write that fails may still have been applied, so it is repeated until its outcome is
+// known. That continues if the client goes away.
+func (g *tokenGrant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) (err error) {
+	for attempt := range commitAttempts {
+		err = g.use(context.WithoutCancel(asServer(ctx)), record.Spec.SerialNumber)
+		if err == nil || apierrors.IsUnauthorized(err) {
+			return err
+		}
+		if status, ok := errors.AsType[*apierrors.StatusError](err); ok && attempt == 0 && status.Status().Code == http.StatusInsufficientStorage {
+			return status // refused, so not applied
+		}
+		time.Sleep(commitPause)
+	}
+	return fmt.Errorf("using up the token: %v: %w", err, certrecords.ErrOutcomeUnknown) //nolint:errorlint // it must not become the response
+}
+
+// use marks the token as used, unless it already is for this certificate. etcd's compare-and-swap lets only one request
+// of all replicas succeed.
+func (g *tokenGrant) use(ctx context.Context, serial string) error {
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	errDeleted := unauthorized("the enrollment token was deleted")
-	use := func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
+	mark := func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
 		token := stored.(*pkiv1alpha1.EnrollmentToken).DeepCopy()
-		if token.UID != g.token.UID {
+		switch {
+		case token.UID != g.token.UID:
 			return nil, errDeleted
-		} else if token.Status.UseTime != nil {
+		case token.Status.SerialNumber == serial:
+			return token, nil
+		case token.Status.UseTime != nil:
+			g.token = token // for Previous
 			return nil, errUsed(token)
 		}
-		token.Status.UseTime, token.Status.SerialNumber = new(metav1.NewTime(g.Clock.Now())), record.Spec.SerialNumber
+		token.Status.UseTime, token.Status.SerialNumber = new(metav1.NewTime(g.Clock.Now())), serial
 		return token, g.checkUnexpired(token)
 	}
-	_, _, err := g.tokens.Update(ctx, g.token.Name, rest.DefaultUpdatedObjectInfo(nil, use), nil, nil, false, &metav1.UpdateOptions{})
-	switch {
-	case apierrors.IsNotFound(err):
+	_, _, err := g.tokens.Update(ctx, g.token.Name, rest.DefaultUpdatedObjectInfo(nil, mark), nil, nil, false, &metav1.UpdateOptions{})
+	if apierrors.IsNotFound(err) {
 		return errDeleted
-	case err != nil && !apierrors.IsUnauthorized(err):
-		return unavailable(err)
 	}
 	return err
 }

@@ -16,13 +16,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
@@ -35,16 +35,14 @@ const (
 	cleanupPeriod  = time.Minute
 )
 
-// RefuseTokens makes the creation of EnrollmentTokens fail on a server without a Service.
-func RefuseTokens(storage map[string]rest.Storage) {
-	if generated, ok := storage[tokensResource].(*tokenstorage.REST); ok {
-		storage[tokensResource] = &tokenEndpoint{REST: generated, check: func(context.Context, *pkiv1alpha1.EnrollmentToken) error {
-			return &apierrors.StatusError{ErrStatus: metav1.Status{
-				Status: metav1.StatusFailure, Code: http.StatusMethodNotAllowed, Reason: metav1.StatusReasonMethodNotAllowed,
-				Message: "enrollment tokens need a standalone server; in aggregated mode, the cluster authenticates all requests",
-			}}
+// RefuseTokens returns the endpoint for a server without a Service, on which the creation of EnrollmentTokens fails.
+func RefuseTokens(generated *tokenstorage.REST) rest.Storage {
+	return &tokenEndpoint{REST: generated, check: func(context.Context, *pkiv1alpha1.EnrollmentToken) error {
+		return &apierrors.StatusError{ErrStatus: metav1.Status{
+			Status: metav1.StatusFailure, Code: http.StatusMethodNotAllowed, Reason: metav1.StatusReasonMethodNotAllowed,
+			Message: "enrollment tokens need a standalone server; in aggregated mode, the cluster authenticates all requests",
 		}}
-	}
+	}}
 }
 
 // tokenEndpoint checks each new token after validation, whether create or server-side apply makes it. This is not an admission
@@ -76,10 +74,11 @@ func (e *tokenEndpoint) withCheck(validate rest.ValidateObjectFunc) rest.Validat
 	}
 }
 
-func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.EnrollmentToken, a authorizer.Authorizer) error {
+func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.EnrollmentToken) error {
 	spec, path := token.Spec, field.NewPath("spec")
+	certrecords.AuditNames(ctx, spec.SignerName, spec.Subject, spec.SubjectAltNames)
 	creator, _ := request.UserFrom(ctx) // every request has one after authentication
-	if err := issuance.MayApprove(ctx, a, creator, s.CSRGroup, spec.SignerName); err != nil {
+	if err := issuance.MayApprove(ctx, s.authorizer, creator, s.CSRGroup, spec.SignerName); err != nil {
 		return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: tokensResource}, token.Name, fmt.Errorf("a token approves its certificate: %w", err))
 	}
 	var errs field.ErrorList
@@ -128,7 +127,7 @@ func (s *Service) checkUnexpired(token *pkiv1alpha1.EnrollmentToken) error {
 	return nil
 }
 
-// Run deletes expired tokens until ctx is done. Call it after ExtendEndpoints. Deletion is idempotent, so every replica does it.
+// Run deletes expired tokens until ctx is done. Call it after Endpoint. Deletion is idempotent, so every replica does it.
 func (s *Service) Run(ctx context.Context) {
 	for s.tokens != nil {
 		select {

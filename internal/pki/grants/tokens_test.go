@@ -48,9 +48,7 @@ func TestDeleteExpired(t *testing.T) {
 }
 
 func TestRefuseTokens(t *testing.T) {
-	storage := map[string]rest.Storage{tokensResource: &tokenstorage.REST{}}
-	RefuseTokens(storage)
-	validate := storage[tokensResource].(*tokenEndpoint).withCheck(rest.ValidateAllObjectFunc)
+	validate := RefuseTokens(&tokenstorage.REST{}).(*tokenEndpoint).withCheck(rest.ValidateAllObjectFunc)
 	if err := validate(t.Context(), &pkiv1alpha1.EnrollmentToken{}); !apierrors.IsMethodNotSupported(err) {
 		t.Errorf("got %v, want 405", err)
 	}

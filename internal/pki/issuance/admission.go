@@ -11,8 +11,6 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -24,7 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
 )
 
-const csrResource = "certificatesigningrequests"
+const csrResource, issuanceResource = "certificatesigningrequests", "certificateissuances"
 
 // Admission is the server's admission chain. It sees the three writes that a stored CSR would need, so that the plugins, webhooks
 // and policies that guard CSRs also guard CertificateIssuances, without knowing that kind.
@@ -50,27 +48,52 @@ func (c Admission) validate(ctx context.Context, a admission.Attributes) error {
 
 // admitCreate returns the CSR as the server would have stored it.
 func (a *attempt) admitCreate(ctx context.Context) (*certificatesv1.CertificateSigningRequest, error) {
-	validated := certificateissuance.CSR(a.request)
-	csr := validated.DeepCopy()
-	attributes := a.attributes(a.requester, "", csr, nil)
-	if err := a.Admission.mutate(ctx, attributes); err != nil {
-		return nil, err
-	}
-	if !reflect.DeepEqual(csr.Spec, validated.Spec) {
-		if err := certificateissuance.ValidateCSR(ctx, a.request.Name, csr); err != nil {
+	validated := certificateissuance.CSR(a.request).DeepCopy()
+	if a.grant != nil {
+		// Admission has seen the CertificateIssuance only as a request of the grant's holder.
+		issuance := write{by: a.requester, kind: a.pkiKind("CertificateIssuance"), resource: issuanceResource, name: a.request.Name, object: a.request}
+		if err := a.admit(ctx, issuance, &a.request.Spec.ExpirationSeconds, func() error { return nil }); err != nil {
 			return nil, err
 		}
 	}
-	rest.FillObjectMetaSystemFields(csr)
-	certificatesigningrequest.Strategy{}.PrepareForCreate(request.WithUser(ctx, a.requester), csr)
-	return csr, a.Admission.validate(ctx, attributes)
+	csr := certificateissuance.CSR(a.request).DeepCopy()
+	return csr, a.admit(ctx, a.csrWrite(a.requester, "", csr, nil), &csr.Spec.ExpirationSeconds, func() error {
+		if !reflect.DeepEqual(csr.Spec, validated.Spec) {
+			if err := certificateissuance.ValidateCSR(ctx, a.request.Name, csr); err != nil {
+				return err
+			}
+		}
+		rest.FillObjectMetaSystemFields(csr)
+		certificatesigningrequest.Strategy{}.PrepareForCreate(request.WithUser(ctx, a.requester), csr)
+		return nil
+	})
+}
+
+// admit passes a new object through admission, and calls prepare between its two phases. A grant limits the object's
+// lifetime field before each phase, so that admission sees the request that will be signed.
+func (a *attempt) admit(ctx context.Context, w write, seconds **int32, prepare func() error) error {
+	limit := func() {
+		if a.grant != nil {
+			*seconds = a.grant.LimitLifetime(ctx, *seconds)
+		}
+	}
+	limit()
+	attributes := a.attributes(ctx, w)
+	if err := a.Admission.mutate(ctx, attributes); err != nil {
+		return err
+	}
+	limit()
+	if err := prepare(); err != nil {
+		return err
+	}
+	return a.Admission.validate(ctx, attributes)
 }
 
 // admitUpdate lets admission refuse an update of a subresource. Admission that undoes the approval or changes the certificate
 // also refuses it. Other changes have no effect.
 func (a *attempt) admitUpdate(ctx context.Context, by user.Info, subresource string, csr, old *certificatesv1.CertificateSigningRequest) error {
 	mutated := csr.DeepCopy()
-	attributes := a.attributes(by, subresource, mutated, old)
+	attributes := a.attributes(ctx, a.csrWrite(by, subresource, mutated, old))
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return err
 	}
@@ -84,21 +107,4 @@ func (a *attempt) admitUpdate(ctx context.Context, by user.Info, subresource str
 // forbidden returns a 403 about the equivalent CSR.
 func (a *attempt) forbidden(err error) error {
 	return apierrors.NewForbidden(schema.GroupResource{Group: a.CSRGroup, Resource: csrResource}, a.request.Name, err)
-}
-
-// attributes describes the creation of csr if old is nil, and otherwise an update.
-func (a *attempt) attributes(by user.Info, subresource string, csr *certificatesv1.CertificateSigningRequest, old runtime.Object) admission.Attributes {
-	var dryRun []string
-	if a.dryRun {
-		dryRun = []string{metav1.DryRunAll}
-	}
-	const metaVersion = "meta.k8s.io/v1"
-	operation := admission.Create
-	var options runtime.Object = &metav1.CreateOptions{TypeMeta: metav1.TypeMeta{APIVersion: metaVersion, Kind: "CreateOptions"}, DryRun: dryRun}
-	if old != nil {
-		operation, options = admission.Update, &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: metaVersion, Kind: "UpdateOptions"}, DryRun: dryRun}
-	}
-	served := schema.GroupVersion{Group: a.CSRGroup, Version: certificatesv1.SchemeGroupVersion.Version}
-	return admission.NewAttributesRecord(csr, old, served.WithKind("CertificateSigningRequest"), "", csr.Name,
-		served.WithResource(csrResource), subresource, operation, options, a.dryRun, by)
 }

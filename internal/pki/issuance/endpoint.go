@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/duration"
-	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
@@ -25,31 +24,29 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 )
 
-// The keys of the audit annotations.
-const (
-	signerAnnotation   = "pki.pinnace.dev/signer"
-	approvalAnnotation = "pki.pinnace.dev/approved-by"
-	serialAnnotation   = "pki.pinnace.dev/serial-number"
-)
+// approvalAnnotation is the audit annotation that says what approved a request.
+const approvalAnnotation = "pki.pinnace.dev/approved-by"
 
 // Config configures the endpoint.
 type Config struct {
-	// CSRGroup is the name under which certificates.k8s.io is served.
-	CSRGroup   string
-	Authorizer authorizer.UnconditionalAuthorizer
-	Admission  Admission
+	// Group and CSRGroup are the names under which pki.pinnace.dev and certificates.k8s.io are served.
+	Group, CSRGroup string
+	Authorizer      authorizer.UnconditionalAuthorizer
+	Admission       Admission
 	// Signers is nil if this server does not run the signing controller.
 	Signers *Signers
 	// Authorities reads CertificateAuthorities. SingleReplica is true if no other process can change a CA.
 	Authorities   rest.Getter
 	SingleReplica bool
-	Records       RecordStore
-	Revocations   Revocations
+	Recorder      certrecords.Recorder
+	// RecordStore is the REST storage of IssuedCertificates.
+	RecordStore rest.Creater
 	// Grants is nil in aggregated mode.
 	Grants Grants
 }
@@ -76,6 +73,9 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	}
 	a := &attempt{Config: e.config, request: obj.(*pkiv1alpha1.CertificateIssuance), dryRun: dryrun.IsDryRun(options.DryRun), began: time.Now()}
 	err = a.run(ctx)
+	if err != nil || a.dryRun {
+		a.auditRequest(ctx)
+	}
 	if !a.dryRun {
 		a.count(err)
 	}
@@ -98,23 +98,28 @@ type attempt struct {
 	signer    *signing.Signer
 	rule      string
 	result    signing.Result
+	// repeated is true if the response has the certificate of an earlier request.
+	repeated bool
 }
 
 func (a *attempt) run(ctx context.Context) error {
 	if err := a.identify(ctx); err != nil {
 		return err
 	}
-	if a.grant != nil && a.grant.Previous() != nil {
-		a.respond(ctx, *a.grant.Previous())
-		return nil
+	if repeated, err := a.respondAgain(ctx); repeated || err != nil {
+		return err
 	}
 	csr, err := a.admitCreate(ctx)
 	if err != nil {
 		return err
 	}
-	audit.AddAuditAnnotation(ctx, signerAnnotation, csr.Spec.SignerName)
 	if a.signer, err = a.findSigner(ctx, csr.Spec.SignerName); err != nil {
 		return err
+	}
+	if a.grant != nil {
+		if err := a.grant.Check(ctx, csr.Spec); err != nil {
+			return err
+		}
 	}
 	if csr, err = a.approve(ctx, csr); err != nil {
 		return err
@@ -124,27 +129,43 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 	record := certrecords.Direct(a.result.Certificate, csr, a.request.Name, a.signer.SelfRenewal())
 	if a.grant != nil {
-		if err := a.grant.Complete(ctx, a.result.Certificate, record); err != nil {
+		if err := a.grant.Complete(Signed{CSR: csr, Signer: a.signer, Certificate: a.result.Certificate, Record: record}); err != nil {
 			return err
 		}
 	}
-	if a.dryRun {
-		err = a.checkRevocations(ctx)
-	} else {
-		err = a.store(ctx, record)
-	}
-	if err != nil {
+	if err := a.record(ctx, record); err != nil {
+		// A concurrent copy of this request may have used the grant first.
+		if repeated, againErr := a.respondAgain(ctx); repeated || againErr != nil {
+			return againErr
+		}
 		return err
 	}
 	a.warnAboutDifferences(ctx)
-	a.respond(ctx, pkiv1alpha1.CertificateIssuanceStatus{
-		Certificate: a.result.Chain, SerialNumber: record.Spec.SerialNumber, SelfRenewal: record.Spec.SelfRenewal != nil,
-	})
+	a.respond(ctx, record, a.result.Chain)
 	return nil
 }
 
-// warnAboutDifferences reports how the certificate differs from the request. Only a dry run reports the lifetime, because its client
-// has no certificate to read it from.
+// respondAgain responds with the certificate that the grant has already yielded for this request, if there is one.
+func (a *attempt) respondAgain(ctx context.Context) (repeated bool, _ error) {
+	if a.grant == nil {
+		return false, nil
+	}
+	record, chain, err := a.grant.Previous(ctx, a.request)
+	if a.repeated = record != nil; a.repeated {
+		a.respond(ctx, record, chain)
+	}
+	return a.repeated, err
+}
+
+// auditRequest adds the requested names to the audit event of a request that yields no certificate.
+func (a *attempt) auditRequest(ctx context.Context) {
+	if parsed, err := certificates.ParseRequest(a.request.Spec.Request); err == nil {
+		certrecords.AuditNames(ctx, a.request.Spec.SignerName, certrecords.Name(parsed.RawSubject), certrecords.AltNames(parsed.Extensions))
+	}
+}
+
+// warnAboutDifferences reports how the certificate differs from the request. It reports the lifetime only if the client cannot
+// compare it: a dry run returns no certificate, and a renewal need not know what its first certificate was granted.
 func (a *attempt) warnAboutDifferences(ctx context.Context) {
 	warn := func(format string, args ...any) { warning.AddWarning(ctx, "", fmt.Sprintf(format, args...)) }
 	if a.result.DroppedNames != "" {
@@ -155,22 +176,28 @@ func (a *attempt) warnAboutDifferences(ctx context.Context) {
 		warn("the certificate %s names that signer %s does not allow: %s", verb, a.signer.Name(), a.result.DroppedNames)
 	}
 	spec, certificate := a.request.Spec, a.result.Certificate
-	if !a.dryRun || spec.ExpirationSeconds == nil {
+	if renewal := a.grant != nil && a.grant.Approved(); !a.dryRun && !renewal || spec.ExpirationSeconds == nil {
 		return
+	}
+	shortens, extends := "has shortened", "has extended"
+	if a.dryRun {
+		shortens, extends = "would shorten", "would extend"
 	}
 	switch lifetime, requested := certificate.NotAfter.Sub(certificate.NotBefore), time.Duration(*spec.ExpirationSeconds)*time.Second; {
 	case lifetime < requested:
-		warn("signer %s would shorten the lifetime to %s", spec.SignerName, duration.HumanDuration(lifetime))
+		warn("signer %s %s the lifetime to %s", spec.SignerName, shortens, duration.HumanDuration(lifetime))
 	case lifetime > requested+certgen.Backdate: // backdating adds to a short lifetime
-		warn("signer %s would extend the lifetime to %s", spec.SignerName, duration.HumanDuration(lifetime))
+		warn("signer %s %s the lifetime to %s", spec.SignerName, extends, duration.HumanDuration(lifetime))
 	}
 }
 
 // respond releases a certificate, except in a dry run.
-func (a *attempt) respond(ctx context.Context, status pkiv1alpha1.CertificateIssuanceStatus) {
+func (a *attempt) respond(ctx context.Context, record *pkiv1alpha1.IssuedCertificate, chain []byte) {
 	if !a.dryRun {
-		audit.AddAuditAnnotation(ctx, serialAnnotation, status.SerialNumber)
-		a.request.Status = status
+		certrecords.AuditIssued(ctx, record)
+		a.request.Status = pkiv1alpha1.CertificateIssuanceStatus{
+			Certificate: chain, SerialNumber: record.Spec.SerialNumber, SelfRenewal: record.Spec.SelfRenewal != nil,
+		}
 	}
 }
 
@@ -181,20 +208,23 @@ func (a *attempt) identify(ctx context.Context) (err error) {
 		return errors.New("the request has no user")
 	}
 	if a.Grants != nil {
-		a.grant, err = a.Grants.Find(ctx, a.request)
+		if a.grant, err = a.Grants.Find(ctx); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
-	} else if a.grant == nil {
-		return a.checkNotDenied(ctx)
+	if a.grant != nil {
+		a.requester = UserOf(a.grant.Requester())
 	}
-	r := a.grant.Requester()
+	return a.checkNotDenied(ctx)
+}
+
+// UserOf returns a stored requester as a user.
+func UserOf(r pkiv1alpha1.Requester) user.Info {
 	extra := make(map[string][]string, len(r.Extra))
 	for key, values := range r.Extra {
 		extra[key] = values
 	}
-	a.requester = &user.DefaultInfo{Name: r.Username, UID: r.UID, Groups: r.Groups, Extra: extra}
-	return nil
+	return &user.DefaultInfo{Name: r.Username, UID: r.UID, Groups: r.Groups, Extra: extra}
 }
 
 func (a *attempt) sign(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) (err error) {

@@ -5,7 +5,6 @@ package issuance
 
 import (
 	"context"
-	"crypto"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"errors"
@@ -28,9 +27,11 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 )
@@ -47,6 +48,7 @@ type world struct {
 	deniedAt string
 
 	writes, records, commits int
+	stored                   *pkiv1alpha1.IssuedCertificate
 }
 
 func (w *world) Get(context.Context, string, *metav1.GetOptions) (runtime.Object, error) {
@@ -61,16 +63,30 @@ func (w *world) Create(_ context.Context, obj runtime.Object, _ rest.ValidateObj
 	if w.writeErr != nil {
 		return nil, w.writeErr
 	}
-	w.writes, w.records = w.writes+1, w.records+1
+	w.writes, w.records, w.stored = w.writes+1, w.records+1, obj.(*pkiv1alpha1.IssuedCertificate)
 	w.afterWrite()
 	return obj, nil
 }
 
-func (w *world) Delete(ctx context.Context, _ string, _ rest.ValidateObjectFunc, _ *metav1.DeleteOptions) (runtime.Object, bool, error) {
+// recordsAPI finds and deletes the record that the world has stored.
+type recordsAPI struct {
+	typed.IssuedCertificateInterface
+	*world
+}
+
+func (r recordsAPI) Create(context.Context, *pkiv1alpha1.IssuedCertificate, metav1.CreateOptions) (*pkiv1alpha1.IssuedCertificate, error) {
+	return nil, errors.New("records must be written to the store")
+}
+
+func (r recordsAPI) Get(ctx context.Context, _ string, _ metav1.GetOptions) (*pkiv1alpha1.IssuedCertificate, error) {
+	return r.stored, ctx.Err()
+}
+
+func (r recordsAPI) Delete(ctx context.Context, _ string, _ metav1.DeleteOptions) error {
 	if ctx.Err() == nil {
-		w.records--
+		r.records--
 	}
-	return nil, true, ctx.Err()
+	return ctx.Err()
 }
 
 func (*world) Handles(operation admission.Operation) bool { return operation == admission.Update }
@@ -82,20 +98,24 @@ func (w *world) Admit(_ context.Context, a admission.Attributes, _ admission.Obj
 	return nil
 }
 
-func (w *world) Confirm(ctx context.Context) error { return errors.Join(w.confirmErr, ctx.Err()) }
-func (w *world) Compromised(crypto.PublicKey) bool { return w.compromised }
-
-func (w *world) Find(context.Context, *pkiv1alpha1.CertificateIssuance) (Grant, error) { return w, nil }
-func (*world) Requester() pkiv1alpha1.Requester                                        { return pkiv1alpha1.Requester{Username: "creator"} }
-func (*world) Previous() *pkiv1alpha1.CertificateIssuanceStatus                        { return nil }
-
-func (*world) Check(context.Context, *certificatesv1.CertificateSigningRequestSpec, *signing.Signer) error {
-	return nil
+func (w *world) checkKey(ctx context.Context, _ *x509.Certificate) error {
+	if w.compromised {
+		return &signing.Refusal{Reason: signing.KeyCompromisedReason}
+	}
+	return errors.Join(w.confirmErr, ctx.Err())
 }
 
-func (*world) Complete(context.Context, *x509.Certificate, *pkiv1alpha1.IssuedCertificate) error {
-	return nil
+func (w *world) Find(context.Context) (Grant, error)                    { return w, nil }
+func (*world) Requester() pkiv1alpha1.Requester                         { return pkiv1alpha1.Requester{Username: "creator"} }
+func (*world) Approved() bool                                           { return true }
+func (*world) LimitLifetime(_ context.Context, requested *int32) *int32 { return requested }
+func (*world) Complete(Signed) error                                    { return nil }
+
+func (*world) Previous(context.Context, *pkiv1alpha1.CertificateIssuance) (*pkiv1alpha1.IssuedCertificate, []byte, error) {
+	return nil, nil, nil
 }
+
+func (*world) Check(context.Context, certificatesv1.CertificateSigningRequestSpec) error { return nil }
 
 func (w *world) Commit(context.Context, *pkiv1alpha1.IssuedCertificate) error {
 	w.commits++
@@ -119,9 +139,10 @@ func TestFailsClosed(t *testing.T) {
 		"admission changes the status":   {before: func(w *world, _ func()) { w.deniedAt = "status" }, code: forbidden},
 		"CA is unreadable":               {before: func(w *world, _ func()) { w.readErr = failure }, code: unavailable},
 		"database is full":               {before: func(w *world, _ func()) { w.writeErr = full }, code: http.StatusInsufficientStorage},
-		"record exists":                  {before: func(w *world, _ func()) { w.writeErr = apierrors.NewAlreadyExists(schema.GroupResource{}, "") }, code: unavailable},
+		"store fails":                    {before: func(w *world, _ func()) { w.writeErr = apierrors.NewNotFound(schema.GroupResource{}, "") }, code: unavailable},
 		"revocations are stale":          {before: func(w *world, _ func()) { w.confirmErr = failure }, code: unavailable, wantWrite: 1},
 		"token was used":                 {before: func(w *world, _ func()) { w.commitErr = apierrors.NewUnauthorized("") }, code: http.StatusUnauthorized, wantWrite: 1, wantCommit: 1},
+		"token may have been used":       {before: func(w *world, _ func()) { w.commitErr = certrecords.ErrOutcomeUnknown }, code: unavailable, wantWrite: 1, wantCommit: 1},
 		"CA key is retired meanwhile":    {afterWrite: func(w *world, _ func()) { w.phase = "" }, code: unavailable, wantWrite: 1},
 		"key is compromised meanwhile":   {afterWrite: func(w *world, _ func()) { w.compromised = true }, code: forbidden, wantWrite: 1},
 		"client disconnects after write": {afterWrite: func(_ *world, disconnect func()) { disconnect() }, code: unavailable, wantWrite: 1},
@@ -147,8 +168,9 @@ func TestFailsClosed(t *testing.T) {
 				w.afterWrite = func() { apply(test.afterWrite) }
 				apply(test.before)
 				endpoint := Config{
-					Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer(), Authorities: w, Records: w, Revocations: w, Grants: w, Admission: Admission{Chain: w},
-					Signers: &Signers{Current: func() *signing.Signers { return loaded }, Refresh: func(context.Context) error { return nil }},
+					Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer(), Authorities: w, RecordStore: w, Grants: w, Admission: Admission{Chain: w},
+					Recorder: certrecords.Recorder{Records: certrecords.Client{API: recordsAPI{world: w}}, CheckKey: w.checkKey},
+					Signers:  &Signers{Current: func() *signing.Signers { return loaded }, Refresh: func(context.Context) error { return nil }},
 				}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{}))
 
 				response, err := endpoint.(rest.Creater).Create(ctx, newRequest(t), nil, &metav1.CreateOptions{})
@@ -157,6 +179,9 @@ func TestFailsClosed(t *testing.T) {
 					code, wantRecords = int(err.(apierrors.APIStatus).Status().Code), 0 // the handler does not unwrap either
 				} else if len(response.(*pkiv1alpha1.CertificateIssuance).Status.Certificate) == 0 {
 					t.Error("the response has no certificate")
+				}
+				if errors.Is(w.commitErr, certrecords.ErrOutcomeUnknown) {
+					wantRecords = 1
 				}
 				if code != test.code || w.writes != test.wantWrite || w.commits != test.wantCommit || w.records != wantRecords {
 					t.Errorf("got %d (%v), %d writes, %d commits and %d records", code, err, w.writes, w.commits, w.records)

@@ -6,7 +6,6 @@ package issuance
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -35,24 +34,17 @@ func statusError(ctx context.Context, name string, err error) error {
 		causes = []metav1.StatusCause{{Type: pkiv1alpha1.CauseRefusedBySigner, Message: r.Message}, {Type: metav1.CauseType(r.Reason), Message: r.Message}}
 	} else if status, ok := err.(apierrors.APIStatus); ok { // do not unwrap: a wrapped error may be about another object
 		return &apierrors.StatusError{ErrStatus: status.Status()}
+	} else if status, ok := errors.AsType[*apierrors.StatusError](err); ok &&
+		(status.Status().Code == http.StatusInsufficientStorage || status.Status().Code == http.StatusTooManyRequests) {
+		return status // the database is full, or the server is overloaded
 	} else {
 		return apierrors.NewServiceUnavailable("no certificate was issued: " + err.Error())
 	}
-	resource := schema.GroupResource{Resource: "certificateissuances"}
+	resource := schema.GroupResource{Resource: issuanceResource}
 	if info, ok := request.RequestInfoFrom(ctx); ok {
 		resource.Group = info.APIGroup
 	}
 	forbidden := apierrors.NewForbidden(resource, name, err)
 	forbidden.ErrStatus.Details.Causes = causes
 	return forbidden
-}
-
-// storageError keeps the status of a full database or of an overload, and makes every other error temporary.
-func storageError(action string, err error) error {
-	if status, ok := errors.AsType[*apierrors.StatusError](err); ok {
-		if code := status.Status().Code; code == http.StatusInsufficientStorage || code == http.StatusTooManyRequests {
-			return status
-		}
-	}
-	return fmt.Errorf("%s: %w", action, err)
 }

@@ -16,22 +16,34 @@ import (
 // Grants finds the grant behind the credential of a request.
 type Grants interface {
 	// Find returns nil for an ordinary user.
-	Find(ctx context.Context, request *pkiv1alpha1.CertificateIssuance) (Grant, error)
+	Find(ctx context.Context) (Grant, error)
 }
 
-// Grant is an approval that was given before the request, to an enrollment token or to a certificate that renews itself. Its
-// methods are called in order. API errors reach the client, and other errors become a 503.
+// Grant lets an enrollment token, or a certificate that renews itself, request a certificate on behalf of a user. It
+// only adds restrictions to the guards that apply to that user. API errors reach the client, and others become a 503.
 type Grant interface {
-	// Requester returns the user whom admission and the signer's rules see.
+	// Requester returns the user whom authorization, admission and the signer's rules see.
 	Requester() pkiv1alpha1.Requester
-	// Previous returns the response to an earlier copy of this request, which the client may not have received. If it is not nil,
-	// it is returned again and nothing is signed.
-	Previous() *pkiv1alpha1.CertificateIssuanceStatus
-	// Check takes the place of approval. It may lower spec.expirationSeconds.
-	Check(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec, signer *signing.Signer) error
+	// Approved reports whether the request inherits an approval. Otherwise it is approved as if the requester had sent it.
+	Approved() bool
+	// Previous returns the record and the chain that a copy of this request has yielded, or nil. The client may not have
+	// received them, so they are returned again.
+	Previous(ctx context.Context, request *pkiv1alpha1.CertificateIssuance) (*pkiv1alpha1.IssuedCertificate, []byte, error)
+	// LimitLifetime returns the spec.expirationSeconds that takes the place of the requested one.
+	LimitLifetime(ctx context.Context, requested *int32) *int32
+	// Check refuses a request that goes beyond the grant.
+	Check(ctx context.Context, spec certificatesv1.CertificateSigningRequestSpec) error
 	// Complete checks the signed certificate, and sets spec.selfRenewal in its record. It also runs in a dry run.
-	Complete(ctx context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error
-	// Commit is called once the record is stored and the revocations are confirmed. If it fails, the record is deleted and the
-	// client gets no certificate.
+	Complete(signed Signed) error
+	// Commit is called once the record is stored and the revocations are confirmed. If it fails, the client gets no
+	// certificate. The record is then deleted, unless the error is records.ErrOutcomeUnknown.
 	Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error
+}
+
+// Signed is a certificate that has been neither recorded nor released.
+type Signed struct {
+	CSR         *certificatesv1.CertificateSigningRequest
+	Signer      *signing.Signer
+	Certificate *x509.Certificate
+	Record      *pkiv1alpha1.IssuedCertificate
 }

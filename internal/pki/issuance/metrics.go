@@ -41,7 +41,7 @@ func (a *attempt) count(err error) {
 	if found := a.Signers.Find(a.request.Spec.SignerName); found != nil {
 		signer = found.Name()
 	}
-	if err == nil && a.signer == nil {
+	if a.repeated {
 		result = "Repeated"
 	} else if err == nil {
 		result = "Issued"

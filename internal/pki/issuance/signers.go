@@ -99,7 +99,7 @@ func (c *Config) keyPhase(ctx context.Context, signer *signing.Signer) (pkiv1alp
 	if apierrors.IsNotFound(err) {
 		return "", nil
 	} else if err != nil {
-		return "", storageError("reading CA "+signer.Authority(), err)
+		return "", fmt.Errorf("reading CA %s: %w", signer.Authority(), err)
 	}
 	id := signer.KeyID()
 	for _, key := range obj.(*pkiv1alpha1.CertificateAuthority).Status.Keys {

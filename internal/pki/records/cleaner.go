@@ -89,20 +89,29 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
 		}
 	}
-	kept := 0
+	remove := func(record expiredRecord) {
+		report(record.name, c.Records.API.Delete(ctx, record.name, *metav1.NewPreconditionDeleteOptions(string(record.uid))))
+	}
+	kept, keys := 0, newSeriesKeys()
 	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
-		switch scanned++; {
-		case err != nil:
+		if scanned++; err != nil {
 			return scanned, errors.Join(first, err)
-		case record.Spec.NotAfter.Time.Before(cutoff):
-			report(record.Name, c.Records.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID))))
+		}
+		if !record.Spec.NotAfter.Time.Before(cutoff) {
+			keys.addCurrent(record)
+		} else if unneeded, found := keys.addExpired(record); found {
+			remove(unneeded)
 			continue
-		case record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber]:
+		}
+		if record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber] {
 			report(record.Name, c.markIfRevoked(ctx, record))
 		}
 		if kept++; kept%batchSize == 0 && !sleep(ctx, batchPause) {
 			return scanned, ctx.Err()
 		}
+	}
+	for _, record := range keys.unneeded() {
+		remove(record)
 	}
 	return scanned, first
 }

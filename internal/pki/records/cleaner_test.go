@@ -7,15 +7,18 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"math/big"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
@@ -128,5 +131,36 @@ func TestCleanerDeletesRevocationsBeforeTheScan(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"delete certificaterevocations", "list issuedcertificates"}, got); diff != "" {
 		t.Errorf("requests (-want +got):\n%s", diff)
+	}
+}
+
+func TestCleanerKeepsTheKeysOfASeries(t *testing.T) {
+	c, _ := newClient()
+	ca, first, second, third := newCA(t), newCA(t), newCA(t), newCA(t)
+	for serial, r := range map[int64]struct {
+		origin   string
+		keyOf    certgen.CA
+		lifetime time.Duration
+	}{
+		1: {"01", first, -5 * time.Hour}, 2: {"01", first, -3 * time.Hour}, 3: {"01", first, -4 * time.Hour},
+		4: {"01", second, -2 * time.Hour}, 5: {"01", third, -time.Hour}, 6: {"01", third, time.Hour},
+		7: {"07", first, -2 * time.Hour}, 8: {"07", second, -time.Hour}, // this series has ended
+	} {
+		certificate, err := ca.Sign(&x509.Certificate{SerialNumber: big.NewInt(serial), NotAfter: time.Now().Add(r.lifetime)}, r.keyOf.Signer.Public())
+		require.NoError(t, err)
+		record := newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "signer")
+		record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{Origin: r.origin}
+		require.NoError(t, c.create(t.Context(), certificate, record))
+	}
+	_, err := Cleaner{Records: c, Revocations: revocationList{}}.clean(t.Context(), time.Now(), false)
+	require.NoError(t, err)
+	list, err := c.API.List(t.Context(), metav1.ListOptions{})
+	require.NoError(t, err)
+	kept := sets.New[string]()
+	for _, record := range list.Items {
+		kept.Insert(record.Spec.SerialNumber)
+	}
+	if diff := cmp.Diff([]string{"02", "04", "06"}, sets.List(kept)); diff != "" {
+		t.Errorf("remaining records (-want +got):\n%s", diff)
 	}
 }

@@ -21,6 +21,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
+const notStored = "the certificate was not stored: "
+
 // WithRecording wraps the CSR /status endpoint so that it creates an IssuedCertificate record before it stores a certificate from
 // any signer. If the record cannot be written, the CSR update fails. If the CSR update fails afterwards, the record remains.
 func WithRecording(status certificatesigningrequest.StatusEndpoint, recorder Recorder) certificatesigningrequest.StatusEndpoint {
@@ -61,19 +63,22 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 		return apierrors.NewBadRequest("status.certificate does not start with a certificate")
 	}
 	var issuedBy string
-	var byServer bool
 	if signer, ok := request.UserFrom(ctx); ok {
 		issuedBy = signer.GetName()
-		byServer = issuedBy == user.APIServerUser && slices.Contains(signer.GetGroups(), user.SystemPrivilegedGroup)
+		// Renewal and revocation trust the records of the server's own signers, so its name alone must not yield one.
+		if issuedBy == user.APIServerUser && !slices.Contains(signer.GetGroups(), user.SystemPrivilegedGroup) {
+			issuedBy += " (not in " + user.SystemPrivilegedGroup + ")"
+		}
 	}
 	record := newRecord(certificates[0], csr, issuedBy)
 	// An external signer can store any certificate, so only the server's own signers grant self-renewal.
-	if allows := e.recorder.SelfRenewal; byServer && allows != nil && allows(csr.Spec.SignerName) {
-		allowSelfRenewal(record, certificates[0], csr)
+	if allows := e.recorder.SelfRenewal; issuedBy == user.APIServerUser && allows != nil && allows(csr.Spec.SignerName) {
+		AllowSelfRenewal(record, certificates[0], csr)
 	}
-	if err := e.recorder.record(ctx, certificates[0], record); err != nil {
+	if err := e.recorder.Record(ctx, certificates[0], record, nil); err != nil {
 		// Always return 503. If an error such as NotFound were passed on, the client would assume that it refers to the CSR.
-		return apierrors.NewServiceUnavailable(err.Error())
+		return apierrors.NewServiceUnavailable(notStored + err.Error())
 	}
+	AuditIssued(ctx, record)
 	return nil
 }

@@ -62,7 +62,7 @@ func TestWithRecording(t *testing.T) {
 		status := validatingEndpoint{csr: &certificatesv1.CertificateSigningRequest{}, old: &certificatesv1.CertificateSigningRequest{}}
 		status.csr.Status.Certificate, status.old.Status.Certificate = test.certificate, test.old
 		_, _, err := WithRecording(status, Recorder{Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return test.keyErr }}).Update(
-			request.WithUser(t.Context(), &user.DefaultInfo{Name: test.signer}), "", nil, nil,
+			request.WithUser(t.Context(), &user.DefaultInfo{Name: test.signer, Groups: []string{user.SystemPrivilegedGroup}}), "", nil, nil,
 			func(context.Context, runtime.Object, runtime.Object) error { return test.admissionErr }, false, &metav1.UpdateOptions{DryRun: test.dryRun})
 		if (err == nil) != (test.wantError == "") || err != nil && !strings.Contains(err.Error(), test.wantError) {
 			t.Errorf("%s: got error %v, want %q", name, err, test.wantError)
@@ -100,6 +100,9 @@ func TestRecordingGrantsSelfRenewal(t *testing.T) {
 		require.NoError(t, err)
 		if got := record.Spec.SelfRenewal; (got != nil) != test.wantRenewals {
 			t.Errorf("%s: spec.selfRenewal is %+v", name, got)
+		}
+		if record.Spec.IssuedBy == user.APIServerUser && len(test.writer.Groups) == 0 {
+			t.Errorf("%s: the record counts as one from the server's own signers", name)
 		}
 	}
 }

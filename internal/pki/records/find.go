@@ -69,22 +69,6 @@ func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1
 	return &found[0], nil
 }
 
-// FindSameKey returns the other recorded certificates that have the given certificate's public key and have not expired.
-func (c Client) FindSameKey(ctx context.Context, certificate *x509.Certificate, now time.Time) (others []*x509.Certificate, _ error) {
-	key := certificate.RawSubjectPublicKeyInfo
-	// Search the raw DER for the key first, to avoid parsing every certificate.
-	candidates, err := c.search(ctx, fields.Everything(), 0, func(record *pkiv1alpha1.IssuedCertificate) bool {
-		return !now.After(record.Spec.NotAfter.Time) && bytes.Contains(record.Spec.Certificate, key)
-	})
-	for _, record := range candidates {
-		other, err := x509.ParseCertificate(record.Spec.Certificate)
-		if err == nil && bytes.Equal(other.RawSubjectPublicKeyInfo, key) && !bytes.Equal(other.RawTBSCertificate, certificate.RawTBSCertificate) {
-			others = append(others, other)
-		}
-	}
-	return others, err
-}
-
 // search returns the records that match both the field selector and matchFn. A limit of 0 returns all of them.
 func (c Client) search(
 	ctx context.Context, selector fields.Selector, limit int, matchFn func(*pkiv1alpha1.IssuedCertificate) bool,

@@ -10,6 +10,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -17,7 +18,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -76,10 +79,7 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 		IssuedBy:     truncate(issuedBy),
 		Request:      pkiv1alpha1.RequestReference{Name: truncate(csr.Name), UID: csr.UID},
 	}
-	sans := AltNames(certificate.Extensions)
-	for _, san := range sans[:min(len(sans), maxSANs)] {
-		spec.SubjectAltNames = append(spec.SubjectAltNames, truncate(san))
-	}
+	spec.SubjectAltNames = truncateSANs(AltNames(certificate.Extensions))
 	if len(certificate.Raw) <= maxCertificateBytes {
 		spec.Certificate = certificate.Raw
 	}
@@ -89,22 +89,36 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 // Direct returns the record of a certificate that was issued for the CertificateIssuance with the given name.
 func Direct(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, name string, selfRenewal bool) *pkiv1alpha1.IssuedCertificate {
 	record := newRecord(certificate, csr, user.APIServerUser)
-	record.Name, record.Spec.Request = certid.RecordNames(certificate)[0], pkiv1alpha1.RequestReference{Name: truncate(name), Direct: true}
+	record.Spec.Request = pkiv1alpha1.RequestReference{Name: truncate(name), Direct: true}
 	if selfRenewal {
-		allowSelfRenewal(record, certificate, csr)
+		AllowSelfRenewal(record, certificate, csr)
 	}
 	return record
 }
 
-// allowSelfRenewal makes a certificate the first of a series of renewals, unless it is a CA.
-func allowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest) {
+// AllowSelfRenewal makes a certificate the first of a series of renewals, unless it is a CA.
+func AllowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest) {
 	if certificate.IsCA {
 		return
 	}
 	record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{
 		Origin:    record.Spec.SerialNumber,
 		Requester: pkiv1alpha1.Requester{Username: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: csr.Spec.Extra},
+		// The signer can have shortened or extended the lifetime that was approved.
+		ExpirationSeconds: max(ptr.Deref(csr.Spec.ExpirationSeconds, 0), RequestedSeconds(certificate)),
 	}
+}
+
+// RequestedSeconds returns the spec.expirationSeconds that yields a certificate with the same validity, or the minimum
+// for that field.
+func RequestedSeconds(certificate *x509.Certificate) int32 {
+	// Signers backdate a certificate. Below shortLifetime, that adds to the requested lifetime.
+	const shortLifetime, minSeconds = 8 * time.Hour, 600
+	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
+	if lifetime < shortLifetime {
+		lifetime -= certgen.Backdate
+	}
+	return int32(min(max(lifetime/time.Second, minSeconds), math.MaxInt32))
 }
 
 // AltNames formats the subject alternative names in extensions as they appear in records, but does not truncate them.
@@ -127,6 +141,13 @@ func Name(der []byte) string {
 		return truncate(fmt.Sprintf("#%x", der))
 	}
 	return truncate(name.String())
+}
+
+func truncateSANs(sans []string) (truncated []string) {
+	for _, san := range sans[:min(len(sans), maxSANs)] {
+		truncated = append(truncated, truncate(san))
+	}
+	return truncated
 }
 
 func truncate(text string) string {

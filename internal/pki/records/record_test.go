@@ -96,15 +96,13 @@ func TestSerialNumberCollision(t *testing.T) {
 func TestSearches(t *testing.T) {
 	ctx, ca, forger := t.Context(), newCA(t), newCA(t)
 	c, _ := newClient()
-	first, sameKey := issue(t, c, ca, ca, 1, time.Hour), issue(t, c, ca, ca, 2, 2*time.Hour)
+	issue(t, c, ca, ca, 1, time.Hour)
+	sameKey := issue(t, c, ca, ca, 2, 2*time.Hour)
 	issue(t, c, ca, ca, 3, -time.Hour)
 	issue(t, c, forger, forger, 4, 4*time.Hour) // forger has the same name as ca, but a different key
 	revoked := issue(t, c, ca, forger, 5, 5*time.Hour)
 	require.NoError(t, c.MarkRevoked(ctx, certid.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
 
-	if others, err := c.FindSameKey(ctx, first, time.Now()); err != nil || len(others) != 1 || !others[0].Equal(sameKey) {
-		t.Errorf("FindSameKey returned %d certificates and %v, want only serial number 2", len(others), err)
-	}
 	if last, err := c.LastExpiry(ctx, ca.Certificate()); err != nil || !last.Equal(sameKey.NotAfter) {
 		t.Errorf("LastExpiry = %s, %v; want %s", last, err, sameKey.NotAfter)
 	}

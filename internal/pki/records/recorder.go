@@ -8,14 +8,22 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/klog/v2"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// Recorder records a certificate before it is stored in a CSR.
+// discardTimeout limits the deletion of a record, which continues if the client has gone.
+const discardTimeout = 10 * time.Second
+
+// ErrOutcomeUnknown is the result of a commit that may have taken effect.
+var ErrOutcomeUnknown = errors.New("the outcome is unknown; repeat the request")
+
+// Recorder records each certificate before it is released, however it was requested.
 type Recorder struct {
 	Records Client
 	// CheckKey is called for certificates from the server's own signers, and can reject them. It runs after the record is written. If
@@ -30,23 +38,34 @@ type Recorder struct {
 func (r Recorder) RecordNative(ctx context.Context, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest) error {
 	record := newRecord(certificate, csr, user.APIServerUser)
 	record.Spec.Request.Native = true
-	if err := r.record(ctx, certificate, record); err != nil {
+	if err := r.Record(ctx, certificate, record, nil); err != nil {
 		// Do not wrap it. The caller would assume that an error such as NotFound refers to the CSR.
-		return errors.New(err.Error())
+		return errors.New(notStored + err.Error())
 	}
 	return nil
 }
 
-func (r Recorder) record(ctx context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
+// Record writes a record, checks the certificate's key, and then calls commit, which may be nil. The certificate may be
+// released only if the result is nil. The errors of CheckKey and commit are not wrapped.
+func (r Recorder) Record(
+	ctx context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate, commit func() error,
+) (err error) {
 	if err := r.Records.create(ctx, certificate, record); err != nil {
-		return fmt.Errorf("the certificate was not stored because it could not be recorded: %w", err)
+		return fmt.Errorf("it could not be recorded: %w", err)
 	}
-	if record.Spec.IssuedBy != user.APIServerUser {
-		return nil
+	if record.Spec.IssuedBy == user.APIServerUser {
+		err = r.CheckKey(ctx, certificate)
 	}
-	if err := r.CheckKey(ctx, certificate); err != nil {
-		// Delete the IssuedCertificate. It contains the rejected certificate, which clients must not be able to obtain.
-		return fmt.Errorf("the certificate was not stored: %w", errors.Join(err, r.Records.delete(ctx, certificate)))
+	if err == nil && commit != nil {
+		err = commit()
 	}
-	return nil
+	// The record contains the rejected certificate, which clients must not be able to obtain.
+	if err != nil && !errors.Is(err, ErrOutcomeUnknown) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), discardTimeout)
+		defer cancel()
+		if err := r.Records.delete(ctx, certificate); err != nil {
+			klog.FromContext(ctx).Error(err, "Failed to delete the record of a certificate that was not released", "record", record.Name)
+		}
+	}
+	return err
 }

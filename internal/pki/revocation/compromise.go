@@ -4,6 +4,7 @@
 package revocation
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -14,11 +15,12 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// revokeKey revokes all other unexpired certificates for a compromised key. The caller must already have stored the revocation of
+// revokeKey revokes all other unexpired certificates for a compromised key, and an expired one of each other series that
+// ever had the key: a thief may have renewed it to another key. The caller must already have stored the revocation of
 // revokedTarget, so that a concurrently issued certificate is either found here or rejected by CheckKey.
 //
 // The user needs the revoke permission for the signer of each certificate. Having a certificate for the key does not prove
@@ -28,20 +30,21 @@ func (c *creation) revokeKey(ctx context.Context, revokedTarget target) error {
 		warning.AddWarning(ctx, "", "the key of this serial number is unknown, so its other certificates stay valid; revoke the certificate file instead")
 		return nil
 	}
-	others, err := c.config.Records.FindSameKey(ctx, revokedTarget.chain[0], c.config.Clock.Now())
+	records, err := c.config.Index.find(ctx, hasKey(revokedTarget.chain[0]))
 	if err != nil {
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, but other certificates of its key may be valid; repeat the request: %v",
 			revokedTarget.status.SerialNumber, err))
 	}
 	var forbidden []string
-	for _, certificate := range others {
-		revocation := &pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{
-			Certificate: string(userfile.EncodeCertificates(certificate)), Reason: pkiv1alpha1.ReasonKeyCompromise,
-		}}
-		t, err := c.config.complete(ctx, revocation)
-		if err == nil {
-			_, err = c.revoke(ctx, revocation, t)
+	for _, record := range records {
+		certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+		if err != nil || bytes.Equal(certificate.RawTBSCertificate, revokedTarget.chain[0].RawTBSCertificate) {
+			continue
 		}
+		if series := record.Spec.SelfRenewal; c.config.Clock.Now().After(certificate.NotAfter) && (series == nil || c.origins.Has(series.Origin)) {
+			continue
+		}
+		err = c.revokeOther(ctx, certificate, pkiv1alpha1.ReasonKeyCompromise)
 		switch serial := certid.Serial(certificate.SerialNumber); {
 		case err == nil:
 			warning.AddWarning(ctx, "", "also revoked certificate "+serial+", which has the same key")
@@ -68,7 +71,7 @@ func (m *Mirror) CheckKey(ctx context.Context, certificate *x509.Certificate) er
 		return err
 	}
 	if m.Compromised(certificate.PublicKey) {
-		return fmt.Errorf("its key was revoked for %s", pkiv1alpha1.ReasonKeyCompromise)
+		return &signing.Refusal{Reason: signing.KeyCompromisedReason, Message: "a certificate for this key was revoked for keyCompromise; use a new key"}
 	}
 	return nil
 }

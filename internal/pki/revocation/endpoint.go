@@ -4,7 +4,6 @@
 package revocation
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,6 +53,7 @@ type Config struct {
 	Catalog         *cacontroller.Catalog
 	Records         certrecords.Client
 	Mirror          *Mirror
+	Index           *Index
 	// ClientCA, if set, is the --client-ca-file bundle. The server has no key for these CAs, so revoking one of their
 	// certificates only stops it from authenticating to this server.
 	ClientCA   dynamiccertificates.CAContentProvider
@@ -104,16 +104,7 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, err
 	}
-	var keyErr error
-	reason := revocation.Spec.Reason
-	if reason == pkiv1alpha1.ReasonKeyCompromise {
-		// Renewals for other keys are not known to be compromised.
-		keyErr, reason = c.revokeKey(ctx, target), pkiv1alpha1.ReasonPrivilegeWithdrawn
-		if keyErr != nil && !apierrors.IsForbidden(keyErr) {
-			return nil, keyErr
-		}
-	}
-	if err := cmp.Or(c.revokeRenewals(ctx, reason), keyErr); err != nil {
+	if err := c.revokeRelated(ctx, target, revocation.Spec.Reason); err != nil {
 		return nil, err
 	}
 	return created, err

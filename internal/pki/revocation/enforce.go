@@ -5,6 +5,7 @@ package revocation
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/x509"
 	"fmt"
 	"net/http"
@@ -22,6 +23,17 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/server/healthz"
+	"k8s.io/utils/lru"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	// recheckPeriod is how often the watches of EndWhen are checked if no revocation changes.
+	recheckPeriod = 5 * time.Second
+	// originTimeout limits the read of a record during a login.
+	originTimeout    = 2 * time.Second
+	maxCachedOrigins = 4096
 )
 
 // Enforcer rejects revoked client certificates on every request, even if the connection is already open or the authentication
@@ -30,7 +42,12 @@ type Enforcer struct {
 	// KeysConfirmedAt, if set, returns when the client CAs were last known to be current.
 	KeysConfirmedAt func() time.Time
 
+	// FindRecord, if set, returns the record of a certificate, or nil.
+	FindRecord func(context.Context, *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error)
+
 	mirror *Mirror
+	// origins caches the origin of a certificate's series, or "", by the certificate's hash.
+	origins *lru.Cache
 	// clientCAs holds the CAs that authenticate clients. casChanged is signaled when they are reloaded.
 	clientCAs  dynamiccertificates.CAContentProvider
 	casChanged chan struct{}
@@ -40,14 +57,16 @@ type Enforcer struct {
 	watches sync.Map
 }
 
+// openWatch has either the chain of a client certificate, or a function that checks another credential.
 type openWatch struct {
-	chain []*x509.Certificate
-	end   context.CancelFunc
+	chain   []*x509.Certificate
+	invalid func() bool
+	end     context.CancelFunc
 }
 
 // NewEnforcer returns an Enforcer. The caller must install Authenticator and Filter, and start Run.
 func NewEnforcer(mirror *Mirror, clientCAs dynamiccertificates.CAContentProvider) *Enforcer {
-	e := &Enforcer{mirror: mirror, clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
+	e := &Enforcer{mirror: mirror, origins: lru.New(maxCachedOrigins), clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
 	clientCAs.AddListener(e)
 	return e
 }
@@ -70,6 +89,30 @@ func (e *Enforcer) check(chain []*x509.Certificate) error {
 		}
 	}
 	return nil
+}
+
+// seriesRevoked reports whether a certificate is a renewal of a revoked one. That takes effect before each certificate of
+// the series has its own revocation, which may have to wait for the Index. A request to revoke succeeds only after that,
+// so a record that cannot be read here hides no acknowledged revocation.
+func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certificate) bool {
+	if e.FindRecord == nil || !e.mirror.anyOriginRevoked() {
+		return false
+	}
+	id := sha256.Sum256(certificate.Raw)
+	origin, cached := e.origins.Get(id)
+	if !cached {
+		ctx, cancel := context.WithTimeout(ctx, originTimeout)
+		defer cancel()
+		record, err := e.FindRecord(ctx, certificate)
+		if err != nil {
+			return false
+		}
+		if origin = ""; record != nil && record.Spec.SelfRenewal != nil {
+			origin = record.Spec.SelfRenewal.Origin
+		}
+		e.origins.Add(id, origin)
+	}
+	return e.mirror.OriginRevoked(origin.(string))
 }
 
 func peerCertificates(r *http.Request) []*x509.Certificate {
@@ -134,20 +177,32 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 		}
 		// Register the watch before the check below, so that either that check or Run sees a concurrent revocation.
 		if info, ok := request.RequestInfoFrom(r.Context()); ok && longRunning(r, info) {
-			ctx, cancel := context.WithCancel(r.Context())
-			defer cancel()
-			defer time.AfterFunc(time.Until(expiry(chain)), cancel).Stop()
-			watch := &openWatch{chain: chain, end: cancel}
-			e.watches.Store(watch, nil)
-			defer e.watches.Delete(watch)
+			ctx, stop := e.register(r.Context(), &openWatch{chain: chain})
+			defer stop()
+			defer time.AfterFunc(time.Until(expiry(chain)), stop).Stop()
 			r = r.WithContext(ctx)
 		}
-		if e.check(chain) != nil || e.casChangedSince(r) && !e.trusted(chain) {
+		if e.check(chain) != nil || e.casChangedSince(r) && !e.trusted(chain) || e.seriesRevoked(r.Context(), chain[0]) {
 			responsewriters.ErrorNegotiated(apierrors.NewUnauthorized("Unauthorized"), serializer, schema.GroupVersion{}, w, r)
 			return
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// EndWhen returns the context for a watch whose credential is not a client certificate. Run cancels it once invalid returns
+// true, or if the replica is not ready. The caller must call stop.
+func (e *Enforcer) EndWhen(ctx context.Context, invalid func() bool) (_ context.Context, stop func()) {
+	return e.register(ctx, &openWatch{invalid: invalid})
+}
+
+func (e *Enforcer) register(ctx context.Context, watch *openWatch) (_ context.Context, stop func()) {
+	ctx, watch.end = context.WithCancel(ctx)
+	e.watches.Store(watch, nil)
+	return ctx, func() {
+		e.watches.Delete(watch)
+		watch.end()
+	}
 }
 
 func (e *Enforcer) casChangedSince(r *http.Request) bool {
@@ -178,36 +233,40 @@ func isProbe(r *http.Request) bool {
 	return first == "readyz" || first == "livez" || first == "healthz"
 }
 
-// Run ends the watches whose client certificate is revoked or whose CA is retired, until ctx is done. While the replica is
-// not ready, it ends all watches that use a client certificate.
+// Run ends the watches whose credential is revoked or whose CA is retired, until ctx is done. While the replica is not
+// ready, it ends all of them.
 func (e *Enforcer) Run(ctx context.Context) {
-	ticker := time.NewTicker(confirmPeriod)
+	ticker, recheck := time.NewTicker(confirmPeriod), time.NewTicker(recheckPeriod)
 	defer ticker.Stop()
+	defer recheck.Stop()
+	invalid := func(w *openWatch) bool { return w.invalid != nil && w.invalid() }
 	var seen <-chan struct{}
 	for {
 		if changed := e.mirror.Changed(); changed != seen {
 			seen = changed
-			e.endWatches(func(chain []*x509.Certificate) bool { return e.check(chain) != nil })
+			e.endWatches(func(w *openWatch) bool { return e.check(w.chain) != nil || invalid(w) })
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-seen:
+		case <-recheck.C:
+			e.endWatches(invalid)
 		case <-ticker.C:
 			if e.ready() != nil {
-				e.endWatches(func([]*x509.Certificate) bool { return true })
+				e.endWatches(func(*openWatch) bool { return true })
 			}
 		case <-e.casChanged:
 			if options, ok := e.clientCAs.VerifyOptions(); ok {
-				e.endWatches(func(chain []*x509.Certificate) bool { return verifiedIssuer(chain, options) == nil })
+				e.endWatches(func(w *openWatch) bool { return w.chain != nil && verifiedIssuer(w.chain, options) == nil })
 			}
 		}
 	}
 }
 
-func (e *Enforcer) endWatches(rejected func(chain []*x509.Certificate) bool) {
+func (e *Enforcer) endWatches(rejected func(*openWatch) bool) {
 	e.watches.Range(func(key, _ any) bool {
-		if watch := key.(*openWatch); rejected(watch.chain) {
+		if watch := key.(*openWatch); rejected(watch) {
 			watch.end()
 		}
 		return true

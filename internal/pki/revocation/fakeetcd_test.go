@@ -18,7 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-const keyPrefix = "/registry/pki.pinnace.dev/certificaterevocations/"
+const keyPrefix, recordPrefix = "/registry/pki.pinnace.dev/certificaterevocations/", "/registry/pki.pinnace.dev/issuedcertificates/"
 
 // fakeEtcd is an in-memory etcd for synctest. Its log holds one event per revision, starting at revision 2.
 type fakeEtcd struct {
@@ -44,8 +44,9 @@ func (f *fakeEtcd) revision() int64 { return int64(len(f.log)) + 1 }
 
 // put stores a value, or deletes the key if value is nil.
 func (f *fakeEtcd) put(key string, value []byte) {
+	previous := f.values()[key]
 	f.locked(func() {
-		event := &clientv3.Event{Kv: &mvccpb.KeyValue{Key: []byte(key), Value: value, ModRevision: f.revision() + 1}}
+		event := &clientv3.Event{PrevKv: previous, Kv: &mvccpb.KeyValue{Key: []byte(key), Value: value, ModRevision: f.revision() + 1}}
 		if value == nil {
 			event.Type = clientv3.EventTypeDelete
 		}
@@ -74,12 +75,12 @@ type fakeKV struct {
 }
 
 // Get returns only the first key of the requested range, so that every list needs several pages.
-func (k fakeKV) Get(_ context.Context, from string, _ ...clientv3.OpOption) (response *clientv3.GetResponse, err error) {
+func (k fakeKV) Get(_ context.Context, from string, options ...clientv3.OpOption) (response *clientv3.GetResponse, err error) {
 	k.etcd.locked(func() {
 		response, err = &clientv3.GetResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.etcd.revision()}}, k.etcd.readErr
 	})
-	values := k.etcd.values()
-	if keys := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(key string) bool { return key < from }); len(keys) > 0 {
+	values, end := k.etcd.values(), string(clientv3.OpGet(from, options...).RangeBytes())
+	if keys := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(key string) bool { return key < from || key >= end }); len(keys) > 0 {
 		response.Kvs, response.More = []*mvccpb.KeyValue{values[keys[0]]}, len(keys) > 1
 	}
 	return response, err

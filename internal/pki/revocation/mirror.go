@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
@@ -27,7 +28,8 @@ func NewMirror(exclusive bool) *Mirror {
 }
 
 func (m *Mirror) load(ctx context.Context) (int64, error) {
-	entries, revision, err := m.store.list(ctx)
+	var entries []*entry
+	revision, err := m.store.list(ctx, func(kv *mvccpb.KeyValue) { entries = append(entries, m.store.entry(ctx, kv)) })
 	if err != nil {
 		return 0, err
 	}

@@ -8,6 +8,7 @@ import (
 	"crypto"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/json"
 	"strings"
 	"sync"
 	"testing"
@@ -56,7 +57,8 @@ type spec = pkiv1alpha1.CertificateRevocationSpec
 type replica struct {
 	*testing.T
 	Config
-	etcd             *fakeEtcd
+	// The recordEtcd has a copy of each record, for the index.
+	etcd, recordEtcd *fakeEtcd
 	endpoint         rest.Creater
 	own, web, client certgen.CA
 	// deniedSigner is the only signer whose certificates the user is not authorized to revoke.
@@ -67,7 +69,7 @@ type replica struct {
 func withReplica(t *testing.T, test func(*replica)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &replica{T: t, etcd: &fakeEtcd{}}
+		r := &replica{T: t, etcd: &fakeEtcd{}, recordEtcd: &fakeEtcd{}}
 		r.own, r.web, r.client = r.newCA("own"), r.newCA("web"), r.newCA("client")
 		clientCA, err := dynamiccertificates.NewStaticCAContent("client", userfile.EncodeCertificates(r.client.Chain...))
 		require.NoError(t, err)
@@ -82,6 +84,7 @@ func withReplica(t *testing.T, test func(*replica)) {
 				return authorizer.DecisionAllow, "", nil
 			}),
 		}
+		r.Index = NewIndex(r.Records, false)
 		r.Catalog.Set(&signers.Configuration{
 			Authorities: []signers.Authority{{Name: "web"}},
 			Signers:     []signers.Signer{{SignerName: webSigner, Authority: "web"}, {SignerName: apiSigner, Authority: "web"}},
@@ -102,11 +105,14 @@ func withReplica(t *testing.T, test func(*replica)) {
 		require.NoError(t, err)
 		r.endpoint = r.Endpoint(generated.CertificateRevocation).(rest.Creater)
 		r.Mirror.Open(r.etcd, options)
+		options.ResourcePrefix = "pki.pinnace.dev/issuedcertificates"
+		r.Index.Open(r.recordEtcd, options)
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logr.Discard()))
 		var running sync.WaitGroup
 		defer running.Wait()
 		defer stop()
 		running.Go(func() { r.Mirror.Run(ctx) })
+		running.Go(func() { r.Index.Run(ctx) })
 		r.Mirror.WaitLoaded(t.Context())
 		test(r)
 	})
@@ -135,15 +141,22 @@ func (r *replica) issue(ca certgen.CA, key crypto.Signer, signer string, groups 
 	leaf, err := ca.Issue(&x509.Certificate{Subject: pkix.Name{CommonName: "ann", Organization: groups}, NotAfter: time.Now().Add(24 * time.Hour)}, key.Public(), nil)
 	require.NoError(r, err)
 	if signer != "" {
-		_, err = r.Records.API.Create(r.Context(), &pkiv1alpha1.IssuedCertificate{
+		r.store(&pkiv1alpha1.IssuedCertificate{
 			ObjectMeta: metav1.ObjectMeta{Name: serialOf(leaf)},
 			Spec: pkiv1alpha1.IssuedCertificateSpec{
 				SerialNumber: serialOf(leaf), Certificate: leaf.Raw, NotAfter: metav1.NewTime(leaf.NotAfter), SignerName: signer, IssuedBy: user.APIServerUser,
 			},
-		}, metav1.CreateOptions{})
-		require.NoError(r, err)
+		})
 	}
 	return leaf
+}
+
+func (r *replica) store(record *pkiv1alpha1.IssuedCertificate) {
+	_, err := r.Records.API.Create(r.Context(), record, metav1.CreateOptions{})
+	require.NoError(r, err)
+	encoded, err := json.Marshal(record)
+	require.NoError(r, err)
+	r.recordEtcd.put(recordPrefix+record.Name, encoded)
 }
 
 func (r *replica) revoke(s spec, dryRun ...string) error {

@@ -157,6 +157,12 @@ func (s *Set) OriginRevoked(origin string) bool {
 	return len(s.byOrigin[origin]) > 0
 }
 
+func (s *Set) anyOriginRevoked() bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.byOrigin) > 0
+}
+
 func (s *Set) update(stored []*entry, removed []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// pageSize is the number of revocations that are read from etcd per request. Paging limits memory use.
+// pageSize is the number of objects that are read from etcd per request. Paging limits memory use.
 const pageSize = 500
 
 // Etcd gives access to etcd without a registry.
@@ -32,7 +32,7 @@ type Etcd interface {
 	NewWatcher() (clientv3.Watcher, error)
 }
 
-// store reads revocations directly from etcd and decodes each one separately. A list through the registry would fail
+// store reads the objects of a resource directly from etcd and decodes each one separately. A list through the registry would fail
 // entirely if one value were unreadable.
 type store struct {
 	Etcd
@@ -61,22 +61,36 @@ func (s store) revision(ctx context.Context) (int64, error) {
 	return response.Header.Revision, nil
 }
 
-func (s store) list(ctx context.Context) (entries []*entry, revision int64, _ error) {
-	for from := s.prefix; ; {
+// list calls visit for each value, and returns their revision.
+func (s store) list(ctx context.Context, visit func(*mvccpb.KeyValue)) (revision int64, _ error) {
+	end := clientv3.GetPrefixRangeEnd(s.prefix)
+	for from, to := s.prefix, end; from < end; to = s.rangeEnd(from) {
 		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
-		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(s.prefix)), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
+		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
 		cancel()
 		if err != nil {
-			return nil, 0, err
+			return 0, err
 		}
 		revision = cmp.Or(revision, page.Header.Revision)
 		for _, kv := range page.Kvs {
-			entries, from = append(entries, s.entry(ctx, kv)), string(kv.Key)+"\x00"
+			visit(kv)
 		}
-		if !page.More {
-			return entries, revision, nil
+		if from = to; page.More {
+			from = string(page.Kvs[len(page.Kvs)-1].Key) + "\x00"
 		}
 	}
+	return revision, nil
+}
+
+// rangeEnd splits the keys by the first byte of the serial number in their names. For each page, etcd counts all keys up
+// to the end of the range, which would otherwise take quadratic time.
+func (s store) rangeEnd(from string) string {
+	for first := range 256 {
+		if end := fmt.Sprintf("%s%02x", s.prefix, first); end > from {
+			return end
+		}
+	}
+	return clientv3.GetPrefixRangeEnd(s.prefix)
 }
 
 func (s store) name(kv *mvccpb.KeyValue) string { return strings.TrimPrefix(string(kv.Key), s.prefix) }

@@ -78,10 +78,10 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	invalid := func(format string, args ...any) (target, error) {
 		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf(format, args...))
 	}
-	records, err := c.Records.FindSerial(ctx, spec.SerialNumber)
+	records, err := c.findSerial(ctx, spec.SerialNumber)
 	decimal, isDecimal := new(big.Int).SetString(spec.SerialNumber, 10)
 	if isDecimal = isDecimal && len(spec.SerialNumber) >= minDecimalDigits; err == nil && len(records) == 0 && isDecimal {
-		records, err = c.Records.FindSerial(ctx, certid.Serial(decimal))
+		records, err = c.findSerial(ctx, certid.Serial(decimal))
 	}
 	if err != nil {
 		return target{}, err
@@ -121,6 +121,18 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	t := c.unknownCertificate(authority, spec.SerialNumber)
 	t.addRenewals(c.findRenewal(ctx, t, spec.Reason))
 	return t, nil
+}
+
+// findSerial returns the records of a serial number. Only a long one is the name of its record.
+func (c Config) findSerial(ctx context.Context, serial string) ([]*pkiv1alpha1.IssuedCertificate, error) {
+	if !certid.IsRecordName(serial) {
+		return c.Index.find(ctx, hasSerial(serial))
+	}
+	record, err := c.Records.API.Get(ctx, serial, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	return []*pkiv1alpha1.IssuedCertificate{record}, err
 }
 
 // unknownCertificate returns the target for a serial number that has no IssuedCertificate record. The revocation applies to that
@@ -169,7 +181,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
 	}}
 	// Ignore errors from an unreadable IssuedCertificate, so that the certificate can still be revoked.
-	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !apierrors.IsInternalError(err) && !apierrors.IsStoreReadError(err) {
+	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !isUnreadable(err) {
 		return target{}, err
 	}
 

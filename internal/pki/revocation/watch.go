@@ -169,7 +169,8 @@ func (f *follower) readRevision(ctx context.Context) revisionRead {
 }
 
 func (f *follower) watch(ctx context.Context, watcher clientv3.Watcher) error {
-	for response := range watcher.Watch(ctx, f.store.prefix, clientv3.WithPrefix(), clientv3.WithRev(f.currentStatus().revision+1)) {
+	from := clientv3.WithRev(f.currentStatus().revision + 1)
+	for response := range watcher.Watch(ctx, f.store.prefix, clientv3.WithPrefix(), clientv3.WithPrevKV(), from) {
 		if response.CompactRevision != 0 {
 			f.setStatus(func(s *status) { s.revision = 0 })
 			return nil

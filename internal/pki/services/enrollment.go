@@ -10,12 +10,12 @@ import (
 )
 
 // EnableEnrollment lets machines use enrollment tokens and renew their own certificates. Call it in standalone mode, after
-// authentication and authorization are configured. The caller must install the filters of the result, and start its Run method.
+// Enforce and after authorization is configured. The caller must install the filters of the result, and start its Run method.
 func (s *Services) EnableEnrollment(config *genericapiserver.Config) *grants.Service {
 	c := s.config
 	service := grants.New(grants.Config{
 		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Revocations: s.revocations,
-		FindSigner: s.findSigner, SingleReplica: c.EmbeddedEtcd, Clock: c.Clock,
+		EndWhen: s.enforcer.EndWhen, FindSigner: s.findSigner, SingleReplica: c.EmbeddedEtcd, Clock: c.Clock,
 	})
 	config.Authentication.Authenticator = service.Authenticator(config.Authentication.Authenticator)
 	config.Authorization.Authorizer = service.Authorizer(config.Authorization.Authorizer)

@@ -8,14 +8,10 @@ package services
 import (
 	"context"
 	"crypto"
-	"errors"
 	"net"
 	"net/http"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/server/healthz"
@@ -26,14 +22,12 @@ import (
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
+	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
-	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
-	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
-	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
 )
 
 // Config configures Services. All fields are required.
@@ -57,6 +51,7 @@ type Services struct {
 	catalog     *cacontroller.Catalog
 	records     certrecords.Client
 	revocations *revocation.Mirror
+	index       *revocation.Index
 	crls        *revocation.CRLs
 	cleaner     certrecords.Cleaner
 	// enforcer and clientCA are set by the Enforce method, in standalone mode only. In aggregated mode, kube-apiserver
@@ -66,13 +61,7 @@ type Services struct {
 	// signers is nil if this server does not run the signing controller.
 	signers *issuance.Signers
 	// enrollment is nil in aggregated mode.
-	enrollment enrollmentService
-}
-
-// enrollmentService provides enrollment tokens and self-renewal.
-type enrollmentService interface {
-	issuance.Grants
-	ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error
+	enrollment *grants.Service
 }
 
 // New creates the services. The caller must also call ExtendEndpoints, register PostStartHook and start RunCleaner.
@@ -83,6 +72,7 @@ func New(c Config) (*Services, error) {
 		return nil, err
 	}
 	s.records = certrecords.Client{API: client.IssuedCertificates()}
+	s.index = revocation.NewIndex(s.records, c.EmbeddedEtcd)
 	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: c.Clock}
 	s.cleaner = certrecords.Cleaner{
 		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Retention: c.Retention, Clock: c.Clock,
@@ -125,7 +115,7 @@ func (s *Services) Compromised(key crypto.PublicKey) bool { return s.revocations
 func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager, extraCA dynamiccertificates.CAContentProvider) (task func(context.Context)) {
 	s.catalog.Own, s.clientCA = ca.Ring, extraCA
 	s.enforcer = revocation.NewEnforcer(s.revocations, config.SecureServing.ClientCA)
-	s.enforcer.KeysConfirmedAt = ca.KeysConfirmedAt
+	s.enforcer.KeysConfirmedAt, s.enforcer.FindRecord = ca.KeysConfirmedAt, s.records.Find
 	config.Authentication.Authenticator = s.enforcer.Authenticator(config.Authentication.Authenticator)
 	config.AddReadyzChecks(s.ReadyCheck())
 	return func(ctx context.Context) { ca.ReplaceRevokedAdmin(ctx, s.revocations) }
@@ -143,61 +133,11 @@ func (s *Services) Filter(handler http.Handler, config *genericapiserver.Config)
 	return s.enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
 }
 
-// ExtendEndpoints adds issuance, recording, revocation and CRLs to the matching endpoints in storage, if there are any. These
-// features cannot be part of a strategy, because they perform I/O.
-func (s *Services) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {
-	const status, revocations = "certificatesigningrequests/status", "certificaterevocations"
-	c := s.config
-	if endpoint, ok := storage[status].(certificatesigningrequest.StatusEndpoint); ok {
-		storage[status] = certificatesigningrequest.CountIssued(certrecords.WithRecording(endpoint, s.recorder()))
-	}
-	if endpoint, ok := storage[revocations].(*revocationstorage.REST); ok {
-		options, err := config.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: c.Group, Resource: revocations}, endpoint.New())
-		if err != nil {
-			return err
-		}
-		s.revocations.Open(c.Etcd, options)
-		storage[revocations] = revocation.Config{
-			Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations,
-			ClientCA: s.clientCA, Authorizer: config.Authorization.Authorizer, Clock: c.Clock,
-		}.Endpoint(endpoint)
-		storage["certificateauthorities/crl"] = s.crls.Subresource(c.Group)
-	}
-	if err := s.extendIssuances(storage, config); err != nil || s.enrollment == nil {
-		return err
-	}
-	return s.enrollment.ExtendEndpoints(storage, config)
-}
-
-func (s *Services) extendIssuances(storage map[string]rest.Storage, config *genericapiserver.Config) error {
-	const issuances = "certificateissuances"
-	endpoint, ok := storage[issuances].(*issuancestorage.REST)
-	if !ok {
-		return nil
-	}
-	records, hasRecords := storage["issuedcertificates"].(issuance.RecordStore)
-	authorities, hasAuthorities := storage["certificateauthorities"].(rest.Getter)
-	if !hasRecords || !hasAuthorities {
-		return errors.New(issuances + " need the storage of issuedcertificates and certificateauthorities")
-	}
-	c := s.config
-	objects := &admission.RuntimeObjectInterfaces{
-		ObjectCreater: c.Scheme, ObjectTyper: c.Scheme, ObjectDefaulter: c.Scheme, ObjectConvertor: c.Scheme.Convertor,
-		EquivalentResourceMapper: config.EquivalentResourceRegistry,
-	}
-	storage[issuances] = issuance.Config{
-		CSRGroup: c.CSRGroup, Authorizer: config.Authorization.Authorizer,
-		Admission: issuance.Admission{Chain: admission.WithAudit(config.AdmissionControl), Objects: objects},
-		Signers:   s.signers, Authorities: authorities, SingleReplica: c.EmbeddedEtcd,
-		Records: records, Revocations: s.revocations, Grants: s.enrollment,
-	}.Endpoint(endpoint)
-	return nil
-}
-
 // PostStartHook starts mirroring and enforcing revocations, and waits until they are loaded. The hook's context is not canceled
 // until requests have drained, so new revocations still take effect during shutdown.
 func (s *Services) PostStartHook(ctx genericapiserver.PostStartHookContext) error {
 	go s.revocations.Run(ctx)
+	go s.index.Run(ctx)
 	if s.enforcer != nil {
 		go s.enforcer.Run(ctx)
 	}

@@ -67,6 +67,7 @@ type order struct {
 	usages          usages
 	seconds         *int32
 	extension       bool
+	crlURL          string
 	dryRun          bool
 	// key is generated if it is nil.
 	key crypto.Signer
@@ -87,24 +88,37 @@ type machine struct {
 	order order
 }
 
-func (s server) request(t *testing.T, o order) (machine, error) {
+// encode returns the PKCS #10 request.
+func (o order) encode(t *testing.T) []byte {
 	t.Helper()
-	if o.key == nil {
-		o.key = generateKey(t)
-	}
 	template, err := enrollauth.RequestTemplate(o.subject, o.sans)
 	require.NoError(t, err)
 	if o.extension {
 		template.ExtraExtensions = append(template.ExtraExtensions, pkix.Extension{Id: asn1.ObjectIdentifier{1, 2, 3, 4}, Value: asn1.NullBytes})
 	}
+	if o.crlURL != "" {
+		value := []byte(o.crlURL)
+		for _, tag := range []byte{0x86, 0xa0, 0xa0, 0x30, 0x30} { // RFC 5280, section 4.2.1.13, from the inside
+			value = append([]byte{tag, byte(len(value))}, value...)
+		}
+		template.ExtraExtensions = append(template.ExtraExtensions, pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 31}, Value: value})
+	}
 	der, err := x509.CreateCertificateRequest(rand.Reader, template, o.key)
 	require.NoError(t, err)
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
+}
+
+func (s server) request(t *testing.T, o order) (machine, error) {
+	t.Helper()
+	if o.key == nil {
+		o.key = generateKey(t)
+	}
 	var options metav1.CreateOptions
 	if o.dryRun {
 		options.DryRun = []string{metav1.DryRunAll}
 	}
 	issued, err := s.pki.CertificateIssuances().Create(t.Context(), &pkiv1alpha1.CertificateIssuance{Spec: pkiv1alpha1.CertificateIssuanceSpec{
-		Request: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}), SignerName: o.signer, Usages: o.usages, ExpirationSeconds: o.seconds,
+		Request: o.encode(t), SignerName: o.signer, Usages: o.usages, ExpirationSeconds: o.seconds,
 	}}, options)
 	if err != nil || o.dryRun {
 		return machine{}, err

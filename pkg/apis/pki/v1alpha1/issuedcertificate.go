@@ -83,6 +83,10 @@ type SelfRenewal struct {
 	Token string `json:"token,omitempty"`
 	// requester is the user whom the signer's rules see in a renewal.
 	Requester Requester `json:"requester"`
+	// expirationSeconds is the lifetime that was granted to the first certificate, and the limit for each renewal. If it is unset,
+	// this certificate's lifetime is the limit.
+	// +optional
+	ExpirationSeconds int32 `json:"expirationSeconds,omitempty"`
 }
 
 // RequestReference identifies a CertificateSigningRequest.

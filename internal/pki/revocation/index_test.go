@@ -1,0 +1,82 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+func (r *replica) wantFound(p property, want ...string) {
+	r.Helper()
+	records, err := r.Index.find(r.Context(), p)
+	require.NoError(r, err)
+	var got []string
+	for _, record := range records {
+		got = append(got, record.Name)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		r.Errorf("records by %s (-want +got):\n%s", p.kind, diff)
+	}
+}
+
+func TestIndex(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		// The names are in the first, a middle and the last range of a list.
+		first, renewal, short, other := strings.Repeat("01", 16), strings.Repeat("7f", 15), "ff.0123", "zz"
+		leaf := r.issue(r.web, r.newKey(), "")
+		for name, s := range map[string]pkiv1alpha1.IssuedCertificateSpec{
+			first:   {SerialNumber: first, Certificate: leaf.Raw, SelfRenewal: &pkiv1alpha1.SelfRenewal{Origin: first}},
+			renewal: {SerialNumber: renewal, Subject: "CN=a", SelfRenewal: &pkiv1alpha1.SelfRenewal{Origin: first, Renews: "02"}},
+			short:   {SerialNumber: "ff", Certificate: leaf.Raw},
+			other:   {SerialNumber: "ff", Subject: "CN=a"},
+		} {
+			r.store(&pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: s})
+		}
+		for range 2 { // from the watch, and then from a list
+			r.wantFound(hasKey(leaf), first, short)
+			r.wantFound(inSeries(first), first, renewal)
+			r.wantFound(renews("02"), renewal)
+			r.wantFound(hasSerial("ff"), short, other)
+			r.wantFound(renewsNames("CN=a", nil), renewal)
+			r.recordEtcd.locked(func() { r.recordEtcd.compacted = r.recordEtcd.revision() + 2 })
+			time.Sleep(2 * confirmPeriod)
+			r.recordEtcd.locked(func() { r.recordEtcd.compacted = 0 })
+		}
+
+		for _, name := range []string{first, renewal, short, other} {
+			r.recordEtcd.put(recordPrefix+name, nil)
+		}
+		r.wantFound(hasKey(leaf))
+		for _, bucket := range r.Index.postings.buckets {
+			if len(bucket) > 0 || len(r.Index.postings.otherNames) > 0 {
+				t.Fatalf("deleted records left %v and %v", bucket, r.Index.postings.otherNames)
+			}
+		}
+	})
+}
+
+// A record may have become readable since it was indexed, because an encryption key was added.
+func TestIndexRetriesUnreadableRecords(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		leaf := r.issue(r.web, r.newKey(), webSigner)
+		r.recordEtcd.put(recordPrefix+serialOf(leaf), []byte("k8s:enc:"))
+		r.wantFound(hasKey(leaf), serialOf(leaf))
+		r.wantFound(inSeries("01"))
+	})
+}
+
+func TestRevokingAKeyFailsWhileTheIndexIsStale(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		r.recordEtcd.locked(func() { r.recordEtcd.stalled = true })
+		r.wantError(r.revoke(specOf(r.issue(r.web, r.newKey(), webSigner), keyCompromise)), "other certificates of its key may be valid")
+	})
+}

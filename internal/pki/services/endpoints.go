@@ -1,0 +1,96 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/registry/generic"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/registry/rest"
+
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	"github.com/pinnace-io/pinnace/internal/pki/grants"
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
+	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
+)
+
+// ExtendEndpoints adds issuance, recording, revocation, CRLs and enrollment to the storage of a group, which is given by
+// its native name. These features cannot be part of a strategy, because they perform I/O.
+func (s *Services) ExtendEndpoints(group string, storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	switch group {
+	case certificatesv1.GroupName:
+		return extend(storage, "certificatesigningrequests/status", func(status certificatesigningrequest.StatusEndpoint) rest.Storage {
+			return certificatesigningrequest.CountIssued(certrecords.WithRecording(status, s.recorder()))
+		})
+	case pkiv1alpha1.GroupName:
+		return s.extendPKI(storage, config)
+	}
+	return nil
+}
+
+// extend replaces an endpoint, if it is served. It fails if a custom server has changed the endpoint's type, because
+// that would serve the resource without its guards.
+func extend[T rest.Storage](storage map[string]rest.Storage, name string, with func(T) rest.Storage) error {
+	endpoint, ok := storage[name].(T)
+	if ok {
+		storage[name] = with(endpoint)
+	} else if storage[name] != nil {
+		return fmt.Errorf("the storage of %s is a %T, to which its checks cannot be added; it must be a %s", name, storage[name], reflect.TypeFor[T]())
+	}
+	return nil
+}
+
+func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	c := s.config
+	records, hasRecords := storage[etcdkeys.Records].(rest.Creater)
+	authorities, hasAuthorities := storage[etcdkeys.Authorities].(rest.Getter)
+	if !hasRecords || !hasAuthorities || storage[etcdkeys.Revocations] == nil {
+		return fmt.Errorf("%s needs the storage of %s, %s and %s", c.Group, etcdkeys.Records, etcdkeys.Authorities, etcdkeys.Revocations)
+	}
+	for resource, open := range map[string]func(revocation.Etcd, generic.RESTOptions){
+		etcdkeys.Revocations: s.revocations.Open, etcdkeys.Records: s.index.Open,
+	} {
+		options, err := config.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: c.Group, Resource: resource}, storage[resource].New())
+		if err != nil {
+			return err
+		}
+		open(c.Etcd, options)
+	}
+	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)
+
+	issuances := issuance.Config{
+		Group: c.Group, CSRGroup: c.CSRGroup, Authorizer: config.Authorization.Authorizer,
+		Admission: issuance.Admission{Chain: config.AdmissionControl, Objects: &admission.RuntimeObjectInterfaces{
+			ObjectCreater: c.Scheme, ObjectTyper: c.Scheme, ObjectDefaulter: c.Scheme, ObjectConvertor: c.Scheme.Convertor,
+			EquivalentResourceMapper: config.EquivalentResourceRegistry,
+		}},
+		Signers: s.signers, Authorities: authorities, SingleReplica: c.EmbeddedEtcd, Recorder: s.recorder(), RecordStore: records,
+	}
+	tokens := grants.RefuseTokens
+	if s.enrollment != nil {
+		issuances.Grants = s.enrollment
+		tokens = func(generated *tokenstorage.REST) rest.Storage {
+			return s.enrollment.Endpoint(generated, authorities, config)
+		}
+	}
+	revocations := revocation.Config{
+		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations, Index: s.index,
+		ClientCA: s.clientCA, Authorizer: config.Authorization.Authorizer, Clock: c.Clock,
+	}
+	return errors.Join(
+		extend(storage, etcdkeys.Revocations, revocations.Endpoint),
+		extend(storage, "certificateissuances", issuances.Endpoint),
+		extend(storage, "enrollmenttokens", tokens),
+	)
+}
