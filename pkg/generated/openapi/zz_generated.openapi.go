@@ -1626,6 +1626,13 @@ func schema_pkg_apis_pki_v1alpha1_SelfRenewal(ref common.ReferenceCallback) comm
 							Ref:         ref(v1alpha1.Requester{}.OpenAPIModelName()),
 						},
 					},
+					"expirationSeconds": {
+						SchemaProps: spec.SchemaProps{
+							Description: "expirationSeconds is the lifetime that was granted to the first certificate, and the limit for each renewal. If it is unset, this certificate's lifetime is the limit.",
+							Type:        []string{"integer"},
+							Format:      "int32",
+						},
+					},
 				},
 				Required: []string{"origin", "requester"},
 			},
