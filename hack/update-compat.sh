@@ -7,7 +7,7 @@
 
 source "$(dirname "$0")/lib.sh"
 
-release=09c8497
+release=ad434d12
 
 git cat-file -e "$release^{commit}" || stale "Commit $release is not in this clone." 'git fetch --unshallow'
 tree=$(mktemp -d)

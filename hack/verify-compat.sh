@@ -9,6 +9,7 @@ source "$(dirname "$0")/lib.sh"
 
 status=0
 run go run ./hack/apicheck hack/apicheck/released-api.gz || status=1
-run go test -vet=off -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade |
+# The results must not be cached, because a test builds the commands itself.
+run go test -vet=off -count=1 -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade |
   awk '{ print } /no tests to run/ { missing = 1 } END { exit missing }' || status=1
 ((status == 0)) || stale 'The compatibility check failed.' 'restore the released behavior; deprecate names instead of removing them'

@@ -3,6 +3,6 @@
 
 // Package upgrade tests that the current code opens the data that each release wrote.
 //
-// "make update-compat" runs the latest released binary on testdata/objects.yaml and testdata/signers.yaml, and records
-// the results in testdata/<commit>. The fixtures of earlier releases stay. Their private keys are used only by these tests.
+// "make update-compat" runs the latest released binary on the YAML files in testdata, and records the results in
+// testdata/<commit>. The fixtures of earlier releases stay. Their private keys are used only by these tests.
 package upgrade

@@ -23,13 +23,23 @@ import (
 
 var (
 	// releases are the released commits, oldest first.
-	releases = []string{"ca6d837", "09c8497"}
+	releases = []string{"ca6d837", "09c8497", "ad434d12"}
 	// releasesWithRotation are the releases whose fixtures also have key rings, pki.pinnace.dev objects, backups and CLI files.
 	releasesWithRotation = releases[1:]
+	// releasesWithEnrollment also have tokens, self-renewing certificates, custom resources and a cluster backup.
+	releasesWithEnrollment = releases[2:]
 )
 
 func dataDirFixture(release string) string { return filepath.Join("testdata", release, "data-dir.zip") }
 func secretsFixture(release string) string { return filepath.Join("testdata", release, "secrets.zip") }
+
+func enrollmentFixture(release string) string {
+	return filepath.Join("testdata", release, "enrollment.zip")
+}
+
+func customResourcesFixture(release string) string {
+	return filepath.Join("testdata", release, "custom-resources.zip")
+}
 
 func eachRelease(t *testing.T, commits []string, test func(t *testing.T, release string)) {
 	t.Helper()

@@ -89,7 +89,7 @@ func TestCommandsWithReleasedServer(t *testing.T) {
 	if *releasedServer == "" {
 		t.Skip("not applicable: -released-server is not set")
 	}
-	program, r := ts.Binary(t), newRecorder(t)
+	r := newRecorder(t, ts.Binary(t))
 	env := startStandalone(t, r.dir, *releasedServer)
 	// Such a server responds to the administrator's CertificateIssuance with 404, and to the requester's with 403.
 	requester := filepath.Join(r.dir, "requester.kubeconfig")
@@ -101,11 +101,7 @@ func TestCommandsWithReleasedServer(t *testing.T) {
 			{"certificate", "request", name, "--signer=example.com/device", "--dns=" + dnsName, "--usage=digital-signature,server-auth"},
 			{"certificate", "renew", name, "--force"},
 		} {
-			command := r.command(t, program, append(args, flags...)...)
-			command.Dir = r.dir
-			if output, err := command.CombinedOutput(); err != nil {
-				t.Fatalf("pinnace %q: %v\n%s", args, err, output)
-			}
+			r.run(t, append(args, flags...)...)
 			certificate := readFile(t, r.dir, name+".crt")
 			verifyCertificate(t, certificate, readFile(t, r.dir, devicesPKI, "ca.crt"), dnsName, time.Now())
 			serials[parseCertificate(t, certificate).SerialNumber.String()] = true

@@ -4,9 +4,11 @@
 package upgrade
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,8 +30,10 @@ var (
 	recordRelease = flag.String("record-release", "", "the commit of that binary")
 )
 
-// managedResources lists the resources whose objects are all created and updated by the server.
-var managedResources = []string{"certificateauthorities.pki.pinnace.dev", "clustertrustbundles.certificates.k8s.io"}
+// resourcesWithoutFixture are not in testdata/objects.yaml. The server manages the first two, and recordEnrollment covers tokens.
+var resourcesWithoutFixture = []string{
+	"certificateauthorities.pki.pinnace.dev", "clustertrustbundles.certificates.k8s.io", "enrollmenttokens.pki.pinnace.dev",
+}
 
 // TestFixtures checks that the tests cover every recorded release. If recordWith is set, it first records a new fixture.
 func TestFixtures(t *testing.T) {
@@ -37,6 +41,8 @@ func TestFixtures(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Join("testdata", *recordRelease), 0o755))
 		recordDataDir(t)
 		recordHostObjects(t)
+		recordEnrollment(t)
+		recordCustomResources(t)
 	}
 	entries, err := os.ReadDir("testdata")
 	require.NoError(t, err)
@@ -47,13 +53,13 @@ func TestFixtures(t *testing.T) {
 	}
 }
 
-// recorder runs the released binary and kubectl in the directory that becomes a fixture.
-type recorder struct{ dir, kubeconfig string }
+// recorder runs a pinnace binary and kubectl in the directory of a fixture.
+type recorder struct{ dir, program, kubeconfig string }
 
-func newRecorder(t *testing.T) *recorder {
+func newRecorder(t *testing.T, program string) *recorder {
 	t.Helper()
-	r := &recorder{dir: t.TempDir()}
-	require.NoError(t, os.WriteFile(filepath.Join(r.dir, "signers.yaml"), readFile(t, "testdata/signers.yaml"), 0o600))
+	r := &recorder{dir: t.TempDir(), program: program}
+	r.writeFile(t, "signers.yaml", readFile(t, "testdata/signers.yaml"))
 	return r
 }
 
@@ -64,13 +70,24 @@ func (r *recorder) command(t *testing.T, program string, args ...string) *exec.C
 	return command
 }
 
-func (r *recorder) run(t *testing.T, args ...string) {
+// try returns the standard output of a program. An error includes its standard error.
+func (r *recorder) try(t *testing.T, program string, args ...string) ([]byte, error) {
 	t.Helper()
-	command := r.command(t, *recordWith, args...)
-	command.Dir = r.dir
-	if output, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("pinnace %q: %v\n%s", args, err, output)
+	var stderr bytes.Buffer
+	command := r.command(t, program, args...)
+	command.Dir, command.Stderr = r.dir, &stderr
+	output, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w\n%s", command, err, &stderr)
 	}
+	return output, nil
+}
+
+func (r *recorder) run(t *testing.T, args ...string) []byte {
+	t.Helper()
+	output, err := r.try(t, r.program, args...)
+	require.NoError(t, err)
+	return output
 }
 
 func (r *recorder) kubectl(t *testing.T, args ...string) []byte {
@@ -88,6 +105,11 @@ func (r *recorder) write(t *testing.T, name string, value any) {
 	t.Helper()
 	data, err := json.Marshal(value)
 	require.NoError(t, err)
+	r.writeFile(t, name, data)
+}
+
+func (r *recorder) writeFile(t *testing.T, name string, data []byte) {
+	t.Helper()
 	require.NoError(t, os.WriteFile(filepath.Join(r.dir, name), data, 0o600))
 }
 
@@ -104,7 +126,7 @@ func (r *recorder) rotate(t *testing.T) {
 // commands wrote, and the CA key rings that it stored in external etcd.
 func recordDataDir(t *testing.T) {
 	t.Helper()
-	r := newRecorder(t)
+	r := newRecorder(t, *recordWith)
 	env := startStandalone(t, r.dir, *recordWith)
 	r.kubeconfig = env.KubeconfigPath
 	r.kubectl(t, "apply", "--server-side", "--filename=testdata/objects.yaml")
@@ -128,7 +150,7 @@ func recordDataDir(t *testing.T) {
 
 	objects := listAll(t, env.Config)
 	for resource, items := range objects {
-		if !slices.ContainsFunc(items, isFixture) && !slices.Contains(managedResources, resource) {
+		if !slices.ContainsFunc(items, isFixture) && !slices.Contains(resourcesWithoutFixture, resource) {
 			t.Fatalf("testdata/objects.yaml has no %s", resource)
 		}
 	}
@@ -149,7 +171,8 @@ func recordDataDir(t *testing.T) {
 	pack(t, dataDirFixture(*recordRelease), r.dir)
 }
 
-// recordHostObjects archives the Secrets that the released binary creates in aggregated mode, and a projected DaemonSet.
+// recordHostObjects archives the Secrets that the released binary creates in aggregated mode, a projected DaemonSet, and
+// a backup of that installation.
 func recordHostObjects(t *testing.T) {
 	t.Helper()
 	cluster := &kube.Cluster{Dir: t.TempDir()}
@@ -157,12 +180,13 @@ func recordHostObjects(t *testing.T) {
 	defer func() { require.NoError(t, cluster.Stop(context.WithoutCancel(t.Context()))) }()
 	admin, err := cluster.User("admin", "system:masters")
 	require.NoError(t, err)
-	r := newRecorder(t)
+	r := newRecorder(t, *recordWith)
 	signers := filepath.Join(r.dir, "signers.yaml")
 	require.NoError(t, os.WriteFile(signers, []byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration,
   authorities: [{name: web}], signers: [{signerName: example.com/web, authority: web}]}`), 0o600))
 	env := &envtest.Environment{Program: *recordWith, Cluster: admin, Args: []string{
 		"--service=fixture/api", "--serving-secret=serving", "--signers-config=" + signers, "--daemonset-namespaces=fixture",
+		"--etcd-servers=" + cluster.EtcdEndpoint(),
 	}}
 	_, err = env.Start(t.Context())
 	require.NoError(t, err)
@@ -185,5 +209,9 @@ spec:
 	} {
 		r.write(t, file, json.RawMessage(r.kubectl(t, "get", "--namespace=fixture", "--output=json", "--show-managed-fields", object)))
 	}
+	r.writeFile(t, "backup.tar.gz", r.run(t, append([]string{
+		"backup-helper", "backup", "--", "aggregated", "--kubeconfig=" + cluster.Kubeconfig(), "--api-group-suffix=pinnace.dev",
+	}, env.Args...)...))
+	r.write(t, "etcd.json", clusterObjects(t, cluster.Etcd()))
 	pack(t, secretsFixture(*recordRelease), r.dir)
 }
