@@ -78,14 +78,15 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 func TestWatchCanceledBeforeStart(t *testing.T) {
 	t.Parallel()
 	config := &rest.Config{Host: "https://server", WrapTransport: GracefulTransport}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
 	config.Transport = roundTrip(func(r *http.Request) (*http.Response, error) {
+		cancel()
 		<-r.Context().Done()
 		return nil, r.Context().Err()
 	})
 	client, err := kubernetes.NewForConfig(config)
 	require.NoError(t, err)
-	ctx, cancel := context.WithCancel(t.Context())
-	time.AfterFunc(10*time.Millisecond, cancel)
 	events, err := client.CoreV1().Namespaces().Watch(ctx, metav1.ListOptions{})
 	require.NoError(t, err)
 	if event, ok := <-events.ResultChan(); ok {

@@ -333,13 +333,22 @@ func TestInterruptedStop(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			// Delay shutdown so that the first Stop returns early.
-			e := &Environment{Args: []string{"--shutdown-delay-duration=500ms"}}
+			// This controller blocks the shutdown, so that the first Stop returns early.
+			running, release := make(chan struct{}), make(chan struct{})
+			e := &Environment{Extension: options.Extension{Controllers: []options.Controller{{
+				Name: "blocking",
+				Run: func(context.Context, *rest.Config) error {
+					close(running)
+					<-release
+					return nil
+				},
+			}}}}
 			if test.change != nil {
 				test.change(e)
 			}
 			config, err := e.Start(t.Context())
 			require.NoError(t, err)
+			<-running
 			ctx, cancel := test.ctx(t.Context())
 			defer cancel()
 			if err := e.Stop(ctx); err == nil || err.Error() != test.want {
@@ -348,6 +357,7 @@ func TestInterruptedStop(t *testing.T) {
 			if _, err := os.Stat(e.DataDir); err != nil {
 				t.Errorf("the data directory was removed while the server was running: %v", err)
 			}
+			close(release)
 			e.StopTimeout = 0
 			if err := e.Stop(t.Context()); err != nil {
 				t.Errorf("repeated Stop failed: %v", err)

@@ -60,27 +60,32 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 			})
 			writeUnrelatedKey(t, client)
 			const count = 20
-			before := consistentReads(t, name+"pods", "true")
+			before, reads := consistentReads(t, name+"pods", "true"), map[string]int{}
 			for reading, read := range map[string]func(*testing.T, storage.Interface) []string{"list": listedNames, "watch list": watchedNames} {
-				var took []time.Duration
-				for n := range count {
-					pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprintf("%s-%d", reading[:4], n)}}
-					require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
-					_, err := client.Put(t.Context(), "/other", "one more")
-					require.NoError(t, err)
-					begin := time.Now()
-					names := read(t, s)
-					took = append(took, time.Since(begin))
-					if !slices.Contains(names, pod.Name) {
-						t.Errorf("%s: the newly created %s is missing from %v", reading, pod.Name, names)
+				// Retry, because the machine may be busy. Reads that wait for upstream's request are too slow every time.
+				require.Eventually(t, func() error {
+					var took []time.Duration
+					for range count {
+						reads[reading]++
+						pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprintf("%s-%d", reading[:4], reads[reading])}}
+						require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
+						_, err := client.Put(t.Context(), "/other", "one more")
+						require.NoError(t, err)
+						begin := time.Now()
+						names := read(t, s)
+						took = append(took, time.Since(begin))
+						if !slices.Contains(names, pod.Name) {
+							t.Errorf("%s: the newly created %s is missing from %v", reading, pod.Name, names)
+						}
 					}
-				}
-				if slices.Sort(took); took[count/2] > 50*time.Millisecond {
-					t.Errorf("%s: the median latency is %s, want at most 50ms", reading, took[count/2])
-				}
+					if slices.Sort(took); took[count/2] > 50*time.Millisecond {
+						return fmt.Errorf("%s: the median latency is %s, want at most 50ms", reading, took[count/2])
+					}
+					return nil
+				})
 			}
-			if got := consistentReads(t, name+"pods", "true") - before; got != count {
-				t.Errorf("%v lists were read from the cache, want %d", got, count)
+			if got := consistentReads(t, name+"pods", "true") - before; got != float64(reads["list"]) {
+				t.Errorf("%v lists were read from the cache, want %d", got, reads["list"])
 			}
 		})
 	}

@@ -4,7 +4,6 @@
 package etcd
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -57,7 +56,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 
 	// Start waits for the lock while the first process shuts down.
 	time.AfterFunc(300*time.Millisecond, func() { _ = first.stdin.Close() })
-	start(t, inDir(dir))
+	start(t, inDir(dir), func(c *EmbeddedConfig) { c.LockTimeout = require.Timeout })
 	if code := first.exitCode(t); code != 0 {
 		t.Errorf("the first process exited with %d: %s", code, first.stderr)
 	}
@@ -113,9 +112,7 @@ func TestDataDirHeldByPlainEtcd(t *testing.T) {
 func TestLockWaitIsCanceled(t *testing.T) {
 	t.Parallel()
 	e := start(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	_, err := Start(ctx, EmbeddedConfig{DataDir: e.config.DataDir})
+	_, err := Start(expiredContext(t), EmbeddedConfig{DataDir: e.config.DataDir})
 	if want := fmt.Sprintf("waiting for %s: context deadline exceeded", filepath.Join(e.config.DataDir, "LOCK")); err == nil || err.Error() != want {
 		t.Errorf("error: %v, want %s", err, want)
 	}
@@ -129,9 +126,7 @@ func TestLockDir(t *testing.T) {
 	if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != datadir.DirMode {
 		t.Errorf("got directory info %v and error %v, want mode 0700", info, err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	_, err = LockDir(ctx, dir)
+	_, err = LockDir(expiredContext(t), dir)
 	wantError(t, err, "waiting for %s: context deadline exceeded", filepath.Join(dir, datadir.LockName))
 	require.NoError(t, lock.Release())
 	require.NoError(t, lock.Release())

@@ -107,7 +107,7 @@ func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 		t.Fatalf("got first watch response %+v, want a creation notification", created)
 	}
 	closeBackend(t, e)
-	deadline := time.After(10 * time.Second)
+	deadline := time.After(require.Timeout)
 	for open := true; open; {
 		select {
 		case _, open = <-events:

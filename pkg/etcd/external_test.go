@@ -53,7 +53,7 @@ func startEtcdServer(t testing.TB, listen url.URL, change ...func(*embed.Config)
 	t.Cleanup(l.close)
 	select {
 	case <-e.Server.ReadyNotify():
-	case <-time.After(20 * time.Second):
+	case <-time.After(require.Timeout):
 		t.Fatal("etcd is not ready")
 	}
 	return l
@@ -104,7 +104,7 @@ func TestExternalLifecycle(t *testing.T) {
 	wantError(t, WaitReady(waiting, x), "%s", x.String()+" is not ready: context deadline exceeded: "+refused)
 
 	e := startEtcdServer(t, address)
-	waiting, cancel = context.WithTimeout(ctx, 20*time.Second)
+	waiting, cancel = context.WithTimeout(ctx, require.Timeout)
 	defer cancel()
 	require.NoError(t, WaitReady(waiting, x))
 	require.NoError(t, WaitReady(waiting, x))
@@ -169,7 +169,7 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	available, missing := freePort(t, "http"), freePort(t, "http")
 	startEtcdServer(t, available)
 	x := connect(t, ExternalConfig{Endpoints: []string{missing.Host, available.String()}})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
 	require.NoError(t, WaitReady(ctx, x))
 	if got, err := x.Monitors()[0].Monitor(ctx); err != nil || got.Size == 0 {
@@ -196,7 +196,7 @@ func TestExternalWithAMemberThatHangs(t *testing.T) {
 	startEtcdServer(t, address)
 	member := newTCPProxy(t, address.Host)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String(), "http://" + member.Addr().String()}})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
 	require.NoError(t, WaitReady(ctx, x))
 	if _, err := x.client.Status(ctx, x.config.Endpoints[1]); err != nil {
@@ -230,7 +230,7 @@ func TestExternalElectsALeader(t *testing.T) {
 	address := freePort(t, "http")
 	startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
 	require.NoError(t, WaitReady(ctx, x))
 	x.client.KV = &electingKV{KV: x.client.KV}
@@ -244,7 +244,7 @@ func TestExternalThatHangs(t *testing.T) {
 	startEtcdServer(t, address)
 	only := newTCPProxy(t, address.Host)
 	x := connect(t, ExternalConfig{Endpoints: []string{"http://" + only.Addr().String()}})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
 	require.NoError(t, WaitReady(ctx, x))
 	only.hang.Lock()
@@ -421,7 +421,7 @@ func TestExternalOverTLS(t *testing.T) {
 		c.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop()) // silence the warnings about the failed handshakes below
 	})
 	endpoints := []string{address.String()}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
 	x := connect(t, ExternalConfig{Endpoints: endpoints, CertFile: p.cert, KeyFile: p.key, CAFile: p.ca})
 	require.NoError(t, WaitReady(ctx, x))

@@ -214,20 +214,20 @@ func inDir(dir string) func(*EmbeddedConfig) { return func(c *EmbeddedConfig) { 
 
 func closeBackend(t testing.TB, b Backend) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), require.Timeout)
 	defer cancel()
 	if err := b.Close(ctx); err != nil {
 		t.Error(err)
 	}
 }
 
-// checkLeaks fails the test if a goroutine started after this call is still running 10 seconds after the test ends.
+// checkLeaks fails the test if a goroutine started after this call does not end after the test.
 func checkLeaks(t *testing.T) {
 	t.Helper()
 	before := goroutines()
 	t.Cleanup(func() {
 		var leaked []string
-		for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
+		for deadline := time.Now().Add(require.Timeout); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
 			leaked = leaked[:0]
 			for id, stack := range goroutines() {
 				if _, ok := before[id]; !ok {

@@ -90,7 +90,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 			c.exitCode(t)
 		}
 		ctx, log := captureLogs(t, 0)
-		e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
+		e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: require.Timeout})
 		require.NoError(t, err)
 		if strings.Contains(log.String(), "Previous initialization was interrupted") {
 			discarded++
@@ -560,7 +560,7 @@ func TestUnfinishedFirstStart(t *testing.T) {
 			dir := newDir(t)
 			leave(t, dir)
 			ctx, log := captureLogs(t, 0)
-			e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
+			e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: require.Timeout})
 			require.NoError(t, err)
 			closeBackend(t, e)
 			if want := `"Previous initialization was interrupted before any data was stored; reinitializing" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.Errors(), want) {

@@ -48,7 +48,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	}
 
 	var held *InUseError
-	if err := Restore(shortContext(t), dir, file); err == nil || errors.As(err, &held) {
+	if err := Restore(expiredContext(t), dir, file); err == nil || errors.As(err, &held) {
 		t.Errorf("restoring into a directory in use returned %v, want the context to expire before the lock timeout", err)
 	}
 	closeBackend(t, restored)
@@ -122,9 +122,9 @@ func TestRenumber(t *testing.T) {
 	}
 }
 
-func shortContext(t *testing.T) context.Context {
+func expiredContext(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	ctx, cancel := context.WithTimeout(t.Context(), 0)
 	t.Cleanup(cancel)
 	return ctx
 }

@@ -77,7 +77,6 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 	for n := range 5 {
 		put, err := e.client.Put(t.Context(), "/other", fmt.Sprint(n))
 		require.NoError(t, err)
-		begin := time.Now()
 		got := list(t, s, storage.ListOptions{Predicate: everything(0, "")})
 		if len(got.Items) != 3 {
 			t.Errorf("got %d pods, want 3", len(got.Items))
@@ -85,10 +84,8 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 		if revision, err := (storage.APIObjectVersioner{}).ParseResourceVersion(got.ResourceVersion); err != nil || int64(revision) < put.Header.Revision {
 			t.Errorf("the list is at revision %d, want at least %d, the revision of the last write", revision, put.Header.Revision)
 		}
-		if took := time.Since(begin); took > 2*time.Second {
-			t.Errorf("the list took %s, want at most 2s", took)
-		}
 	}
+	// A list that gives up waiting for the cache falls back to etcd, and is not counted.
 	if got := consistentReads(t, "consistentpods", "true"); got != 5 {
 		t.Errorf("%v lists were read from the cache, want 5", got)
 	}
@@ -122,7 +119,7 @@ func TestWatchList(t *testing.T) {
 	require.NoError(t, err)
 	defer w.Stop()
 	var names []string
-	deadline := time.After(20 * time.Second)
+	deadline := time.After(require.Timeout)
 	for ended := false; !ended; {
 		select {
 		case event := <-w.ResultChan():

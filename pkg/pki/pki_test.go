@@ -31,6 +31,7 @@ import (
 	"sync"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"time"
 
 	"github.com/go-logr/logr/funcr"
@@ -758,6 +759,10 @@ func TestWriteKubeconfigErrors(t *testing.T) {
 
 func TestEnsureWaitsForLock(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testEnsureWaitsForLock)
+}
+
+func testEnsureWaitsForLock(t *testing.T) {
 	f := newFixture(t)
 	f.ensure(t)
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
@@ -772,6 +777,10 @@ func TestEnsureWaitsForLock(t *testing.T) {
 
 func TestEnsureLockTimeout(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testEnsureLockTimeout)
+}
+
+func testEnsureLockTimeout(t *testing.T) {
 	f := newFixture(t)
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
 	require.NoError(t, err)

@@ -73,7 +73,7 @@ func checkLeaks(t *testing.T) {
 	}
 	t.Cleanup(func() {
 		var err error
-		for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); {
+		for deadline := time.Now().Add(require.Timeout); time.Now().Before(deadline); {
 			if err = goleak.Find(options...); err == nil {
 				return
 			}

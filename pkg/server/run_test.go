@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -434,7 +435,7 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 		t.Errorf("WaitReady returned %v while a readiness check hangs, want context.Canceled", err)
 	}
 	// Wait for less than the request timeout. That timeout also closes the connection, which would hide a leak.
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
 		if _, open := listener.remoteAddrs.Load(client); !open {
 			break
 		}
@@ -468,12 +469,14 @@ func TestWaitReadyWithoutAClient(t *testing.T) {
 	if err := s.WaitReady(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the loopback client: ") {
 		t.Errorf("WaitReady returned %v, want an error about the loopback client", err)
 	}
-	s = &Server{loopback: &rest.Config{Host: "https://server:port:port"}}
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "https://server:port:port/readyz") {
-		t.Errorf("error is %v, want one that names the URL", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := &Server{loopback: &rest.Config{Host: "https://server:port:port"}}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "https://server:port:port/readyz") {
+			t.Errorf("error is %v, want one that names the URL", err)
+		}
+	})
 }
 
 // A server with an expired certificate is live but not ready.

@@ -4,7 +4,6 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/client-go/rest"
 
@@ -47,9 +45,7 @@ func TestEncryptionIsChecked(t *testing.T) {
 			s := newServerWithUnavailableKMS(t, reload)
 			run(t, s)
 			require.Until(t, "the server to be live", func() bool { code, _ := get(t, s, "/livez"); return code == http.StatusOK })
-			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-			defer cancel()
-			err := s.WaitReady(ctx)
+			err := waitReadyUntilDeadline(t, s)
 			for _, want := range []string{"[-]kms-providers failed", "[+]etcd ok"} {
 				if err == nil || strings.Count(err.Error(), want) != 1 {
 					t.Errorf("error is %v, want one with %q once", err, want)

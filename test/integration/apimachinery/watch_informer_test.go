@@ -126,7 +126,7 @@ func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLo
 	t.Cleanup(factory.Shutdown)
 	factory.Start(t.Context().Done())
 	// The sync depends on the initial-events-end bookmark. Without it, client-go would wait until an object changes.
-	timeout, done := context.WithTimeout(t.Context(), 10*time.Second)
+	timeout, done := context.WithTimeout(t.Context(), 45*time.Second) // less than the minute between periodic bookmarks
 	defer done()
 	if !cache.WaitForCacheSync(timeout.Done(), informer.HasSynced) {
 		t.Fatalf("the informer did not sync; lists: %q", log.lists())

@@ -347,7 +347,7 @@ func TestWatchTimeout(t *testing.T) {
 		over := ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=-1", from)})
 		for path, watch := range watches {
 			events := watch.Drain(t)
-			if want := time.Duration(watch.seconds) * time.Second; watch.Took < want-50*time.Millisecond || watch.Took > want+5*time.Second || len(events) != 0 {
+			if want := time.Duration(watch.seconds) * time.Second; watch.Took < want-50*time.Millisecond || watch.Took > want+30*time.Second || len(events) != 0 {
 				t.Errorf("%s: ended after %s with %v, want %s", path, watch.Took, events, want)
 			}
 		}

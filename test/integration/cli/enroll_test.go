@@ -256,7 +256,7 @@ func testTokenDifferences(t *testing.T, s session) {
 }
 
 func testUnusableTokens(_ *testing.T, s session) {
-	_, expiring := s.createToken("@late", "--dns=late.test --ttl=2s")
+	_, expiring := s.createToken("@late", "--dns=late.test --ttl=10s")
 	token, enroll := s.createToken("@deleted", "--dns=deleted.test")
 	s.fails("token delete absent enrollmenttoken/"+token.Name, `token "absent" not found.*Deleted token `+token.Name)
 	s.machine().fails(enroll, "does not know token "+token.Name+": it was deleted.*token create")

@@ -332,8 +332,8 @@ func TestDaemonSetInformer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			// Time out in under ten seconds, which is how long client-go waits before it reports a missing bookmark.
-			ctx, cancel := context.WithTimeout(t.Context(), 9*time.Second)
+			// Time out before the periodic bookmark, which comes after a minute.
+			ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
 			defer cancel()
 			factory := informers.NewSharedInformerFactoryWithOptions(client, 0, test.options...)
 			informer := factory.Apps().V1().DaemonSets().Informer()

@@ -68,7 +68,7 @@ func TestProcessShutdownClosesWatches(t *testing.T) {
 	}
 	select {
 	case <-ended:
-	case <-time.After(10 * time.Second):
+	case <-time.After(ts.Timeout):
 		t.Error("the watch did not end with the program")
 	}
 	if serverlog.WithoutMachineWarnings(p.Stderr.String()) != "" {

@@ -34,7 +34,9 @@ type Config struct {
 	// Seed determines the generated objects. Zero derives a seed from the clock.
 	Seed     uint64
 	Duration time.Duration
-	Log      func(string, ...any)
+	// Cases, unless it is 0, ends the run after this many objects.
+	Cases uint64
+	Log   func(string, ...any)
 	// Workers is the number of objects to test concurrently, or 0 for the default. With several workers, the object that is reported
 	// for a difference can vary between runs.
 	Workers int
@@ -92,7 +94,11 @@ func (r *run) work(ctx, timed context.Context) error {
 	for i := range r.Workers {
 		wait.Go(func() {
 			for timed.Err() == nil && errs[i] == nil {
-				errs[i] = r.runCase(ctx, r.number())
+				n := r.number()
+				if r.Cases > 0 && n > r.Cases {
+					return
+				}
+				errs[i] = r.runCase(ctx, n)
 			}
 		})
 	}

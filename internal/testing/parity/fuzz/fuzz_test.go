@@ -69,7 +69,7 @@ func TestDifferenceIsFoundAndMinimized(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := Config{Ours: fakeServer(t, ours), Theirs: fakeServer(t, plain), Namespace: "ns", Seed: 1, Workers: 1, Duration: 200 * time.Millisecond, Log: t.Logf}
+			c := Config{Ours: fakeServer(t, ours), Theirs: fakeServer(t, plain), Namespace: "ns", Seed: 1, Workers: 1, Duration: time.Hour, Cases: 20, Log: t.Logf}
 			findings, err := Run(t.Context(), c)
 			require.NoError(t, err)
 			if len(findings) != 1 {
@@ -91,7 +91,7 @@ func TestDifferenceIsFoundAndMinimized(t *testing.T) {
 func TestServersThatAgreeGiveNoFindings(t *testing.T) {
 	same := func(string, http.Header) (int, string) { return http.StatusCreated, "made" }
 	var logged []string
-	c := Config{Ours: fakeServer(t, same), Theirs: fakeServer(t, same), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond,
+	c := Config{Ours: fakeServer(t, same), Theirs: fakeServer(t, same), Namespace: "ns", Seed: 7, Duration: time.Hour, Cases: 20,
 		Log: func(format string, args ...any) { logged = append(logged, fmt.Sprintf(format, args...)) }}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
@@ -111,7 +111,7 @@ func TestResponseOrderIsIgnored(t *testing.T) {
 		n++
 		return http.StatusUnprocessableEntity, []string{"a, b", "b, a", "b, a"}[n%3]
 	}
-	c := Config{Ours: fakeServer(t, anyOrder), Theirs: fakeServer(t, anyOrder), Namespace: "ns", Seed: 7, Duration: 100 * time.Millisecond, Log: t.Logf}
+	c := Config{Ours: fakeServer(t, anyOrder), Theirs: fakeServer(t, anyOrder), Namespace: "ns", Seed: 7, Duration: time.Hour, Cases: 20, Log: t.Logf}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
 		t.Fatalf("got findings %v and error %v, want neither", findings, err)
