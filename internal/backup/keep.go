@@ -34,6 +34,8 @@ func describeKept(revoked, recorded int) string {
 // the restored data is moved into place, so that no server starts without them. It is safe to run again after a crash.
 type trustMerger struct {
 	restored string
+	// revivesRenewals is true if the backup has the record of a certificate that could not renew itself before the restore.
+	revivesRenewals bool
 	CarriedOver
 }
 
@@ -45,13 +47,14 @@ func (m *trustMerger) warnf(format string, args ...any) {
 	m.Warnings = append(m.Warnings, fmt.Sprintf(format, args...))
 }
 
-// keepTrust ensures that a restore does not undo a certificate revocation, a CA key retirement or the use of an enrollment token.
+// keepTrust ensures that a restore does not undo a certificate revocation, a CA key retirement or the end of a token.
 // The caller must have locked dataDir. Unreadable data in dataDir causes only a warning, because damaged data is a common
 // reason to restore.
 func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, error) {
 	m := &trustMerger{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
 	needKeys, needDatabase := restoresKeys, restoresDatabase
+	var current string // dataDir, if it has all revocations
 	// Also search the directories that earlier restores moved aside, because dataDir may be incomplete or from another server.
 	for _, source := range slices.Concat([]string{dataDir}, replacedDirs(dataDir)) {
 		var cas caComparison
@@ -78,11 +81,13 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		if source == dataDir && needDatabase {
 			m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
 				`was replaced. Revoke them again. Machines that enrolled or renewed themselves after the backup need a new token`)
+		} else if source == dataDir {
+			current = dataDir
 		}
 	}
 	if restoresDatabase {
-		if err := m.removeTokens(); err != nil {
-			return CarriedOver{}, fmt.Errorf("removing the enrollment tokens of the backup: %w", err)
+		if err := m.withdrawCredentials(current); err != nil {
+			return CarriedOver{}, fmt.Errorf("withdrawing the tokens and self-renewals of the backup: %w", err)
 		}
 	}
 	return m.CarriedOver, context.Cause(ctx)

@@ -103,6 +103,7 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 		key, encryptionKey := string(kv.Key), string(encryptedValue.Find(kv.Value))
 		resource, previous := resourceOf(key), archived[key]
 		delete(unpublished, key)
+		delete(archived, key) // what remains is missing from the source
 		switch {
 		case resource == authorities || resource == trustBundles:
 			if !cas.publishesCurrentCA(kv, sameDatabase) || kv.ModRevision == previous.GetModRevision() {
@@ -145,5 +146,8 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 	for _, key := range slices.Sorted(maps.Keys(newKeys)) {
 		m.notef("Some kept objects need the encryption key %s in --encryption-provider-config.", strings.TrimPrefix(key, "k8s:enc:"))
 	}
-	return damage == nil && sameDatabase, writer.Close()
+	if err := writer.Close(); err != nil || damage != nil || !sameDatabase {
+		return false, err
+	}
+	return true, m.checkReturningRecords(archived)
 }

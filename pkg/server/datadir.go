@@ -56,8 +56,9 @@ func (c *Config) applyBackup(ctx context.Context, o options.Backup) {
 	c.tasks = append(c.tasks, backup.Schedule{Source: source, Dir: o.Dir, Interval: o.Interval, Retention: o.Retention, Clock: clock.RealClock{}}.Run)
 }
 
-// Renumber bumps the revision of a data directory that was restored from a backup, which forces clients to relist. No
-// server may be using the directory. See [etcd.Renumber].
+// Renumber bumps the revision of a data directory that was restored from a backup, which forces clients to relist. It
+// also removes the enrollment and bootstrap tokens, and puts self-renewal on hold. No server may be using the directory. See
+// [etcd.Renumber].
 func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	dir := filepath.Join(dataDir, etcdDir)
 	if _, err := os.Stat(dir); err != nil {
@@ -72,5 +73,8 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	if err := backup.ApplyPending(ctx, dataDir); err != nil {
 		return 0, err
 	}
-	return etcd.Renumber(ctx, dir)
+	if revision, err = etcd.Renumber(ctx, dir); err != nil {
+		return 0, err
+	}
+	return revision, backup.MarkRolledBack(dataDir)
 }

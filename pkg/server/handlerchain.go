@@ -27,6 +27,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	handler = c.capacity.Filter(handler, config.Serializer)
+	if c.enrollment != nil {
+		handler = c.enrollment.Hold.WithEndpoint(handler, config.Serializer)
+	}
 	if c.certificates != nil {
 		handler = c.certificates.Filter(handler, config)
 	}

@@ -106,7 +106,11 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 		return err
 	}
 	if m.certificates != nil {
-		m.enrollment = m.certificates.EnableEnrollment(m.Generic)
+		hold, err := m.openRenewalHold(ctx)
+		if err != nil {
+			return err
+		}
+		m.enrollment = m.certificates.EnableEnrollment(m.Generic, hold)
 		m.tasks = append(m.tasks, m.enrollment.Run)
 	}
 	if err := m.addBootstrapHooks(client, closeIdle); err != nil {

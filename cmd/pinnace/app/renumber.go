@@ -6,6 +6,7 @@ package app
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/server"
 )
 
@@ -22,7 +23,11 @@ the revision itself.
 Clients that watch remember the last resourceVersion they saw. Restored data has
 older versions, so these clients would miss changes. After the bump they receive
 410 Gone and relist. The new revision is derived from the current time, so the
-system clock must be correct.`,
+system clock must be correct.
+
+The data lacks everything that happened after the copy. The command therefore
+removes all enrollment and bootstrap tokens, and puts self-renewal on hold until
+you run "pinnace certificate resume-renewals".`,
 		Example: "  pinnace bump-revision --data-dir=./data",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -31,6 +36,10 @@ system clock must be correct.`,
 				return err
 			}
 			cmd.Printf("The next resourceVersion in %s is greater than %d. Start the server; its clients will relist.\n", dataDir, revision)
+			cmd.PrintErrln("Enrollment and bootstrap tokens were removed, because they may have been used or deleted.")
+			cmd.PrintErrln("warning: certificates that were revoked after the copy are valid again, and CA keys that were " +
+				`retired or replaced are trusted again. Check "pinnace ca list"`)
+			cmd.PrintErrf("warning: self-renewal is on hold. Start the server, %s\n", rollback.Remedy)
 			return nil
 		},
 	}

@@ -31,7 +31,8 @@ func TestRenumber(t *testing.T) {
 	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: filepath.Join(dir, "etcd")})
 	require.NoError(t, err)
 	require.NoError(t, database.Close(t.Context()))
-	renumber(0, `^The next resourceVersion in `+name+` is greater than \d{16}\. Start the server; its clients will relist\.\n$`, "")
+	renumber(0, `^The next resourceVersion in `+name+` is greater than \d{16}\. Start the server; its clients will relist\.\n$`,
+		`(?s)tokens were removed.*revoked after the copy are valid again.*resume-renewals`)
 
 	lock, err := etcd.LockDir(t.Context(), dir)
 	require.NoError(t, err)

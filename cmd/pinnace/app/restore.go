@@ -39,7 +39,8 @@ installation, restarts its replicas, and waits until the API is available. If
 it is interrupted, the replicas wait until you run it again.
 
 What the replaced data has revoked or retired stays so, and its newer CA keys
-and certificate records are kept.`,
+and certificate records are kept. If that data is lost, self-renewal is on hold
+until you run "pinnace certificate resume-renewals".`,
 		Example: `  pinnace restore pinnace.tar.gz --data-dir=./data
   pinnace restore pinnace.tar.gz --service=pinnace-system/pinnace --overwrite
   pinnace restore pinnace.tar.gz --dry-run`,

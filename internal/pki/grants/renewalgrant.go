@@ -49,7 +49,7 @@ func (s *Service) renewableRecord(ctx context.Context, proof enrollauth.Proof) (
 	if signer := s.FindSigner(record.Spec.SignerName); grant.Token == "" && (signer == nil || !signer.SelfRenewal()) {
 		return nil, s.forbidden("signer %q no longer allows self-renewal", record.Spec.SignerName)
 	}
-	return record, nil
+	return record, s.Hold.Check(ctx, record)
 }
 
 // checkCertificate fails if a certificate has expired, is revoked or has no record. The caller must have confirmed the revocations.

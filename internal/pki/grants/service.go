@@ -33,6 +33,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -65,6 +66,8 @@ type Config struct {
 	Revocations     Revocations
 	// EndWhen cancels a watch once invalid returns true or the revocations are out of date, until stop is called.
 	EndWhen func(ctx context.Context, invalid func() bool) (_ context.Context, stop func())
+	// Hold stops the renewal of certificates from before a restore.
+	Hold rollback.Hold
 	// FindSigner returns nil for a signer that this server does not run.
 	FindSigner func(name string) *signing.Signer
 	// SingleReplica is true if no other process can change a CA.

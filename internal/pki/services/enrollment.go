@@ -7,15 +7,16 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
 // EnableEnrollment lets machines use enrollment tokens and renew their own certificates. Call it in standalone mode, after
 // Enforce and after authorization is configured. The caller must install the filters of the result, and start its Run method.
-func (s *Services) EnableEnrollment(config *genericapiserver.Config) *grants.Service {
+func (s *Services) EnableEnrollment(config *genericapiserver.Config, hold rollback.Hold) *grants.Service {
 	c := s.config
 	service := grants.New(grants.Config{
 		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Revocations: s.revocations,
-		EndWhen: s.enforcer.EndWhen, FindSigner: s.findSigner, SingleReplica: c.EmbeddedEtcd, Clock: c.Clock,
+		EndWhen: s.enforcer.EndWhen, FindSigner: s.findSigner, SingleReplica: c.EmbeddedEtcd, Clock: c.Clock, Hold: hold,
 	})
 	config.Authentication.Authenticator = service.Authenticator(config.Authentication.Authenticator)
 	config.Authorization.Authorizer = service.Authorizer(config.Authorization.Authorizer)
