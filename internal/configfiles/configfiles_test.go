@@ -88,7 +88,9 @@ func TestReloadedYAML(t *testing.T) {
 	defer copies.Close()
 	copied, err := copies.ReloadedYAML(t.Context(), path)
 	require.NoError(t, err)
-	for _, step := range []struct{ content, want string }{{"a: 1", "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4", "a: 4"}} {
+	for _, step := range []struct{ content, want string }{
+		{"a: 1", "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4\nb: 5", "a: 4\nb: 5"}, {"a: 4\n", ""}, {"a: 4\n...", "a: 4\n..."},
+	} {
 		writeWithBOM(t, path, step.content)
 		require.Until(t, step.content, func() bool {
 			got, err := os.ReadFile(copied)

@@ -50,9 +50,17 @@ func (c *Copies) RequiredYAML(_ context.Context, path string) (string, error) {
 // ReloadedYAML is like RequiredYAML, for a file that k8s.io/apiserver polls. If the original becomes invalid, the copy is
 // emptied. k8s.io/apiserver then records a failed reload in its metrics and keeps its previous configuration.
 func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
+	var previous []byte
 	return c.watched(ctx, func(_ context.Context, file privateFile) error {
 		content, err := userfile.ReadRequiredYAML(path)
-		return errors.Join(err, file.replace(content))
+		if err == nil {
+			err = userfile.CheckTruncation(previous, content)
+		}
+		if err != nil {
+			return errors.Join(err, file.replace(nil))
+		}
+		previous = content
+		return file.replace(content)
 	}, path)
 }
 

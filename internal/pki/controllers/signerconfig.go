@@ -69,12 +69,21 @@ func (s *signerLoader) load(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := userfile.CheckTruncation(s.files[s.file], content); err != nil {
+		return invalidConfigError{err}
+	}
 	config, warnings, err := apissigners.ReadWithWarnings(content)
+	if err == nil {
+		err = s.checkLastEntry(config, content)
+	}
 	if err != nil {
 		return invalidConfigError{err}
 	}
 	if errs := s.validateMode(config); len(errs) > 0 {
 		return invalidConfigError{errs.ToAggregate()}
+	}
+	if config.Kind != "" && config.Signers == nil && config.PodSigners == nil {
+		warnings = append(warnings, `the file has no signers, so nothing is signed; if that is intended, add "signers: []"`)
 	}
 	userfile.Warnings(warnings).Log(ctx, s.file)
 	files := map[string][]byte{s.file: content}

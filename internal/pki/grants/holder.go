@@ -105,14 +105,19 @@ func (s *Service) authenticateToken(r *http.Request, bearer string) (*holder, er
 	return &holder{DefaultInfo: user.DefaultInfo{Name: tokenUserPrefix + secret.Name}, secret: &secret}, nil
 }
 
-// authenticateProof checks only signatures, so that a wrong proof causes no I/O.
+// authenticateProof checks only signatures, so that a wrong proof cannot load etcd.
 func (s *Service) authenticateProof(r *http.Request, bearer string) (*holder, error) {
 	var issuer keyring.Key
+	var undecided error
 	proof, err := enrollauth.VerifyProof(bearer, r, func(certificate *x509.Certificate) (found bool) {
-		_, issuer, found = s.issuerOf(certificate)
+		if _, issuer, found = s.issuerOf(certificate); !found {
+			undecided = s.explainUnknownIssuer(r.Context(), certificate)
+		}
 		return found
 	})
-	if err != nil {
+	if undecided != nil {
+		return &holder{DefaultInfo: user.DefaultInfo{Name: user.Anonymous}, err: undecided}, nil
+	} else if err != nil {
 		return nil, fmt.Errorf("self-renewal: %w", err)
 	}
 	name := certificateUserPrefix + certid.Serial(proof.Certificate.SerialNumber)

@@ -46,6 +46,9 @@ func (s *Service) renewableRecord(ctx context.Context, proof enrollauth.Proof) (
 	if grant == nil || record.Spec.IssuedBy != user.APIServerUser || certificate.IsCA {
 		return nil, s.forbidden("certificate %s was not issued with the right to renew itself", record.Spec.SerialNumber)
 	}
+	if err := s.checkSignerRuns(ctx, record); err != nil {
+		return nil, err
+	}
 	if signer := s.FindSigner(record.Spec.SignerName); grant.Token == "" && (signer == nil || !signer.SelfRenewal()) {
 		return nil, s.forbidden("signer %q no longer allows self-renewal", record.Spec.SignerName)
 	}

@@ -84,12 +84,17 @@ type Service struct {
 	authorities rest.Getter
 	// uncachedLookups limits the reads from etcd that unknown tokens can cause.
 	uncachedLookups *rate.Limiter
-	renewals        renewalLimits
+	// unknownIssuerLookups does the same for certificates of unknown CAs.
+	unknownIssuerLookups *rate.Limiter
+	renewals             renewalLimits
 }
 
 // New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call Endpoint, and start Run.
 func New(c Config) *Service {
-	return &Service{Config: c, uncachedLookups: rate.NewLimiter(20, 100), renewals: newRenewalLimits()}
+	return &Service{
+		Config: c, renewals: newRenewalLimits(),
+		uncachedLookups: rate.NewLimiter(20, 100), unknownIssuerLookups: rate.NewLimiter(20, 100),
+	}
 }
 
 // Endpoint returns the endpoint of EnrollmentTokens, and adds the grants' lifetime limits to the admission chain.

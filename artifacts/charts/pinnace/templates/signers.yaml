@@ -14,4 +14,6 @@ data:
     {{- with omit . "apiVersion" "kind" }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+    {{- /* The end marker lets a reload remove the last signer. */}}
+    ...
 {{- end }}
