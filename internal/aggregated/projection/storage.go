@@ -15,13 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/warning"
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 // signingOptionsGetter wraps the storage for source DaemonSets in a signingStorage.
@@ -83,10 +83,8 @@ func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 }
 
 func isController(ctx context.Context) bool {
-	u, hasUser := request.UserFrom(ctx)
 	info, hasInfo := request.RequestInfoFrom(ctx)
-	return hasUser && hasInfo && info.Subresource == "status" &&
-		u.GetName() == user.APIServerUser && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup)
+	return hasInfo && info.Subresource == "status" && serveruser.In(ctx)
 }
 
 // controllerWrite updates the stored object with only the fields that the projection controller manages. This stops mutating

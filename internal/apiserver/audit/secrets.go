@@ -7,6 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	auditinternal "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 func isAboutSecrets(event *auditinternal.Event) bool {
@@ -16,7 +18,12 @@ func isAboutSecrets(event *auditinternal.Event) bool {
 // isClientSecretAccess reports whether the event is about Secrets and comes from a client other than the server's own
 // controllers. Such reads are logged even if other authorized reads are omitted.
 func isClientSecretAccess(event *auditinternal.Event) bool {
-	return isAboutSecrets(event) && event.User.Username != user.APIServerUser
+	if !isAboutSecrets(event) {
+		return false
+	}
+	who := event.User
+	extra := map[string][]string{user.CredentialIDKey: who.Extra[user.CredentialIDKey]}
+	return !serveruser.Is(&user.DefaultInfo{Name: who.Username, Groups: who.Groups, Extra: extra})
 }
 
 // withoutSecretError returns the event's response status. For a failed request on a Secret it keeps only the code and

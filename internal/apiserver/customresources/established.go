@@ -11,7 +11,8 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 // The upstream handler delays the creation of a custom resource by establishDelay if its CRD was established less than that long
@@ -37,7 +38,7 @@ func (establishedTimeRestorer) Handles(operation admission.Operation) bool {
 func (establishedTimeRestorer) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	crd, isCRD := a.GetObject().(*apiextensions.CustomResourceDefinition)
 	old, hasOld := a.GetOldObject().(*apiextensions.CustomResourceDefinition)
-	if !isCRD || !hasOld || a.GetUserInfo().GetName() != user.APIServerUser {
+	if !isCRD || !hasOld || !serveruser.Is(a.GetUserInfo()) {
 		return nil
 	}
 	written, stored := apiextensions.FindCRDCondition(crd, apiextensions.Established), apiextensions.FindCRDCondition(old, apiextensions.Established)

@@ -28,12 +28,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apimachinery/pkg/util/yaml"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
@@ -74,7 +74,7 @@ func (l limiter) filter(next http.Handler) http.Handler {
 			return
 		}
 		// The server's own writes add only conditions and finalizers. Checking them would slow down the installation of large CRDs.
-		if u, ok := request.UserFrom(r.Context()); ok && u.GetName() == user.APIServerUser {
+		if serveruser.In(r.Context()) {
 			next.ServeHTTP(w, r)
 			return
 		}

@@ -9,10 +9,13 @@ import (
 	"sync/atomic"
 
 	flowcontrolv1 "k8s.io/api/flowcontrol/v1"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/storage"
 	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
 	"k8s.io/apiserver/pkg/util/flowcontrol/fairqueuing"
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
+
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 // Handle implements utilflowcontrol.Interface. It treats a LIST that selects a single object by name as a GET. For other LISTs,
@@ -22,6 +25,10 @@ func (c *controller) Handle(
 	note func(*flowcontrolv1.FlowSchema, *flowcontrolv1.PriorityLevelConfiguration, string),
 	estimate func() flowcontrolrequest.WorkEstimate, noteQueued fairqueuing.QueueNoteFn, execute func(),
 ) {
+	// A flow schema cannot require both a name and a group, so keep other users with the server's name from matching it.
+	if u := digest.User; u.GetName() == user.APIServerUser && !serveruser.Is(u) {
+		digest.User = &user.DefaultInfo{Name: "client:" + u.GetName(), Groups: u.GetGroups()}
+	}
 	if digest.RequestInfo.Verb == "list" && digest.RequestInfo.Name != "" { // kubectl wait sends such LISTs
 		info := *digest.RequestInfo
 		info.Verb = "get"

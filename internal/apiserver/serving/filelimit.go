@@ -14,10 +14,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
-	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 // maxReserve caps the two ranges of file descriptors that fileLimitListener reserves. Each range holds one eighth of the open
@@ -102,7 +102,7 @@ func WithConnectionLimit(next http.Handler, s runtime.NegotiatedSerializer) http
 }
 
 func mayUseReserve(r *http.Request) bool {
-	if u, ok := request.UserFrom(r.Context()); ok && u.GetName() == user.APIServerUser {
+	if serveruser.In(r.Context()) {
 		return true
 	}
 	return slices.Contains([]string{"/livez", "/readyz", "/healthz", "/metrics"}, r.URL.Path)

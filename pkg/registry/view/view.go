@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"runtime/debug"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -19,6 +20,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/document"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
@@ -113,13 +115,15 @@ func seesEverything(ctx context.Context) bool {
 	}
 	switch u.GetName() {
 	case user.APIServerUser:
-		return slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup)
+		return serveruser.Is(u)
 	case user.KubeControllerManager,
 		"system:serviceaccount:kube-system:generic-garbage-collector",
 		"system:serviceaccount:kube-system:namespace-controller",
 		"system:serviceaccount:kube-system:resourcequota-controller",
 		"system:serviceaccount:kube-system:storage-version-migrator-controller":
-		return true
+		// Any certificate can have such a name. With a custom group, its access may not be meant for a controller.
+		isCustom := func(group string) bool { return group != "" && !strings.HasPrefix(group, "system:") }
+		return !slices.ContainsFunc(u.GetGroups(), isCustom)
 	}
 	return false
 }

@@ -109,7 +109,10 @@ func TestApplyExemptsOnlyTheControlPlane(t *testing.T) {
 		{user.APIServerUser, user.SystemPrivilegedGroup, true},
 		{user.APIServerUser, user.AllAuthenticated, false},
 		{"admin", user.SystemPrivilegedGroup, false},
-		{"system:serviceaccount:kube-system:namespace-controller", "", true},
+		{"system:serviceaccount:kube-system:namespace-controller", "system:serviceaccounts", true},
+		{"system:serviceaccount:kube-system:namespace-controller", "ops", false},
+		{user.KubeControllerManager, "", true},
+		{user.KubeControllerManager, "ops", false},
 		{"system:serviceaccount:default:namespace-controller", "", false},
 	} {
 		if _, visible, err := v.Apply(as(t, test.name, test.group), &corev1.ConfigMap{}); visible != test.want || err != nil {

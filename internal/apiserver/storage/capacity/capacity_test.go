@@ -36,12 +36,14 @@ func TestPriority(t *testing.T) {
 	lease := func(size int) runtime.Object {
 		return &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: new(strings.Repeat("a", size))}}
 	}
-	const server = user.APIServerUser
+	server := user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}}
+	namesake := user.DefaultInfo{Name: user.APIServerUser, Groups: []string{"ops"}}
 	record, revocation := &pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.CertificateRevocation{}
 	for name, tt := range map[string]struct {
-		user, verb, subresource string
-		obj, old                runtime.Object
-		want                    priority
+		user              user.DefaultInfo
+		verb, subresource string
+		obj, old          runtime.Object
+		want              priority
 	}{
 		"create":                         {obj: secret("", 1), want: ordinary},
 		"update of the same size":        {obj: secret("", 1), old: secret("123", 1), want: ordinary},
@@ -52,6 +54,7 @@ func TestPriority(t *testing.T) {
 		"a user's large Lease":           {obj: lease(5000), old: lease(0), want: ordinary},
 		"a user's new Lease":             {obj: lease(50), want: ordinary},
 		"the server's Lease":             {user: server, obj: lease(50), want: essential},
+		"the Lease of its namesake":      {user: namesake, obj: lease(50), want: ordinary},
 		"record":                         {user: server, obj: record, want: ordinary},
 		"status of a record":             {subresource: "status", obj: record, old: record, want: essential},
 		"revocation":                     {obj: revocation, want: essential},
@@ -60,7 +63,7 @@ func TestPriority(t *testing.T) {
 		"an Event of the server":         {user: server, obj: &corev1.Event{}, want: ordinary},
 		"the server keeps the same size": {user: server, obj: secret("", 1), old: secret("123", 1), want: maintenance},
 	} {
-		ctx := request.WithRequestInfo(request.WithUser(t.Context(), &user.DefaultInfo{Name: tt.user}), &request.RequestInfo{Verb: tt.verb, Subresource: tt.subresource})
+		ctx := request.WithRequestInfo(request.WithUser(t.Context(), &tt.user), &request.RequestInfo{Verb: tt.verb, Subresource: tt.subresource})
 		if got := priorityOf(ctx, tt.obj, tt.old); got != tt.want {
 			t.Errorf("%s: got %d, want %d", name, got, tt.want)
 		}

@@ -30,7 +30,9 @@ func TestPriorityOfCustomResources(t *testing.T) {
 		crd.Status.Conditions = make([]apiextensions.CustomResourceDefinitionCondition, conditions)
 		return crd
 	}
-	as := func(name string) context.Context { return request.WithUser(t.Context(), &user.DefaultInfo{Name: name}) }
+	as := func(name string) context.Context {
+		return request.WithUser(t.Context(), &user.DefaultInfo{Name: name, Groups: []string{user.SystemPrivilegedGroup}})
+	}
 	for name, tt := range map[string]struct {
 		ctx      context.Context
 		obj, old runtime.Object

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 const (
@@ -99,7 +100,7 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		info, hasInfo := request.RequestInfoFrom(r.Context())
 		user, hasUser := request.UserFrom(r.Context())
 		// Never queue the server's own requests, because a request that is already in flight may be waiting for them.
-		if !hasInfo || !hasUser || !info.IsResourceRequest || isServer(r.Context()) {
+		if !hasInfo || !hasUser || !info.IsResourceRequest || serveruser.In(r.Context()) {
 			next.ServeHTTP(w, r)
 			return
 		}

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -55,7 +55,7 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 		}
 	case *coordinationv1.Lease, *certificatesv1.ClusterTrustBundle, *corev1.Namespace,
 		*rbacv1.ClusterRole, *rbacv1.ClusterRoleBinding, *rbacv1.Role, *rbacv1.RoleBinding:
-		if isServer(ctx) {
+		if serveruser.In(ctx) {
 			return essential
 		}
 	}
@@ -70,7 +70,7 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	size, oldSize := heapSize(obj), heapSize(old)
 	// Give cleanup a higher priority than ordinary writes. Cleanup includes updates that shrink an object (removing a finalizer
 	// or an owner), and updates by the server that keep its size (clearing blockOwnerDeletion).
-	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && isServer(ctx) || isLease && size <= maxLeaseBytes {
+	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && serveruser.In(ctx) || isLease && size <= maxLeaseBytes {
 		return maintenance
 	}
 	if deletesDefinition(ctx, obj) {
@@ -88,11 +88,5 @@ func deletesDefinition(ctx context.Context, obj runtime.Object) bool {
 	_, isDefinition := obj.(*apiextensions.CustomResourceDefinition)
 	_, isCustom := obj.(runtime.Unstructured)
 	_, hasUser := request.UserFrom(ctx)
-	return isDefinition && isServer(ctx) || isCustom && !hasUser
-}
-
-// isServer reports whether a request comes from the server's own controllers.
-func isServer(ctx context.Context) bool {
-	u, ok := request.UserFrom(ctx)
-	return ok && u.GetName() == user.APIServerUser
+	return isDefinition && serveruser.In(ctx) || isCustom && !hasUser
 }

@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 // maxEventBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
@@ -208,7 +209,7 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 		// A list that is not served by the watch cache holds its own copy of each object.
 		if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.isList {
 			size, p := 2*int64(len(data)), maintenance
-			if isServer(ctx) { // revoking a certificate can require listing all IssuedCertificates
+			if serveruser.In(ctx) { // revoking a certificate can require listing all IssuedCertificates
 				p = essential
 			}
 			if err := memory.admit(ctx, size, p); err != nil {

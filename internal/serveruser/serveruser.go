@@ -1,0 +1,26 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package serveruser recognizes the requests of the server's own controllers.
+package serveruser
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+)
+
+// Is reports whether u is the user of the loopback token. The name alone proves nothing, because any certificate can have it. No
+// certificate passes this check: its user has a credential ID among the extra values.
+func Is(u user.Info) bool {
+	return u.GetName() == user.APIServerUser && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup) &&
+		len(u.GetExtra()[user.CredentialIDKey]) == 0
+}
+
+// In reports whether the request of ctx comes from the server itself.
+func In(ctx context.Context) bool {
+	u, ok := request.UserFrom(ctx)
+	return ok && Is(u)
+}
