@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/bootstraptoken"
 	"github.com/pinnace-io/pinnace/internal/customkinds"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
@@ -64,6 +65,7 @@ func New(c Config) (*Manager, error) {
 		{namespace.Name, c.newNamespaceController},
 		{garbagecollection.Name, c.newGarbageCollector},
 		{roleaggregation.Name, c.newRoleAggregationController},
+		{bootstraptoken.CleanerName, newTokenCleaner},
 	} {
 		if !c.Enabled(controller.name) {
 			continue
@@ -148,6 +150,10 @@ func (c Config) newGarbageCollector(client kubernetes.Interface, metadataClient 
 
 func (c Config) newRoleAggregationController(client kubernetes.Interface, _ metadata.Interface) runFunc {
 	return roleaggregation.New(client.RbacV1().ClusterRoles(), c.Informers.Rbac().V1().ClusterRoles()).Run
+}
+
+func newTokenCleaner(client kubernetes.Interface, _ metadata.Interface) runFunc {
+	return func(ctx context.Context) { bootstraptoken.RunCleaner(ctx, client.CoreV1()) }
 }
 
 // Empty reports whether no controller is enabled.

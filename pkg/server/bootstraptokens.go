@@ -26,3 +26,11 @@ func (m standaloneMode) addNodeBindings(policy *rbac.Policy) {
 		policy.ClusterRoleBindings = append(policy.ClusterRoleBindings, bootstraptoken.NodeBindings()...)
 	}
 }
+
+// runsController adds the cleaner of bootstrap tokens, if they are enabled, to the controllers that --controllers selects.
+func (m standaloneMode) runsController(name string) bool {
+	if name == bootstraptoken.CleanerName {
+		return m.options.Authentication.BootstrapTokens
+	}
+	return m.options.RunsController(name)
+}

@@ -263,7 +263,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
 	config := controllermanager.Config{
-		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.options.RunsController,
+		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.runsController,
 		CSR: csr, LeaderElection: m.leaderElection("certificates"),
 	}
 	if config.CustomKinds, err = m.newCustomKinds(); err != nil {
