@@ -88,7 +88,7 @@ func checkMoved(sh *shell) {
 	sh.run(`kubectl get podcertificaterequests`)
 
 	report := sh.retry(`pinnace doctor | tee doctor.txt; tail -1 doctor.txt | grep -x 'no problems'`)
-	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`" and "pinnace.dev/serving"`) {
-		sh.Fatalf("want nativeRequests for both signers, got:\n%s", report)
+	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`", "pinnace.dev/serving" and "pinnace.dev/client"`) {
+		sh.Fatalf("want nativeRequests for all signers, got:\n%s", report)
 	}
 }

@@ -34,32 +34,39 @@ func TestChartDefaultSignerMatchesStandalone(t *testing.T) {
 	standalone := signers.WithDefaults(signers.Standalone())
 	out := renderChart(t)
 	sameLength := cmp.Comparer(func(a, b signers.Duration) bool { return a.Duration == b.Duration })
-	serving := slices.DeleteFunc(standalone.Signers, func(signer signers.Signer) bool { return signer.SignerName != signers.ServingSignerName })
-	if diff := cmp.Diff(serving, signersOf(t, out), sameLength); diff != "" {
+	want := slices.DeleteFunc(standalone.Signers, func(signer signers.Signer) bool { return signers.IsKubernetes(signer.SignerName) })
+	if diff := cmp.Diff(want, signersOf(t, out), sameLength); diff != "" {
 		t.Errorf("signers (-standalone +chart):\n%s", diff)
 	}
-	if !bytes.Contains(out, []byte("pinnace-ca-"+signers.ServingAuthority)) {
-		t.Error("no role grants access to the Secret of the signer's CA")
+	for _, authority := range standalone.Authorities {
+		if !bytes.Contains(out, []byte("pinnace-ca-"+authority.Name)) {
+			t.Errorf("no role grants access to the Secret of CA %s", authority.Name)
+		}
+	}
+	if !bytes.Contains(out, []byte("\n    ...\n")) {
+		t.Error("the signers file has no end marker, so an upgrade could not remove its last signer")
 	}
 }
 
 func TestChartAddsDefaultSigner(t *testing.T) {
 	t.Parallel()
 	const own = `--set-json=signersConfig={"authorities":[{"name":"AUTHORITY"}],"signers":[{"signerName":"SIGNER","authority":"AUTHORITY"}]}`
+	const serving, client = signers.ServingSignerName, signers.ClientSignerName
 	configure := func(signer, authority string) string {
 		return strings.NewReplacer("SIGNER", signer, "AUTHORITY", authority).Replace(own)
 	}
 	for name, test := range map[string]struct{ args, want []string }{
-		"takeover":                   {[]string{"--set=mode=takeover"}, []string{"pinnace.dev/serving"}},
+		"takeover":                   {[]string{"--set=mode=takeover"}, []string{serving, client}},
 		"turned off":                 {args: []string{"--set=defaultSigner=false"}},
 		"upgrade":                    {args: []string{"--is-upgrade"}},
-		"upgrade that asks for it":   {[]string{"--is-upgrade", "--set=defaultSigner=true"}, []string{"pinnace.dev/serving"}},
+		"upgrade that asks for it":   {[]string{"--is-upgrade", "--set=defaultSigner=true"}, []string{serving, client}},
 		"template, maybe an upgrade": {args: []string{"--set=etcd.external.servers={https://etcd.example:2379}"}},
 		"own file":                   {args: []string{"--set=extraArgs={--signers-config=/own.yaml}"}},
-		"other signers":              {[]string{configure("example.com/a", "a")}, []string{"example.com/a", "pinnace.dev/serving"}},
-		"own CA for the signer":      {[]string{"--set=signersConfig.authorities[0].name=pinnace-serving"}, []string{"pinnace.dev/serving"}},
+		"other signers":              {[]string{configure("example.com/a", "a")}, []string{"example.com/a", serving, client}},
+		"own CA for the signer":      {[]string{"--set=signersConfig.authorities[0].name=pinnace-serving"}, []string{serving, client}},
 		"signer name in use":         {[]string{configure("pinnace.dev/*", "a")}, []string{"pinnace.dev/*"}},
-		"authority name in use":      {[]string{configure("example.com/a", "pinnace-serving")}, []string{"example.com/a"}},
+		"authority name in use":      {[]string{configure("example.com/a", "pinnace-serving")}, []string{"example.com/a", client}},
+		"own client signer":          {[]string{configure(client, "pinnace-client")}, []string{client, serving}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
@@ -78,7 +85,8 @@ func TestChartOverridesDefaultSigner(t *testing.T) {
 	for _, entry := range []string{`"nativeRequests":true`, `"nativeRequests":true,"authority":"pinnace-serving"`} {
 		out := renderChart(t, `--set-json=signersConfig.signers=[{"signerName":"pinnace.dev/serving",`+entry+`}]`)
 		got := signersOf(t, out)
-		if len(got) != 1 || !got[0].NativeRequests || got[0].Authority != signers.ServingAuthority || got[0].MaxDuration.Hours() != 90*24 {
+		if len(got) != 2 || !got[0].NativeRequests || got[1].NativeRequests ||
+			got[0].Authority != signers.ServingAuthority || got[0].MaxDuration.Hours() != 90*24 {
 			t.Errorf("%s: got signers %+v, want the default signer with nativeRequests", entry, got)
 		}
 		for _, name := range []string{"pinnace-ca-pinnace-serving", "pinnace.dev:serving:pinnace-serving"} {

@@ -4,8 +4,9 @@
 */ -}}
 
 {{/*
-Non-empty if the release has the default signer. An upgrade must not start to sign unasked, so "auto" keeps what the Service's annotation
-records. "helm template" also reports an upgrade as an installation, but only an installation can use newly generated etcd certificates.
+The release's default signers: "serving client", "serving" or none. An upgrade must not start to sign unasked, so "auto" keeps what the
+Service's annotations record. "helm template" also reports an upgrade as an installation, but only an installation can use newly generated
+etcd certificates.
 */}}
 {{- define "pinnace.defaultSigner" -}}
 {{- if eq .Values.mode "standalone" }}
@@ -13,42 +14,47 @@ records. "helm template" also reports an upgrade as an installation, but only an
 {{- fail "defaultSigner requires aggregated mode: a standalone server has its default signers unless you set signersConfig" }}
 {{- end }}
 {{- else if kindIs "bool" .Values.defaultSigner }}
-{{- if .Values.defaultSigner }}true{{ end }}
+{{- if .Values.defaultSigner }}serving client{{ end }}
 {{- else if join " " .Values.extraArgs | contains "--signers-config" }}
 {{- else if .Release.IsUpgrade }}
-{{- lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" "pinnace.dev/default-signer" "" }}
-{{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (lookup "v1" "Namespace" "" "kube-system") }}true
+{{- $recorded := lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" dict }}
+{{- if get $recorded "pinnace.dev/default-signer" }}serving{{ if get $recorded "pinnace.dev/default-client-signer" }} client{{ end }}{{ end }}
+{{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (lookup "v1" "Namespace" "" "kube-system") }}serving client
 {{- end }}
 {{- end }}
 
 {{/*
-signersConfig as YAML, plus the default signer. An entry with that signer's name overrides single fields of it. A signersConfig that
-defines the signer completely, or uses its CA for another signer, is left as it is.
+signersConfig as YAML, plus the default signers. An entry with the name of one overrides single fields of it. A default signer is left out
+if signersConfig defines it completely, or uses its CA for another signer.
 */}}
 {{- define "pinnace.signersConfig" -}}
 {{- $config := .Values.signersConfig | default dict | deepCopy }}
-{{- $add := include "pinnace.defaultSigner" . }}
+{{- range $purpose := include "pinnace.defaultSigner" . | splitList " " | compact }}
+{{- $name := print "pinnace.dev/" $purpose }}
+{{- $authority := print "pinnace-" $purpose }}
+{{- $add := true }}
 {{- $ownCA := false }}
-{{- range $config.authorities }}{{ if eq .name "pinnace-serving" }}{{ $ownCA = true }}{{ end }}{{ end }}
+{{- range $config.authorities }}{{ if eq .name $authority }}{{ $ownCA = true }}{{ end }}{{ end }}
 {{- $overrides := dict }}
 {{- $others := list }}
 {{- range $config.signers }}
-{{- if and (eq .signerName "pinnace.dev/serving") (or (not .authority) (and (eq .authority "pinnace-serving") (not $ownCA))) }}
+{{- if and (eq .signerName $name) (or (not .authority) (and (eq .authority $authority) (not $ownCA))) }}
 {{- $overrides = . }}
 {{- else }}
 {{- $others = append $others . }}
 {{- end }}
 {{- end }}
 {{- range concat $others ($config.podSigners | default list) }}
-{{- if or (has .signerName (list "pinnace.dev/serving" "pinnace.dev/*")) (and $ownCA (eq (toString .authority) "pinnace-serving")) }}{{ $add = "" }}{{ end }}
+{{- if or (has .signerName (list $name "pinnace.dev/*")) (and $ownCA (eq (toString .authority) $authority)) }}{{ $add = false }}{{ end }}
 {{- end }}
 {{- if $add }}
-{{- $usages := list "digital signature" "key encipherment" "server auth" }}
-{{- $signer := dict "signerName" "pinnace.dev/serving" "authority" "pinnace-serving" "maxDuration" "90d" "usages" $usages }}
-{{- if .Values.formerTakeover }}{{ $_ := set $signer "nativeRequests" true }}{{ end }}
+{{- $usages := list "digital signature" "key encipherment" (eq $purpose "serving" | ternary "server auth" "client auth") }}
+{{- $signer := dict "signerName" $name "authority" $authority "maxDuration" "90d" "usages" $usages }}
+{{- if $.Values.formerTakeover }}{{ $_ := set $signer "nativeRequests" true }}{{ end }}
 {{- range $field, $value := $overrides }}{{ $_ := set $signer $field $value }}{{ end }}
 {{- $_ := set $config "signers" (append $others $signer) }}
-{{- if not $ownCA }}{{ $_ = set $config "authorities" (append ($config.authorities | default list) (dict "name" "pinnace-serving")) }}{{ end }}
+{{- if not $ownCA }}{{ $_ = set $config "authorities" (append ($config.authorities | default list) (dict "name" $authority)) }}{{ end }}
+{{- end }}
 {{- end }}
 {{- with $config }}{{ toYaml . }}{{ end }}
 {{- end }}

@@ -11,6 +11,9 @@ kind: Service
     {{- if include "pinnace.defaultSigner" . }}
     pinnace.dev/default-signer: "true"
     {{- end }}
+    {{- if include "pinnace.defaultSigner" . | contains "client" }}
+    pinnace.dev/default-client-signer: "true"
+    {{- end }}
     {{- with .Values.service.annotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
