@@ -23,13 +23,14 @@ alone='^TestHostileInput$'
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {
-  local name=$1 hide=none jobs=$((cpus + 2))
+  local name=$1 hide=none jobs=$((cpus + 2)) parallel=$((cpus + 2))
   shift
   [[ $mode == quick ]] && hide=skipped
-  [[ $name == race ]] && jobs=$((cpus + 1))
+  # The detector slows a server's startup severalfold. With too many at once, they would miss their deadlines.
+  [[ $name == race ]] && jobs=$((cpus + 1)) parallel=$cpus
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
   "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \
-    -vet=off -timeout=45m -p="$jobs" -parallel="$jobs" "$@" || status=1
+    -vet=off -timeout=45m -p="$jobs" -parallel="$parallel" "$@" || status=1
 }
 
 # except prints the packages that match the patterns before "--" and none of those after it, in order.
