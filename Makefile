@@ -181,6 +181,10 @@ bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and
 bench-memory: bench-tool ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, and update that page (5 minutes)
 	bin/bench memory --write=docs/reference/performance.md $(BENCH_FLAGS)
 
+.PHONY: bench-revocation
+bench-revocation: bench-tool ## Revoke keys and series among 1,000 and 1,000,000 records, and update that page (3 minutes)
+	bin/bench revocation --write=docs/reference/performance.md $(BENCH_FLAGS)
+
 .PHONY: bench-crd
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)
 	hack/build-bench-server.sh

@@ -67,6 +67,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"memory":      measureMemory,
 		"pgo":         recordPGO,
 		"profile":     profileIssuance,
+		"revocation":  measureRevocation,
 		"summary":     summarize,
 	}
 }
