@@ -26,7 +26,6 @@ const reloadTimeout = 5 * time.Minute
 type renewFlags struct {
 	renewal enrollment.Renewal
 	watch   bool
-	reload  string
 }
 
 func newCertificateRenew(o Options) *cobra.Command {
@@ -64,7 +63,7 @@ fails.`,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, f.run)
 	flags := command.Flags()
-	addRenewalFlags(flags, &f.renewal, &f.watch, &f.reload)
+	addRenewalFlags(flags, &f.renewal, &f.watch)
 	flags.StringVar(&f.renewal.Signer, "signer", "", "The signer to ask. Defaults to the one that issued the certificate.")
 	addKeyFlags(flags, &f.renewal.Key)
 	f.renewal.Extras.AddFlags(flags)
@@ -73,15 +72,42 @@ fails.`,
 }
 
 // addRenewalFlags adds the flags that certificates and kubeconfigs share.
-func addRenewalFlags(flags *pflag.FlagSet, renewal *enrollment.Renewal, watch *bool, reload *string) {
+func addRenewalFlags(flags *pflag.FlagSet, renewal *enrollment.Renewal, watch *bool) {
 	flags.BoolVar(watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. "+
-		"It exits if the certificate is revoked or your login is rejected. --timeout does not apply.")
+		"It exits if the certificate is revoked, or has expired and cannot be renewed. --timeout does not apply.")
 	flags.BoolVar(&renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
-	flags.StringVar(reload, "reload-command", "",
-		"Shell command to run after any file has changed. If it fails or takes over 5 minutes, it is run again the next time.")
+	flags.Var((*commandList)(&renewal.ReloadCommands), "reload-command",
+		"Shell command to run after any file has changed, whoever changed it. Can be repeated. "+
+			"If it fails or takes over 5 minutes, it is run again the next time.")
 	durationFlag(flags, &renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime. Ignored, with a warning, unless it is shorter than the lifetime.")
-	durationFlag(flags, &renewal.Duration, "duration", 0, "Lifetime to ask for. Defaults to that of the current certificate.")
+	durationFlag(flags, &renewal.Duration, "duration", 0,
+		"Lifetime to ask for. Defaults to the one that was requested before.")
 	addApprovalFlags(flags, &renewal.Options)
+}
+
+// commandList is like pflag's stringArray, but has the type and the default that --reload-command was released with.
+type commandList []string
+
+func (l *commandList) Set(command string) error {
+	if command != "" {
+		*l = append(*l, command)
+	}
+	return nil
+}
+
+func (l *commandList) String() string { return strings.Join(*l, "; ") }
+
+func (*commandList) Type() string { return "string" }
+
+// retryIfTimeoutIsSet waits for an unavailable server only if the user has said for how long. The default timeout is
+// sized for approval.
+func (c *clientCommand) retryIfTimeoutIsSet(
+	ctx context.Context, run func() (enrollment.Result, error),
+) (enrollment.Result, error) {
+	if !c.Flags().Changed("timeout") {
+		return run()
+	}
+	return enrollment.Retry(ctx, c.report, run)
 }
 
 func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) error {
@@ -95,13 +121,11 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 	if err := errors.Join(err, validateKeyFlags(renewal.Key), c.completeOptions(&renewal.Options)); err != nil {
 		return usageError{err}
 	}
-	if f.reload != "" {
-		renewal.Reload = func() error { return runReload(c, f.reload) }
-	}
+	renewal.Reload = func(command string) error { return runReload(c, command) }
 	if f.watch {
 		return renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = printRenewal(c, result) })
 	}
-	result, err := renewal.Run(ctx, c.connect)
+	result, err := c.retryIfTimeoutIsSet(ctx, func() (enrollment.Result, error) { return renewal.Run(ctx, c.connect) })
 	if err == nil || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
 		err = errors.Join(err, printRenewal(c, result))
 	}

@@ -95,19 +95,19 @@ func (f *requestFlags) run(ctx context.Context, c *clientCommand, args []string)
 	if err := errors.Join(filesErr, namesErr, usagesErr, validateKeyFlags(request.Key), c.completeOptions(&request.Options)); err != nil {
 		return usageError{err}
 	}
-	result, err := request.Run(ctx, c.connect)
+	result, err := c.retryIfTimeoutIsSet(ctx, func() (enrollment.Result, error) { return request.Run(ctx, c.connect) })
 	return errors.Join(err, printIssued(c, result))
 }
 
-// printIssued prints the result if a certificate was installed, which can be so even after an error.
+// printIssued prints the result if a certificate is installed, which can be so even after an error.
 func printIssued(c *clientCommand, result enrollment.Result) error {
-	if !result.Issued {
+	if result.CertificateFile == "" {
 		return nil
 	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), result)
 	}
-	c.printLine("Issued certificate %s, valid until %s", result.SerialNumber, formatTime(result.NotAfter))
+	printCertificate(c, result)
 	for _, file := range [][2]string{{"key", result.KeyFile}, {"certificate", result.CertificateFile}, {"CA", result.CAFile}} {
 		if file[1] != "" {
 			c.printLine("  %-12s %s", file[0], file[1])
@@ -122,6 +122,14 @@ func printIssued(c *clientCommand, result enrollment.Result) error {
 	}
 	printSelfRenewal(c, result, command)
 	return nil
+}
+
+func printCertificate(c *clientCommand, result enrollment.Result) {
+	action := "Issued"
+	if !result.Issued {
+		action = "Already enrolled with"
+	}
+	c.printLine("%s certificate %s, valid until %s", action, result.SerialNumber, formatTime(result.NotAfter))
 }
 
 func printSelfRenewal(c *clientCommand, result enrollment.Result, command string) {

@@ -39,9 +39,9 @@ func newCertificateEnroll() *cobra.Command {
 write the same files as "certificate request". No kubeconfig is needed.
 
 The token is sent only to a server that has the fingerprint, and is used up only
-when the certificate is issued. If the response is lost, run the same command
-again. Afterwards "certificate renew" needs no kubeconfig either, unless the
-token has --self-renewal=false.`,
+when the certificate is issued. The command waits for an unavailable server until
+--timeout, and is safe to repeat. Afterwards "certificate renew" needs no
+kubeconfig either, unless the token has --self-renewal=false.`,
 		Example: `  pinnace certificate enroll web --token-file=token.txt --server=https://pki.example.test:7443 --fingerprint=sha256:3b9f...`,
 		Args:    oneArg,
 	}, enrollTimeout, func(ctx context.Context, c *clientCommand, args []string) (err error) {
@@ -53,10 +53,14 @@ token has --self-renewal=false.`,
 		if err != nil {
 			return err
 		}
-		result, err := request.Enroll(ctx, credentials)
+		result, err := enrollment.Retry(ctx, c.report, func() (enrollment.Result, error) {
+			return request.Enroll(ctx, credentials)
+		})
 		return errors.Join(err, printIssued(c, result))
 	})
 	f.add(command.Flags())
+	command.Flags().BoolVar(&request.Force, "force", false,
+		"Replace a valid NAME.crt even if the token's certificate lacks some of its names or usages, or has another signer.")
 	addKeyFlags(command.Flags(), &request.Key)
 	request.Extras.AddFlags(command.Flags())
 	return command
@@ -69,8 +73,8 @@ func newKubeconfigEnroll() *cobra.Command {
 		Use:   "enroll FILE",
 		Short: "Get a kubeconfig with an enrollment token",
 		Long: `Get the client certificate of a token from "token create --login", which prints
-this command, and write a kubeconfig with it. FILE must not exist, and gets mode
-0600. The token is handled as in "certificate enroll".`,
+this command, and write a kubeconfig with it. FILE gets mode 0600, and is never
+overwritten. The token is handled as in "certificate enroll".`,
 		Example: `  pinnace kubeconfig enroll ada.kubeconfig --token-file=token.txt --server=https://pki.example.test:7443 --fingerprint=sha256:3b9f...`,
 		Args:    oneArg,
 	}, enrollTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
@@ -81,14 +85,16 @@ this command, and write a kubeconfig with it. FILE must not exist, and gets mode
 		if err != nil {
 			return err
 		}
-		result, err := user.Enroll(ctx, credentials, args[0])
+		result, err := enrollment.Retry(ctx, c.report, func() (enrollment.Result, error) {
+			return user.Enroll(ctx, credentials, args[0])
+		})
 		if err != nil {
 			return err
 		}
 		if c.json {
 			return printJSON(c.OutOrStdout(), result)
 		}
-		c.printLine("Issued certificate %s, valid until %s", result.SerialNumber, formatTime(result.NotAfter))
+		printCertificate(c, result)
 		c.printLine("  %-12s %s", "kubeconfig", result.CertificateFile)
 		printSelfRenewal(c, result, "kubeconfig renew")
 		return nil

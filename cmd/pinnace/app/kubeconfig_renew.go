@@ -15,7 +15,6 @@ import (
 func newKubeconfigRenew() *cobra.Command {
 	var renewal enrollment.KubeconfigRenewal
 	var watch bool
-	var reload string
 	command := newCommandWithoutKubeconfig(&cobra.Command{
 		Use:   "renew FILE",
 		Short: "Renew a kubeconfig once, or keep it renewed",
@@ -36,19 +35,17 @@ cannot be renewed.`,
 		if err := c.completeOptions(&renewal.Renewal.Options); err != nil {
 			return usageError{err}
 		}
-		if reload != "" {
-			renewal.Renewal.Reload = func() error { return runReload(c, reload) }
-		}
+		renewal.Renewal.Reload = func(command string) error { return runReload(c, command) }
 		if watch {
 			return renewal.Watch(ctx, func(result enrollment.Result) { _ = printRenewal(c, result) })
 		}
-		result, err := renewal.Run(ctx)
+		result, err := c.retryIfTimeoutIsSet(ctx, func() (enrollment.Result, error) { return renewal.Run(ctx) })
 		if err == nil || result.Issued || result.CAUpdated {
 			err = errors.Join(err, printRenewal(c, result))
 		}
 		return err
 	})
 	command.Flags().StringVar(&renewal.Context, "context", "", "The context whose certificate to renew. Defaults to the current one.")
-	addRenewalFlags(command.Flags(), &renewal.Renewal, &watch, &reload)
+	addRenewalFlags(command.Flags(), &renewal.Renewal, &watch)
 	return command
 }

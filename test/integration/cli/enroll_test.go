@@ -192,7 +192,7 @@ func testEnroll(t *testing.T, s session) {
 	if strings.Contains(s.read(".web.state")+s.ok("token list -o json", `"state": "Used"`), token.Token[strings.LastIndex(token.Token, ".")+1:]) {
 		t.Error("the token's secret is in the state file or in the list")
 	}
-	machine.fails(enroll, "already used, for .*web.crt")
+	machine.ok(enroll, "^Already enrolled with certificate "+s.serial("web"))
 	machine.fails(strings.Replace(enroll, "@web", "@other", 1), "already used at .* for certificate "+s.serial("web"))
 
 	s.ok("token delete "+token.Token, "^Warning: [^\n]*stays valid[^\n]*\nDeleted token "+token.Name+"\n$")
@@ -201,7 +201,7 @@ func testEnroll(t *testing.T, s session) {
 	if second := s.verify("web"); second.Equal(first) || s.read("web.key") == key {
 		t.Error("want a new certificate for a new key")
 	}
-	machine.ok("certificate renew @web --force --duration=30d", "keeps the old certificate's lifetime.*the server shortened the lifetime.*Renewed")
+	machine.ok("certificate renew @web --force --duration=30d", "keeps the first certificate's lifetime.*the server shortened the lifetime.*Renewed")
 	require.NoError(t, ts.DiffError(want, describe()))
 	machine.fails("certificate renew @web --force --signer=pinnace.dev/client", `is from signer "pinnace.dev/serving"`)
 	machine.fails("certificate renew @web --force --via-csr", "--via-csr needs")
@@ -296,7 +296,10 @@ func testLostResponse(t *testing.T, s session) {
 	retry := func(s session, command, keyFile string) string {
 		t.Helper()
 		lose.Store(true)
-		s.fails(command, "got no response.*run the same command again")
+		first := s.start(command)
+		first.await("got no response")
+		first.interrupt() // enroll would keep trying
+		first.exits(exitFailure, "got no response.*run the same command again")
 		key := s.read(keyFile)
 		lose.Store(false)
 		s.ok(command, "Issued|Renewed")

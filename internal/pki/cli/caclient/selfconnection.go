@@ -43,12 +43,15 @@ func (c *Connection) ForSelfRenewal(saved Address) (_ *rest.Config, hasLogin boo
 	}
 	sharesRoot := login.Roots != "" && slices.ContainsFunc(saved.roots(), func(root *x509.Certificate) bool { return slices.ContainsFunc(login.roots(), root.Equal) })
 	hasLogin = login.URL != "" && hasCredentials(config) && (login.URL == saved.URL || sharesRoot)
-	config, err = clientcmd.NewDefaultClientConfig(clientcmdapi.Config{
+	holder, err := clientcmd.NewDefaultClientConfig(clientcmdapi.Config{
 		Clusters:       map[string]*clientcmdapi.Cluster{"saved": {Server: saved.URL, TLSServerName: saved.Name, CertificateAuthorityData: []byte(saved.Roots)}},
 		Contexts:       map[string]*clientcmdapi.Context{"saved": {Cluster: "saved"}},
 		CurrentContext: "saved",
 	}, &c.overrides).ClientConfig()
-	return config, hasLogin, err
+	if err == nil && login.URL == saved.URL {
+		holder.Proxy = config.Proxy
+	}
+	return holder, hasLogin, err
 }
 
 // selectsLogin reports whether a flag names a kubeconfig, an entry in one, or credentials.

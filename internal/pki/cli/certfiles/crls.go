@@ -24,9 +24,7 @@ type CRLUpdate struct {
 	// CRLs has an entry for each key of the CAs.
 	CRLs  []*x509.RevocationList
 	Roots []*x509.Certificate
-	// BeforeChange is called before a file is modified.
-	BeforeChange func() error
-	Warn         func(format string, args ...any)
+	Warn  Warn
 }
 
 // UpdateCRL brings NAME-ca.crl up to date, and returns its path if it has changed. The roots that the user has added to NAME-ca.crt
@@ -42,7 +40,7 @@ func (s Set) UpdateCRL(ctx context.Context, update CRLUpdate) (updated []string,
 		if err != nil || content == nil {
 			return err
 		}
-		if err := update.write(s.CRL(), content); err != nil {
+		if err := replace(s.CRL(), content); err != nil {
 			return err
 		}
 		updated = append(updated, s.CRL())
@@ -73,13 +71,19 @@ func (s Set) UpdatePeers(ctx context.Context, update CRLUpdate) (updated []strin
 		}
 		// Write the CRLs first, so that a new root is never without its CRL.
 		if crls != nil {
-			if err := update.write(s.PeerCRL(), crls); err != nil {
+			if err := replace(s.PeerCRL(), crls); err != nil {
 				return err
 			}
 			updated = append(updated, s.PeerCRL())
 		}
+		for _, ca := range stored {
+			if !slices.ContainsFunc(issuers, ca.Equal) {
+				update.Warn("removing %s from %s, because it is not a CA of a peer signer", ca.Subject, s.PeerRoots())
+			}
+		}
 		if hasNew(issuers, stored) || hasNew(stored, issuers) {
-			if err := update.write(s.PeerRoots(), userfile.EncodeCertificates(issuers...)); err != nil {
+			content := append(userfile.EncodeCertificates(issuers...), otherBlocks(old)...)
+			if err := replace(s.PeerRoots(), content); err != nil {
 				return err
 			}
 			updated = append(updated, s.PeerRoots())
@@ -87,13 +91,6 @@ func (s Set) UpdatePeers(ctx context.Context, update CRLUpdate) (updated []strin
 		return nil
 	})
 	return updated, err
-}
-
-func (u CRLUpdate) write(path string, content []byte) error {
-	if err := u.BeforeChange(); err != nil {
-		return err
-	}
-	return replace(path, content)
 }
 
 // intermediatesUnder returns the candidates that are CAs and chain to one of the roots.

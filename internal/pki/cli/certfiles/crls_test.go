@@ -94,7 +94,7 @@ func TestUpdatePeers(t *testing.T) {
 		"older and newer":    {both, both, crls{a.crl(2, 0), b.crl(1, 0)}, crls{a.crl(1, 0), b.crl(2, 0, 5)}, false, "a2 b2 .crl", ""},
 		"stored has expired": {onlyA, onlyA, crls{a.crl(9, 25*hour)}, crls{a.crl(1, 0)}, false, "a1 .crl", ""},
 		"a new key":          {onlyA, both, crls{a.crl(1, 0)}, crls{a.crl(1, 0), b.crl(1, 0)}, false, "a1 b1 .crl .crt", ""},
-		"a retired key":      {both, onlyA, crls{a.crl(1, 0), b.crl(1, 0)}, crls{a.crl(1, 0)}, false, "a1 .crl .crt", ""},
+		"a retired key":      {both, onlyA, crls{a.crl(1, 0), b.crl(1, 0)}, crls{a.crl(1, 0)}, false, "a1 .crl .crt", "removing CN=b"},
 		"a wrong signature":  {onlyA, both, crls{a.crl(1, 0)}, crls{b.crl(1, 0), otherKey.crl(2, 0)}, false, "a1", "no trusted certificate verifies"},
 		"served has expired": {onlyA, onlyA, crls{a.crl(1, 0)}, crls{a.crl(2, 25*hour, 5)}, false, "a1", "check the clocks"},
 		"not yet valid":      {onlyA, onlyA, crls{a.crl(1, 0)}, crls{a.crl(2, -hour, 5)}, false, "a1", "check the clocks"},
@@ -108,7 +108,7 @@ func TestUpdatePeers(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, message, changes := Set(filepath.Join(t.TempDir(), "web")), "", 0
+			s, message := Set(filepath.Join(t.TempDir(), "web")), ""
 			if test.storedRoots != nil {
 				write(t, s.PeerRoots(), userfile.EncodeCertificates(test.storedRoots...), 0o644)
 				write(t, s.PeerCRL(), encodeCRLs(test.stored), 0o644)
@@ -118,8 +118,7 @@ func TestUpdatePeers(t *testing.T) {
 			}
 			updated, err := s.UpdatePeers(t.Context(), CRLUpdate{
 				CRLs: test.served, Roots: test.roots,
-				BeforeChange: func() error { changes++; return nil },
-				Warn:         func(format string, args ...any) { message += fmt.Sprintf(format, args...) },
+				Warn: func(format string, args ...any) { message += fmt.Sprintf(format, args...) },
 			})
 			if err != nil {
 				message += err.Error()
@@ -133,8 +132,8 @@ func TestUpdatePeers(t *testing.T) {
 			for _, path := range updated {
 				got = append(got, filepath.Ext(path))
 			}
-			if diff := cmp.Diff(test.want, strings.Join(got, " ")); diff != "" || changes != len(updated) {
-				t.Errorf("%d changes were announced; CRLs and updates (-want +got):\n%s", changes, diff)
+			if diff := cmp.Diff(test.want, strings.Join(got, " ")); diff != "" {
+				t.Errorf("CRLs and updates (-want +got):\n%s", diff)
 			}
 			if !strings.Contains(message, test.wantMessage) || test.wantMessage == "" && message != "" {
 				t.Errorf("got the message %q, want %q", message, test.wantMessage)
@@ -154,7 +153,7 @@ func TestVersion1CRLIsKept(t *testing.T) {
 	version1, served := &x509.RevocationList{Raw: der}, staff.crl(1, 0)
 	write(t, s.PeerCRL(), encodeCRLs([]*x509.RevocationList{version1}), 0o644)
 	write(t, s.PeerRoots(), userfile.EncodeCertificates(staff.Certificate), 0o644)
-	_, err = s.UpdatePeers(t.Context(), CRLUpdate{CRLs: []*x509.RevocationList{served}, Roots: []*x509.Certificate{root.Certificate}, BeforeChange: noop, Warn: t.Errorf})
+	_, err = s.UpdatePeers(t.Context(), CRLUpdate{CRLs: []*x509.RevocationList{served}, Roots: []*x509.Certificate{root.Certificate}, Warn: t.Errorf})
 	require.NoError(t, err)
 	got, _ := os.ReadFile(s.PeerCRL())
 	if diff := cmp.Diff(string(encodeCRLs([]*x509.RevocationList{served, version1})), string(got)); diff != "" {
@@ -166,7 +165,7 @@ func TestUpdateCRLUsesTheChain(t *testing.T) {
 	t.Parallel()
 	root, s := newTestCA(t, "root", nil), Set(filepath.Join(t.TempDir(), "web"))
 	staff := newTestCA(t, "staff", root)
-	update := CRLUpdate{CRLs: []*x509.RevocationList{staff.crl(1, 0)}, Roots: []*x509.Certificate{root.Certificate}, BeforeChange: noop, Warn: t.Logf}
+	update := CRLUpdate{CRLs: []*x509.RevocationList{staff.crl(1, 0)}, Roots: []*x509.Certificate{root.Certificate}, Warn: t.Logf}
 	_, err := s.UpdateCRL(t.Context(), update)
 	wantError(t, err, "no trusted certificate verifies")
 	write(t, s.Certificate(), userfile.EncodeCertificates(staff.Certificate), 0o644)

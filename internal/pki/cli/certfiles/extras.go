@@ -16,6 +16,8 @@ type Extras struct {
 	PEM bool `json:"pem,omitempty"`
 	// PasswordFile selects NAME.p12. It is the absolute path of the file with the password.
 	PasswordFile string `json:"pkcs12PasswordFile,omitempty"`
+	// Alias is the alias of the key in NAME.p12. If it is empty, the file keeps the alias that it has.
+	Alias string `json:"pkcs12Alias,omitempty"`
 	// CRL selects NAME-ca.crl.
 	CRL bool `json:"crl,omitempty"`
 	// PeerSigners select NAME-peers.crt and NAME-peers.crl.
@@ -36,6 +38,26 @@ func (s Set) PeerRoots() string { return string(s) + "-peers.crt" }
 
 // PeerCRL is the path of the CRLs for PeerRoots.
 func (s Set) PeerCRL() string { return string(s) + "-peers.crl" }
+
+// ExtraFile is a file that Extras can select.
+type ExtraFile struct {
+	Kind, Path string
+	// Off is the flag that selects the file, with the value that deselects it.
+	Off      string
+	Selected bool
+	holdsKey bool
+}
+
+// ExtraFiles lists all extra files, whether or not they are selected or exist.
+func (s Set) ExtraFiles(extras Extras) []ExtraFile {
+	return []ExtraFile{
+		{"PEM", s.PEM(), "pem=false", extras.PEM, true},
+		{"PKCS #12", s.PKCS12(), "pkcs12-password-file=", extras.PasswordFile != "", true},
+		{"CRL", s.CRL(), "crl=false", extras.CRL, false},
+		{"peer CA", s.PeerRoots(), "peer-signer=", len(extras.PeerSigners) > 0, false},
+		{"peer CRL", s.PeerCRL(), "peer-signer=", len(extras.PeerSigners) > 0, false},
+	}
+}
 
 // Extras returns the selection that was last saved. It applies to every certificate of the set.
 func (s Set) Extras() Extras {

@@ -32,6 +32,9 @@ const (
 	lockTimeout     = 30 * time.Second
 )
 
+// Warn reports a warning to the user.
+type Warn func(format string, args ...any)
+
 // Set is the common path prefix of the files, such as /etc/tls/web.
 type Set string
 
@@ -154,9 +157,8 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 	})
 }
 
-// WriteRoots writes the root certificates and reports whether they changed. If beforeChange is not nil, it is called before the
-// file is modified.
-func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
+// WriteRoots writes the root certificates and reports whether they changed.
+func (s Set) WriteRoots(roots []*x509.Certificate) (bool, error) {
 	// Ignore the order of the roots. Otherwise two renewal processes that share this file would keep rewriting it in different
 	// orders, and each rewrite would trigger a reload command.
 	stored, _ := ReadCertificates(s.Roots())
@@ -165,11 +167,6 @@ func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (b
 	}
 	if err := s.checkRootsFit(len(roots)); err != nil {
 		return false, err
-	}
-	if beforeChange != nil {
-		if err := beforeChange(); err != nil {
-			return false, err
-		}
 	}
 	err := replace(s.Roots(), encodeLike(s.Roots(), roots))
 	return err == nil, err
@@ -182,7 +179,9 @@ func (s Set) RemoveNextKey(ctx context.Context) error {
 
 // WriteCertificate replaces the certificate file and the saved keystores in one atomic step. If the certificate was issued for
 // NAME.key.new, that key replaces NAME.key in the same step. Call UpdateKeystores afterwards, for those that could not take part.
-func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
+func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate, warn Warn) error {
+	stored, _ := ReadCertificates(s.Certificate())
+	warnAboutAdded(s.Certificate(), stored, chain, warn)
 	certificate := s.certificateFile(encodeLike(s.Certificate(), chain))
 	return s.withLock(ctx, func() error {
 		if err := s.finishSwap(); err != nil {
@@ -193,7 +192,7 @@ func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) er
 			if err := errors.Join(err, s.CanSwap()); err != nil {
 				return err
 			}
-			return s.swap(append(s.keystoreFiles(next, chain), key, certificate))
+			return s.swap(append(s.keystoreFiles(next, chain, warn), key, certificate))
 		}
 		if key, err := ReadKey(s.Key()); err == nil {
 			if !SameKey(key.Public(), chain[0].PublicKey) {
@@ -201,19 +200,10 @@ func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) er
 			}
 			// With the same key, each file is usable on its own. They can therefore be replaced one by one where a swap fails, such
 			// as on a file system without links.
-			if stores := s.keystoreFiles(key, chain); len(stores) > 0 && s.swap(append(stores, certificate)) == nil {
+			if stores := s.keystoreFiles(key, chain, warn); len(stores) > 0 && s.swap(append(stores, certificate)) == nil {
 				return nil
 			}
 		}
 		return replace(s.Certificate(), certificate.content)
 	})
 }
-
-// MarkReload records that the reload command must run, so that a later run retries it after a crash or a failure.
-func (s Set) MarkReload() error { return atomicfile.Write(s.hidden(".reload"), nil, keyMode) }
-
-// NeedsReload reports whether MarkReload was called since the last ClearReload.
-func (s Set) NeedsReload() bool { return datadir.Exists(s.hidden(".reload")) }
-
-// ClearReload records a successful reload.
-func (s Set) ClearReload() error { return os.RemoveAll(s.hidden(".reload")) }

@@ -60,7 +60,7 @@ func filesFor(t *testing.T, s Set, pair pki.KeyPair) []swapFile {
 	require.NoError(t, err)
 	key, err := s.keyFile(next)
 	require.NoError(t, err)
-	return append(s.keystoreFiles(next, chainOf(t, pair)), key, s.certificateFile(pair.CertPEM))
+	return append(s.keystoreFiles(next, chainOf(t, pair), t.Errorf), key, s.certificateFile(pair.CertPEM))
 }
 
 func TestSwapInterruptedAtEachStep(t *testing.T) {
@@ -97,11 +97,11 @@ func TestWriteCertificate(t *testing.T) {
 	t.Parallel()
 	pair, s := newPair(t), Set(filepath.Join(t.TempDir(), "web"))
 	write(t, s.NextKey(), pair.KeyPEM, 0o600)
-	require.NoError(t, s.WriteCertificate(t.Context(), chainOf(t, pair)))
+	require.NoError(t, s.WriteCertificate(t.Context(), chainOf(t, pair), t.Errorf))
 	if diff := cmp.Diff(map[string]os.FileMode{"web.key": 0o600, "web.crt": 0o644}, listing(t, s)); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
-	if err := s.WriteCertificate(t.Context(), chainOf(t, newPair(t))); err == nil {
+	if err := s.WriteCertificate(t.Context(), chainOf(t, newPair(t)), t.Errorf); err == nil {
 		t.Error("WriteCertificate accepted a certificate that does not match the key")
 	}
 	key, err := ReadKey(s.Key())
@@ -117,7 +117,7 @@ func TestWriteRootsFollowsLink(t *testing.T) {
 	write(t, target, nil, 0o644)
 	require.NoError(t, os.Symlink(target, s.Roots()))
 	for _, want := range []bool{true, false} {
-		if changed, err := s.WriteRoots(chainOf(t, pair), nil); err != nil || changed != want {
+		if changed, err := s.WriteRoots(chainOf(t, pair)); err != nil || changed != want {
 			t.Errorf("changed is %t, want %t: %v", changed, want, err)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"encoding/pem"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
@@ -35,7 +37,7 @@ func (s Set) HoldsChain() bool {
 func encodeLike(path string, certificates []*x509.Certificate) []byte {
 	old, _ := os.ReadFile(path)
 	if !isDER(old) {
-		return userfile.EncodeCertificates(certificates...)
+		return append(userfile.EncodeCertificates(certificates...), otherBlocks(old)...)
 	}
 	if _, err := x509.ParseCertificate(old); err == nil {
 		return certificates[0].Raw
@@ -72,5 +74,29 @@ func encodeKeyLike(path string, key crypto.Signer) ([]byte, error) {
 	if binary {
 		return block.Bytes, err
 	}
-	return pem.EncodeToMemory(&block), err
+	return append(pem.EncodeToMemory(&block), otherBlocks(old)...), err
+}
+
+// otherBlocks returns the PEM blocks that are neither certificates nor part of a key, such as DH parameters.
+func otherBlocks(content []byte) (kept []byte) {
+	text, _ := userfile.Text(content)
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		if kind := block.Type; !strings.HasSuffix(kind, "CERTIFICATE") && !strings.HasSuffix(kind, " KEY") &&
+			kind != "EC PARAMETERS" {
+			kept = append(kept, pem.EncodeToMemory(block)...)
+		}
+	}
+	return kept
+}
+
+// warnAboutAdded warns about each certificate that is lost when chain replaces those stored in a file, other than the
+// previous certificate and its intermediate CAs.
+func warnAboutAdded(path string, stored, chain []*x509.Certificate, warn Warn) {
+	for i, c := range stored {
+		isIntermediate := !bytes.Equal(c.RawSubject, c.RawIssuer) &&
+			slices.ContainsFunc(stored, func(child *x509.Certificate) bool { return child.CheckSignatureFrom(c) == nil })
+		if i > 0 && !isIntermediate && !slices.ContainsFunc(chain, c.Equal) {
+			warn("removing %s from %s, which holds only the certificate's chain: keep it in another file", c.Subject, path)
+		}
+	}
 }

@@ -36,11 +36,11 @@ func TestFilesKeepTheirEncoding(t *testing.T) {
 		s := Set(filepath.Join(t.TempDir(), "web"))
 		write(t, s.Certificate(), []byte(encode(before.Certificate.Raw)), 0o644)
 		write(t, s.Roots(), []byte(encode(before.Certificate.Raw)), 0o644)
-		if _, err := s.WriteRoots(slices.Concat(chainOf(t, before), chainOf(t, after)), nil); err == nil || !strings.Contains(err.Error(), "cannot hold 2 roots") {
+		if _, err := s.WriteRoots(slices.Concat(chainOf(t, before), chainOf(t, after))); err == nil || !strings.Contains(err.Error(), "cannot hold 2 roots") {
 			t.Errorf("%s: got %v, want an error that the file cannot hold 2 roots", name, err)
 		}
-		_, err := s.WriteRoots(chainOf(t, after), nil)
-		require.NoError(t, errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after))))
+		_, err := s.WriteRoots(chainOf(t, after))
+		require.NoError(t, errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after), t.Errorf)))
 		if want := encode(after.Certificate.Raw); read(t, s.Certificate()) != want || read(t, s.Roots()) != want {
 			t.Errorf("%s: the rewritten files did not keep their encoding", name)
 		}
@@ -59,7 +59,7 @@ func TestNewKeyKeepsItsEncoding(t *testing.T) {
 	for name, want := range map[string][]byte{"SEC 1": pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), "DER": der, "PKCS #8": pkcs8} {
 		write(t, s.Key(), want, 0o600)
 		write(t, s.NextKey(), pkcs8, 0o600)
-		if err := s.WriteCertificate(t.Context(), chainOf(t, pair)); err != nil || read(t, s.Key()) != string(want) {
+		if err := s.WriteCertificate(t.Context(), chainOf(t, pair), t.Errorf); err != nil || read(t, s.Key()) != string(want) {
 			t.Errorf("%s: the new key file did not keep the old encoding: %v", name, err)
 		}
 	}

@@ -4,6 +4,7 @@
 package certfiles
 
 import (
+	"cmp"
 	"context"
 	"crypto"
 	"crypto/x509"
@@ -21,10 +22,32 @@ import (
 
 // keystore is a file that holds both the private key and the certificate chain.
 type keystore struct {
-	path   string
-	encode func(crypto.Signer, []*x509.Certificate) ([]byte, error)
+	path string
+	// alias is the alias that the key must have, if any. warning is about the keystore's settings.
+	alias, warning string
+	// encode returns the new content, which keeps what it can of the old.
+	encode func(old []byte, key crypto.Signer, chain []*x509.Certificate) ([]byte, error)
 	// decode returns nil for each part that it cannot read.
 	decode func([]byte) (crypto.Signer, []*x509.Certificate)
+}
+
+// replacement returns the keystore's next content, and warns about what it loses.
+func (k keystore) replacement(key crypto.Signer, chain []*x509.Certificate, warn Warn) ([]byte, error) {
+	old, _ := os.ReadFile(k.path)
+	storedKey, stored := k.decode(old)
+	if len(old) > 0 && storedKey == nil {
+		warn("replacing all of %s, because it is damaged, has another password, or does not hold exactly one key", k.path)
+	}
+	if alias := aliasOf(old); alias != "" && !k.hasAlias(old) {
+		warn("changing the alias in %s from %q to %q (--pkcs12-alias)", k.path, alias, k.alias)
+	}
+	warnAboutAdded(k.path, stored, chain, warn)
+	return k.encode(old, key, chain)
+}
+
+// hasAlias ignores case, as Java does.
+func (k keystore) hasAlias(content []byte) bool {
+	return k.alias == "" || strings.EqualFold(aliasOf(content), k.alias)
 }
 
 // keystores returns the selected keystores. If the password cannot be read, it returns the others along with the error.
@@ -35,19 +58,24 @@ func (s Set) keystores(extras Extras) (stores []keystore, _ error) {
 	if extras.PasswordFile == "" {
 		return stores, nil
 	}
-	password, err := readPassword(extras.PasswordFile)
+	password, hasCR, err := readPassword(extras.PasswordFile)
 	if err != nil {
 		return stores, fmt.Errorf("cannot write %s: %w", s.PKCS12(), err)
 	}
-	return append(stores, pkcs12Keystore(s.PKCS12(), password)), nil
+	store := pkcs12Keystore(s.PKCS12(), password, extras.Alias)
+	if hasCR {
+		store.warning = fmt.Sprintf("OpenSSL cannot open %s with %s, because it takes the carriage return after the "+
+			"password for a part of it: change the line ending from CRLF to LF", s.PKCS12(), extras.PasswordFile)
+	}
+	return append(stores, store), nil
 }
 
 func pemKeystore(path string) keystore {
 	return keystore{
 		path: path,
-		encode: func(key crypto.Signer, chain []*x509.Certificate) ([]byte, error) {
+		encode: func(old []byte, key crypto.Signer, chain []*x509.Certificate) ([]byte, error) {
 			content, err := certgen.EncodeKey(key, certgen.PKCS8)
-			return append(userfile.EncodeCertificates(chain...), content...), err
+			return slices.Concat(userfile.EncodeCertificates(chain...), content, otherBlocks(old)), err
 		},
 		decode: func(content []byte) (crypto.Signer, []*x509.Certificate) {
 			key, _, _ := userfile.PrivateKey(content)
@@ -57,12 +85,16 @@ func pemKeystore(path string) keystore {
 	}
 }
 
-func pkcs12Keystore(path, password string) keystore {
+func pkcs12Keystore(path, password, alias string) keystore {
 	return keystore{
-		path: path,
-		encode: func(key crypto.Signer, chain []*x509.Certificate) ([]byte, error) {
+		path: path, alias: alias,
+		encode: func(old []byte, key crypto.Signer, chain []*x509.Certificate) ([]byte, error) {
 			// Name the algorithms' year, so that a newer library does not write files that older programs cannot read.
-			return pkcs12.Modern2023.Encode(key, chain[0], chain[1:], password)
+			content, err := pkcs12.Modern2023.Encode(key, chain[0], chain[1:], password)
+			if alias := cmp.Or(alias, aliasOf(old)); alias != "" && err == nil {
+				return withAlias(content, alias, password)
+			}
+			return content, err
 		},
 		decode: func(content []byte) (crypto.Signer, []*x509.Certificate) {
 			key, leaf, intermediates, err := pkcs12.DecodeChain(content, password)
@@ -74,25 +106,27 @@ func pkcs12Keystore(path, password string) keystore {
 	}
 }
 
-// readPassword returns the first line of a file, as OpenSSL and keytool do.
-func readPassword(path string) (string, error) {
+// readPassword returns the first line of a file, as keytool does, and whether that ends in a carriage return.
+func readPassword(path string) (password string, hasCR bool, _ error) {
 	if userfile.IsPipe(path) {
-		return "", fmt.Errorf("the password file %s is a pipe, which a later renewal cannot read", path)
+		return "", false, fmt.Errorf("the password file %s is a pipe, which a later renewal cannot read", path)
 	}
 	content, err := userfile.Read(path)
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
-	password, _, _ := strings.Cut(string(content), "\n")
-	switch password = strings.TrimSuffix(password, "\r"); {
+	password, _, _ = strings.Cut(string(content), "\n")
+	switch password, hasCR = strings.CutSuffix(password, "\r"); {
 	case password == "":
-		return "", fmt.Errorf("the first line of %s has no password", path)
+		return "", false, fmt.Errorf("the first line of %s has no password", path)
 	case strings.Trim(password, " ") != password:
-		return "", fmt.Errorf("the password in %s starts or ends with a space, which some programs would drop: remove it", path)
+		return "", false, fmt.Errorf(
+			"the password in %s starts or ends with a space, which some programs would drop: remove it", path)
 	case strings.ContainsFunc(password, func(r rune) bool { return r < ' ' || r > '~' }):
-		return "", fmt.Errorf("the password in %s must be printable ASCII without a byte order mark, because Java accepts no other", path)
+		return "", false, fmt.Errorf(
+			"the password in %s must be printable ASCII without a byte order mark, because Java accepts no other", path)
 	}
-	return password, nil
+	return password, hasCR, nil
 }
 
 // CheckKeystores fails if the selected keystores cannot be written, or if a newly selected one would overwrite anything but the
@@ -124,9 +158,9 @@ func (s Set) CheckKeystores(extras Extras, keyPath string) error {
 	return nil
 }
 
-// UpdateKeystores writes each saved keystore that lacks the installed certificate or the key in keyPath, and returns their paths. It
-// calls beforeChange before it modifies a file.
-func (s Set) UpdateKeystores(ctx context.Context, keyPath string, beforeChange func() error) (updated []string, _ error) {
+// UpdateKeystores writes each saved keystore that lacks the installed certificate or the key in keyPath, and returns
+// their paths.
+func (s Set) UpdateKeystores(ctx context.Context, keyPath string, warn Warn) (updated []string, _ error) {
 	stores, passwordErr := s.keystores(s.Extras())
 	if len(stores) == 0 {
 		return nil, passwordErr
@@ -141,15 +175,16 @@ func (s Set) UpdateKeystores(ctx context.Context, keyPath string, beforeChange f
 			return fmt.Errorf("cannot write %s, because %s is not for the key in %s", stores[0].path, s.Certificate(), keyPath)
 		}
 		for _, store := range stores {
+			if store.warning != "" {
+				warn("%s", store.warning)
+			}
 			old, _ := os.ReadFile(store.path)
 			// The keystore may have more certificates, because a DER certificate file has no place for intermediate CAs.
-			if storedKey, stored := store.decode(old); storedKey != nil && SameKey(key.Public(), storedKey.Public()) && !hasNew(chain, stored) {
+			storedKey, stored := store.decode(old)
+			if storedKey != nil && SameKey(key.Public(), storedKey.Public()) && !hasNew(chain, stored) && store.hasAlias(old) {
 				continue
 			}
-			content, err := store.encode(key, chain)
-			if err == nil {
-				err = beforeChange()
-			}
+			content, err := store.replacement(key, chain, warn)
 			if err == nil {
 				err = replaceLike(store.path, content, s.keystoreModel(store.path), keyMode)
 			}
@@ -174,10 +209,13 @@ func (s Set) keystoreModel(path string) string {
 
 // keystoreFiles returns the new content of the keystores that can be swapped together with the certificate. It omits the others, so
 // that they cannot stop a renewal. UpdateKeystores writes them, or reports why it cannot.
-func (s Set) keystoreFiles(key crypto.Signer, chain []*x509.Certificate) (files []swapFile) {
+func (s Set) keystoreFiles(key crypto.Signer, chain []*x509.Certificate, warn Warn) (files []swapFile) {
 	stores, _ := s.keystores(s.Extras())
 	for _, store := range stores {
-		if content, err := store.encode(key, chain); err == nil && canSwapFile(store.path) == nil && canReplace(store.path) == nil {
+		if canSwapFile(store.path) != nil || canReplace(store.path) != nil {
+			continue
+		}
+		if content, err := store.replacement(key, chain, warn); err == nil {
 			files = append(files, swapFile{path: store.path, content: content, model: s.keystoreModel(store.path), mode: keyMode})
 		}
 	}

@@ -15,8 +15,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-func noop() error { return nil }
-
 func wantError(t *testing.T, err error, text string) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), text) {
@@ -38,7 +36,7 @@ func withKeystores(t *testing.T, pair pki.KeyPair) Set {
 
 func wantKeystoreUpdates(t *testing.T, s Set, want ...string) {
 	t.Helper()
-	got, err := s.UpdateKeystores(t.Context(), s.Key(), noop)
+	got, err := s.UpdateKeystores(t.Context(), s.Key(), t.Logf)
 	require.NoError(t, err)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("updated keystores (-want +got):\n%s", diff)
@@ -85,11 +83,11 @@ func TestRenewalWithoutThePassword(t *testing.T) {
 	// An unrelated NAME.key.new belongs to a pending request, and must survive a swap with the same key.
 	write(t, s.NextKey(), newPair(t).KeyPEM, 0o600)
 	chain := append(chainOf(t, pair), chainOf(t, newPair(t))...)
-	require.NoError(t, s.WriteCertificate(t.Context(), chain))
+	require.NoError(t, s.WriteCertificate(t.Context(), chain, t.Logf))
 	if stored, err := ReadCertificates(s.PEM()); err != nil || len(stored) != 2 || listing(t, s)["web.key.new"] != 0o600 {
 		t.Errorf("web.pem has %d certificates, and the files are %v: %v", len(stored), listing(t, s), err)
 	}
-	_, err := s.UpdateKeystores(t.Context(), s.Key(), noop)
+	_, err := s.UpdateKeystores(t.Context(), s.Key(), t.Logf)
 	wantError(t, err, "cannot write "+s.PKCS12())
 }
 

@@ -22,6 +22,8 @@ type State struct {
 	// Request is a hash of the request that the certificate was issued for.
 	Request        string    `json:"request,omitempty"`
 	RevocationTime time.Time `json:"revocationTime,omitzero"`
+	// Duration is the lifetime that was requested, which the signer may have changed. Zero is the signer's default.
+	Duration *time.Duration `json:"duration,omitempty"`
 	// NextKeyIsFresh is true once any NAME.key.new from before the certificate's revocation has been removed. If that file exists
 	// now, it was created after the revocation.
 	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`

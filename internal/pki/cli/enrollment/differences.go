@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
@@ -47,14 +48,21 @@ func (o Options) warnAboutNames(order order) {
 	}
 }
 
-// warnAboutDifferences warns about a shortened lifetime, and about requested names, usages and extensions that the certificate lacks.
+// warnAboutDifferences warns about a changed lifetime, and about requested names, usages and extensions that the
+// certificate lacks.
 func (o Options) warnAboutDifferences(group *caclient.Group, order order, certificate *x509.Certificate) {
-	if lifetime := certificate.NotAfter.Sub(certificate.NotBefore); lifetime < o.Duration-backdate {
-		cause := "signer " + o.Signer
-		if group.HasNoLogin() { // the token or the old certificate also limits the lifetime
-			cause = "the server"
-		}
-		o.Report("Warning: %s shortened the lifetime to %s", cause, duration.HumanDuration(lifetime))
+	cause := "signer " + o.Signer
+	if group.HasNoLogin() { // the token or the first certificate also limits the lifetime
+		cause = "the server"
+	}
+	switch lifetime := lifetimeOf(certificate); {
+	case lifetime < o.Duration-backdate:
+		o.warn("%s shortened the lifetime to %s", cause, duration.HumanDuration(lifetime))
+	case o.Duration > 0 && lifetime > o.Duration+backdate:
+		o.warn("%s extended the lifetime to %s", cause, duration.HumanDuration(lifetime))
+	case o.Duration == 0 && order.isRenewal && lifetime < lifetimeOf(order.previousCert)-backdate:
+		o.warn("%s shortened the lifetime from %s to %s", cause,
+			duration.HumanDuration(lifetimeOf(order.previousCert)), duration.HumanDuration(lifetime))
 	}
 	granted := contentsOf(certificate.RawSubject, certificate.Extensions)
 	lacking := func(requested []string) []string {
@@ -77,6 +85,8 @@ func (o Options) warnAboutDifferences(group *caclient.Group, order order, certif
 			strings.Join(unsubmitted, ", "))
 	}
 }
+
+func lifetimeOf(c *x509.Certificate) time.Duration { return c.NotAfter.Sub(c.NotBefore) }
 
 const usagePrefix = "usage "
 
@@ -109,4 +119,13 @@ func contentsOf(rawSubject []byte, extensions []pkix.Extension) (items []string)
 		}
 	}
 	return items
+}
+
+// lostIn describes what an installed certificate has, but one for the template and the usages would lack.
+func lostIn(installed *x509.Certificate, template *x509.CertificateRequest, usages []certificatesv1.KeyUsage) []string {
+	kept := slices.Concat(contentsOf(template.RawSubject, template.ExtraExtensions), describeUsages(usages))
+	purposes, _ := purposesIn(usagesOf(installed))
+	names := templateOf(installed, false)
+	had := slices.Concat(contentsOf(names.RawSubject, names.ExtraExtensions), describeUsages(purposes))
+	return slices.DeleteFunc(had, func(item string) bool { return slices.Contains(kept, item) })
 }

@@ -4,6 +4,7 @@
 package enrollment
 
 import (
+	"cmp"
 	"context"
 	"crypto"
 	"crypto/x509"
@@ -13,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -45,31 +47,67 @@ type tokenSession struct {
 	template *x509.CertificateRequest
 	// yielded is the token's certificate, if the token has been used.
 	yielded *x509.Certificate
+	// enrolled is true if the installed certificate is valid, and is the token's or a renewal of it. Only client and
+	// renewsItself are then certain to be set.
+	enrolled, renewsItself bool
 }
 
 // openSession verifies the server, and only then sends it the token. It sets the signer and the lifetime to those of the token.
-func (o *Options) openSession(ctx context.Context, credentials Credentials) (s tokenSession, _ error) {
+// installed is the existing certificate chain, and key its key. Both may be nil.
+func (o *Options) openSession(
+	ctx context.Context, credentials Credentials, installed []*x509.Certificate, key crypto.Signer,
+) (tokenSession, error) {
 	server, err := credentials.Server.Discover(ctx, credentials.Fingerprints)
 	if err != nil {
-		return s, fmt.Errorf("%w\nthe token was not sent", err)
+		return tokenSession{}, fmt.Errorf("%w\nthe token was not sent", err)
 	}
 	name := credentials.Token.Name
-	if s.client, err = caclient.NewWithToken(ctx, server, credentials.Token, o.Report); err != nil {
+	s, err := o.readToken(ctx, server, credentials.Token)
+	isSpent := apierrors.IsUnauthorized(err) || err == nil && s.token.Status.UseTime != nil
+	if installed == nil || !isSpent {
 		return s, o.explainTokenError(err, name)
+	}
+	// The certificate's record names the token even after the token has been deleted.
+	if key != nil {
+		client, record, holderErr := o.connectAsHolder(ctx, server.Config(), installed[0], key)
+		if holderErr == nil && record.Spec.SelfRenewal.Token == name {
+			o.Signer = record.Spec.SignerName
+			return tokenSession{client: client, enrolled: true, renewsItself: true}, nil
+		} else if err != nil && isTemporary(holderErr) {
+			return s, holderErr
+		}
+	}
+	if leaf, first := installed[0], s.yielded; err == nil && first != nil &&
+		(leaf.Equal(first) || certfiles.SameKey(leaf.PublicKey, first.PublicKey) && leaf.NotBefore.After(first.NotBefore)) {
+		err = o.allowUnknownRevocation(s.client.Groups()[0].CheckRevocation(ctx, installed, nil))
+		if isRevoked(err) || time.Now().After(leaf.NotAfter) {
+			err = apierrors.NewUnauthorized("token " + name + " was already used, and its certificate is revoked or has expired")
+		}
+		s.enrolled, s.renewsItself = true, s.token.Spec.SelfRenewal
+	}
+	return s, o.explainTokenError(err, name)
+}
+
+func (o *Options) readToken(
+	ctx context.Context, server caclient.Address, token enrollauth.Token,
+) (s tokenSession, err error) {
+	name := token.Name
+	if s.client, err = caclient.NewWithToken(ctx, server, token, o.Report); err != nil {
+		return s, err
 	}
 	pki, err := s.client.PKI()
 	if err != nil {
 		return s, err
 	}
 	if s.token, err = pki.EnrollmentTokens().Get(ctx, name, metav1.GetOptions{}); err != nil {
-		return s, o.explainTokenError(err, name)
+		return s, err
 	}
 	if serial := s.token.Status.SerialNumber; serial != "" {
 		// Without the record the token counts as used, and cannot be resumed.
 		if record, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{}); err == nil {
 			s.yielded, _ = x509.ParseCertificate(record.Spec.Certificate)
 		} else if !apierrors.IsNotFound(err) {
-			return s, o.explainTokenError(err, name)
+			return s, err
 		}
 	}
 	spec := s.token.Spec
@@ -111,13 +149,21 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 	if err != nil {
 		return Result{}, err
 	}
-	session, err := r.openSession(ctx, credentials)
+	installedKey, _ := certfiles.ReadKey(cmp.Or(r.Key.KeyFile, r.Files.Key()))
+	session, err := r.openSession(ctx, credentials, previous, installedKey)
 	if err != nil {
 		return Result{}, err
 	}
-	if yielded := session.yielded; yielded != nil && previous != nil &&
-		certfiles.SameKey(previous[0].PublicKey, yielded.PublicKey) && !previous[0].NotBefore.Before(yielded.NotBefore) {
-		return Result{}, fmt.Errorf("token %s was already used, for %s: to renew that, use \"%s certificate renew\"", session.token.Name, r.Files.Certificate(), r.Program)
+	connect := func(context.Context) (*caclient.Client, error) { return session.client, nil }
+	if session.enrolled {
+		// Complete the other files, in case the earlier run was interrupted, but do not renew.
+		r.Key.New = false
+		renewal := Renewal{Options: r.Options, Files: r.Files, Key: r.Key, Extras: r.Extras, holdUntil: previous[0].NotAfter}
+		result, err := renewal.Run(ctx, connect)
+		if result.SelfRenewal = session.renewsItself; result.SelfRenewal {
+			err = errors.Join(err, r.saveServer(ctx, r.Files, session.client, true))
+		}
+		return result, err
 	}
 	var public crypto.PublicKey
 	if key != nil {
@@ -127,11 +173,30 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 		return Result{}, err
 	}
 	r.Template, r.Usages = session.template, session.token.Spec.Usages
-	result, err := r.Run(ctx, func(context.Context) (*caclient.Client, error) { return session.client, nil })
+	r.guardsPrevious = !r.Force && session.yielded == nil
+	result, err := r.Run(ctx, connect)
 	if extras := r.Files.Extras(); result.Issued && !result.SelfRenewal && (extras.CRL || len(extras.PeerSigners) > 0) {
 		r.Report("Warning: the CRLs expire within a day, and refreshing them needs a kubeconfig, because the certificate does not renew itself")
 	}
 	return result, r.explainTokenError(err, session.token.Name)
+}
+
+// refuseLoss fails if the token's certificate would replace a valid one without being able to do its job.
+func (r Request) refuseLoss(installed *x509.Certificate) error {
+	isPlaceholder := caclient.RootOf([]*x509.Certificate{installed}, []*x509.Certificate{installed}) != nil
+	if isPlaceholder || time.Now().After(installed.NotAfter) || !r.Files.State(installed).RevocationTime.IsZero() {
+		return nil
+	}
+	lost := lostIn(installed, r.Template, r.Usages)
+	if r.issuer != r.Signer {
+		lost = append(lost, "issuer "+installed.Issuer.String())
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s is valid, and has what the token's certificate would lack: %s\n"+
+		"the token was not used: choose another name, or set --force to replace it",
+		r.Files.Certificate(), strings.Join(lost, ", "))
 }
 
 // Enroll uses a token to get a client certificate, and writes a kubeconfig with it to a new file. The token determines the user.
@@ -146,11 +211,24 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 	if errors.Is(err, fs.ErrNotExist) {
 		err = certfiles.CanEdit(path)
 	}
-	if err := errors.Join(err, refuseExisting(content)); err != nil {
+	file := KubeconfigRenewal{Path: path}
+	existing, invalid := file.readFiles(ctx)
+	if invalid != nil {
+		existing, err = renewalState{key: &loadedKey{}}, errors.Join(err, refuseExisting(content))
+	}
+	if err != nil {
 		return result, err
 	}
-	session, err := u.openSession(ctx, credentials)
+	session, err := u.openSession(ctx, credentials, existing.chain, existing.key.private)
 	if err != nil {
+		return result, err
+	}
+	if session.enrolled {
+		result = Result{SignerName: u.Signer, SelfRenewal: session.renewsItself}
+		result.describeKubeconfig(path, existing.chain[0], 0)
+		return result, nil
+	}
+	if err := refuseExisting(content); err != nil {
 		return result, err
 	}
 	spec := session.token.Spec
@@ -190,7 +268,13 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 			return clientcmd.Write(*config)
 		})
 	})
-	return result, u.explainTokenError(err, session.token.Name)
+	if err != nil {
+		return Result{}, u.explainTokenError(err, session.token.Name)
+	}
+	if _, err := file.readFiles(ctx); err == nil {
+		u.warnIfUnsaved(file.Renewal.Files.RecordFirstVersion(file.Renewal.version()))
+	}
+	return result, nil
 }
 
 func (r *Result) describeKubeconfig(path string, certificate *x509.Certificate, renewBefore time.Duration) {

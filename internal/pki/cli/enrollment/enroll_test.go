@@ -55,7 +55,9 @@ func TestEnrollAndRenew(t *testing.T) {
 	require.NoError(t, enroll(request))
 	wantEqual(t, "names", s.installed().DNSNames, []string{"web.test"})
 	wantEqual(t, "saved address", s.files.Server().URL, credentials.Server.URL)
-	wantError(t, enroll(request), "was already used, for "+s.files.Certificate())
+	first := s.installed()
+	require.NoError(t, enroll(request))
+	wantEqual(t, "certificate after repeating the command", s.installed().Raw, first.Raw)
 	wantError(t, enroll(Request{Options: s.options(), Files: s.files + "2"}), "was already used at")
 
 	renewal := s.renewal()
@@ -117,8 +119,9 @@ func TestKubeconfigEnrollAndRenew(t *testing.T) {
 	s.update(func() { s.loginAs = "" })
 	first, err := user.Enroll(t.Context(), credentials, path)
 	require.NoError(t, err)
-	_, err = user.Enroll(t.Context(), credentials, path)
-	wantError(t, err, "already exists")
+	repeated, err := user.Enroll(t.Context(), credentials, path)
+	require.NoError(t, err)
+	wantEqual(t, "certificate after repeating the command", repeated.SerialNumber, first.SerialNumber)
 
 	renewal := &KubeconfigRenewal{Renewal: Renewal{Options: s.options(), Force: true}, Path: path}
 	renewed, err := renewal.Run(t.Context())

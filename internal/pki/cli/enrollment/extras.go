@@ -37,6 +37,8 @@ func (e *Extras) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&e.values.PEM, "pem", false, "Also write NAME.pem, with the certificate and the key, as HAProxy needs."+kept)
 	flags.StringVar(&e.values.PasswordFile, "pkcs12-password-file", "",
 		"Also write NAME.p12, a PKCS #12 keystore whose password is the first line of this file."+kept)
+	flags.StringVar(&e.values.Alias, "pkcs12-alias", "",
+		"The alias of the key in NAME.p12. By default, the file keeps its alias, which Java shows as 1 in a new file.")
 	flags.BoolVar(&e.values.CRL, "crl", false, "Also write NAME-ca.crl, with the CRLs of the signer's CA."+kept)
 	flags.StringSliceVar(&e.values.PeerSigners, "peer-signer", nil,
 		"Also write NAME-peers.crt and NAME-peers.crl, with the roots and CRLs of these signers, to verify clients. Later runs keep them current.")
@@ -73,6 +75,14 @@ func (e Extras) applyTo(extras certfiles.Extras) (_ certfiles.Extras, err error)
 			extras.PasswordFile, err = filepath.Abs(extras.PasswordFile)
 		}
 	}
+	if e.isSet("pkcs12-alias") {
+		if extras.Alias = e.values.Alias; extras.Alias != "" && extras.PasswordFile == "" {
+			return extras, errors.New("--pkcs12-alias requires --pkcs12-password-file")
+		}
+		if strings.ContainsFunc(extras.Alias, func(r rune) bool { return r < ' ' || r > '~' }) {
+			return extras, fmt.Errorf("--pkcs12-alias must be printable ASCII, not %q", extras.Alias)
+		}
+	}
 	return extras, err
 }
 
@@ -92,12 +102,11 @@ func (r Result) ExtrasUpdated() bool {
 // extrasWriter writes the extra files of a request or a renewal. It saves a choice only once that has proved usable, so that a
 // mistyped flag does not break later runs.
 type extrasWriter struct {
-	flags        Extras
-	files        certfiles.Set
-	key          KeySource
-	signer       string
-	beforeChange func() error
-	warn         caclient.Reporter
+	flags  Extras
+	files  certfiles.Set
+	key    KeySource
+	signer string
+	warn   certfiles.Warn
 	// If unattended is true, a problem with a keystore that was selected earlier does not stop the run before the certificate is renewed.
 	unattended bool
 }
@@ -107,7 +116,7 @@ func (w extrasWriter) keyPath() string { return cmp.Or(w.key.KeyFile, w.files.Ke
 func (w extrasWriter) selectKeystores(ctx context.Context) (certfiles.Extras, error) {
 	saved := w.files.Extras()
 	extras, err := w.flags.applyTo(saved)
-	unchanged := extras.PEM == saved.PEM && extras.PasswordFile == saved.PasswordFile
+	unchanged := extras.PEM == saved.PEM && extras.PasswordFile == saved.PasswordFile && extras.Alias == saved.Alias
 	if err != nil || unchanged && w.unattended {
 		return extras, err
 	}
@@ -117,7 +126,9 @@ func (w extrasWriter) selectKeystores(ctx context.Context) (certfiles.Extras, er
 	if err := w.files.CheckKeystores(extras, w.keyPath()); err != nil || unchanged {
 		return extras, err
 	}
-	return extras, w.files.UpdateExtras(ctx, func(saved *certfiles.Extras) { saved.PEM, saved.PasswordFile = extras.PEM, extras.PasswordFile })
+	return extras, w.files.UpdateExtras(ctx, func(saved *certfiles.Extras) {
+		saved.PEM, saved.PasswordFile, saved.Alias = extras.PEM, extras.PasswordFile, extras.Alias
+	})
 }
 
 // update brings all extra files up to date, and lists them in result. A failure of one does not stop the others.
@@ -126,23 +137,25 @@ func (w extrasWriter) update(ctx context.Context, client *caclient.Client, resul
 	if err != nil {
 		return err
 	}
-	keystores, keystoresErr := w.files.UpdateKeystores(ctx, w.keyPath(), w.beforeChange)
+	keystores, keystoresErr := w.files.UpdateKeystores(ctx, w.keyPath(), w.warn)
 	crl, crlErr := w.updateCRL(ctx, client, extras.CRL)
 	peers, peersErr := w.updatePeers(ctx, client, extras.PeerSigners)
 
 	updated, earlier := slices.Concat(keystores, crl, peers), result.ExtraFiles
 	result.ExtraFiles = nil
-	add := func(selected bool, kind, path string) {
-		if selected && datadir.Exists(path) {
-			changed := slices.Contains(updated, path) || slices.Contains(earlier, ExtraFile{kind, path, true})
-			result.ExtraFiles = append(result.ExtraFiles, ExtraFile{kind, path, changed})
+	for _, file := range w.files.ExtraFiles(extras) {
+		flag, _, _ := strings.Cut(file.Off, "=")
+		switch path := file.Path; {
+		case !datadir.Exists(path):
+		case file.Selected:
+			changed := slices.Contains(updated, path) || slices.Contains(earlier, ExtraFile{file.Kind, path, true})
+			result.ExtraFiles = append(result.ExtraFiles, ExtraFile{file.Kind, path, changed})
+		case !w.flags.isSet(flag) && filepath.Clean(path) != filepath.Clean(w.keyPath()):
+			// The selection may have been lost with the state file.
+			w.warn("%s is not kept current: set --%s once, remove the file, or ignore it with --%s",
+				path, flag, file.Off)
 		}
 	}
-	add(extras.PEM, "PEM", w.files.PEM())
-	add(extras.PasswordFile != "", "PKCS #12", w.files.PKCS12())
-	add(extras.CRL, "CRL", w.files.CRL())
-	add(len(extras.PeerSigners) > 0, "peer CA", w.files.PeerRoots())
-	add(len(extras.PeerSigners) > 0, "peer CRL", w.files.PeerCRL())
 	return errors.Join(keystoresErr, crlErr, peersErr)
 }
 
@@ -179,7 +192,7 @@ func (w extrasWriter) updatePeers(ctx context.Context, client *caclient.Client, 
 }
 
 func (w extrasWriter) fetchCRLs(ctx context.Context, client *caclient.Client, signers ...string) (certfiles.CRLUpdate, error) {
-	update := certfiles.CRLUpdate{BeforeChange: w.beforeChange, Warn: w.warn}
+	update := certfiles.CRLUpdate{Warn: w.warn}
 	for _, signer := range signers {
 		roots, crls, err := client.SignerCRLs(ctx, signer)
 		if err != nil {

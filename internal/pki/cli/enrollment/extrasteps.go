@@ -13,13 +13,12 @@ import (
 )
 
 // checkExtras finds the problems of the extra files before a certificate is requested, which may use up a token.
-func (r Request) checkExtras(ctx context.Context, client *caclient.Client) error {
+func (r *Request) checkExtras(ctx context.Context, client *caclient.Client) error {
 	writer := r.extrasWriter()
 	extras, err := writer.selectKeystores(ctx)
 	if err != nil {
 		return err
 	}
-	writer.warn = func(string, ...any) {} // updateExtras reports the same warnings
 	if _, err := writer.updatePeers(ctx, client, extras.PeerSigners); err != nil || !extras.CRL {
 		return err
 	}
@@ -27,19 +26,15 @@ func (r Request) checkExtras(ctx context.Context, client *caclient.Client) error
 	return err
 }
 
-func (r Request) updateExtras(ctx context.Context, client *caclient.Client, result *Result) error {
+func (r *Request) updateExtras(ctx context.Context, client *caclient.Client, result *Result) error {
 	if err := r.extrasWriter().update(ctx, client, result); err != nil {
 		return fmt.Errorf("%w\nthe certificate is installed: to write the remaining files, use \"%s certificate renew\" with the same flags for them", err, r.Program)
 	}
 	return nil
 }
 
-func (r Request) extrasWriter() extrasWriter {
-	return extrasWriter{
-		flags: r.Extras, files: r.Files, key: r.Key, signer: r.Signer,
-		beforeChange: func() error { return nil },
-		warn:         func(format string, args ...any) { r.Report("Warning: "+format, args...) },
-	}
+func (r *Request) extrasWriter() extrasWriter {
+	return extrasWriter{flags: r.Extras, files: r.Files, key: r.Key, signer: r.Signer, warn: r.warnOnce}
 }
 
 // selectExtras checks and saves the flags that need no server.
@@ -53,7 +48,7 @@ func (r *Renewal) updateExtras(ctx context.Context, client *caclient.Client, res
 }
 
 func (r *Renewal) extrasWriter() extrasWriter {
-	return extrasWriter{flags: r.Extras, files: r.Files, key: r.Key, signer: r.Signer, beforeChange: r.markReload, warn: r.warnOnce, unattended: true}
+	return extrasWriter{flags: r.Extras, files: r.Files, key: r.Key, signer: r.Signer, warn: r.warnOnce, unattended: true}
 }
 
 // checkPeriod returns the longest time between two iterations of Watch.

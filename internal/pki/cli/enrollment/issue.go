@@ -50,6 +50,18 @@ type Options struct {
 	// Program is the name of this binary, for messages.
 	Program string
 	Report  caclient.Reporter
+
+	// warned lists the warnings that warnOnce has reported.
+	warned []string
+}
+
+func (o Options) warn(format string, args ...any) { o.Report("Warning: "+format, args...) }
+
+func (o *Options) warnOnce(format string, args ...any) {
+	if warning := fmt.Sprintf(format, args...); !slices.Contains(o.warned, warning) {
+		o.warned = append(o.warned, warning)
+		o.warn("%s", warning)
+	}
 }
 
 // order holds the inputs for requesting one certificate.
@@ -60,6 +72,8 @@ type order struct {
 	usages  []certificatesv1.KeyUsage
 	// previousCert is the certificate to replace, or nil. It is hashed into the CSR name, so that each renewal gets a new CSR.
 	previousCert *x509.Certificate
+	// isRenewal is true if the user expects the same lifetime as that of previousCert.
+	isRenewal bool
 	// roots are the signer's root certificates, if known.
 	roots         []*x509.Certificate
 	intermediates []*x509.Certificate
@@ -83,6 +97,8 @@ type issued struct {
 	fromEarlierRun bool
 	// selfRenewal is true if the certificate is known to renew itself. A CSR does not report that.
 	selfRenewal bool
+	// duration is the lifetime that later renewals with a login request. Zero means the signer's default.
+	duration time.Duration
 }
 
 // issue requests a certificate, or resumes the CSR of an earlier run.
@@ -98,6 +114,7 @@ func (o Options) issue(ctx context.Context, group *caclient.Group, order order) 
 		}
 		return issued{}, fmt.Errorf("signer %s put a certificate for a different key in %s", o.Signer, place)
 	}
+	got.duration = o.Duration
 	o.warnAboutDifferences(group, order, got.chain[0])
 	if got.fromEarlierRun {
 		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, got.chain, order.roots))

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -39,24 +38,15 @@ type KubeconfigRenewal struct {
 
 // Run renews the certificate if it is due.
 func (k *KubeconfigRenewal) Run(ctx context.Context) (Result, error) {
-	state, err := k.read(ctx)
-	if err != nil {
-		return Result{}, err
-	}
-	return k.update(ctx, ctx, state)
+	return k.Renewal.run(ctx, k)
 }
 
 // Watch is like Renewal.Watch.
 func (k *KubeconfigRenewal) Watch(ctx context.Context, onChange func(Result)) error {
-	if _, err := k.readFile(); err != nil {
-		return err
-	}
 	return k.Renewal.watch(ctx, k, onChange)
 }
 
-func (k *KubeconfigRenewal) readFile() (state renewalState, _ error) {
-	// Files locates only the marker of a pending reload.
-	k.Renewal.Files, k.Renewal.kubeconfig = certfiles.Set(k.Path), k.Path
+func (k *KubeconfigRenewal) readFiles(context.Context) (state renewalState, _ error) {
 	if userfile.IsPipe(k.Path) {
 		return state, fmt.Errorf("%s is not a regular file", k.Path)
 	}
@@ -73,6 +63,8 @@ func (k *KubeconfigRenewal) readFile() (state renewalState, _ error) {
 	case len(user.ClientCertificateData) == 0:
 		return state, fmt.Errorf("user %q in %s has no client certificate", file.Context().AuthInfo, k.Path)
 	}
+	// Files locates only the hidden files with the state, which is separate for each user in the kubeconfig.
+	k.Renewal.Files, k.Renewal.kubeconfig = certfiles.Set(k.Path+"."+objectName(file.Context().AuthInfo)), k.Path
 	if k.config, err = file.RESTConfig(); err != nil {
 		return state, fmt.Errorf("%s: %w", k.Path, err)
 	}
@@ -96,28 +88,32 @@ func (k *KubeconfigRenewal) readFile() (state renewalState, _ error) {
 	return state, cmp.Or(err, certfiles.CanEdit(k.Path))
 }
 
-func (k *KubeconfigRenewal) read(ctx context.Context) (renewalState, error) {
+func (k *KubeconfigRenewal) readServer(ctx context.Context, state *renewalState) error {
 	r := &k.Renewal
-	state, err := k.readFile()
-	if err != nil {
-		return state, err
-	}
 	login := func(ctx context.Context) (*caclient.Client, error) { return caclient.New(ctx, k.config, "", r.Report) }
 	if r.ViaCSR {
 		state.login = login
 	}
-	state.client, r.Signer, err = r.connectAsHolder(ctx, k.config, state.chain[0], state.key.private)
+	client, record, err := r.connectAsHolder(ctx, k.config, state.chain[0], state.key.private)
 	// Do not log in after any other error. That would hide the error, and the new certificate might not renew itself.
-	reason := caclient.RejectionReason(err)
-	if errors.Is(err, errNoGrant) || apierrors.IsUnauthorized(err) && (reason == "" || strings.Contains(reason, "has no record")) {
-		if state.client, err = login(ctx); err == nil {
-			r.Signer = loginSigner(ctx, state.client, state.chain[0])
+	switch {
+	case err == nil:
+		state.client, r.Signer = client, record.Spec.SignerName
+	case errors.Is(err, errNoGrant), hasNoRecord(err),
+		apierrors.IsUnauthorized(err) && caclient.RejectionReason(err) == "":
+		var loginErr error
+		if state.client, loginErr = login(ctx); apierrors.IsUnauthorized(loginErr) {
+			return errors.Join(loginErr, r.adviseEnrollment(err, "kubeconfig enroll"))
+		} else if loginErr != nil {
+			return loginErr
 		}
+		r.Signer = loginSigner(ctx, state.client, state.chain[0])
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return fmt.Errorf("%w\nif the server's CA has changed, put its new root in %s", err, k.Path)
+	default:
+		return r.adviseEnrollment(err, "kubeconfig enroll")
 	}
-	if err != nil {
-		return state, r.adviseEnrollment(err, "kubeconfig enroll", " after removing "+k.Path)
-	}
-	return state, r.readSigner(ctx, &state)
+	return r.readSigner(ctx, state)
 }
 
 // loginSigner returns the signer in a certificate's record, or else the usual signer for logins.
@@ -143,7 +139,8 @@ func (k *KubeconfigRenewal) update(ctx, renewalCtx context.Context, state renewa
 	if !r.isDue(state, nil) {
 		return result, nil
 	}
-	request, err := state.key.sign(templateOf(old))
+	r.reloadBeforeApproval(state, nil)
+	request, err := state.key.sign(templateOf(old, state.group.HasNoLogin()))
 	if err != nil {
 		return result, err
 	}
@@ -156,6 +153,7 @@ func (k *KubeconfigRenewal) update(ctx, renewalCtx context.Context, state renewa
 	if err := k.replace(ctx, k.config.CertData, userfile.EncodeCertificates(got.chain...)); err != nil {
 		return result, err
 	}
+	r.saveIssued(ctx, r.Files, got, request)
 	r.Force, result.Issued, result.CSR, result.SelfRenewal = false, true, got.csr, got.selfRenewal
 	result.describeKubeconfig(k.Path, got.chain[0], r.renewBefore(got.chain[0]))
 	return result, nil
@@ -197,9 +195,6 @@ func mergeRoots(storedPEM, currentPEM string) (roots []*x509.Certificate, change
 }
 
 func (k *KubeconfigRenewal) replace(ctx context.Context, old, replacement []byte) error {
-	if err := k.Renewal.markReload(); err != nil {
-		return err
-	}
 	return certfiles.Edit(ctx, k.Path, func(content []byte) ([]byte, error) { return k.replaceData(content, old, replacement) })
 }
 

@@ -132,11 +132,16 @@ func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificat
 }
 
 // templateOf returns a request for the names and extensions of a certificate. It omits the extensions that a CA always sets.
-func templateOf(certificate *x509.Certificate) *x509.CertificateRequest {
+func templateOf(certificate *x509.Certificate, selfRenewal bool) *x509.CertificateRequest {
 	template := &x509.CertificateRequest{RawSubject: certificate.RawSubject}
 	for _, extension := range certificate.Extensions {
 		switch extension.Id.String() {
-		case oidSubjectKeyID, oidAuthorityKeyID, oidCRLDistribution, oidAuthorityInfoAccess:
+		case oidSubjectKeyID, oidAuthorityKeyID:
+		case oidCRLDistribution, oidAuthorityInfoAccess:
+			// A self-renewal must keep these if they were requested. The server ignores them if they are the signer's.
+			if selfRenewal {
+				template.ExtraExtensions = append(template.ExtraExtensions, extension)
+			}
 		case oidKeyUsage, oidExtendedKeyUsage: // usages are requested in the CSR's spec.usages instead
 		case oidBasicConstraints:
 			if certificate.IsCA {

@@ -46,8 +46,9 @@ type Renewal struct {
 	Before time.Duration
 	// Force renews a certificate that is not due.
 	Force bool
-	// Reload is called after any file has changed. It may be nil.
-	Reload func() error
+	// Reload runs one of the ReloadCommands. It is called for each of them after any file has changed.
+	ReloadCommands []string
+	Reload         func(command string) error
 	// Locate is caclient.Connection.ForSelfRenewal. If it is nil, the certificate does not try to renew itself.
 	Locate func(saved caclient.Address) (_ *rest.Config, hasLogin bool, _ error)
 
@@ -55,8 +56,11 @@ type Renewal struct {
 	kubeconfig string
 	// holdUntil is the earliest time for the next renewal attempt.
 	holdUntil time.Time
-	// warned lists the warnings already reported, so that Watch does not repeat them.
-	warned []string
+	// signerIsFound is true if Signer is that of the installed certificate, and not the user's choice.
+	signerIsFound bool
+	// reloaded holds the version that each reload command is known to have loaded, and seen the one that was last checked.
+	reloaded map[string]certfiles.Version
+	seen     certfiles.Version
 }
 
 type renewalState struct {
@@ -76,25 +80,41 @@ type renewalState struct {
 // Run refreshes the root certificates, and renews the certificate if it is due. If only the Reload callback fails, Run returns a
 // valid Result along with the error.
 func (r *Renewal) Run(ctx context.Context, connect Connector) (Result, error) {
-	state, err := fileRenewal{r, connect}.read(ctx)
+	return r.run(ctx, fileRenewal{r, connect})
+}
+
+// renewer holds the steps that differ between certificate files and kubeconfigs.
+type renewer interface {
+	readFiles(ctx context.Context) (renewalState, error)
+	// readServer connects to the server, and completes the state.
+	readServer(ctx context.Context, state *renewalState) error
+	// update changes the files. Canceling renewalCtx stops only the request for a certificate.
+	update(ctx, renewalCtx context.Context, state renewalState) (Result, error)
+}
+
+func (r *Renewal) run(ctx context.Context, steps renewer) (Result, error) {
+	state, err := r.read(ctx, steps)
 	if err != nil {
 		return Result{}, err
 	}
-	return r.update(ctx, ctx, state)
+	return steps.update(ctx, ctx, state)
+}
+
+func (r *Renewal) read(ctx context.Context, steps renewer) (renewalState, error) {
+	state, err := steps.readFiles(ctx)
+	if err != nil {
+		return state, err
+	}
+	if err := steps.readServer(ctx, &state); err != nil {
+		return state, errors.Join(err, r.reload()) // a pending reload does not need the server
+	}
+	return state, nil
 }
 
 // fileRenewal is the renewer of NAME.crt.
 type fileRenewal struct {
 	*Renewal
 	login Connector
-}
-
-func (r fileRenewal) read(ctx context.Context) (renewalState, error) {
-	state, err := r.readFiles(ctx)
-	if err == nil {
-		err = r.readServer(ctx, r.login, &state)
-	}
-	return state, err
 }
 
 func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error) {
@@ -122,15 +142,18 @@ func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error)
 	return state, nil
 }
 
-func (r *Renewal) readServer(ctx context.Context, connect Connector, state *renewalState) error {
-	if err := r.connect(ctx, connect, state); err != nil {
+func (r fileRenewal) readServer(ctx context.Context, state *renewalState) error {
+	if err := r.connect(ctx, r.login, state); err != nil {
 		return err
 	}
 	issuer, err := findSigner(ctx, state.client, r.Files, state.chain)
 	if err != nil && r.Signer == "" {
 		return err
 	}
-	r.Signer = cmp.Or(r.Signer, issuer)
+	// While Watch runs, the user can install a certificate from another signer.
+	if r.Signer == "" || r.signerIsFound {
+		r.Signer, r.signerIsFound = cmp.Or(issuer, r.Signer), true
+	}
 	if err := r.readSigner(ctx, state); err != nil {
 		return err
 	}
@@ -155,11 +178,12 @@ func (r *Renewal) readSigner(ctx context.Context, state *renewalState) (err erro
 // update refreshes the root certificates, and renews the certificate if it is due. Canceling renewalCtx stops only the renewal.
 func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (result Result, err error) {
 	defer func() { r.warnAboutLogin(state, result) }()
+	defer func() { err = errors.Join(err, r.reload()) }()
 	result.SignerName, result.SelfRenewal = r.Signer, state.group.HasNoLogin()
 	roots := state.bundles.Roots(r.Signer)
 	// Update the roots now only if the signer stays the same. A new signer's roots are written later, with its certificate.
 	if state.sameSigner {
-		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots, r.markReload); err != nil {
+		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots); err != nil {
 			return result, err
 		}
 	}
@@ -182,32 +206,24 @@ func (r *Renewal) update(ctx, renewalCtx context.Context, state renewalState) (r
 			return result, err
 		}
 	case revoked:
-		return result, errors.Join(r.revokedAdvice(err), r.reload())
+		return result, r.revokedAdvice(err)
 	case errors.Is(err, caclient.ErrRevocationUnknown):
 		if due {
 			r.Report("Not checking whether the certificate is revoked: %v", err)
 		}
 	case err != nil:
-		return result, errors.Join(err, r.reload())
+		return result, err
 	}
 	if !due {
-		return result, r.reload()
+		return result, nil
 	}
-	var reloadErr error
-	mayWait := !r.Approve && !state.group.HasNoLogin()
-	if mayWait {
-		// Approval can take days, so run the reload command for any new roots before requesting the certificate.
-		reloadErr = r.reload()
-	}
+	r.reloadBeforeApproval(state, extrasErr)
 	if err := r.renew(renewalCtx, state, &result); err != nil {
-		if !mayWait && ctx.Err() == nil {
-			reloadErr = r.reload()
-		}
-		return result, errors.Join(err, reloadErr)
+		return result, err
 	}
 	r.Force = false
 	extrasErr = r.updateExtras(ctx, state.client, &result)
-	return result, r.reload()
+	return result, nil
 }
 
 // revokedAdvice adds advice to err on how to replace a revoked certificate. The user must pass both --force and --new-key, so
@@ -231,7 +247,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	} else if r.Key.New {
 		r.Report("Using the existing key %s", key.path)
 	}
-	request, err := key.sign(templateOf(old))
+	request, err := key.sign(templateOf(old, state.group.HasNoLogin()))
 	if err != nil {
 		return err
 	}
@@ -255,10 +271,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	}
 	result.SelfRenewal = r.renewsItself(ctx, state.client, state.group, got, key.private)
 	r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, result.SelfRenewal))
-	if err := r.markReload(); err != nil {
-		return err
-	}
-	updated, err := r.writeRoots(ctx, r.Files, state.chain, roots, nil)
+	updated, err := r.writeRoots(ctx, r.Files, state.chain, roots)
 	if err != nil {
 		return err
 	}
@@ -268,12 +281,13 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	result.Issued, result.CSR, result.CAUpdated = true, got.csr, result.CAUpdated || updated
 	result.describe(r.Files, r.Key, chain[0], r.renewBefore(chain[0]))
 	result.untrusted = isUntrusted(chain, roots)
-	r.saveIssued(ctx, r.Files, chain[0], request)
+	r.saveIssued(ctx, r.Files, got, request)
 	return nil
 }
 
 // requestedLifetime returns the duration that a CSR must request for the new certificate to have the same lifetime as the old
-// one. This keeps the lifetime from drifting over many renewals. It returns zero if a CA's expiry shortened the old lifetime.
+// one. It is an estimate for certificates whose request is not known. It returns zero if a CA's expiry
+// shortened the old lifetime.
 func requestedLifetime(chain, roots []*x509.Certificate) time.Duration {
 	leaf := chain[0]
 	if slices.ContainsFunc(slices.Concat(chain[1:], roots), func(ca *x509.Certificate) bool { return ca.NotAfter.Equal(leaf.NotAfter) }) {
@@ -284,21 +298,4 @@ func requestedLifetime(chain, roots []*x509.Certificate) time.Duration {
 		lifetime -= backdate
 	}
 	return min(max(lifetime, MinDuration), MaxDuration)
-}
-
-func (r *Renewal) markReload() error {
-	if r.Reload == nil {
-		return nil
-	}
-	return r.Files.MarkReload()
-}
-
-func (r *Renewal) reload() error {
-	if r.Reload == nil || !r.Files.NeedsReload() {
-		return nil
-	}
-	if err := r.Reload(); err != nil {
-		return fmt.Errorf("the files are updated, but the reload command failed and will be tried again: %w", err)
-	}
-	return r.Files.ClearReload()
 }

@@ -82,9 +82,10 @@ func TestRenewal(t *testing.T) {
 	withServer(t, "retries a failed reload", func(t *testing.T, s *fakeServer) {
 		s.succeeds(s.request())
 		renewal, calls := s.renewal(), 0
-		renewal.Force, renewal.Reload = true, func() error { return errors.New("nginx is down") }
+		renewal.ReloadCommands = []string{"nginx"}
+		renewal.Force, renewal.Reload = true, func(string) error { return errors.New("nginx is down") }
 		s.fails(renewal, "the files are updated, but the reload command failed")
-		renewal.Reload = func() error { calls++; return nil }
+		renewal.Reload = func(string) error { calls++; return nil }
 		s.succeeds(renewal)
 		s.succeeds(renewal)
 		wantEqual(t, "reloads and CSRs", []int{calls, s.created}, []int{1, 2})

@@ -33,9 +33,13 @@ type Request struct {
 	// Usages are the key usages to request. If empty, they are taken from the request file, or else from the existing
 	// certificate. If neither provides them, the usages of a TLS server or client are requested.
 	Usages []certificatesv1.KeyUsage
+	// Force lets Enroll replace a valid certificate with one that lacks some of its names or usages, or its signer.
+	Force bool
 
 	// issuer is the signer of the existing certificate, if that is known.
 	issuer string
+	// guardsPrevious is true if a token, and not the user, has chosen the names, and Force is not set.
+	guardsPrevious bool
 }
 
 // Run checks the local files, calls connect, requests the certificate and writes it.
@@ -77,6 +81,9 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	} else {
 		key, err = r.checkPrevious(ctx, group, key, previous, roots)
 	}
+	if err == nil && previous != nil && r.guardsPrevious {
+		err = r.refuseLoss(previous[0])
+	}
 	if err == nil {
 		err = r.Files.CanWrite(roots, r.Key.New)
 	}
@@ -102,6 +109,9 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 		return result, r.Key.advise(ctx, err, r.Files)
 	}
 	err = r.updateExtras(ctx, client, &result)
+	if previous == nil {
+		r.warnIfUnsaved(r.Files.RecordFirstVersion(r.Files.Version("")))
+	}
 	return result, err
 }
 
@@ -221,17 +231,13 @@ func (r Request) issueAndWrite(ctx context.Context, client *caclient.Client, gro
 		return Result{}, fmt.Errorf("saving the server's address: %w", err)
 	}
 	// Write the certificate last. Until it is written, running the command again resumes the same CSR or token.
-	if result.CAUpdated, err = r.writeRoots(ctx, r.Files, previous, roots, nil); err != nil {
+	if result.CAUpdated, err = r.writeRoots(ctx, r.Files, previous, roots); err != nil {
 		return Result{}, err
 	}
 	if err := r.writeCertificate(ctx, r.Files, chain); err != nil {
 		return Result{}, err
 	}
-	if previous != nil {
-		// A service still has the previous certificate loaded, so make the next renewal run its reload command.
-		r.warnIfUnsaved(r.Files.MarkReload())
-	}
-	r.saveIssued(ctx, r.Files, chain[0], request)
+	r.saveIssued(ctx, r.Files, got, request)
 	result.describe(r.Files, r.Key, chain[0], 0)
 	return result, nil
 }

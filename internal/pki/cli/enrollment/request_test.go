@@ -43,10 +43,10 @@ func TestRequest(t *testing.T) {
 		s.succeeds(first)
 		s.wantMessage("Warning: not writing " + s.files.Roots())
 		old := s.installed()
-		wantEqual(t, "reload after the first request", s.files.NeedsReload(), false)
+		wantEqual(t, "reload after the first request", !s.files.IsFirstVersion(s.files.Version("")), false)
 		second.Key.New = true
 		wantEqual(t, "signer", s.succeeds(second).SignerName, "example.com/a")
-		wantEqual(t, "reload after the second request", s.files.NeedsReload(), true)
+		wantEqual(t, "reload after the second request", !s.files.IsFirstVersion(s.files.Version("")), true)
 		wantEqual(t, "usages", usagesOf(s.installed()), first.Usages)
 		wantEqual(t, "key type", keyTypeOf(s.installed().PublicKey), "ed25519")
 		wantEqual(t, "same key", certfiles.SameKey(old.PublicKey, s.installed().PublicKey), false)

@@ -50,8 +50,8 @@ func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool 
 }
 
 // writeRoots updates the signer's root certificates in NAME-ca.crt, and keeps any that the user added. The chain argument is the
-// installed certificate chain. Its root is never treated as added by the user. Both chain and beforeChange may be nil.
-func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roots []*x509.Certificate, beforeChange func() error) (bool, error) {
+// installed certificate chain. Its root is never treated as added by the user. It may be nil.
+func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roots []*x509.Certificate) (bool, error) {
 	if len(roots) == 0 {
 		return false, nil
 	}
@@ -68,7 +68,7 @@ func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roo
 			o.Report("Removing %s from %s, because it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
 		}
 	}
-	return files.WriteRoots(content, beforeChange)
+	return files.WriteRoots(content)
 }
 
 // currentRoots reads the signer's roots again after issuance, if a rotation may have happened since the known ones were read.

@@ -6,8 +6,6 @@ package enrollment
 import (
 	"cmp"
 	"crypto/x509"
-	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
@@ -58,12 +56,5 @@ func (r *Renewal) warnAboutLogin(state renewalState, result Result) {
 	if margin := min(24*time.Hour, result.NotAfter.Sub(result.RenewAfter)/2); expiry.Before(result.RenewAfter.Add(margin)) {
 		r.warnOnce("your login expires at %s, too early for the renewal that is due at %s: replace the credentials in your kubeconfig before then",
 			expiry.UTC().Format(time.RFC3339), result.RenewAfter.UTC().Format(time.RFC3339))
-	}
-}
-
-func (r *Renewal) warnOnce(format string, args ...any) {
-	if warning := fmt.Sprintf(format, args...); !slices.Contains(r.warned, warning) {
-		r.warned = append(r.warned, warning)
-		r.Report("Warning: %s", warning)
 	}
 }

@@ -15,10 +15,12 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 var (
@@ -26,35 +28,43 @@ var (
 	errEnded = errors.New("it can no longer renew itself")
 	// errNoGrant means that neither a token nor the signer lets a certificate renew itself.
 	errNoGrant = errors.New("the certificate does not renew itself")
+	// errNoKey means that the certificate's key is missing. Another process may be replacing the files.
+	errNoKey = errors.New("it can no longer renew itself")
 )
 
-// connectAsHolder connects with only a certificate's key, and checks that the certificate renews itself. It also returns the signer.
-func (o Options) connectAsHolder(ctx context.Context, config *rest.Config, certificate *x509.Certificate, key crypto.Signer) (*caclient.Client, string, error) {
+// connectAsHolder connects with only a certificate's key, and checks that the certificate renews itself. It also
+// returns its record.
+func (o Options) connectAsHolder(
+	ctx context.Context, config *rest.Config, certificate *x509.Certificate, key crypto.Signer,
+) (*caclient.Client, *pkiv1alpha1.IssuedCertificate, error) {
 	serial := certid.Serial(certificate.SerialNumber)
 	if time.Now().After(certificate.NotAfter) {
-		return nil, "", fmt.Errorf("certificate %s expired at %s, so %w", serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
+		return nil, nil, fmt.Errorf("certificate %s expired at %s, so %w",
+			serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
 	}
 	client, err := caclient.NewWithCertificate(ctx, config, certificate, key, o.Report)
 	switch reason := caclient.RejectionReason(err); {
 	case strings.Contains(reason, "revoked"):
-		return nil, "", fmt.Errorf("certificate %s is revoked, so %w", serial, errEnded)
+		return nil, nil, fmt.Errorf("certificate %s is revoked, so %w", serial, errEnded)
 	case reason != "":
-		return nil, "", fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
+		return nil, nil, fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
 	case apierrors.IsUnauthorized(err):
-		return nil, "", fmt.Errorf("%s does not accept certificate %s, whose CA key may have been retired, or removed with its signer: %w", config.Host, serial, err)
+		return nil, nil, fmt.Errorf("%s does not accept certificate %s: %w\n"+
+			"its CA may be missing from the server's configuration, or its CA key may have been retired or replaced; "+
+			"an administrator can tell with \"%s ca list\"", config.Host, serial, err, o.Program)
 	case apierrors.IsForbidden(err):
-		return nil, "", fmt.Errorf("%w: %w", errNoGrant, cmp.Or(errors.Unwrap(err), err))
+		return nil, nil, fmt.Errorf("%w: %w", errNoGrant, cmp.Or(errors.Unwrap(err), err))
 	case err != nil:
-		return nil, "", err
+		return nil, nil, err
 	}
 	record, err := client.Groups()[0].Record(ctx, certificate)
 	switch {
 	case errors.Is(err, caclient.ErrNoRecord), err == nil && record.Spec.SelfRenewal == nil:
-		return nil, "", errNoGrant
+		return nil, nil, errNoGrant
 	case err != nil:
-		return nil, "", err
+		return nil, nil, err
 	}
-	return client, record.Spec.SignerName, nil
+	return client, record, nil
 }
 
 // connect connects as the holder of the certificate if that renews itself, and otherwise with the user's login.
@@ -78,9 +88,9 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 	key, err := certfiles.ReadKey(cmp.Or(r.Key.KeyFile, r.Files.Key()))
 	switch {
 	case err != nil:
-		err = fmt.Errorf("%w: without its key, %w", err, errEnded)
+		err = fmt.Errorf("%w: without its key, %w", err, errNoKey)
 	case !certfiles.SameKey(key.Public(), state.chain[0].PublicKey):
-		err = fmt.Errorf("%s is for another key than %s, so %w", r.Files.Certificate(), r.Files.Key(), errEnded)
+		err = fmt.Errorf("%s is for another key than %s, so %w", r.Files.Certificate(), r.Files.Key(), errNoKey)
 	default:
 		state.client, _, err = r.connectAsHolder(ctx, config, state.chain[0], key)
 	}
@@ -91,12 +101,10 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 		}
 		r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, true))
 		return nil
+	case !hasLogin && errors.As(err, new(x509.UnknownAuthorityError)):
+		return fmt.Errorf("%w\nif the server's CA has changed, renew once with its new root in --certificate-authority", err)
 	case !hasLogin:
-		condition := ""
-		if errors.As(err, new(x509.UnknownAuthorityError)) {
-			condition = ", or renew once with its new root in --certificate-authority"
-		}
-		return r.adviseEnrollment(err, "certificate enroll --new-key", condition)
+		return r.adviseEnrollment(err, "certificate enroll --new-key")
 	}
 	selfErr := err
 	// Without a saved address, self-renewal was only a guess: a kubeconfig for an authenticating proxy has no credentials either.
@@ -106,32 +114,43 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 	if errors.As(err, new(x509.UnknownAuthorityError)) {
 		return fmt.Errorf("%w\nset --certificate-authority to a file that holds the server's root", err)
 	}
+	if apierrors.IsUnauthorized(err) && errors.Is(selfErr, errEnded) {
+		return errors.Join(err, r.adviseEnrollment(selfErr, "certificate enroll --new-key"))
+	}
 	return err
 }
 
-// adviseEnrollment adds advice to an error of connectAsHolder. command is the command that replaces the certificate.
-func (o Options) adviseEnrollment(err error, command, condition string) error {
-	advice := fmt.Sprintf(`get a new token with "%s token create", and use it with "%[1]s %s"%s`, o.Program, command, condition)
-	if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
-		return fmt.Errorf("%w\nif the server's CA has changed, %s", err, advice)
+// adviseEnrollment adds advice to an error of connectAsHolder, if only a new token helps. command uses that token.
+func (r *Renewal) adviseEnrollment(err error, command string) error {
+	if !errors.Is(err, errEnded) && !errors.Is(err, errNoKey) && !hasNoRecord(err) {
+		return err
 	}
-	if errors.Is(err, errEnded) || errors.Is(err, errNoGrant) || apierrors.IsUnauthorized(err) {
-		return fmt.Errorf("%w\nto replace the certificate, %s", err, advice)
+	advice := fmt.Sprintf(`get a new token with "%s token create", and use it with "%[1]s %s"`, r.Program, command)
+	if r.kubeconfig != "" {
+		advice += " after removing " + r.kubeconfig
 	}
-	return err
+	return fmt.Errorf("%w\nto replace the certificate, %s", err, advice)
+}
+
+func hasNoRecord(err error) bool {
+	return strings.Contains(caclient.RejectionReason(err), "has no record")
 }
 
 // issueRenewal requests the successor of the installed certificate. It prefers self-renewal, which needs no approval.
 func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order order) (issued, error) {
-	options, lifetime := r.Options, requestedLifetime(state.chain, order.roots)
+	// Repeat the earlier request, not its result, so that one shortened certificate does not shorten all later ones.
+	options := r.Options
+	lifetime := ptr.Deref(r.Files.State(state.chain[0]).Duration, requestedLifetime(state.chain, order.roots))
+	order.isRenewal = true
 	if state.group.HasNoLogin() {
-		longer := r.Duration > state.chain[0].NotAfter.Sub(state.chain[0].NotBefore)
+		longer := r.Duration > lifetimeOf(state.chain[0])
 		if r.ViaCSR && state.login == nil {
 			return issued{}, fmt.Errorf("%w: --via-csr needs one", caclient.ErrNoConfig)
 		}
 		if state.login == nil || !r.ViaCSR && !longer {
-			got, err := options.issue(ctx, state.group, order)
+			got, err := options.issue(ctx, state.group, order) // the server knows the lifetime of the first grant
 			if state.login == nil || !apierrors.IsForbidden(err) {
+				got.duration = lifetime
 				return got, err
 			}
 			r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", err)

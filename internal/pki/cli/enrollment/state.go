@@ -15,12 +15,12 @@ func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chai
 	if len(chain) > 1 && !files.HoldsChain() {
 		o.Report("Warning: %s is in DER form, which cannot hold the intermediate CA %s", files.Certificate(), chain[1].Subject)
 	}
-	return files.WriteCertificate(ctx, chain)
+	return files.WriteCertificate(ctx, chain, o.warn)
 }
 
-func (o Options) saveIssued(ctx context.Context, files certfiles.Set, certificate *x509.Certificate, request *x509.CertificateRequest) {
-	o.warnIfUnsaved(files.UpdateState(ctx, certificate, func(state *certfiles.State) {
-		state.SignerName, state.Request = o.Signer, requestHash(request)
+func (o Options) saveIssued(ctx context.Context, files certfiles.Set, got issued, request *x509.CertificateRequest) {
+	o.warnIfUnsaved(files.UpdateState(ctx, got.chain[0], func(state *certfiles.State) {
+		state.SignerName, state.Request, state.Duration = o.Signer, requestHash(request), &got.duration
 	}))
 	o.warnIfUnsaved(files.SetPending(ctx, certfiles.Pending{}))
 }

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 
@@ -25,33 +24,24 @@ const (
 	minPause = 200 * time.Millisecond
 	// maxRetryDelay is the longest backoff after an error. It is short, because trust bundles are not watched during a backoff.
 	maxRetryDelay = 30 * time.Second
-	// maxRejections is the number of consecutive 401 responses after which Watch fails. These attempts take 15 seconds in total,
-	// which leaves time for a token to be rotated.
-	maxRejections = 5
+	// readTimeout and iterationTimeout end an attempt if the server accepts a request but does not respond.
+	readTimeout, iterationTimeout = time.Minute, 3 * recheckPeriod
 )
 
 // Watch runs until ctx is done. It renews the certificate whenever it is due, and refreshes the root certificates whenever the
 // trust bundle changes. It calls onChange with the first result, and with each later result that changed a file.
 //
-// Watch retries most errors. It fails on invalid local files at startup, an unknown signer, a revoked certificate or key, an
-// expired certificate that has no login to renew it, or credentials that are rejected repeatedly.
+// Watch fails only on invalid files or flags at startup, a revoked certificate or key, or an expired certificate that
+// has no login to renew it. It retries all other errors, even 401 and 403, which a fault of the server can cause.
 func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Result)) error {
-	if _, err := r.readFiles(ctx); err != nil {
-		return err
-	}
 	return r.watch(ctx, fileRenewal{r, connect}, onChange)
 }
 
-// renewer holds the two steps that differ between certificate files and kubeconfigs.
-type renewer interface {
-	// read reads the files, and connects to the server.
-	read(ctx context.Context) (renewalState, error)
-	// update changes the files. Canceling renewalCtx stops only the request for a certificate.
-	update(ctx, renewalCtx context.Context, state renewalState) (Result, error)
-}
-
 func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result)) error {
-	first, retry, rejections, failures := true, time.Second, 0, 0
+	if _, err := steps.readFiles(ctx); err != nil {
+		return err
+	}
+	first, retry, failures := true, time.Second, 0
 	for ctx.Err() == nil {
 		err := r.runIteration(ctx, steps, func(result Result, err error) {
 			// During a hold, an iteration succeeds without trying to renew.
@@ -64,17 +54,11 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 			}
 			first = false
 		})
-		if rejections++; !apierrors.IsUnauthorized(err) {
-			rejections = 0
-		}
+		isUsageError := errors.Is(err, errUnknownSigner) || errors.Is(err, errNoKey) ||
+			errors.Is(err, caclient.ErrAmbiguous) || errors.Is(err, caclient.ErrNoConfig)
 		switch {
 		case ctx.Err() != nil:
-		case rejections == maxRejections && r.Files.Server().URL != "":
-			return fmt.Errorf("%w\n%s is no longer renewed", err, r.path())
-		case rejections == maxRejections:
-			return fmt.Errorf("%w\n%s is no longer renewed: replace the credentials in your kubeconfig, and run the command again", err, r.path())
-		case needsNewKey(err), errors.Is(err, errEnded), errors.Is(err, errNoGrant), errors.Is(err, errUnknownSigner),
-			errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
+		case needsNewKey(err), errors.Is(err, errEnded), first && isUsageError:
 			return err
 		case err != nil:
 			failures++
@@ -94,7 +78,11 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 // runIteration runs one iteration of Watch: it updates the files, calls done, and then sleeps until the next check. Each call
 // reconnects to the server, so that changes to the kubeconfig take effect.
 func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result, error)) error {
-	state, err := steps.read(ctx)
+	ctx, cancelIteration := context.WithTimeout(ctx, iterationTimeout)
+	defer cancelIteration()
+	readCtx, cancelRead := context.WithTimeout(ctx, readTimeout)
+	defer cancelRead()
+	state, err := r.read(readCtx, steps)
 	if err != nil {
 		return err
 	}
@@ -113,14 +101,15 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 			}()
 		}
 	}
-	if err := cmp.Or(bundlesErr, keysErr); err != nil {
-		return err
-	}
 	renewalCtx := unchanged
 	if state.group.HasNoLogin() && state.login == nil {
 		renewalCtx = ctx // nothing waits for approval, and canceling would only lose the response
 	}
 	result, err := steps.update(ctx, renewalCtx, state)
+	// Without the watches, the files are still updated, and the backoff takes the place of waiting for a change.
+	if watchErr := cmp.Or(bundlesErr, keysErr); err == nil && unchanged.Err() == nil {
+		err = watchErr
+	}
 	if result.CertificateFile != "" {
 		done(result, err)
 	}
@@ -141,7 +130,7 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	if err != nil && !refused {
 		return err
 	}
-	sleep(unchanged, min(recheckPeriod, max(time.Until(result.RenewAfter), time.Until(r.holdUntil))))
+	r.sleepWhileUnchanged(unchanged, min(recheckPeriod, max(time.Until(result.RenewAfter), time.Until(r.holdUntil))))
 	return nil
 }
 
