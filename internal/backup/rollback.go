@@ -17,24 +17,27 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// MarkRolledBack removes the tokens of a data directory that was restored from a copy, and puts self-renewal on hold. The caller
-// must have locked the directory, and just bumped its revision.
+// MarkRolledBack removes the tokens of a data directory that was restored from a copy, and puts self-renewal on hold.
+// The caller must have locked the directory, and just bumped its revision.
 func MarkRolledBack(dataDir string) error {
 	return (&trustMerger{restored: dataDir}).withdrawCredentials("")
 }
 
-// withdrawCredentials removes the tokens that may have been used or deleted since the backup, and decides whether self-renewal is
-// on hold. current is the data directory whose revocations were all kept, or empty if there is none.
+// withdrawCredentials removes the tokens that may have been used or deleted since the backup, and decides whether
+// self-renewal is on hold. current is the data directory whose revocations were all kept, or empty if there is none.
 func (m *trustMerger) withdrawCredentials(current string) error {
 	dir := filepath.Join(m.restored, datadir.EtcdDir)
 	custom := readCustomPrefixes(dir)
 	isRelevant := func(key string) bool {
-		return key == rollback.HoldKey || (rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key)) && !custom.contains(key)
+		isToken := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key)
+		return key == rollback.HoldKey || isToken && !custom.contains(key)
 	}
 	restored, replaced := map[string]*mvccpb.KeyValue{}, map[string]*mvccpb.KeyValue{}
 	err := dbfile.Read(dir, isRelevant, func(kv *mvccpb.KeyValue) { restored[string(kv.Key)] = kv })
 	if err == nil && current != "" {
-		err = dbfile.Read(filepath.Join(current, datadir.EtcdDir), isRelevant, func(kv *mvccpb.KeyValue) { replaced[string(kv.Key)] = kv })
+		err = dbfile.Read(filepath.Join(current, datadir.EtcdDir), isRelevant, func(kv *mvccpb.KeyValue) {
+			replaced[string(kv.Key)] = kv
+		})
 	}
 	if err != nil {
 		return err
@@ -70,14 +73,15 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	return writer.Close()
 }
 
-// checkReturningRecords looks at the restored keys that the replaced database lacks. Deleting a record ends its self-renewal, and
-// a database that lacks one can also be older than the backup.
+// checkReturningRecords looks at the restored keys that the replaced database lacks. Deleting a record ends its
+// self-renewal, and a database that lacks one can also be older than the backup.
 func (m *trustMerger) checkReturningRecords(returning map[string]*mvccpb.KeyValue) error {
 	var renewable int
 	isReturning := func(key string) bool { return returning[key] != nil && resourceOf(key) == records }
 	err := dbfile.Read(filepath.Join(m.restored, datadir.EtcdDir), isReturning, func(kv *mvccpb.KeyValue) {
 		var record pkiv1alpha1.IssuedCertificate // an encrypted one may be renewable
-		if json.Unmarshal(kv.Value, &record) != nil || record.Spec.SelfRenewal != nil && record.Spec.NotAfter.After(time.Now()) {
+		if json.Unmarshal(kv.Value, &record) != nil ||
+			record.Spec.SelfRenewal != nil && record.Spec.NotAfter.After(time.Now()) {
 			renewable++
 		}
 	})

@@ -22,7 +22,8 @@ const CleanerName = "token-cleaner-controller"
 
 const cleanupPeriod = 10 * time.Second
 
-// RunCleaner deletes expired tokens until ctx is done. Upstream's cleaner would link the scheme of kube-apiserver into the binary.
+// RunCleaner deletes expired tokens until ctx is done. Upstream's cleaner would link the scheme of kube-apiserver into
+// the binary.
 func RunCleaner(ctx context.Context, client corev1client.SecretsGetter) {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := deleteExpired(ctx, client.Secrets(metav1.NamespaceSystem)); err != nil && ctx.Err() == nil {

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// Is reports whether u is the user of the loopback token. The name alone proves nothing, because any certificate can have it. No
-// certificate passes this check: its user has a credential ID among the extra values.
+// Is reports whether u is the user of the loopback token. The name alone proves nothing, because any certificate can
+// have it. No certificate passes this check: its user has a credential ID among the extra values.
 func Is(u user.Info) bool {
 	return u.GetName() == user.APIServerUser && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup) &&
 		len(u.GetExtra()[user.CredentialIDKey]) == 0

@@ -12,7 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// ErrTruncated means that a reloaded YAML file may have lost its end. What is left is often valid, but lacks entries and limits.
+// ErrTruncated means that a reloaded YAML file may have lost its end. What is left is often valid, but lacks entries
+// and limits.
 var ErrTruncated = errors.New(`the file looks cut short; if you removed its end on purpose, ` +
 	`add "..." as its last line, or restart the server`)
 
@@ -25,7 +26,8 @@ func HasEndMarker(content []byte) bool {
 	return endMarker.MatchString(text)
 }
 
-// CheckTruncation returns ErrTruncated if a YAML file is only the beginning of its previous content, and lacks more than comments.
+// CheckTruncation returns ErrTruncated if a YAML file is only the beginning of its previous content, and lacks more
+// than comments.
 func CheckTruncation(previous, content []byte) error {
 	before, _ := Text(previous)
 	after, err := Text(content)

@@ -19,15 +19,16 @@ func (m standaloneMode) bootstrapTokens(client kubernetes.Interface) authenticat
 	return bootstraptoken.NewAuthenticator(client.CoreV1())
 }
 
-// addNodeBindings adds the bindings for kubelets if bootstrap tokens are enabled. Other servers do not get them, because their
-// static tokens or certificates may use the same groups.
+// addNodeBindings adds the bindings for kubelets if bootstrap tokens are enabled. Other servers do not get them,
+// because their static tokens or certificates may use the same groups.
 func (m standaloneMode) addNodeBindings(policy *rbac.Policy) {
 	if m.options.Authentication.BootstrapTokens {
 		policy.ClusterRoleBindings = append(policy.ClusterRoleBindings, bootstraptoken.NodeBindings()...)
 	}
 }
 
-// runsController adds the cleaner of bootstrap tokens, if they are enabled, to the controllers that --controllers selects.
+// runsController adds the cleaner of bootstrap tokens, if they are enabled, to the controllers that --controllers
+// selects.
 func (m standaloneMode) runsController(name string) bool {
 	if name == bootstraptoken.CleanerName {
 		return m.options.Authentication.BootstrapTokens

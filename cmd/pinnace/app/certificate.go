@@ -23,7 +23,8 @@ const approvalTimeout = 15 * time.Minute
 func newCertificate(o Options) *cobra.Command {
 	command := newCommandGroup("certificate", "Request, approve, renew, list and revoke certificates",
 		newCertificateRequest(o), newCertificateEnroll(), newCertificateApprove(o), newCertificateDeny(o), newCertificateRenew(o),
-		newCertificateList(o), withResourcePrefix(certificatePrefix, newCertificateRevoke(o)), newCertificateResumeRenewals(o))
+		newCertificateList(o), withResourcePrefix(certificatePrefix, newCertificateRevoke(o)),
+		newCertificateResumeRenewals(o))
 	command.Aliases = []string{"cert"}
 	return command
 }

@@ -41,7 +41,7 @@ func resumeRenewals(ctx context.Context, c *clientCommand, _ []string) error {
 	var code int
 	switch err := api.RESTClient().Delete().AbsPath(rollback.HoldPath).Do(ctx).StatusCode(&code).Error(); {
 	case apierrors.IsNotFound(err):
-		return errors.New("this server never puts self-renewal on hold: it is not a standalone server, or is an older version")
+		return errors.New("this server never puts self-renewal on hold: it is in aggregated mode, or an older version")
 	case err != nil:
 		return err
 	case c.json:

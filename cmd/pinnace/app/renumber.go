@@ -37,8 +37,8 @@ you run "pinnace certificate resume-renewals".`,
 			}
 			cmd.Printf("The next resourceVersion in %s is greater than %d. Start the server; its clients will relist.\n", dataDir, revision)
 			cmd.PrintErrln("Enrollment and bootstrap tokens were removed, because they may have been used or deleted.")
-			cmd.PrintErrln("warning: certificates that were revoked after the copy are valid again, and CA keys that were " +
-				`retired or replaced are trusted again. Check "pinnace ca list"`)
+			cmd.PrintErrln("warning: certificates that were revoked after the copy are valid again, and CA keys " +
+				`that were retired or replaced are trusted again. Check "pinnace ca list"`)
 			cmd.PrintErrf("warning: self-renewal is on hold. Start the server, %s\n", rollback.Remedy)
 			return nil
 		},

@@ -148,6 +148,7 @@ func (c Config) recoverAlone(others survey) error {
 	if err := c.writeRecoveredCluster(); err != nil {
 		return err
 	}
-	c.Log.Printf("Created a new cluster from the data of member %s. Writes that it had not received are lost, including revocations", c.RecoverFrom)
+	c.Log.Printf("Created a new cluster from the data of member %s. "+
+		"Writes that it had not received are lost, including revocations", c.RecoverFrom)
 	return nil
 }

@@ -83,7 +83,8 @@ func (s *signerLoader) load(ctx context.Context) error {
 		return invalidConfigError{errs.ToAggregate()}
 	}
 	if config.Kind != "" && config.Signers == nil && config.PodSigners == nil {
-		warnings = append(warnings, `the file has no signers, so nothing is signed; if that is intended, add "signers: []"`)
+		warnings = append(warnings,
+			`the file has no signers, so nothing is signed; if that is intended, add "signers: []"`)
 	}
 	userfile.Warnings(warnings).Log(ctx, s.file)
 	files := map[string][]byte{s.file: content}

@@ -15,8 +15,8 @@ import (
 // blockList matches the start of a list that stays valid if it is cut, unlike one in brackets.
 var blockList = regexp.MustCompile(`(?m)^(authorities|signers|podSigners):[ \t]*(#.*)?$`)
 
-// checkLastEntry finds a file that was cut while an edited version was written: it lacks the last signer or CA of the file in use.
-// A file that has only new entries is a replacement. The caller holds mu.
+// checkLastEntry finds a file that was cut while an edited version was written: it lacks the last signer or CA of the
+// file in use. A file that has only new entries is a replacement. The caller holds mu.
 func (s *signerLoader) checkLastEntry(config *apissigners.Configuration, content []byte) error {
 	text, _ := userfile.Text(s.files[s.file]) // the file in use is valid
 	var before []string

@@ -21,17 +21,20 @@ func errMissingSigner(name string) error {
 		fmt.Sprintf("the server does not run signer %q now; its administrator must check --signers-config", name))
 }
 
-// checkSignerRuns fails if a request depends on a signer that is not configured. A grant from a token needs it only to renew.
+// checkSignerRuns fails if a request depends on a signer that is not configured. A grant from a token needs it only to
+// renew.
 func (s *Service) checkSignerRuns(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
 	info, ok := request.RequestInfoFrom(ctx)
-	if s.FindSigner(record.Spec.SignerName) == nil && (record.Spec.SelfRenewal.Token == "" || ok && info.Verb == "create") {
+	needsSigner := record.Spec.SelfRenewal.Token == "" || ok && info.Verb == "create"
+	if needsSigner && s.FindSigner(record.Spec.SignerName) == nil {
 		return errMissingSigner(record.Spec.SignerName)
 	}
 	return nil
 }
 
-// explainUnknownIssuer returns a 503 error if a certificate's CA may only be missing from the configuration. It returns nil if the
-// certificate is invalid in any case: it is not from this server, has ended, or its signer no longer has the CA key.
+// explainUnknownIssuer returns a 503 error if a certificate's CA may only be missing from the configuration. It returns
+// nil if the certificate is invalid in any case: it is not from this server, has ended, or its signer no longer has the
+// CA key.
 func (s *Service) explainUnknownIssuer(ctx context.Context, certificate *x509.Certificate) error {
 	if !s.unknownIssuerLookups.Allow() {
 		return unavailable(errors.New("too many requests have certificates of unknown CAs"))
@@ -40,7 +43,8 @@ func (s *Service) explainUnknownIssuer(ctx context.Context, certificate *x509.Ce
 	switch {
 	case err != nil:
 		return unavailable(err)
-	case s.checkCertificate(certificate, record) != nil || record.Spec.SelfRenewal == nil || s.FindSigner(record.Spec.SignerName) != nil:
+	case s.checkCertificate(certificate, record) != nil, record.Spec.SelfRenewal == nil,
+		s.FindSigner(record.Spec.SignerName) != nil:
 		return nil
 	}
 	return errMissingSigner(record.Spec.SignerName)

@@ -18,7 +18,8 @@ import (
 const (
 	// startupKey holds the Timestamp of the last startup.
 	startupKey = "rollback.pinnace.dev/last-startup"
-	// maxWritesPerSecond is more than etcd can sustain, and a tenth of the rate at which a bumped revision follows the clock.
+	// maxWritesPerSecond is more than etcd can sustain, and a tenth of the rate at which a bumped revision follows the
+	// clock.
 	maxWritesPerSecond = 100_000
 	// minInterval allows for the precision of a Timestamp, and for the clocks of other replicas.
 	minInterval = 10 * time.Second
@@ -26,8 +27,9 @@ const (
 	maxRestoreAge = 24 * time.Hour
 )
 
-// DetectRestore removes the tokens and begins the hold if external etcd was restored since the last startup. Pinnace takes no
-// part in such a restore, but sees its revision bump. Call it before the server serves. It can be repeated after an interruption.
+// DetectRestore removes the tokens and begins the hold if external etcd was restored since the last startup. Pinnace
+// takes no part in such a restore, but sees its revision bump. Call it before the server serves. It can be repeated
+// after an interruption.
 func (h Hold) DetectRestore(ctx context.Context, now time.Time) error {
 	last, err := h.KV.Get(ctx, h.Prefix+startupKey)
 	if err != nil {
@@ -48,24 +50,28 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("etcd was restored, so its tokens must be removed and self-renewal put on hold: %w", err)
 	}
-	klog.FromContext(ctx).Error(nil, "WARNING: etcd was restored; removed its enrollment and bootstrap tokens", "count", removed)
+	klog.FromContext(ctx).Error(nil, "WARNING: etcd was restored; removed its enrollment and bootstrap tokens",
+		"count", removed)
 	return nil
 }
 
-// wasBumped reports whether the revision has advanced further since the last startup than writes can explain. A restore sets
-// it to the Unix time in microseconds.
+// wasBumped reports whether the revision has advanced further since the last startup than writes can explain. A restore
+// sets it to the Unix time in microseconds.
 func wasBumped(lastStartup []*mvccpb.KeyValue, revision int64, now time.Time) bool {
 	if len(lastStartup) == 0 {
 		return now.Sub(time.UnixMicro(revision)).Abs() < maxRestoreAge
 	}
 	started, _ := time.Parse(time.RFC3339, string(lastStartup[0].Value))
-	return float64(revision-lastStartup[0].ModRevision) > max(now.Sub(started).Abs(), minInterval).Seconds()*maxWritesPerSecond
+	elapsed := max(now.Sub(started).Abs(), minInterval)
+	return float64(revision-lastStartup[0].ModRevision) > elapsed.Seconds()*maxWritesPerSecond
 }
 
-// removeTokens deletes the tokens that existed at a revision. Later ones are from a replica that has already finished this step.
+// removeTokens deletes the tokens that existed at a revision. Later ones are from a replica that has already finished
+// this step.
 func (h Hold) removeTokens(ctx context.Context, revision int64) (removed int, _ error) {
 	for _, prefix := range []string{pkiv1alpha1.GroupName + "/enrollmenttokens/", bootstrapTokens} {
-		tokens, err := h.KV.Get(ctx, h.Prefix+prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly(), clientv3.WithRev(revision))
+		tokens, err := h.KV.Get(ctx, h.Prefix+prefix,
+			clientv3.WithPrefix(), clientv3.WithKeysOnly(), clientv3.WithRev(revision))
 		if err != nil {
 			return 0, err
 		}

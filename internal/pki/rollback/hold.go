@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rollback keeps a database that went back in time from reviving credentials. Its tokens may have been used or deleted
-// since, so they are removed. Nobody can tell which series of self-renewals had ended, so they are all put on hold.
+// Package rollback keeps a database that went back in time from reviving credentials. Its tokens may have been used or
+// deleted since, so they are removed. Nobody can tell which series of self-renewals had ended, so they are all put on
+// hold.
 package rollback
 
 import (
@@ -22,8 +23,8 @@ import (
 )
 
 const (
-	// HoldKey is the etcd key that exists during a hold. Its value is the Timestamp of the restore. In embedded etcd it has no
-	// prefix, because a restore does not know the server's flags.
+	// HoldKey is the etcd key that exists during a hold. Its value is the Timestamp of the restore. In embedded etcd it
+	// has no prefix, because a restore does not know the server's flags.
 	HoldKey = "rollback.pinnace.dev/renewal-hold"
 	// HoldPath is the URL path at which a DELETE ends the hold.
 	HoldPath = "/pki/renewal-hold"
@@ -62,15 +63,15 @@ func (h Hold) Check(ctx context.Context, record metav1.Object) error {
 	if written >= revision && !record.GetCreationTimestamp().Time.Before(began) {
 		return nil
 	}
-	return apierrors.NewServiceUnavailable(fmt.Sprintf("self-renewal is on hold, because the server was restored at %s and "+
-		"may have lost revocations; its administrator must %s", Timestamp(began), Remedy))
+	return apierrors.NewServiceUnavailable(fmt.Sprintf("self-renewal is on hold, because the server was restored "+
+		"at %s and may have lost revocations; its administrator must %s", Timestamp(began), Remedy))
 }
 
 // Warn logs that self-renewal is on hold, if it is.
 func (h Hold) Warn(ctx context.Context) {
 	if began, revision, _ := h.since(ctx); revision != 0 {
-		klog.FromContext(ctx).Error(nil, "WARNING: A restore may have undone revocations, so self-renewal is on hold; "+Remedy,
-			"restoredAt", Timestamp(began))
+		klog.FromContext(ctx).Error(nil,
+			"WARNING: A restore may have undone revocations, so self-renewal is on hold; "+Remedy, "restoredAt", Timestamp(began))
 	}
 }
 
