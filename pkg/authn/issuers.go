@@ -85,8 +85,6 @@ func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.Authenti
 type issuers struct {
 	current atomic.Pointer[generation]
 	watcher *follow.File
-	// loaded is the content of the file from which the current generation was built.
-	loaded []byte
 	// The anonymous field holds the anonymous access setting of the initial configuration. A reload must not change it.
 	anonymous *apiserver.AnonymousAuthConfig
 	serverID  string
@@ -119,7 +117,6 @@ func newIssuers(ctx context.Context, config Config) (*issuers, *apiserver.Anonym
 		return nil, nil, err
 	}
 	i.current.Store(first)
-	i.loaded = content
 	i.watcher = &follow.File{Path: config.ConfigurationFile, Seen: content, Use: i.reload}
 	metrics.RegisterMetrics()
 	metrics.RecordAuthenticationConfigLastConfigInfo(i.serverID, string(content))
@@ -175,9 +172,6 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := userfile.CheckTruncation(i.loaded, content); err != nil {
-		return err
-	}
 	if !reflect.DeepEqual(configuration.Anonymous, i.anonymous) {
 		return errors.New("anonymous: changing this field requires a restart")
 	}
@@ -190,7 +184,6 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 		return fmt.Errorf("%w: an issuer is unreachable: %w", follow.ErrLater, err)
 	}
 	i.retire(i.current.Swap(next), next)
-	i.loaded = content
 	metrics.RecordAuthenticationConfigAutomaticReloadSuccess(i.serverID, string(content))
 	return nil
 }

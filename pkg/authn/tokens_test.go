@@ -229,9 +229,7 @@ func TestConfigurationFile(t *testing.T) {
 	}
 
 	// A rejected reload keeps the previous configuration.
-	cut, _, _ := strings.Cut(mappings, "  userValidationRules")
 	for wrong, why := range map[string]string{
-		configuration(i, cut):                                                  "looks cut short",
 		configuration(other, mappings+"unknown: field\n"):                      "unknown field",
 		configuration(other, strings.ReplaceAll(mappings, "/readyz", "/apis")): "anonymous: changing this field requires a restart",
 	} {

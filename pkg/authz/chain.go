@@ -200,12 +200,8 @@ func (c *Chain) Run(ctx context.Context) {
 	}
 	configmetrics.RegisterMetrics()
 	configmetrics.RecordAuthorizationConfigLastConfigInfo(c.config.ServerID, string(c.seen))
-	loaded := c.seen
 	file := follow.File{Path: c.config.File, Seen: c.seen, Use: func(_ context.Context, content []byte) error {
 		configuration, err := parse(content, c.compiler)
-		if err == nil {
-			err = userfile.CheckTruncation(loaded, content)
-		}
 		if err == nil {
 			err = c.activate(configuration)
 		}
@@ -213,7 +209,6 @@ func (c *Chain) Run(ctx context.Context) {
 			configmetrics.RecordAuthorizationConfigAutomaticReloadFailure(c.config.ServerID)
 			return err
 		}
-		loaded = content
 		configmetrics.RecordAuthorizationConfigAutomaticReloadSuccess(c.config.ServerID, string(content))
 		return nil
 	}}

@@ -12,15 +12,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 
-	"github.com/go-logr/logr/funcr"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
-	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authz"
@@ -156,34 +153,6 @@ func TestConfigurationReload(t *testing.T) {
 	becomes("eve", "get", authorizer.DecisionDeny)
 	write(t, path, strings.Replace(configuration(kubeconfig, false), "!= 'update'", "== 'update'", 1))
 	becomes("eve", "get", authorizer.DecisionNoOpinion)
-}
-
-func TestCutConfigurationIsNotLoaded(t *testing.T) {
-	t.Parallel()
-	path, whole := filepath.Join(t.TempDir(), "authorization.yaml"), configuration(webhook(t), false)
-	write(t, path, whole)
-	chain, err := authz.New(authz.Config{RBAC: newFakeRBAC(), File: path, ServerID: t.Name()})
-	require.NoError(t, err)
-	log := make(chan string, 100)
-	ctx, stop := context.WithCancel(klog.NewContext(t.Context(), funcr.New(func(_, args string) { log <- args }, funcr.Options{})))
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer stop()
-	running.Go(func() { chain.Run(ctx) })
-
-	cut, _, _ := strings.Cut(whole, "- type: Webhook")
-	for _, step := range []struct {
-		content, log string
-		want         authorizer.Decision
-	}{{cut, "looks cut short", authorizer.DecisionDeny}, {cut + "...\n", "Reloaded file", authorizer.DecisionNoOpinion}} {
-		write(t, path, step.content)
-		if line := <-log; !strings.Contains(line, step.log) {
-			t.Errorf("logged %s, want %q", line, step.log)
-		}
-		if got, _ := authorizeUser(t, chain, "eve", "get"); got != step.want {
-			t.Errorf("after %q: got decision %d, want %d", step.log, got, step.want)
-		}
-	}
 }
 
 func TestCheckFile(t *testing.T) {
