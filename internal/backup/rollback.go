@@ -76,19 +76,20 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 // checkReturningRecords looks at the restored keys that the replaced database lacks. Deleting a record ends its
 // self-renewal, and a database that lacks one can also be older than the backup.
 func (m *trustMerger) checkReturningRecords(returning map[string]*mvccpb.KeyValue) error {
-	var renewable int
+	var renewable, encrypted int
 	isReturning := func(key string) bool { return returning[key] != nil && resourceOf(key) == records }
 	err := dbfile.Read(filepath.Join(m.restored, datadir.EtcdDir), isReturning, func(kv *mvccpb.KeyValue) {
-		var record pkiv1alpha1.IssuedCertificate // an encrypted one may be renewable
-		if json.Unmarshal(kv.Value, &record) != nil ||
-			record.Spec.SelfRenewal != nil && record.Spec.NotAfter.After(time.Now()) {
+		var record pkiv1alpha1.IssuedCertificate
+		if json.Unmarshal(kv.Value, &record) != nil {
+			encrypted++ // usually deleted by a cleanup, which must not put a fleet on hold
+		} else if record.Spec.SelfRenewal != nil && record.Spec.NotAfter.After(time.Now()) {
 			renewable++
 		}
 	})
-	if renewable > 0 {
-		m.revivesRenewals = true
+	m.revivesRenewals = m.revivesRenewals || renewable > 0
+	if renewable+encrypted > 0 {
 		m.warnf("records that the replaced database lacks are back, and %d of them may allow self-renewal. "+
-			"If they were deleted on purpose, revoke their certificates", renewable)
+			"If they were deleted on purpose, revoke their certificates", renewable+encrypted)
 	}
 	return err
 }
