@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -105,8 +106,8 @@ func (g *tokenGrant) Check(ctx context.Context, spec certificatesv1.CertificateS
 	} else if decision != authorizer.DecisionAllow {
 		return g.forbidden("the token's creator, %q, may no longer create tokens", creator.GetName())
 	}
-	if err := issuance.MayApprove(ctx, g.authorizer, creator, g.CSRGroup, allowed.SignerName); err != nil {
-		return g.forbidden("the token's creator has lost a permission: %v", err)
+	if lacks, err := issuance.MayApprove(ctx, g.authorizer, creator, g.CSRGroup, allowed.SignerName); lacks != "" {
+		return cmp.Or(err, g.forbidden("the token's creator has lost a permission: %s", lacks))
 	}
 	request, err := certificates.ParseRequest(spec.Request)
 	if err != nil {

@@ -6,7 +6,6 @@ package grants
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"time"
 
@@ -78,8 +77,15 @@ func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.Enrollme
 	spec, path := token.Spec, field.NewPath("spec")
 	certrecords.AuditNames(ctx, spec.SignerName, spec.Subject, spec.SubjectAltNames)
 	creator, _ := request.UserFrom(ctx) // every request has one after authentication
-	if err := issuance.MayApprove(ctx, s.authorizer, creator, s.CSRGroup, spec.SignerName); err != nil {
-		return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: tokensResource}, token.Name, fmt.Errorf("a token approves its certificate: %w", err))
+	lacks, err := issuance.MayApprove(ctx, s.authorizer, creator, s.CSRGroup, spec.SignerName)
+	if lacks == "" {
+		lacks, err = issuance.Denial(ctx, s.authorizer, creator, s.CSRGroup, s.Group)
+	}
+	if err != nil {
+		return apierrors.NewServiceUnavailable(err.Error())
+	} else if lacks != "" {
+		return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: tokensResource}, token.Name,
+			errors.New("a token approves its certificate: "+lacks))
 	}
 	var errs field.ErrorList
 	if now := s.Clock.Now(); !spec.ExpirationTime.After(now) || spec.ExpirationTime.Sub(now) > maxTokenLifetime {

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -20,19 +19,27 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// MayApprove returns an error unless a user could approve CSRs for a signer. That takes two permissions, and a user who has only
-// one of them must not get a certificate in another way. csrGroup is the name under which certificates.k8s.io is served.
-func MayApprove(ctx context.Context, a authorizer.UnconditionalAuthorizer, by user.Info, csrGroup, signerName string) error {
-	if !authz.MayUseSigner(ctx, a, by, authz.VerbApprove, authz.Signer{Group: csrGroup, Name: signerName}) {
-		return fmt.Errorf("user %q may not approve for signer %q", by.GetName(), signerName)
+// MayApprove says why a user could not approve CSRs for a signer, or returns "". That takes two permissions, and a user who has
+// only one of them must not get a certificate in another way. csrGroup is the name under which certificates.k8s.io is served.
+func MayApprove(ctx context.Context, a authorizer.UnconditionalAuthorizer, by user.Info, csrGroup, signerName string) (lacks string, undecided error) {
+	var failure error
+	noting := authorizer.AuthorizerFunc(func(ctx context.Context, action authorizer.Attributes) (authorizer.Decision, string, error) {
+		decision, reason, err := a.Authorize(ctx, action)
+		if decision == authorizer.DecisionNoOpinion && err != nil {
+			failure = fmt.Errorf("checking whether user %q may approve: %w", by.GetName(), err)
+		}
+		return decision, reason, err
+	})
+	if !authz.MayUseSigner(ctx, noting, by, authz.VerbApprove, authz.Signer{Group: csrGroup, Name: signerName}) {
+		return fmt.Sprintf("user %q may not approve for signer %q", by.GetName(), signerName), failure
 	}
-	if !slices.ContainsFunc([]string{"update", "patch"}, func(verb string) bool {
-		decision, _, _ := a.Authorize(ctx, csrAction(by, verb, csrGroup, "v1", "approval"))
-		return decision == authorizer.DecisionAllow
-	}) {
-		return fmt.Errorf("user %q may approve for signer %q, but may not update %s/approval in API group %q", by.GetName(), signerName, csrResource, csrGroup)
+	for _, verb := range []string{"update", "patch"} {
+		if decision, _, _ := noting(ctx, csrAction(by, verb, csrGroup, "v1", "approval")); decision == authorizer.DecisionAllow {
+			return "", nil
+		}
 	}
-	return nil
+	return fmt.Sprintf("user %q may approve for signer %q, but may not update %s/approval in API group %q",
+		by.GetName(), signerName, csrResource, csrGroup), failure
 }
 
 func csrAction(by user.Info, verb, group, version, subresource string) authorizer.Attributes {
@@ -41,22 +48,24 @@ func csrAction(by user.Info, verb, group, version, subresource string) authorize
 	}
 }
 
-// checkNotDenied applies an authorization webhook that denies the requester CSRs or, behind a grant,
-// CertificateIssuances. RBAC never denies, so a role for CertificateIssuances or for tokens alone is enough.
-func (a *attempt) checkNotDenied(ctx context.Context) error {
-	actions := map[string]authorizer.Attributes{"CSRs": csrAction(a.requester, "create", a.CSRGroup, "v1", "")}
-	if a.grant != nil {
-		actions["CertificateIssuances"] = Creation(a.requester, a.Group, issuanceResource)
-	}
-	for what, action := range actions {
-		switch decision, reason, err := a.Authorizer.Authorize(ctx, action); {
+// Denial says why an authorization webhook denies a user the creation of CSRs or CertificateIssuances, or returns "". RBAC
+// never denies, so a role for CertificateIssuances or for tokens alone is enough. pkiGroup is empty if the user's request for
+// a CertificateIssuance has been authorized.
+func Denial(ctx context.Context, a authorizer.UnconditionalAuthorizer, by user.Info, csrGroup, pkiGroup string) (string, error) {
+	for _, check := range []struct {
+		what   string
+		action authorizer.Attributes
+	}{{"CSRs", csrAction(by, "create", csrGroup, "v1", "")}, {"CertificateIssuances", Creation(by, pkiGroup, issuanceResource)}} {
+		switch decision, reason, err := a.Authorize(ctx, check.action); {
 		case decision == authorizer.DecisionDeny:
-			return a.forbidden(fmt.Errorf("user %q is denied the creation of %s: %s", a.requester.GetName(), what, reason))
+			return fmt.Sprintf("user %q is denied the creation of %s: %s", by.GetName(), check.what, reason), nil
 		case decision != authorizer.DecisionAllow && err != nil:
-			return fmt.Errorf("checking whether the user is denied the creation of %s: %w", what, err)
+			return "", fmt.Errorf("checking whether the user is denied the creation of %s: %w", check.what, err)
+		case pkiGroup == "":
+			return "", nil
 		}
 	}
-	return nil
+	return "", nil
 }
 
 // Creation describes the creation of an object in the pki.pinnace.dev API, which is served as group.
@@ -76,9 +85,9 @@ func (a *attempt) approve(ctx context.Context, csr *certificatesv1.CertificateSi
 		case a.request.Spec.RequireApprovalRule && a.grant == nil:
 			return nil, cmp.Or[error](undecided, &refusal{pkiv1alpha1.CauseApprovalRequired, mismatch})
 		default:
-			if err := MayApprove(ctx, a.Authorizer, a.requester, a.CSRGroup, csr.Spec.SignerName); err != nil {
-				return nil, cmp.Or[error](undecided, &refusal{pkiv1alpha1.CauseApprovalRequired,
-					fmt.Sprintf("%s; %v; create a CertificateSigningRequest, which can wait for approval", mismatch, err)})
+			if lacks, err := MayApprove(ctx, a.Authorizer, a.requester, a.CSRGroup, csr.Spec.SignerName); lacks != "" {
+				return nil, cmp.Or[error](undecided, err, &refusal{pkiv1alpha1.CauseApprovalRequired,
+					fmt.Sprintf("%s; %s; create a CertificateSigningRequest, which can wait for approval", mismatch, lacks)})
 			}
 			approver, reason, by = a.requester, "CertificateIssuance", "requester"
 		}

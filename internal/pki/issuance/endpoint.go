@@ -212,10 +212,15 @@ func (a *attempt) identify(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	var pkiGroup string
 	if a.grant != nil {
-		a.requester = UserOf(a.grant.Requester())
+		a.requester, pkiGroup = UserOf(a.grant.Requester()), a.Group
 	}
-	return a.checkNotDenied(ctx)
+	denial, err := Denial(ctx, a.Authorizer, a.requester, a.CSRGroup, pkiGroup)
+	if denial != "" {
+		return a.forbidden(errors.New(denial))
+	}
+	return err
 }
 
 // UserOf returns a stored requester as a user.

@@ -223,3 +223,14 @@ func newRequest(t *testing.T) *pkiv1alpha1.CertificateIssuance {
 		Request: csr, SignerName: "example.com/web", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageServerAuth},
 	}}
 }
+
+func TestMayApproveReportsAuthorizerErrors(t *testing.T) {
+	for _, failure := range []error{nil, errors.New("unreachable")} {
+		lacks, err := MayApprove(t.Context(), authorizer.AuthorizerFunc(func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
+			return authorizer.DecisionNoOpinion, "", failure
+		}), &user.DefaultInfo{Name: "ann"}, certificatesv1.GroupName, "example.com/web")
+		if lacks == "" || !errors.Is(err, failure) {
+			t.Errorf("got %q and %v, want a missing permission and %v", lacks, err, failure)
+		}
+	}
+}

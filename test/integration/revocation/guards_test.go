@@ -201,6 +201,15 @@ func TestEveryGuardAppliesToEveryWay(t *testing.T) {
 			})
 		}
 	}
+	t.Run("a denied user cannot create a token", func(t *testing.T) {
+		s.allow(t, "issuers", mayApprove(deviceSigner))
+		for _, resource := range []string{csrs, issuances} {
+			hooks.locked(func() { hooks.denied["denied"] = resource })
+			_, token := newToken(webOrder())
+			_, err := s.as("denied", "issuers").pki.EnrollmentTokens().Create(t.Context(), token, metav1.CreateOptions{})
+			wantStatus(t, err, http.StatusForbidden, webhookRefusal)
+		}
+	})
 	t.Run("audit of a token's creation", func(t *testing.T) {
 		s.createToken(t, webOrder().with(func(o *order) { o.subject = "CN=unused" }))
 		(&trial{T: t, auditLog: auditLog}).awaitAudit("the token's names", func(annotations map[string]string) bool {

@@ -172,8 +172,8 @@ func (t TokenRequest) judgeDryRun(err error) error {
 		apierrors.HasStatusCause(err, pkiv1alpha1.CauseApprovalRequired):
 		return nil // creating the token fails with a better message
 	case apierrors.IsServiceUnavailable(err),
-		// No role allows dry runs. An authorizer that denies them appends its reason.
-		apierrors.IsForbidden(err) && strings.HasSuffix(err.Error(), "at the cluster scope"):
+		// No role allows dry runs. If an authorizer denies them, the server refuses the token.
+		apierrors.IsForbidden(err) && strings.Contains(err.Error(), `cannot create resource "certificateissuances"`):
 		t.Report("Warning: cannot check whether signer %s will issue the certificate: %v", t.Signer, err)
 		return nil
 	}
