@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package replacement ends what a leaked key has set up in the request path, once the server's own CA is replaced. It
-// refuses the writes that were in flight, and suspends every webhook until an administrator confirms it.
+// refuses the writes that were in flight, dates enrollment tokens, and suspends every webhook until an
+// administrator confirms it.
 //
 // A webhook is called only if keyring.ReplacementAnnotation on its object names the latest replacement. Storing the new
 // keys therefore suspends all webhooks in the same atomic step, without a write that a webhook could block.
@@ -22,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // Guard must be the last admission plugin, so that no webhook can undo its work or delay a request after it.
@@ -44,13 +46,22 @@ func (g Guard) Validate(ctx context.Context, _ admission.Attributes, _ admission
 }
 
 // Admit sets the annotation on an object with webhooks that is new, was confirmed, or is being confirmed. Otherwise it
-// removes it, so a replica that still trusts the leaked key stores no confirmation for a later replacement.
+// removes it, so a replica that still trusts the leaked key stores no confirmation for a later replacement. An
+// enrollment token keeps the annotation from its creation.
 func (g Guard) Admit(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	id, _ := g.Latest()
+	if token, ok := a.GetObject().(*pkiv1alpha1.EnrollmentToken); ok {
+		if old, ok := a.GetOldObject().(*pkiv1alpha1.EnrollmentToken); ok {
+			id = old.Annotations[keyring.ReplacementAnnotation]
+		}
+		if delete(token.Annotations, keyring.ReplacementAnnotation); id != "" {
+			metav1.SetMetaDataAnnotation(&token.ObjectMeta, keyring.ReplacementAnnotation, id)
+		}
+	}
 	object, hasWebhooks := metadataOf(a.GetObject())
 	if object == nil {
 		return nil
 	}
-	id, _ := g.Latest()
 	old, hadWebhooks := metadataOf(a.GetOldObject())
 	confirms := a.GetSubresource() == "" && object.Annotations[keyring.ReplacementAnnotation] == id
 	delete(object.Annotations, keyring.ReplacementAnnotation)

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
@@ -115,13 +116,17 @@ func (s *Service) getToken(ctx context.Context, secret enrollauth.Token, resourc
 	return nil, errUnknownToken
 }
 
-// validToken reads a token from etcd, and fails if it was deleted or has expired. It may have been used.
+// validToken reads a token from etcd, and fails if it was deleted, has expired or predates a replacement. It may have been used.
 func (s *Service) validToken(ctx context.Context, secret enrollauth.Token) (*pkiv1alpha1.EnrollmentToken, error) {
 	token, err := s.getToken(ctx, secret, "")
 	if errors.Is(err, errUnknownToken) {
 		return nil, unauthorized("Unauthorized")
 	} else if err != nil {
 		return nil, unavailable(err)
+	}
+	// The leaked key may have created the token, and its creator's group would still allow everything.
+	if id := s.Catalog.Own().Replacement; id != "" && token.Annotations[keyring.ReplacementAnnotation] != id {
+		return nil, unauthorized("the enrollment token is from before the server's CA was replaced")
 	}
 	return token, s.checkUnexpired(token)
 }

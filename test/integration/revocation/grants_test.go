@@ -6,9 +6,12 @@ package revocation
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +26,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -211,4 +216,32 @@ func TestRevocationListsNoRecords(t *testing.T) {
 	wantEnded(secondCopy)
 	blocked.Store(false)
 	require.Until(t, "the renewal to be on the CRL", func() bool { return onCRL(t, s.crls(t, "pinnace"), secondCopy.credential) })
+}
+
+func TestReplacingTheServersCAEndsTokens(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	s, o := start(t, &envtest.Environment{DataDir: dir}), webOrder().with(func(o *order) { o.signer = servingSigner })
+	before := s.createToken(t, o)
+	s.patchAuthority(t, "pinnace", replaceNow, s.awaitKeys(t, "pinnace", active)[0].ID)
+	require.Eventually(t, func() error {
+		config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "admin.kubeconfig"))
+		if err != nil || bytes.Equal(config.CAData, s.config.CAData) {
+			return errors.Join(err, errors.New("the kubeconfig has no new root"))
+		}
+		if err = connect(config).login(t.Context()); err == nil {
+			s = connect(config)
+		}
+		return err
+	})
+	after := s.createToken(t, o)
+	token, err := s.pki.EnrollmentTokens().Get(t.Context(), after.Name, metav1.GetOptions{})
+	require.NoError(t, err)
+	patch, err := json.Marshal(map[string]metav1.ObjectMeta{"metadata": {Annotations: token.Annotations}})
+	require.NoError(t, err)
+	_, err = s.pki.EnrollmentTokens().Patch(t.Context(), before.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	require.NoError(t, err)
+	_, err = s.withToken(before).request(t, o)
+	wantStatus(t, err, http.StatusUnauthorized, "CA was replaced")
+	s.withToken(after).mustRequest(t, o)
 }

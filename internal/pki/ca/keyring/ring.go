@@ -24,7 +24,7 @@ import (
 const MaxStaleness = 10 * time.Second
 
 // ReplacementAnnotation holds the Ring.Replacement of the server's own CA. It is on that CertificateAuthority,
-// and on each webhook configuration or CRD whose webhooks have been created or confirmed since that replacement.
+// and on each enrollment token, webhook configuration or CRD that was created or confirmed since that replacement.
 const ReplacementAnnotation = "pki.pinnace.dev/replacement"
 
 // ErrConflict means that the stored ring has changed since the caller loaded it.
