@@ -30,9 +30,7 @@ import (
 
 const (
 	// recheckPeriod is how often the watches of EndWhen are checked if no revocation changes.
-	recheckPeriod = 5 * time.Second
-	// originTimeout limits the read of a record during a login.
-	originTimeout    = 2 * time.Second
+	recheckPeriod    = 5 * time.Second
 	maxCachedOrigins = 4096
 )
 
@@ -91,28 +89,29 @@ func (e *Enforcer) check(chain []*x509.Certificate) error {
 	return nil
 }
 
-// seriesRevoked reports whether a certificate is a renewal of a revoked one. That takes effect before each certificate of
-// the series has its own revocation, which may have to wait for the Index. A request to revoke succeeds only after that,
-// so a record that cannot be read here hides no acknowledged revocation.
-func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certificate) bool {
+// seriesRevoked reports whether a certificate is in the series of a revoked one. That takes effect before each certificate
+// of the series has its own revocation, which may have to wait for the Index.
+func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certificate) (bool, error) {
 	if e.FindRecord == nil || !e.mirror.anyOriginRevoked() {
-		return false
+		return false, nil
 	}
 	id := sha256.Sum256(certificate.Raw)
 	origin, cached := e.origins.Get(id)
 	if !cached {
-		ctx, cancel := context.WithTimeout(ctx, originTimeout)
+		ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 		defer cancel()
 		record, err := e.FindRecord(ctx, certificate)
-		if err != nil {
-			return false
+		if isUnreadable(err) { // such a certificate cannot renew itself, and must not lock out an administrator
+			return false, nil
+		} else if err != nil {
+			return false, err
 		}
 		if origin = ""; record != nil && record.Spec.SelfRenewal != nil {
 			origin = record.Spec.SelfRenewal.Origin
 		}
 		e.origins.Add(id, origin)
 	}
-	return e.mirror.OriginRevoked(origin.(string))
+	return e.mirror.OriginRevoked(origin.(string)), nil
 }
 
 func peerCertificates(r *http.Request) []*x509.Certificate {
@@ -170,7 +169,12 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 			next.ServeHTTP(w, r)
 			return
 		}
-		if err := e.waitReady(r); err != nil {
+		var seriesRevoked bool
+		err := e.waitReady(r)
+		if err == nil {
+			seriesRevoked, err = e.seriesRevoked(r.Context(), chain[0])
+		}
+		if err != nil {
 			w.Header().Set("Retry-After", "1")
 			responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("client certificates cannot be checked: "+err.Error()), serializer, schema.GroupVersion{}, w, r)
 			return
@@ -182,7 +186,7 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 			defer time.AfterFunc(time.Until(expiry(chain)), stop).Stop()
 			r = r.WithContext(ctx)
 		}
-		if e.check(chain) != nil || e.casChangedSince(r) && !e.trusted(chain) || e.seriesRevoked(r.Context(), chain[0]) {
+		if seriesRevoked || e.check(chain) != nil || e.casChangedSince(r) && !e.trusted(chain) {
 			responsewriters.ErrorNegotiated(apierrors.NewUnauthorized("Unauthorized"), serializer, schema.GroupVersion{}, w, r)
 			return
 		}

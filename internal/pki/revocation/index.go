@@ -106,6 +106,8 @@ func (x *Index) load(ctx context.Context) (int64, error) {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		x.postings = loaded
+	} else if count > 0 && ctx.Err() == nil { // the Mirror reports an unavailable etcd
+		klog.FromContext(ctx).Error(err, "Failed to index certificate records; starting over", "done", count)
 	}
 	return revision, err
 }
@@ -143,23 +145,37 @@ func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
 	return terms
 }
 
-// awaitLoaded reports whether the index is loaded, and waits briefly if it is not. It leaves time for the rest of the request.
-func (x *Index) awaitLoaded(ctx context.Context) bool {
+// waitListed returns an error if ctx is done while the index loads, at startup or after it has fallen behind.
+func (x *Index) waitListed(ctx context.Context) error {
+	for s := x.currentStatus(); s.revision == 0; s = x.currentStatus() {
+		select {
+		case <-s.updated:
+		case <-ctx.Done():
+			if s.failure != nil {
+				return fmt.Errorf("%w, after this error: %w", errLoading, s.failure)
+			}
+			return errLoading
+		}
+	}
+	return nil
+}
+
+// awaitLoaded is like waitListed, but leaves time for the rest of the request.
+func (x *Index) awaitLoaded(ctx context.Context) error {
 	timeout := loadTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		timeout = min(timeout, time.Until(deadline)/2)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	x.WaitLoaded(ctx)
-	return !x.currentStatus().confirmedAt.IsZero()
+	return x.waitListed(ctx)
 }
 
 // find returns the records that have one of the properties, in order of name. It misses none that was stored before the
 // call, and so waits while the index loads. It warns the user about records that cannot be read.
 func (x *Index) find(ctx context.Context, wanted ...property) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
-	if x.WaitLoaded(ctx); ctx.Err() != nil {
-		return nil, errLoading
+	if err := x.waitListed(ctx); err != nil {
+		return nil, err
 	}
 	if err := x.sync(ctx); err != nil {
 		return nil, err

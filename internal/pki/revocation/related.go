@@ -39,7 +39,8 @@ func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alph
 		}
 		return cmp.Or(c.revokeRenewals(ctx, reason), keyErr)
 	}
-	if c.config.Index.awaitLoaded(ctx) {
+	loading := c.config.Index.awaitLoaded(ctx)
+	if loading == nil {
 		return run(c, untilDone{ctx})
 	}
 	background := &creation{endpoint: c.endpoint, validate: c.validate, options: c.options, origins: c.origins}
@@ -49,8 +50,8 @@ func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alph
 		}
 	}()
 	return apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, and its series can neither renew nor log in; "+
-		"the server has just started, and revokes the other certificates of the key and the series once it has indexed its records; "+
-		"repeat the request to confirm that", t.status.SerialNumber))
+		"the server revokes the other certificates of the key and the series once it has indexed its records; "+
+		"repeat the request to confirm that (%v)", t.status.SerialNumber, loading))
 }
 
 // untilDone drops the warnings for a request that has ended.

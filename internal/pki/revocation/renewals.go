@@ -34,8 +34,8 @@ func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.Re
 		wanted = append(wanted, renewsNames(t.status.Subject, certrecords.AltNames(t.chain[0].Extensions)))
 	}
 	var records []*pkiv1alpha1.IssuedCertificate
-	err := errLoading
-	if c.Index.awaitLoaded(ctx) {
+	err := c.Index.awaitLoaded(ctx)
+	if err == nil {
 		records, err = c.Index.find(ctx, wanted...)
 	}
 	if err != nil { // this must not prevent the revocation

@@ -24,7 +24,7 @@ import (
 )
 
 // pageSize is the number of objects that are read from etcd per request. Paging limits memory use.
-const pageSize = 500
+const pageSize, pageRetries = 500, 3
 
 // Etcd gives access to etcd without a registry.
 type Etcd interface {
@@ -65,9 +65,11 @@ func (s store) revision(ctx context.Context) (int64, error) {
 func (s store) list(ctx context.Context, visit func(*mvccpb.KeyValue)) (revision int64, _ error) {
 	end := clientv3.GetPrefixRangeEnd(s.prefix)
 	for from, to := s.prefix, end; from < end; to = s.rangeEnd(from) {
-		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
-		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
-		cancel()
+		page, err := s.page(ctx, from, to, revision)
+		// Do not start a long list over because of one slow page.
+		for retries := 0; errors.Is(err, context.DeadlineExceeded) && revision != 0 && retries < pageRetries; retries++ {
+			page, err = s.page(ctx, from, to, revision)
+		}
 		if err != nil {
 			return 0, err
 		}
@@ -80,6 +82,12 @@ func (s store) list(ctx context.Context, visit func(*mvccpb.KeyValue)) (revision
 		}
 	}
 	return revision, nil
+}
+
+func (s store) page(ctx context.Context, from, to string, revision int64) (*clientv3.GetResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	return s.KV().Get(ctx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
 }
 
 // rangeEnd splits the keys by the first byte of the serial number in their names. For each page, etcd counts all keys up
