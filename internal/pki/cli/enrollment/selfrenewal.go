@@ -140,7 +140,7 @@ func hasNoRecord(err error) bool {
 func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order order) (issued, error) {
 	// Repeat the earlier request, not its result, so that one shortened certificate does not shorten all later ones.
 	options := r.Options
-	lifetime := ptr.Deref(r.Files.State(state.chain[0]).Duration, requestedLifetime(state.chain, order.roots))
+	requested := r.Files.State(state.chain[0]).Duration
 	order.isRenewal = true
 	if state.group.HasNoLogin() {
 		longer := r.Duration > lifetimeOf(state.chain[0])
@@ -148,9 +148,9 @@ func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order o
 			return issued{}, fmt.Errorf("%w: --via-csr needs one", caclient.ErrNoConfig)
 		}
 		if state.login == nil || !r.ViaCSR && !longer {
-			got, err := options.issue(ctx, state.group, order) // the server knows the lifetime of the first grant
+			options.Duration = cmp.Or(r.Duration, ptr.Deref(requested, 0)) // the default is the lifetime of the first grant
+			got, err := options.issue(ctx, state.group, order)
 			if state.login == nil || !apierrors.IsForbidden(err) {
-				got.duration = lifetime
 				return got, err
 			}
 			r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", err)
@@ -163,7 +163,7 @@ func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order o
 			return issued{}, err
 		}
 	}
-	options.Duration = cmp.Or(r.Duration, lifetime)
+	options.Duration = cmp.Or(r.Duration, ptr.Deref(requested, requestedLifetime(state.chain, order.roots)))
 	return options.issue(ctx, state.group, order)
 }
 
