@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/optionalapis/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 
 const (
@@ -141,7 +142,7 @@ func isExempt(a admission.Attributes) bool {
 	case "certificateauthorities.pki.pinnace.dev":
 		return true
 	case "leases.coordination.k8s.io", "clustertrustbundles.certificates.k8s.io":
-		return who.GetName() == user.APIServerUser
+		return serveruser.Is(who)
 	}
 	return false
 }

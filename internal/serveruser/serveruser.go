@@ -8,6 +8,7 @@ import (
 	"context"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
@@ -23,4 +24,14 @@ func Is(u user.Info) bool {
 func In(ctx context.Context) bool {
 	u, ok := request.UserFrom(ctx)
 	return ok && Is(u)
+}
+
+// Info returns the user of the loopback token.
+func Info() user.Info {
+	return &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.AllAuthenticated, user.SystemPrivilegedGroup}}
+}
+
+// Context returns a context for direct calls to the storage of a cluster-scoped resource.
+func Context(ctx context.Context) context.Context {
+	return request.WithNamespace(request.WithUser(ctx, Info()), metav1.NamespaceNone)
 }

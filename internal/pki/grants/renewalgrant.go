@@ -21,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -151,7 +152,7 @@ func (g *renewalGrant) Commit(ctx context.Context, _ *pkiv1alpha1.IssuedCertific
 		return nil
 	}
 	// This replica may not have noticed yet that the leader has retired the key.
-	obj, err := g.authorities.Get(asServer(ctx), authority, &metav1.GetOptions{})
+	obj, err := g.authorities.Get(serveruser.Context(ctx), authority, &metav1.GetOptions{})
 	if err != nil {
 		return unavailable(err)
 	}

@@ -18,12 +18,9 @@ import (
 
 	"golang.org/x/time/rate"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
-	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/utils/clock"
@@ -169,12 +166,6 @@ func (s *Service) issuerOf(certificate *x509.Certificate) (authority string, _ k
 		}
 	}
 	return "", keyring.Key{}, false
-}
-
-// asServer returns a context for direct calls to the storage.
-func asServer(ctx context.Context) context.Context {
-	server := &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}}
-	return request.WithNamespace(request.WithUser(ctx, server), metav1.NamespaceNone)
 }
 
 // forbidden refuses an issuance that goes beyond its grant.

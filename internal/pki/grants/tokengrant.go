@@ -5,6 +5,7 @@ package grants
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -13,7 +14,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -25,6 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -64,20 +65,20 @@ func (g *tokenGrant) Previous(ctx context.Context, repeated *pkiv1alpha1.Certifi
 
 // certificateOf returns the certificate of a used token. The token is valid only as long as that certificate is.
 func (s *Service) certificateOf(ctx context.Context, token *pkiv1alpha1.EnrollmentToken) (*pkiv1alpha1.IssuedCertificate, *x509.Certificate, error) {
-	records, err := s.Records.FindSerial(ctx, token.Status.SerialNumber)
-	if err == nil {
+	record, err := s.Records.API.Get(ctx, token.Status.SerialNumber, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return nil, nil, errUsed(token)
+	} else if err == nil {
 		err = s.Revocations.Confirm(ctx)
 	}
 	if err != nil {
 		return nil, nil, unavailable(err)
 	}
-	if len(records) == 1 {
-		certificate, err := x509.ParseCertificate(records[0].Spec.Certificate)
-		if err == nil && s.checkCertificate(certificate, &records[0]) == nil {
-			return &records[0], certificate, nil
-		}
+	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	if err != nil || s.checkCertificate(certificate, record) != nil {
+		return nil, nil, errUsed(token)
 	}
-	return nil, nil, errUsed(token)
+	return record, certificate, nil
 }
 
 func errUsed(token *pkiv1alpha1.EnrollmentToken) error {
@@ -146,7 +147,7 @@ func (g *tokenGrant) Complete(signed issuance.Signed) error {
 // known. That continues if the client goes away.
 func (g *tokenGrant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) (err error) {
 	for attempt := range commitAttempts {
-		err = g.use(context.WithoutCancel(asServer(ctx)), record.Spec.SerialNumber)
+		err = g.use(context.WithoutCancel(serveruser.Context(ctx)), record.Spec.SerialNumber)
 		if err == nil || apierrors.IsUnauthorized(err) {
 			return err
 		}

@@ -23,6 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
@@ -106,7 +107,7 @@ func (s *Service) getToken(ctx context.Context, secret enrollauth.Token, resourc
 	if s.tokens == nil {
 		return nil, errUnknownToken
 	}
-	obj, err := s.tokens.Get(asServer(ctx), secret.Name, &metav1.GetOptions{ResourceVersion: resourceVersion})
+	obj, err := s.tokens.Get(serveruser.Context(ctx), secret.Name, &metav1.GetOptions{ResourceVersion: resourceVersion})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return nil, err
 	}
@@ -146,7 +147,7 @@ func (s *Service) Run(ctx context.Context) {
 			return
 		case <-time.After(cleanupPeriod):
 		}
-		if err := deleteExpired(asServer(ctx), s.tokens, s.Clock.Now()); err != nil && ctx.Err() == nil {
+		if err := deleteExpired(serveruser.Context(ctx), s.tokens, s.Clock.Now()); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete expired enrollment tokens; will retry")
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/authz"
@@ -77,7 +78,7 @@ func Creation(by user.Info, group, resource string) authorizer.Attributes {
 
 // approve returns the CSR with an Approved condition if a renewal, a rule or the requester's permissions approve it.
 func (a *attempt) approve(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) (*certificatesv1.CertificateSigningRequest, error) {
-	approver, reason, by := serverUser(), "AutoApproved", "grant"
+	approver, reason, by := serveruser.Info(), "AutoApproved", "grant"
 	if a.grant == nil || !a.grant.Approved() {
 		switch mismatch, undecided := a.matchRule(ctx, csr); {
 		case a.rule != "":

@@ -24,6 +24,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -243,10 +244,5 @@ func (a *attempt) sign(ctx context.Context, csr *certificatesv1.CertificateSigni
 	}
 	issued := csr.DeepCopy()
 	issued.Status.Certificate = a.result.Chain
-	return a.admitUpdate(ctx, serverUser(), "status", issued, csr)
-}
-
-// serverUser returns the user of the loopback client, as whom the controllers approve, sign and record.
-func serverUser() user.Info {
-	return &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.AllAuthenticated, user.SystemPrivilegedGroup}}
+	return a.admitUpdate(ctx, serveruser.Info(), "status", issued, csr)
 }

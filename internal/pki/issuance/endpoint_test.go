@@ -28,6 +28,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -206,7 +207,7 @@ func TestAuthorizerOfCSRs(t *testing.T) {
 		endpoint := Config{Authorizer: authorizer.AuthorizerFunc(func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
 			return test.decision, "not today", test.err
 		})}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{})).(rest.Creater)
-		_, err := endpoint.Create(request.WithUser(t.Context(), serverUser()), newRequest(t), nil, &metav1.CreateOptions{})
+		_, err := endpoint.Create(request.WithUser(t.Context(), serveruser.Info()), newRequest(t), nil, &metav1.CreateOptions{})
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%v: got %v, want %q", test.decision, err, test.want)
 		}

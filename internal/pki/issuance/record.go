@@ -8,15 +8,11 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/endpoints/request"
 
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
-
-func asServer(ctx context.Context) context.Context {
-	return request.WithNamespace(request.WithUser(ctx, serverUser()), metav1.NamespaceNone)
-}
 
 // record stores the record of the signed certificate. The certificate may be released only if the result is nil.
 func (a *attempt) record(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
@@ -44,12 +40,12 @@ func (d directRecords) Create(
 ) (*pkiv1alpha1.IssuedCertificate, error) {
 	a, record := d.attempt, record.DeepCopy()
 	attributes := a.attributes(ctx, write{
-		by: serverUser(), kind: a.pkiKind("IssuedCertificate"), resource: "issuedcertificates", name: record.Name, object: record,
+		by: serveruser.Info(), kind: a.pkiKind("IssuedCertificate"), resource: "issuedcertificates", name: record.Name, object: record,
 	})
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return nil, err
 	}
 	validate := func(ctx context.Context, _ runtime.Object) error { return a.Admission.validate(ctx, attributes) }
-	_, err := a.RecordStore.Create(asServer(ctx), record, validate, &options)
+	_, err := a.RecordStore.Create(serveruser.Context(ctx), record, validate, &options)
 	return record, err
 }

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -95,7 +96,7 @@ func (c *Config) checkKeyTrusted(ctx context.Context, signer *signing.Signer) er
 
 // keyPhase reads the phase of the signer's key from etcd. It is empty if the leader does not report that key.
 func (c *Config) keyPhase(ctx context.Context, signer *signing.Signer) (pkiv1alpha1.KeyPhase, error) {
-	obj, err := c.Authorities.Get(asServer(ctx), signer.Authority(), &metav1.GetOptions{})
+	obj, err := c.Authorities.Get(serveruser.Context(ctx), signer.Authority(), &metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return "", nil
 	} else if err != nil {

@@ -7,7 +7,6 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
-	"slices"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -18,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/util/dryrun"
 
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
@@ -66,8 +66,8 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 	if signer, ok := request.UserFrom(ctx); ok {
 		issuedBy = signer.GetName()
 		// Renewal and revocation trust the records of the server's own signers, so its name alone must not yield one.
-		if issuedBy == user.APIServerUser && !slices.Contains(signer.GetGroups(), user.SystemPrivilegedGroup) {
-			issuedBy += " (not in " + user.SystemPrivilegedGroup + ")"
+		if issuedBy == user.APIServerUser && !serveruser.Is(signer) {
+			issuedBy += " (a client)"
 		}
 	}
 	record := newRecord(certificates[0], csr, issuedBy)

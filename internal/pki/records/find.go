@@ -40,50 +40,19 @@ func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1
 	return nil, nil
 }
 
-// FindSerial returns the records that have the given serial number. A long serial number is assumed to be unique, and is looked
-// up as an object name to avoid a scan. In that case, only the first record created for the serial number is returned.
-func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.IssuedCertificate, error) {
-	if certid.IsRecordName(serial) {
-		record, err := c.API.Get(ctx, serial, metav1.GetOptions{})
-		if apierrors.IsNotFound(err) {
-			return nil, nil
-		} else if err != nil {
-			return nil, err
-		}
-		return []pkiv1alpha1.IssuedCertificate{*record}, nil
-	}
-	return c.search(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial), 0, func(*pkiv1alpha1.IssuedCertificate) bool { return true })
-}
-
 // FindFingerprint returns the record of the certificate with the given SHA-1 or SHA-256 fingerprint, or nil. The fingerprint must
 // be in the format that certid.Serial returns.
 func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1alpha1.IssuedCertificate, error) {
 	matches := func(sum []byte) bool { return certid.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
-	found, err := c.search(ctx, fields.Everything(), 1, func(record *pkiv1alpha1.IssuedCertificate) bool {
-		short, long := sha1.Sum(record.Spec.Certificate), sha256.Sum256(record.Spec.Certificate)
-		return matches(short[:]) || matches(long[:])
-	})
-	if len(found) == 0 {
-		return nil, err
-	}
-	return &found[0], nil
-}
-
-// search returns the records that match both the field selector and matchFn. A limit of 0 returns all of them.
-func (c Client) search(
-	ctx context.Context, selector fields.Selector, limit int, matchFn func(*pkiv1alpha1.IssuedCertificate) bool,
-) (found []pkiv1alpha1.IssuedCertificate, _ error) {
-	for record, err := range c.Scan(ctx, selector) {
+	for record, err := range c.Scan(ctx, fields.Everything()) {
 		if err != nil {
 			return nil, err
 		}
-		if matchFn(record) {
-			if found = append(found, *record); len(found) == limit {
-				break
-			}
+		if short, long := sha1.Sum(record.Spec.Certificate), sha256.Sum256(record.Spec.Certificate); matches(short[:]) || matches(long[:]) {
+			return record, nil
 		}
 	}
-	return found, nil
+	return nil, nil
 }
 
 // LastExpiry returns the latest expiry among the unrevoked certificates that the CA signed, or the zero time if there are none.

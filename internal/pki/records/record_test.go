@@ -86,11 +86,6 @@ func TestSerialNumberCollision(t *testing.T) {
 			t.Errorf("certificate %d: got %v, %v; want the IssuedCertificate from the first create, named RecordNames()[%d]", i, record, err, i)
 		}
 	}
-	for serial, want := range map[string]int{"1122334455667788": 1, "1122334455667799": 0} {
-		if found, err := c.FindSerial(t.Context(), serial); err != nil || len(found) != want {
-			t.Errorf("FindSerial(%s) = %v, %v; want %d records", serial, found, err, want)
-		}
-	}
 }
 
 func TestSearches(t *testing.T) {
@@ -133,11 +128,18 @@ func TestScanContinuesAfterCompaction(t *testing.T) {
 		expired.ErrStatus.Continue = "fresh"
 		return true, nil, expired
 	})
-	if found, err := c.FindSerial(t.Context(), "01"); err != nil || len(found) != 2 || found[0].Name != "a" || found[1].Name != "b" {
-		t.Errorf("got %v, %v; want records a and b", found, err)
-	}
-	if _, err := c.FindSerial(t.Context(), "02"); err == nil {
-		t.Error("a failed list returned no error")
+	for serial, want := range map[string][]string{"01": {"a", "b"}, "02": {"unavailable"}} {
+		var got []string
+		for record, err := range c.Scan(t.Context(), fields.OneTermEqualSelector("spec.serialNumber", serial)) {
+			if err != nil {
+				got = append(got, err.Error())
+			} else {
+				got = append(got, record.Name)
+			}
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("serial number %s (-want +got):\n%s", serial, diff)
+		}
 	}
 }
 

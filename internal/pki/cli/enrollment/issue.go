@@ -97,7 +97,7 @@ type issued struct {
 	fromEarlierRun bool
 	// selfRenewal is true if the certificate is known to renew itself. A CSR does not report that.
 	selfRenewal bool
-	// duration is the lifetime that later renewals with a login request. Zero means the signer's default.
+	// duration is the lifetime that later renewals request. Zero means the default of the signer or the grant.
 	duration time.Duration
 }
 

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -58,8 +59,7 @@ func (Strategy) PrepareForCreate(ctx context.Context, token *pkiv1alpha1.Enrollm
 func (Strategy) PrepareForUpdate(ctx context.Context, token, old *pkiv1alpha1.EnrollmentToken) {
 	wanted := token.Status
 	token.Status = *old.Status.DeepCopy()
-	writer, ok := request.UserFrom(ctx)
-	if ok && writer.GetName() == user.APIServerUser && slices.Contains(writer.GetGroups(), user.SystemPrivilegedGroup) && old.Status.UseTime == nil {
+	if serveruser.In(ctx) && old.Status.UseTime == nil {
 		token.Status.UseTime, token.Status.SerialNumber = wanted.UseTime, wanted.SerialNumber
 	}
 }
