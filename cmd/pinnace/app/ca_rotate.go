@@ -162,7 +162,7 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 		c.report("  %s", machine)
 	}
 	if force {
-		c.report("A machine that is cut off needs a new token or kubeconfig.")
+		c.report("A certificate from the retired key needs a new token or kubeconfig. Other machines only need the new root, unless they have it.")
 		return nil
 	}
 	return fmt.Errorf(`no key was changed: first run "%s certificate renew --force" or `+

@@ -22,7 +22,9 @@ import (
 var (
 	// serialSyntax matches serial numbers as tools print them. "openssl x509 -text" prints long numbers with colons and short ones
 	// as "4096 (0x1000)". Windows separates the bytes with spaces, and Vault with hyphens.
-	serialSyntax     = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
+	serialSyntax = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
+	// revocationSyntax matches the name of a revocation, as in the audit log.
+	revocationSyntax = regexp.MustCompile(`^([0-9a-f]{2})+\.[0-9a-f]{16}(\.key-compromise|\.renewals)*$`)
 	kubeconfigSyntax = regexp.MustCompile(`(?m)^\s*users\s*:|"users"\s*:`)
 )
 
@@ -50,6 +52,9 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 		return spec, fmt.Errorf("%q is both a file and a serial number: write ./%[1]s or serial=%[1]s", argument)
 	case isSerial:
 		spec.SerialNumber = serial
+		return spec, nil
+	case !exists && revocationSyntax.MatchString(argument):
+		spec.SerialNumber, _, _ = strings.Cut(argument, ".")
 		return spec, nil
 	case !exists:
 		return spec, fmt.Errorf("%q is neither a file nor a hexadecimal serial number", argument)

@@ -63,3 +63,13 @@ func TestRevocationTarget(t *testing.T) {
 		}
 	}
 }
+
+func TestRevocationTargetFromAuditLog(t *testing.T) {
+	for argument, want := range map[string]string{
+		"9a23.207cf6162bb81b9f": "9a23", "9a23.207cf6162bb81b9f.key-compromise": "9a23", "9a23.crt": "",
+	} {
+		if spec, err := RevocationTarget(argument); spec.SerialNumber != want || (err == nil) != (want != "") {
+			t.Errorf("%s: got %q and %v, want %q", argument, spec.SerialNumber, err, want)
+		}
+	}
+}

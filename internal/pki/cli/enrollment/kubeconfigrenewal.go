@@ -109,7 +109,7 @@ func (k *KubeconfigRenewal) readServer(ctx context.Context, state *renewalState)
 		}
 		r.Signer = loginSigner(ctx, state.client, state.chain[0])
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Errorf("%w\nif the server's CA has changed, put its new root in %s", err, k.Path)
+		return fmt.Errorf("%w\nif the server's CA has changed, put its new root in %s; if the old key is gone, enroll again", err, k.Path)
 	default:
 		return r.adviseEnrollment(err, "kubeconfig enroll")
 	}

@@ -51,7 +51,7 @@ func (o Options) connectAsHolder(
 	case apierrors.IsUnauthorized(err):
 		return nil, nil, fmt.Errorf("%s does not accept certificate %s: %w\n"+
 			"its CA may be missing from the server's configuration, or its CA key may have been retired or replaced; "+
-			"an administrator can tell with \"%s ca list\"", config.Host, serial, err, o.Program)
+			"an administrator can tell with \"%s ca list\"; if the key is gone, the machine must enroll again", config.Host, serial, err, o.Program)
 	case apierrors.IsForbidden(err):
 		return nil, nil, fmt.Errorf("%w: %w", errNoGrant, cmp.Or(errors.Unwrap(err), err))
 	case err != nil:
