@@ -29,11 +29,14 @@ type Etcd struct {
 	cluster *Cluster
 	members [EtcdMembers]member
 	network peerNetwork
+	// peers is the value of --initial-cluster.
+	peers string
 }
 
 type member struct {
 	*Process
 	clientURL, peerURL, proxyURL string
+	dataDir                      string
 	client                       *clientv3.Client
 }
 
@@ -48,11 +51,13 @@ func (c *Cluster) startEtcd() {
 		m.proxyURL = e.network.startProxy(c, m.peerURL)
 		peers = append(peers, fmt.Sprintf("etcd-%d=%s", i, m.proxyURL))
 	}
+	e.peers = strings.Join(peers, ",")
 	for i := range e.members {
 		m, name := &e.members[i], fmt.Sprint("etcd-", i)
-		m.Process = c.startProcess(name, filepath.Join(assets, "etcd"), "--name="+name, "--data-dir="+c.NewDataDir(),
+		m.dataDir = c.NewDataDir()
+		m.Process = c.startProcess(name, filepath.Join(assets, "etcd"), "--name="+name, "--data-dir="+m.dataDir,
 			"--listen-client-urls="+m.clientURL, "--advertise-client-urls="+m.clientURL,
-			"--listen-peer-urls="+m.peerURL, "--initial-advertise-peer-urls="+m.proxyURL, "--initial-cluster="+strings.Join(peers, ","),
+			"--listen-peer-urls="+m.peerURL, "--initial-advertise-peer-urls="+m.proxyURL, "--initial-cluster="+e.peers,
 			fmt.Sprint("--quota-backend-bytes=", c.QuotaBytes))
 		m.client, err = clientv3.New(clientv3.Config{Endpoints: []string{m.clientURL}, Logger: zap.NewNop()})
 		c.check(err)

@@ -6,15 +6,26 @@
 package cluster
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // Link carries the TCP connections from one server to the etcd members.
 type Link struct {
+	etcd *Etcd
 	flag string
+	// bytesPerSecond limits the replies on each connection, unless it is zero.
+	bytesPerSecond atomic.Int64
+	// loss is set until the write that LoseReply waits for has been sent.
+	loss atomic.Pointer[loss]
 
 	mu    sync.Mutex
 	conns []net.Conn
@@ -23,15 +34,21 @@ type Link struct {
 	flowing chan struct{}
 }
 
+type loss struct {
+	keyPrefix []byte
+	// sent gets the connection that carried the write.
+	sent chan net.Conn
+}
+
 func (c *Cluster) startLink() *Link {
-	l := &Link{flowing: make(chan struct{})}
+	l := &Link{etcd: c.Etcd, flowing: make(chan struct{})}
 	l.Heal()
 	c.t.Cleanup(l.Heal)
 	var urls []string
 	for _, m := range c.Etcd.members {
 		port := c.listen(func(_ int, client net.Conn) {
 			if l.admit(client) {
-				forward(linkConn{client, l}, strings.TrimPrefix(m.clientURL, "http://"))
+				forward(&linkConn{Conn: client, link: l}, strings.TrimPrefix(m.clientURL, "http://"))
 			}
 		})
 		urls = append(urls, fmt.Sprint("http://127.0.0.1:", port))
@@ -57,8 +74,41 @@ func (l *Link) Stall() {
 	l.flowing = make(chan struct{})
 }
 
-// Heal restores the link after a call to Cut or Stall.
+// Throttle limits the replies on each connection until Heal is called.
+func (l *Link) Throttle(bytesPerSecond int64) { l.bytesPerSecond.Store(bytesPerSecond) }
+
+// LoseReply calls request, and drops etcd's reply to the server's next write of a key with the given prefix. Once etcd
+// has applied that write, its connection is closed. With outage, the link is cut as well, until request returns.
+// The result is false if there was no such write.
+func (l *Link) LoseReply(keyPrefix string, outage bool, request func()) (lost bool) {
+	ctx, cancel := context.WithCancel(l.etcd.cluster.t.Context())
+	defer cancel()
+	applied := l.etcd.members[0].client.Watch(ctx, keyPrefix, clientv3.WithPrefix(), clientv3.WithCreatedNotify())
+	<-applied // the watch is open
+	sent := make(chan net.Conn, 1)
+	l.loss.Store(&loss{keyPrefix: []byte(keyPrefix), sent: sent})
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		select {
+		case conn := <-sent:
+			defer conn.Close()
+			if lost = len((<-applied).Events) > 0; lost && outage {
+				l.Cut()
+			}
+		case <-ctx.Done():
+		}
+	})
+	request()
+	l.loss.Store(nil)
+	cancel()
+	wg.Wait()
+	l.Heal()
+	return lost
+}
+
+// Heal restores the link after a call to Cut, Stall or Throttle.
 func (l *Link) Heal() {
+	l.Throttle(0)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.cut = false
@@ -90,14 +140,29 @@ func (l *Link) awaitFlow() {
 type linkConn struct {
 	net.Conn
 	link *Link
+	// dropping is set once the connection delivers no more replies.
+	dropping atomic.Bool
 }
 
-func (c linkConn) Read(p []byte) (int, error) {
+func (c *linkConn) Read(p []byte) (int, error) {
 	defer c.link.awaitFlow()
-	return c.Conn.Read(p)
+	n, err := c.Conn.Read(p)
+	// A write names its key in both the condition and the operation of a transaction. A read names it once.
+	loss := c.link.loss.Load()
+	if loss != nil && bytes.Count(p[:n], loss.keyPrefix) > 1 && c.link.loss.CompareAndSwap(loss, nil) {
+		c.dropping.Store(true)
+		loss.sent <- c.Conn
+	}
+	return n, err
 }
 
-func (c linkConn) Write(p []byte) (int, error) {
+func (c *linkConn) Write(p []byte) (int, error) {
 	c.link.awaitFlow()
+	if c.dropping.Load() {
+		return len(p), nil
+	}
+	if rate := c.link.bytesPerSecond.Load(); rate != 0 {
+		time.Sleep(time.Duration(len(p)) * time.Second / time.Duration(rate))
+	}
 	return c.Conn.Write(p)
 }

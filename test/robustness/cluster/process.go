@@ -25,6 +25,8 @@ type Process struct {
 
 	command *exec.Cmd
 	exited  chan struct{}
+	// logStart is the size of the log when the process last started.
+	logStart int64
 	// mayExit is true if the test has injected a fault that is expected to terminate the process.
 	mayExit bool
 }
@@ -45,6 +47,9 @@ func (c *Cluster) startProcess(name, program string, args ...string) *Process {
 
 // Start starts the program without waiting for it to be ready.
 func (p *Process) Start() {
+	info, err := p.log.Stat()
+	p.cluster.check(err)
+	p.logStart = info.Size()
 	command, exited := exec.Command(p.program, p.args...), make(chan struct{})
 	// Wrap the log file so that exec gives the process a pipe. FailWrites affects only files, so logging keeps working.
 	output := io.MultiWriter(p.log)
@@ -56,6 +61,13 @@ func (p *Process) Start() {
 		defer close(exited)
 		_ = command.Wait() // the result is in ProcessState
 	}()
+}
+
+// Output returns what the process has logged since it last started.
+func (p *Process) Output() string {
+	log, err := os.ReadFile(p.log.Name())
+	p.cluster.check(err)
+	return string(log[p.logStart:])
 }
 
 // Signal sends a signal that the process should survive.

@@ -64,7 +64,16 @@ func retire(r *run) error {
 	}
 	p := r.anyReplica()
 	retiring := r.keysIn(p, ca, pkiv1alpha1.KeyRetiring)
-	if err := r.must(p, "ca", "retire", ca.name); err != nil {
+	args := []string{"ca", "retire", ca.name}
+	if r.helpMentions("--force", "ca", "retire") {
+		// The enrolled machine has not renewed, so it would be cut off.
+		if r.try(p, args...) == nil || !slices.Equal(retiring, r.keysIn(p, ca, pkiv1alpha1.KeyRetiring)) {
+			r.markRetired(p, retiring)
+			return errors.New(`"ca retire" has cut off a machine without --force`)
+		}
+		args = append(args, "--force")
+	}
+	if err := r.must(p, args...); err != nil {
 		return err
 	}
 	r.markRetired(p, retiring)
@@ -73,7 +82,8 @@ func retire(r *run) error {
 
 func replaceOne(r *run) error {
 	ca := pick(r, allCAs()...)
-	return r.replace(ca.name, ca)
+	_, err := r.replace(ca.name, ca)
+	return err
 }
 
 // replaceAll replaces all CAs. It simulates the response to a leaked backup that was taken during a CA rotation.
@@ -83,15 +93,16 @@ func replaceAll(r *run) error {
 	}
 	r.verify()
 	r.do("back up")
-	if err := r.replace("--all", allCAs()...); err != nil {
+	if _, err := r.replace("--all", allCAs()...); err != nil {
 		return err
 	}
 	maps.Copy(r.discarded, r.archived)
 	return nil
 }
 
-// replace runs "pinnace ca replace", which must retire every key that the given CAs have ever had.
-func (r *run) replace(argument string, cas ...authority) error {
+// replace runs "pinnace ca replace", which must retire every key that the given CAs have ever had. It returns the
+// command's output.
+func (r *run) replace(argument string, cas ...authority) (output string, err error) {
 	var keys []string
 	for key, ca := range r.caKeys {
 		if slices.Contains(cas, ca) {
@@ -108,12 +119,12 @@ func (r *run) replace(argument string, cas ...authority) error {
 		}
 	}
 	for _, args := range commands {
-		if err := r.must(p, args...); err != nil {
-			return err
+		if err := r.retry(func() error { output, err = r.output(p, args...); return err }); err != nil {
+			return "", err
 		}
 	}
 	r.markRetired(p, keys)
-	return nil
+	return output, nil
 }
 
 func (r *run) markRetired(p *replica, keys []string) {

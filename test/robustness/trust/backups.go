@@ -10,8 +10,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
@@ -57,8 +55,9 @@ func (r *run) backUp() error {
 		}
 		_, err := r.add(r.newName("archived-admin"), loginCA(), files["pki/admin.crt"], files["pki/admin.key"])
 		r.check(err)
-		r.signWithArchived(loginCA(), files, "pki/")
-		r.signWithArchived(servingCA(), files, "pki/authorities/"+servingCA().name+"/")
+		for _, ca := range allCAs() {
+			r.signWithArchived(ca, files)
+		}
 	}
 	return nil
 }
@@ -119,7 +118,8 @@ func (r *run) unpack(archive string) map[string][]byte {
 
 // signWithArchived signs one certificate with each of the CA's keys in a backup, including any Pending key. Each certificate must
 // be rejected once its signing key is retired.
-func (r *run) signWithArchived(ca authority, files map[string][]byte, dir string) {
+func (r *run) signWithArchived(ca authority, files map[string][]byte) {
+	dir := ca.dir()
 	type key struct{ Certificate, PrivateKey string }
 	ring := struct{ Keys []key }{[]key{{Certificate: string(files[dir+"ca.crt"])}}}
 	if state := files[dir+"rotation.json"]; state != nil {
@@ -154,8 +154,7 @@ func (r *run) newOldRoot(commonName string) (certificatePEM, keyPEM []byte) {
 
 // sign generates a key and returns it with its certificate. If issuer is nil, the certificate is self-signed.
 func (r *run) sign(template *x509.Certificate, issuer *tls.Certificate) (certificatePEM, keyPEM []byte) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	r.check(err)
+	key := r.newKey()
 	if issuer == nil {
 		issuer = &tls.Certificate{Leaf: template, PrivateKey: key}
 	}

@@ -88,17 +88,17 @@ func revokeKey(r *run) error {
 	if err := r.revoke(r.must, c, c.name+".crt", "--reason=keyCompromise"); err != nil {
 		return err
 	}
-	first.revoked, renewed.revoked, serving.revoked, r.compromised[publicKeyOf(c.Leaf)] = true, true, true, true
+	r.markCompromised(c)
 	return nil
 }
 
 // reuseKey requests a certificate for every compromised key. Each command must either fail or switch to another key.
 func reuseKey(r *run) error {
-	if len(filter(r.certificates, r.compromisedAndIssued)) == 0 {
+	if len(filter(r.certificates, r.compromisedAndRequested)) == 0 {
 		r.do("revoke a key")
 	}
 	var errs []error
-	for _, old := range filter(r.certificates, r.compromisedAndIssued) {
+	for _, old := range filter(r.certificates, r.compromisedAndRequested) {
 		renewed, _ := r.renew(r.try, old)
 		requested, _ := r.request(r.try, pick(r, allCAs()...), "--key="+old.name+".key")
 		for _, c := range []*certificate{renewed, requested} {
@@ -110,19 +110,25 @@ func reuseKey(r *run) error {
 	return errors.Join(errs...)
 }
 
-func (r *run) compromisedAndIssued(c *certificate) bool {
-	return c.issued && r.compromised[publicKeyOf(c.Leaf)]
+func (r *run) compromisedAndRequested(c *certificate) bool {
+	return c.issued && c.order == nil && r.compromised[publicKeyOf(c.Leaf)]
 }
 
-func revokeAdmin(r *run) error {
-	certificatePEM, keyPEM, _, err := r.anyReplica().admin()
+// addAdmin adds a replica's current administrator's certificate to the model.
+func (r *run) addAdmin(p *replica) *certificate {
+	certificatePEM, keyPEM, _, err := p.admin()
 	r.check(err)
 	c, err := r.add(r.newName("admin"), loginCA(), certificatePEM, keyPEM)
 	r.check(err)
+	return c
+}
+
+func revokeAdmin(r *run) error {
+	c := r.addAdmin(r.anyReplica())
 	if err := r.revoke(r.must, c, c.name+".crt", "--reason=keyCompromise"); err != nil {
 		return err
 	}
-	r.compromised[publicKeyOf(c.Leaf)] = true
+	r.markCompromised(c)
 	r.verify()
 	// The audit log must have the serial number: if the data directory is lost, it is the only list of revoked certificates.
 	return r.retry(func() error {

@@ -278,6 +278,9 @@ func checkEnrollment(r *run, v *view) {
 			try(c.renewal(), c.name, "may not renew itself")
 		} else if reason := r.rejectionReason(c); reason != "" {
 			try(c.renewal(), c.name, reason)
+			if c.stolen {
+				try(c.sameKeyRenewal(), c.name, reason)
+			}
 		}
 	}
 }

@@ -30,7 +30,8 @@ import (
 )
 
 const (
-	pkiPath = "/apis/pki.pinnace.dev/v1alpha1/"
+	pkiPath     = "/apis/pki.pinnace.dev/v1alpha1/"
+	bundlesPath = "/apis/certificates.k8s.io/v1/clustertrustbundles"
 	// requestTimeout is the time limit for one attempt of a request. A timeout alone is never a violation.
 	requestTimeout = 15 * time.Second
 
@@ -106,9 +107,7 @@ func statusOf(err error) int {
 	return 0
 }
 
-func (c *client) do(method, path, body string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(c.ctx, requestTimeout)
-	defer cancel()
+func (c *client) send(ctx context.Context, method, path, body string) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, method, c.url+path, strings.NewReader(body))
 	if err != nil {
 		return nil, err
@@ -118,7 +117,13 @@ func (c *client) do(method, path, body string) ([]byte, error) {
 	if c.credential != nil {
 		sender = c.credential(sender)
 	}
-	response, err := sender.RoundTrip(request)
+	return sender.RoundTrip(request)
+}
+
+func (c *client) do(method, path, body string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(c.ctx, requestTimeout)
+	defer cancel()
+	response, err := c.send(ctx, method, path, body)
 	if err != nil {
 		return nil, err
 	}
@@ -139,12 +144,27 @@ func (c *client) get(path string, into any) error {
 	return json.Unmarshal(content, into)
 }
 
-// create creates an object in pki.pinnace.dev as the observer. It accepts a conflict, which a repeated request can cause.
+// create creates an object in pki.pinnace.dev as the observer.
 func (r *run) create(p *replica, resource string, object any) error {
 	body, err := json.Marshal(object)
 	r.check(err)
+	return r.post(p.observer, pkiPath+resource, string(body))
+}
+
+// post creates an object. It accepts a conflict, which a repeated request can cause.
+func (r *run) post(c *client, collection, body string) error {
 	return r.retry(func() error {
-		if _, err := p.observer.do(http.MethodPost, pkiPath+resource, string(body)); statusOf(err) != http.StatusConflict {
+		if _, err := c.do(http.MethodPost, collection, body); statusOf(err) != http.StatusConflict {
+			return err
+		}
+		return nil
+	})
+}
+
+// delete deletes an object as the observer.
+func (r *run) delete(p *replica, path string) error {
+	return r.retry(func() error {
+		if _, err := p.observer.do(http.MethodDelete, path, ""); statusOf(err) != http.StatusNotFound {
 			return err
 		}
 		return nil
@@ -154,18 +174,16 @@ func (r *run) create(p *replica, resource string, object any) error {
 // bundle returns the published roots of a CA as PEM.
 func (c *client) bundle(ca authority) ([]byte, error) {
 	var bundle certificatesv1.ClusterTrustBundle
-	if err := c.get("/apis/certificates.k8s.io/v1/clustertrustbundles/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle); err != nil {
+	if err := c.get(bundlesPath+"/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle); err != nil {
 		return nil, err
 	}
 	return []byte(bundle.Spec.TrustBundle), nil
 }
 
 // login returns nil if the server authenticates the client. It requests /api, which needs neither etcd nor an extra role.
+// A 403 is no login: a starting server denies everything until it has its roles, and checks revocations after that.
 func (c *client) login() error {
 	_, err := c.do(http.MethodGet, "/api", "")
-	if statusOf(err) == http.StatusForbidden && !strings.Contains(err.Error(), "system:anonymous") {
-		return nil // the client was authenticated, but the server is still starting and has not loaded its RBAC roles
-	}
 	return err
 }
 
@@ -185,15 +203,21 @@ func (r *run) command(ctx context.Context, program string, args ...string) *exec
 
 // try runs a pinnace command once, as the administrator of a replica.
 func (r *run) try(p *replica, args ...string) error {
+	_, err := r.output(p, args...)
+	return err
+}
+
+// output is like try, and returns what the command printed as one line.
+func (r *run) output(p *replica, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), r.Patience+time.Minute)
 	defer cancel()
 	out, err := r.pinnace(ctx, p, args...).CombinedOutput()
 	out = bytes.ReplaceAll(bytes.TrimSpace(out), []byte("\n"), []byte(" | "))
 	r.note("      %.500s", out)
 	if err != nil {
-		return fmt.Errorf("pinnace %s: %w: %s", strings.Join(args, " "), err, out)
+		return "", fmt.Errorf("pinnace %s: %w: %s", strings.Join(args, " "), err, out)
 	}
-	return nil
+	return string(out), nil
 }
 
 func (r *run) pinnace(ctx context.Context, p *replica, args ...string) *exec.Cmd {
@@ -212,6 +236,22 @@ func (r *run) helpMentions(text string, command ...string) bool {
 // must runs a pinnace command until it succeeds.
 func (r *run) must(p *replica, args ...string) error {
 	return r.retry(func() error { return r.try(p, args...) })
+}
+
+// decode runs a pinnace command until it succeeds, and decodes its JSON output.
+func (r *run) decode(p *replica, into any, args ...string) error {
+	return r.retry(func() error {
+		ctx, cancel := context.WithTimeout(r.t.Context(), r.Patience)
+		defer cancel()
+		var stderr bytes.Buffer
+		command := r.pinnace(ctx, p, append(args, "--output=json")...)
+		command.Stderr = &stderr
+		out, err := command.Output()
+		if err != nil {
+			return fmt.Errorf("pinnace %s: %w: %s", strings.Join(args, " "), err, &stderr)
+		}
+		return json.Unmarshal(out, into)
+	})
 }
 
 func (r *run) read(name string) []byte {

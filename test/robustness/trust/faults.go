@@ -206,7 +206,7 @@ func storeUnreadable(r *run) error {
 		return err
 	}
 	r.verify()
-	const key = "/registry/pki.pinnace.dev/certificaterevocations/unreadable"
+	const key = pkiPrefix + "certificaterevocations/unreadable"
 	r.cluster.Etcd.Do(clientv3.OpPut(key, "not an object"))
 	if r.revoke(r.try, c, c.name+".crt") == nil {
 		r.unreadable = true

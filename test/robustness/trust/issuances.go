@@ -103,14 +103,21 @@ func (p *replica) submit(o order) (_ *certificate, err error) {
 // obtain repeats an order until it succeeds, and adds the certificate to the model.
 func (r *run) obtain(o order) (c *certificate, err error) {
 	// Only a request for the same key can repeat the use of a token whose response was lost.
-	o.key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	r.check(err)
+	if o.key == nil {
+		o.key = r.newKey()
+	}
 	p := r.anyReplica()
 	if err := r.retry(func() error { c, err = p.submit(o); return err }); err != nil {
 		return nil, fmt.Errorf("%s issues no certificate for %s: %w", p.name, o.commonName, err)
 	}
 	r.receive(c)
 	return c, nil
+}
+
+func (r *run) newKey() *ecdsa.PrivateKey {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	r.check(err)
+	return key
 }
 
 // receive inspects the result of an order, and adds it to the model.
@@ -122,7 +129,8 @@ func (r *run) receive(c *certificate) {
 
 // inspect names and checks the result of an order. From then on, the certificate must have a record.
 func (r *run) inspect(c *certificate) {
-	c.name = fmt.Sprint("direct-", len(r.recorded))
+	r.inspected++
+	c.name = fmt.Sprint("direct-", r.inspected)
 	r.recorded[c.serial()] = c.name
 	var errs []error
 	if c.rootsAtIssuance != nil {
@@ -137,7 +145,7 @@ func (r *run) inspect(c *certificate) {
 	}
 	if old := c.order.renews; old != nil {
 		r.note("  %s renews %s, with serial number %s", c.name, old.name, c.serial())
-		errs = append(errs, exceeds(c.Leaf, old.Leaf))
+		errs = append(errs, exceeds(c.Leaf, old.origin().Leaf))
 	}
 	if want := c.order.grantsSelfRenewal(); c.selfRenewal != want {
 		errs = append(errs, fmt.Errorf("status.selfRenewal is %t, want %t", c.selfRenewal, want))

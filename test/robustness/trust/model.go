@@ -25,6 +25,14 @@ func loginCA() authority   { return authority{"pinnace", "kubernetes.io/kube-api
 func servingCA() authority { return authority{"pinnace-serving", "pinnace.dev/serving"} }
 func allCAs() []authority  { return []authority{loginCA(), servingCA()} }
 
+// dir returns the directory of the CA's files in a data directory or a backup.
+func (ca authority) dir() string {
+	if ca == loginCA() {
+		return "pki/"
+	}
+	return "pki/authorities/" + ca.name + "/"
+}
+
 // certificate is a certificate whose private key the test has.
 type certificate struct {
 	tls.Certificate
@@ -42,6 +50,8 @@ type certificate struct {
 	revoked bool
 	// expired is set for a certificate that the test signed with an expiry in the past.
 	expired bool
+	// stolen is set if the thief has the key.
+	stolen bool
 	// rejected is set once every replica has rejected the certificate. None may accept it again.
 	rejected bool
 }
@@ -121,12 +131,37 @@ func (m *model) rejectionReason(c *certificate) string {
 	return ""
 }
 
-// markRevoked records that a replica has acknowledged a revocation, which covers all certificates of the same origin.
+// markRevoked records that a replica has acknowledged a revocation, which covers its whole series.
 func (m *model) markRevoked(revoked *certificate, handler *replica) {
-	for _, c := range m.certificates {
-		c.revoked = c.revoked || c.origin() == revoked.origin()
-	}
+	revoked.revoked = true
+	m.endSeries(revoked)
 	m.acknowledged, m.handler = time.Now(), handler
+}
+
+// markRevokedAgain records that a series' lost revocations were created again, which other replicas see with a delay.
+func (m *model) markRevokedAgain(member *certificate, handler *replica) {
+	for _, c := range m.certificates {
+		c.rejected = c.rejected && c.origin() != member.origin()
+	}
+	m.markRevoked(member, handler)
+}
+
+// endSeries marks the unexpired certificates of a certificate's series as revoked.
+func (m *model) endSeries(member *certificate) {
+	for _, c := range m.certificates {
+		c.revoked = c.revoked || !c.expired && c.origin() == member.origin()
+	}
+}
+
+// markCompromised records that a revocation for keyCompromise was acknowledged. It ends every series that ever had the
+// key.
+func (m *model) markCompromised(reported *certificate) {
+	m.compromised[publicKeyOf(reported.Leaf)] = true
+	for _, c := range m.certificates {
+		if publicKeyOf(c.Leaf) == publicKeyOf(reported.Leaf) {
+			m.endSeries(c)
+		}
+	}
 }
 
 // valid reports whether a certificate must be accepted. No certificate that a signer issued expires during a test.

@@ -7,6 +7,7 @@ package trust
 
 import (
 	"crypto"
+	"crypto/ecdsa"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -28,6 +29,12 @@ func (c *certificate) renewal() order {
 	o := *c.order
 	o.credential, o.token, o.renews = enrollauth.SelfRenewal(c.Leaf, c.PrivateKey.(crypto.Signer)), nil, c
 	o.key, o.lifetime = nil, 0
+	return o
+}
+
+func (c *certificate) sameKeyRenewal() order {
+	o := c.renewal()
+	o.key = c.PrivateKey.(*ecdsa.PrivateKey)
 	return o
 }
 
@@ -118,9 +125,9 @@ func expire(r *run) error {
 	if err != nil {
 		return err
 	}
-	expired, expiredErr := r.importRenewal(first, time.Now().Add(-time.Second))
+	expired, expiredErr := r.importLike(first, true, time.Now().Add(-time.Second))
 	// This one shows that expiry is the only reason to refuse the other.
-	unexpired, unexpiredErr := r.importRenewal(first, time.Now().Add(tokenLifetime))
+	unexpired, unexpiredErr := r.importLike(first, true, time.Now().Add(tokenLifetime))
 	if err := errors.Join(expiredErr, unexpiredErr); err != nil {
 		return err
 	}
@@ -133,14 +140,15 @@ func expire(r *run) error {
 	return r.revoke(r.must, expired, expired.name+".crt")
 }
 
-// importRenewal signs a renewal of a certificate with the CA key in a data directory, and creates its record, as an administrator
-// can. Signers issue nothing that expires within 10 minutes.
-func (r *run) importRenewal(old *certificate, notAfter time.Time) (*certificate, error) {
+// importLike signs a certificate like old, for a new key, with the CA key in a data directory. It creates its record,
+// as an administrator can: as a renewal of old, or else as the first of a series. Signers issue nothing that expires
+// within 10 minutes.
+func (r *run) importLike(old *certificate, renews bool, notAfter time.Time) (*certificate, error) {
 	p := r.anyReplica()
 	var issuer tls.Certificate
 	var record pkiv1alpha1.IssuedCertificate
 	if err := r.retry(func() error {
-		key, err := os.ReadFile(filepath.Join(p.DataDir, "pki", "authorities", old.ca.name, "ca.key"))
+		key, err := os.ReadFile(filepath.Join(p.DataDir, old.ca.dir(), "ca.key"))
 		keys, keysErr := r.keys(p, old.ca)
 		active := slices.IndexFunc(keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.Phase == pkiv1alpha1.KeyActive })
 		if err != nil || active < 0 {
@@ -153,7 +161,7 @@ func (r *run) importRenewal(old *certificate, notAfter time.Time) (*certificate,
 	}
 	certificatePEM, keyPEM := r.sign(&x509.Certificate{
 		RawSubject: old.Leaf.RawSubject, DNSNames: old.Leaf.DNSNames, KeyUsage: old.Leaf.KeyUsage, ExtKeyUsage: old.Leaf.ExtKeyUsage,
-		NotBefore: notAfter.Add(-tokenLifetime), NotAfter: notAfter,
+		NotBefore: notAfter.Add(-tokenLifetime - backdate), NotAfter: notAfter,
 	}, &issuer)
 	c, err := r.add(r.newName("imported"), old.ca, certificatePEM, keyPEM)
 	r.check(err)
@@ -163,5 +171,8 @@ func (r *run) importRenewal(old *certificate, notAfter time.Time) (*certificate,
 	record.Spec.SerialNumber, record.Spec.Certificate = c.serial(), c.Leaf.Raw
 	record.Spec.NotBefore, record.Spec.NotAfter = metav1.NewTime(c.Leaf.NotBefore), metav1.NewTime(c.Leaf.NotAfter)
 	record.Spec.SelfRenewal.Renews = old.serial()
+	if !renews {
+		c.order.renews, record.Spec.SelfRenewal.Renews, record.Spec.SelfRenewal.Origin = nil, "", c.serial()
+	}
 	return c, r.create(p, "issuedcertificates", record)
 }

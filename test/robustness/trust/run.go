@@ -54,6 +54,8 @@ type run struct {
 	replicas []*replica
 	tokens   struct{ observer, editor string }
 	names    int
+	// inspected counts the results of orders. It is separate from names, which also determines lifetimes.
+	inspected int
 	// enrolls is false for a release without CertificateIssuances, enrollment tokens and self-renewal.
 	enrolls bool
 	// trace has the steps and commands so far.
@@ -117,6 +119,11 @@ func (r *run) start() {
 		"--signers-config=" + filepath.Join(r.dir, signersFile),
 		"--token-auth-file=" + r.write("tokens.csv", fmt.Appendf(nil, "%s,observer,1,system:masters\n%s,editor,2\n", r.tokens.observer, r.tokens.editor)),
 		"--audit-log-path=" + filepath.Join(config.LogDir, auditFile),
+	}
+	for _, flag := range []string{"--enable-custom-resources", "--enable-bootstrap-token-auth"} {
+		if r.helpMentions(flag, "standalone", "--help-all") {
+			config.Flags = append(config.Flags, flag)
+		}
 	}
 	r.cluster = r.Start(r.t, config)
 	for i, server := range r.cluster.Servers {

@@ -31,6 +31,12 @@ func steps() []step {
 		{name: "self-renew", run: selfRenew},
 		{name: "revoke during renewals", run: revokeDuringRenewals},
 		{name: "expire", run: expire},
+		// Steps defined in thief.go and webhooks.go.
+		{name: "steal a key", run: stealKey},
+		{name: "steal a token", run: stealToken},
+		{name: "steal a key among many records", run: stealKeyAmongRecords, external: true},
+		{name: "steal a key that is enrolled again", run: stealReusedKey},
+		{name: "steal the admin key", run: stealAdminKey},
 		// Steps defined in authorities.go.
 		{name: "publish a new root", run: publishRoot},
 		{name: "rotate", run: rotate},
@@ -38,16 +44,18 @@ func steps() []step {
 		{name: "replace one CA", run: replaceOne},
 		{name: "replace all CAs", run: replaceAll},
 		{name: "provide a CA", run: provideCA},
-		// Steps defined in backups.go.
+		// Steps defined in backups.go and snapshots.go.
 		{name: "back up", run: backUp},
 		{name: "restore and rotate", run: restoreAndRotate},
 		{name: "restore the oldest backup", run: restoreOldest},
-		// Steps defined in faults.go.
+		{name: "restore a snapshot", run: restoreSnapshot},
+		// Steps defined in faults.go and replies.go.
 		{name: "kill", run: kill},
 		{name: "kill while issuing", run: killWhileIssuing},
 		{name: "pause", run: pause, external: true},
 		{name: "fill the database", run: fillDatabase},
 		{name: "partition", run: partition, external: true},
+		{name: "lose replies", run: loseReplies, external: true},
 		{name: "elect an etcd leader", run: killEtcdLeader, external: true},
 		{name: "store an unreadable revocation", run: storeUnreadable, external: true},
 	}

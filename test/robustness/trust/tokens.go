@@ -11,7 +11,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -35,26 +34,13 @@ const (
 
 // createToken creates a token for an order. If that has no DNS name, flags must describe the certificate.
 func (r *run) createToken(o order, selfRenewal bool, flags ...string) (*token, error) {
-	args := []string{"token", "create", "--output=json", fmt.Sprint("--duration=", tokenLifetime), fmt.Sprint("--self-renewal=", selfRenewal)}
+	args := []string{"token", "create", fmt.Sprint("--duration=", tokenLifetime), fmt.Sprint("--self-renewal=", selfRenewal)}
 	if o.dnsNames != nil {
 		args = append(args, "--signer="+o.signer, "--common-name="+o.commonName, "--dns="+o.dnsNames[0],
 			"--usage=digital-signature,"+strings.ReplaceAll(string(o.usages[1]), " ", "-"))
 	}
 	var created struct{ Name, Token, Command string }
-	p := r.anyReplica()
-	err := r.retry(func() error {
-		ctx, cancel := context.WithTimeout(r.t.Context(), r.Patience)
-		defer cancel()
-		var stderr bytes.Buffer
-		command := r.pinnace(ctx, p, append(args, flags...)...)
-		command.Stderr = &stderr
-		out, err := command.Output()
-		if err != nil {
-			return fmt.Errorf("pinnace token create: %w: %s", err, &stderr)
-		}
-		return json.Unmarshal(out, &created)
-	})
-	if err != nil {
+	if err := r.decode(r.anyReplica(), &created, append(args, flags...)...); err != nil {
 		return nil, err
 	}
 	t := &token{name: created.Name, bearer: created.Token, command: created.Command, selfRenewal: selfRenewal, order: o}
