@@ -212,7 +212,7 @@ func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	require.NoError(t, new(services.Services).ExtendEndpoints(storage, nil))
+	require.NoError(t, new(services.Services).ExtendEndpoints("certificates.k8s.io", storage, nil))
 	wrapper := reflect.TypeOf(storage[status])
 	if wrapper == reflect.TypeOf(generated) {
 		t.Fatal("the status endpoint was not wrapped")
