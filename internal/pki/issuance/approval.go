@@ -72,7 +72,7 @@ func Denial(ctx context.Context, a authorizer.UnconditionalAuthorizer, by user.I
 // Creation describes the creation of an object in the pki.pinnace.dev API, which is served as group.
 func Creation(by user.Info, group, resource string) authorizer.Attributes {
 	return authorizer.AttributesRecord{
-		User: by, Verb: "create", APIGroup: group, APIVersion: pkiv1alpha1.SchemeGroupVersion.Version, Resource: resource, ResourceRequest: true,
+		User: by, Verb: "create", APIGroup: group, APIVersion: pkiv1alpha1.GroupVersion.Version, Resource: resource, ResourceRequest: true,
 	}
 }
 

@@ -28,7 +28,7 @@ type write struct {
 }
 
 func (a *attempt) pkiKind(kind string) schema.GroupVersionKind {
-	return schema.GroupVersionKind{Group: a.Group, Version: pkiv1alpha1.SchemeGroupVersion.Version, Kind: kind}
+	return schema.GroupVersionKind{Group: a.Group, Version: pkiv1alpha1.GroupVersion.Version, Kind: kind}
 }
 
 func (a *attempt) csrWrite(by user.Info, subresource string, csr *certificatesv1.CertificateSigningRequest, old runtime.Object) write {
