@@ -29,6 +29,8 @@ type fakeEtcd struct {
 	// readErr, if set, is returned by all reads. stalled makes all watches go silent, as they do on a partitioned etcd member.
 	readErr error
 	stalled bool
+	// failLists makes reads of ranges fail.
+	failLists bool
 }
 
 // locked calls the given function while holding the lock. It then advances the fake clock, because the Mirror compares timestamps
@@ -78,6 +80,9 @@ type fakeKV struct {
 func (k fakeKV) Get(_ context.Context, from string, options ...clientv3.OpOption) (response *clientv3.GetResponse, err error) {
 	k.etcd.locked(func() {
 		response, err = &clientv3.GetResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.etcd.revision()}}, k.etcd.readErr
+		if k.etcd.failLists && !clientv3.OpGet(from, options...).IsCountOnly() {
+			err = context.DeadlineExceeded
+		}
 	})
 	values, end := k.etcd.values(), string(clientv3.OpGet(from, options...).RangeBytes())
 	if keys := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(key string) bool { return key < from || key >= end }); len(keys) > 0 {

@@ -51,7 +51,7 @@ type follower struct {
 
 // followedCache is what a follower maintains.
 type followedCache interface {
-	// load replaces the contents with those of the store, and returns their revision.
+	// load replaces the contents with those of the store, and returns the revision after which to apply events.
 	load(ctx context.Context) (revision int64, _ error)
 	apply(ctx context.Context, event *clientv3.Event)
 	// needsReload is called periodically.

@@ -4,22 +4,23 @@
 package revocation
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/maphash"
 	"strings"
 	"sync"
 	"time"
 
+	jsoniter "github.com/json-iterator/go"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
@@ -30,8 +31,6 @@ import (
 
 // loadTimeout is how long a request waits for the Index to load.
 const loadTimeout = 15 * time.Second
-
-var errLoading = errors.New("this replica is still indexing the certificate records")
 
 // property is a value by which records are found.
 type property struct{ kind, value string }
@@ -80,39 +79,73 @@ type Index struct {
 	records certrecords.Client
 	seed    maphash.Seed
 
+	scans sync.WaitGroup
+
 	mu       sync.RWMutex
 	postings postings
+	// scanned counts the records that the current scan has added, and complete is set once it has ended.
+	scanned  int
+	complete bool
+	stopScan context.CancelFunc
 }
 
 // NewIndex returns an empty Index. The caller must call Open, and start Run. See NewMirror for exclusive.
 func NewIndex(records certrecords.Client, exclusive bool) *Index {
-	x := &Index{records: records, seed: maphash.MakeSeed(), postings: newPostings()}
+	x := &Index{records: records, seed: maphash.MakeSeed(), postings: newPostings(), stopScan: func() {}}
 	x.follower = newFollower(x, "certificate records", exclusive)
 	return x
 }
 
 // Run loads the index, and keeps it up to date until ctx is done.
-func (x *Index) Run(ctx context.Context) { x.follow(ctx) }
-
-func (x *Index) load(ctx context.Context) (int64, error) {
-	loaded, count, began := newPostings(), 0, time.Now()
-	revision, err := x.store.list(ctx, func(kv *mvccpb.KeyValue) {
-		loaded.add(x.store.name(kv), x.terms(ctx, kv))
-		if count++; count%100_000 == 0 {
-			klog.FromContext(ctx).Info("Indexing certificate records for revocation", "done", count, "elapsed", time.Since(began).Round(time.Second))
-		}
-	})
-	if err == nil {
-		x.mu.Lock()
-		defer x.mu.Unlock()
-		x.postings = loaded
-	} else if count > 0 && ctx.Err() == nil { // the Mirror reports an unavailable etcd
-		klog.FromContext(ctx).Error(err, "Failed to index certificate records; starting over", "done", count)
-	}
-	return revision, err
+func (x *Index) Run(ctx context.Context) {
+	defer x.scans.Wait()
+	x.follow(ctx)
 }
 
-// apply leaves postings behind if etcd has compacted the previous value. That is harmless, because find reads each record.
+// load empties the index and starts a scan. That runs beside the watch, because it can outlast any revision of etcd.
+func (x *Index) load(ctx context.Context) (int64, error) {
+	readCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	revision, err := x.store.revision(readCtx)
+	if err != nil {
+		return 0, err
+	}
+	x.stopScan()
+	x.scans.Wait()
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.postings, x.scanned, x.complete = newPostings(), 0, false
+	ctx, x.stopScan = context.WithCancel(ctx)
+	x.scans.Go(func() { x.scan(ctx, revision) })
+	return revision, nil
+}
+
+// scan adds the records that have not changed since a revision. The watch adds the others.
+func (x *Index) scan(ctx context.Context, revision int64) {
+	from, failing := x.store.prefix, false
+	_ = wait.PollUntilContextCancel(ctx, retryPeriod, true, func(ctx context.Context) (bool, error) { // fails only if ctx is done
+		_, err := x.store.list(ctx, from, false, func(kv *mvccpb.KeyValue) {
+			if from, failing = string(kv.Key)+"\x00", false; kv.ModRevision <= revision {
+				terms := x.terms(ctx, kv)
+				x.mu.Lock()
+				defer x.mu.Unlock()
+				x.postings.add(x.store.name(kv), terms)
+				x.scanned++
+			}
+		})
+		if err != nil && !failing && ctx.Err() == nil {
+			failing = true
+			klog.FromContext(ctx).Error(err, "Failed to index certificate records; will retry")
+		}
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.complete = err == nil
+		return x.complete, nil
+	})
+}
+
+// apply leaves postings behind if etcd has compacted the previous value, or if the scan is about to add it. That is harmless,
+// because find reads each record.
 func (x *Index) apply(ctx context.Context, event *clientv3.Event) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -132,8 +165,8 @@ func (x *Index) term(p property) term { return term(maphash.Comparable(x.seed, p
 func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
 	var record pkiv1alpha1.IssuedCertificate
 	content, _, err := x.store.transformer.TransformFromStorage(ctx, kv.Value, value.DefaultContext(kv.Key))
-	// Records are JSON by default. The codec would parse that twice.
-	if err == nil && json.Unmarshal(content, &record) != nil {
+	// Records are JSON by default. Decoding it takes most of a scan, and the codec would read it several times.
+	if err == nil && jsoniter.Unmarshal(content, &record) != nil {
 		err = runtime.DecodeInto(x.store.codec, content, &record)
 	}
 	if err != nil {
@@ -147,15 +180,14 @@ func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
 
 // waitListed returns an error if ctx is done while the index loads, at startup or after it has fallen behind.
 func (x *Index) waitListed(ctx context.Context) error {
-	for s := x.currentStatus(); s.revision == 0; s = x.currentStatus() {
-		select {
-		case <-s.updated:
-		case <-ctx.Done():
-			if s.failure != nil {
-				return fmt.Errorf("%w, after this error: %w", errLoading, s.failure)
-			}
-			return errLoading
-		}
+	var scanned int
+	if wait.PollUntilContextCancel(ctx, progressPeriod, true, func(context.Context) (bool, error) {
+		x.mu.RLock()
+		defer x.mu.RUnlock()
+		scanned = x.scanned
+		return x.complete, nil
+	}) != nil {
+		return fmt.Errorf("this replica has indexed %d certificate records so far", scanned)
 	}
 	return nil
 }
@@ -174,13 +206,15 @@ func (x *Index) awaitLoaded(ctx context.Context) error {
 // find returns the records that have one of the properties, in order of name. It misses none that was stored before the
 // call, and so waits while the index loads. It warns the user about records that cannot be read.
 func (x *Index) find(ctx context.Context, wanted ...property) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
-	if err := x.waitListed(ctx); err != nil {
-		return nil, err
+	for {
+		if err := cmp.Or(x.waitListed(ctx), x.sync(ctx)); err != nil {
+			return nil, err
+		}
+		if x.mu.RLock(); x.complete {
+			break
+		}
+		x.mu.RUnlock() // the confirmation came from a new load
 	}
-	if err := x.sync(ctx); err != nil {
-		return nil, err
-	}
-	x.mu.RLock()
 	suspects := sets.New(x.postings.names(x.term(unreadable()))...)
 	names := suspects.Clone()
 	for _, p := range wanted {

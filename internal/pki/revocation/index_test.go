@@ -4,6 +4,7 @@
 package revocation
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -78,5 +79,24 @@ func TestRevokingAKeyFailsWhileTheIndexIsStale(t *testing.T) {
 	withReplica(t, func(r *replica) {
 		r.recordEtcd.locked(func() { r.recordEtcd.stalled = true })
 		r.wantError(r.revoke(specOf(r.issue(r.web, r.newKey(), webSigner), keyCompromise)), "other certificates of its key may be valid")
+	})
+}
+
+// A scan can take longer than etcd keeps a revision, so it must continue after a failure and rely on the watch for changes.
+func TestIndexScanContinuesAfterAFailure(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		key := r.newKey()
+		early := r.issue(r.web, key, webSigner)
+		r.recordEtcd.locked(func() { r.recordEtcd.failLists, r.recordEtcd.compacted = true, r.recordEtcd.revision()+2 })
+		time.Sleep(2 * confirmPeriod)
+		r.recordEtcd.locked(func() { r.recordEtcd.compacted = 0 })
+		r.wantError(r.Index.awaitLoaded(r.Context()), "has indexed 0 certificate records")
+
+		late := r.issue(r.web, key, webSigner)
+		r.recordEtcd.locked(func() { r.recordEtcd.failLists = false })
+		r.wantFound(hasKey(early), slices.Sorted(slices.Values([]string{serialOf(early), serialOf(late)}))...)
+		if names := r.Index.postings.names(r.Index.term(hasKey(early))); len(names) != 2 {
+			t.Errorf("the index has the postings %q, want two", names)
+		}
 	})
 }

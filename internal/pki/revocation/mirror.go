@@ -29,7 +29,7 @@ func NewMirror(exclusive bool) *Mirror {
 
 func (m *Mirror) load(ctx context.Context) (int64, error) {
 	var entries []*entry
-	revision, err := m.store.list(ctx, func(kv *mvccpb.KeyValue) { entries = append(entries, m.store.entry(ctx, kv)) })
+	revision, err := m.store.list(ctx, m.store.prefix, true, func(kv *mvccpb.KeyValue) { entries = append(entries, m.store.entry(ctx, kv)) })
 	if err != nil {
 		return 0, err
 	}

@@ -24,7 +24,7 @@ import (
 )
 
 // pageSize is the number of objects that are read from etcd per request. Paging limits memory use.
-const pageSize, pageRetries = 500, 3
+const pageSize = 500
 
 // Etcd gives access to etcd without a registry.
 type Etcd interface {
@@ -61,19 +61,19 @@ func (s store) revision(ctx context.Context) (int64, error) {
 	return response.Header.Revision, nil
 }
 
-// list calls visit for each value, and returns their revision.
-func (s store) list(ctx context.Context, visit func(*mvccpb.KeyValue)) (revision int64, _ error) {
+// list calls visit for each value from a key on. If consistent is true, they are all from the returned revision.
+func (s store) list(ctx context.Context, from string, consistent bool, visit func(*mvccpb.KeyValue)) (revision int64, _ error) {
 	end := clientv3.GetPrefixRangeEnd(s.prefix)
-	for from, to := s.prefix, end; from < end; to = s.rangeEnd(from) {
-		page, err := s.page(ctx, from, to, revision)
-		// Do not start a long list over because of one slow page.
-		for retries := 0; errors.Is(err, context.DeadlineExceeded) && revision != 0 && retries < pageRetries; retries++ {
-			page, err = s.page(ctx, from, to, revision)
-		}
+	for to := end; from < end; to = s.rangeEnd(from) {
+		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
+		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
+		cancel()
 		if err != nil {
 			return 0, err
 		}
-		revision = cmp.Or(revision, page.Header.Revision)
+		if consistent {
+			revision = cmp.Or(revision, page.Header.Revision)
+		}
 		for _, kv := range page.Kvs {
 			visit(kv)
 		}
@@ -82,12 +82,6 @@ func (s store) list(ctx context.Context, visit func(*mvccpb.KeyValue)) (revision
 		}
 	}
 	return revision, nil
-}
-
-func (s store) page(ctx context.Context, from, to string, revision int64) (*clientv3.GetResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
-	defer cancel()
-	return s.KV().Get(ctx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
 }
 
 // rangeEnd splits the keys by the first byte of the serial number in their names. For each page, etcd counts all keys up
