@@ -182,7 +182,7 @@ bench-memory: bench-tool ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, a
 	bin/bench memory --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-revocation
-bench-revocation: bench-tool ## Revoke keys and series among 1,000 and 1,000,000 records, and update that page (3 minutes)
+bench-revocation: bench-tool ## Revoke keys and series among 1,000 and 1,000,000 records, and update that page (6 minutes)
 	bin/bench revocation --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-crd
