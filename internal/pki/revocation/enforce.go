@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -40,7 +41,7 @@ type Enforcer struct {
 	// KeysConfirmedAt, if set, returns when the client CAs were last known to be current.
 	KeysConfirmedAt func() time.Time
 
-	// FindRecord, if set, returns the record of a certificate, or nil.
+	// FindRecord, if set, returns the record of a certificate that is in a series, or nil.
 	FindRecord func(context.Context, *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error)
 
 	mirror *Mirror
@@ -101,12 +102,12 @@ func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certific
 		ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 		defer cancel()
 		record, err := e.FindRecord(ctx, certificate)
-		if isUnreadable(err) { // such a certificate cannot renew itself, and must not lock out an administrator
+		if errors.Is(err, errUnreadableRecord) { // such a certificate cannot renew itself, and must not lock out an administrator
 			return false, nil
 		} else if err != nil {
 			return false, err
 		}
-		if origin = ""; record != nil && record.Spec.SelfRenewal != nil {
+		if origin = ""; record != nil {
 			origin = record.Spec.SelfRenewal.Origin
 		}
 		e.origins.Add(id, origin)

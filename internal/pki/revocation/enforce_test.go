@@ -11,10 +11,12 @@ import (
 	"math/big"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -126,5 +128,42 @@ func TestWatchEndsWhenItsCertificateExpires(t *testing.T) {
 				t.Errorf("with a chain that expires in %v, the watch ended after %s, want 10m", lifetimes, took)
 			}
 		}
+	})
+}
+
+// Until the index has loaded, a renewal has no revocation of its own, and only its record shows that its series has ended.
+func TestFilterRejectsRevokedSeries(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		f := filterTest{r.T, NewEnforcer(r.Mirror, r.ClientCA)}
+		f.FindRecord = r.Index.SeriesRecord
+		inSeries := func(origin string) *x509.Certificate {
+			leaf := r.issue(r.own, r.newKey(), "")
+			r.store(&pkiv1alpha1.IssuedCertificate{
+				ObjectMeta: metav1.ObjectMeta{Name: serialOf(leaf)},
+				Spec:       pkiv1alpha1.IssuedCertificateSpec{Certificate: leaf.Raw, SelfRenewal: &pkiv1alpha1.SelfRenewal{Origin: origin}},
+			})
+			return leaf
+		}
+		status := pkiv1alpha1.CertificateRevocationStatus{SerialNumber: "01", Origin: "01"}
+		r.Mirror.update([]*entry{newEntry(&pkiv1alpha1.CertificateRevocation{Status: status})}, nil)
+		f.want(http.StatusUnauthorized, "/renewal", inSeries("01"))
+		f.want(http.StatusOK, "/other-series", inSeries("02"))
+		f.want(http.StatusOK, "/no-record", r.issue(r.own, r.newKey(), ""))
+
+		altered := inSeries("01")
+		altered.Raw = append(slices.Clone(altered.Raw[:len(altered.Raw)-1]), ^altered.Raw[len(altered.Raw)-1])
+		f.want(http.StatusUnauthorized, "/altered-signature", altered)
+
+		otherCA := r.issue(r.client, r.newKey(), "")
+		otherCA.SerialNumber = altered.SerialNumber
+		f.want(http.StatusOK, "/same-serial-number", otherCA)
+
+		unreadable := r.issue(r.own, r.newKey(), "")
+		r.recordEtcd.put(recordPrefix+serialOf(unreadable), []byte("k8s:enc:"))
+		f.want(http.StatusOK, "/unreadable-record", unreadable)
+
+		unchecked := inSeries("02")
+		r.recordEtcd.locked(func() { r.recordEtcd.readErr = errors.New("request timed out") })
+		f.want(http.StatusServiceUnavailable, "/etcd-fails", unchecked)
 	})
 }

@@ -4,6 +4,7 @@
 package revocation
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -84,7 +85,7 @@ func (k fakeKV) Get(_ context.Context, from string, options ...clientv3.OpOption
 			err = context.DeadlineExceeded
 		}
 	})
-	values, end := k.etcd.values(), string(clientv3.OpGet(from, options...).RangeBytes())
+	values, end := k.etcd.values(), cmp.Or(string(clientv3.OpGet(from, options...).RangeBytes()), from+"\x00")
 	if keys := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(key string) bool { return key < from || key >= end }); len(keys) > 0 {
 		response.Kvs, response.More = []*mvccpb.KeyValue{values[keys[0]]}, len(keys) > 1
 	}

@@ -4,9 +4,11 @@
 package revocation
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"hash/maphash"
 	"strings"
@@ -25,6 +27,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -162,13 +165,38 @@ func (*Index) needsReload() bool { return false }
 
 func (x *Index) term(p property) term { return term(maphash.Comparable(x.seed, p)) }
 
-func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
-	var record pkiv1alpha1.IssuedCertificate
+func (x *Index) decode(ctx context.Context, kv *mvccpb.KeyValue) (record pkiv1alpha1.IssuedCertificate, _ error) {
 	content, _, err := x.store.transformer.TransformFromStorage(ctx, kv.Value, value.DefaultContext(kv.Key))
 	// Records are JSON by default. Decoding it takes most of a scan, and the codec would read it several times.
 	if err == nil && jsoniter.Unmarshal(content, &record) != nil {
 		err = runtime.DecodeInto(x.store.codec, content, &record)
 	}
+	return record, err
+}
+
+var errUnreadableRecord = errors.New("the record cannot be decoded")
+
+// SeriesRecord returns the record of a certificate that is in a series, or nil. It works while the index loads. It reads
+// etcd directly, because the API responds alike to a value that it cannot decode and to a failure of etcd.
+func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
+	// Only this server issues such certificates, and their random serial numbers are the names of their records.
+	response, err := x.store.KV().Get(ctx, x.store.prefix+certid.Serial(certificate.SerialNumber))
+	if err != nil || len(response.Kvs) == 0 {
+		return nil, err
+	}
+	record, err := x.decode(ctx, response.Kvs[0])
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnreadableRecord, err)
+	}
+	// Compare only the signed part, because the holder can alter an ECDSA signature.
+	if record.Spec.SelfRenewal == nil || !bytes.Contains(record.Spec.Certificate, certificate.RawTBSCertificate) {
+		return nil, nil
+	}
+	return &record, nil
+}
+
+func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
+	record, err := x.decode(ctx, kv)
 	if err != nil {
 		return []term{x.term(unreadable())}
 	}

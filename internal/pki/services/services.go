@@ -115,7 +115,7 @@ func (s *Services) Compromised(key crypto.PublicKey) bool { return s.revocations
 func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager, extraCA dynamiccertificates.CAContentProvider) (task func(context.Context)) {
 	s.catalog.Own, s.clientCA = ca.Ring, extraCA
 	s.enforcer = revocation.NewEnforcer(s.revocations, config.SecureServing.ClientCA)
-	s.enforcer.KeysConfirmedAt, s.enforcer.FindRecord = ca.KeysConfirmedAt, s.records.Find
+	s.enforcer.KeysConfirmedAt, s.enforcer.FindRecord = ca.KeysConfirmedAt, s.index.SeriesRecord
 	config.Authentication.Authenticator = s.enforcer.Authenticator(config.Authentication.Authenticator)
 	config.AddReadyzChecks(s.ReadyCheck())
 	return func(ctx context.Context) { ca.ReplaceRevokedAdmin(ctx, s.revocations) }
