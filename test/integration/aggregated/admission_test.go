@@ -226,6 +226,7 @@ func TestWebhooks(t *testing.T) {
 
 	server.Close()
 	create.body = nativeDaemonSet("b", label)
+	awaitBoth(t, config, create, "connection refused") // the first call may still use the closed connection
 	if a := sendToBoth(t, config, create); a.code != http.StatusInternalServerError || !strings.Contains(a.text("message"), "failed calling webhook") {
 		t.Errorf("with the webhook unreachable: got %d, want 500 with the expected message: %s", a.code, a.raw)
 	}
