@@ -75,7 +75,7 @@ golangci_lint() {
 
 # kube_go runs a go subcommand in hack/kube with the flags of hack/kube/build.sh, to reuse the packages that it compiled.
 kube_go() {
-  run go -C hack/kube "$1" -trimpath -tags=selinux,notest,grpcnotrace "${@:2}"
+  run go -C hack/kube "$1" -trimpath -tags=selinux,grpcnotrace "${@:2}"
 }
 
 # checksum runs sha256sum, or its equivalent on macOS.

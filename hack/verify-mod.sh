@@ -14,3 +14,8 @@ for module in $(code_modules); do
   run go -C "$module" list -m all >/dev/null ||
     stale "Cannot list the dependencies of $module/go.mod." 'require any module reported at v0.0.0; see internal/staging'
 done
+
+# One different version of a low-level module would compile and vet the Kubernetes libraries a second time.
+different=$(awk '$2 !~ /^v[0-9]/ { next } NR == FNR { ours[$1] = $2; next } $1 in ours && ours[$1] != $2 { printf " %s@%s", $1, ours[$1] }' \
+  go.mod hack/kube/go.mod)
+[[ -z $different ]] || stale 'hack/kube/go.mod has other versions than go.mod.' "go -C hack/kube get$different && make update-mod"

@@ -43,8 +43,9 @@ stamp=k8s.io/component-base/version
 # kube-apiserver derives its compatibility version from the stamped version.
 ldflags="-s -w -X $stamp.gitVersion=$kubernetes -X $stamp.gitMajor=1 -X $stamp.gitMinor=${minor%%.*} -X $stamp.gitTreeState=clean"
 
-# The tags of a Kubernetes release build. Without grpcnotrace, the linker keeps every method.
-tags=selinux,notest,grpcnotrace
+# The tags of a Kubernetes release build, except notest: it only omits fuzzing helpers, and would prevent sharing compiled
+# packages with Pinnace. Without grpcnotrace, the linker keeps every method.
+tags=selinux,grpcnotrace
 
 # build compiles one binary, and reports progress every 100 packages.
 build() {
