@@ -5,6 +5,7 @@ package grants
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -14,6 +15,8 @@ import (
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
+
+const maxInvalidCertificates = 4096
 
 // errMissingSigner is a 503, because the signer may be back soon, and a 401 or 403 would make the machine give up.
 func errMissingSigner(name string) error {
@@ -36,6 +39,10 @@ func (s *Service) checkSignerRuns(ctx context.Context, record *pkiv1alpha1.Issue
 // nil if the certificate is invalid in any case: it is not from this server, has ended, or its signer no longer has the
 // CA key.
 func (s *Service) explainUnknownIssuer(ctx context.Context, certificate *x509.Certificate) error {
+	id := sha256.Sum256(certificate.Raw)
+	if _, invalid := s.invalidCertificates.Get(id); invalid {
+		return nil
+	}
 	if !s.unknownIssuerLookups.Allow() {
 		return unavailable(errors.New("too many requests have certificates of unknown CAs"))
 	}
@@ -45,6 +52,7 @@ func (s *Service) explainUnknownIssuer(ctx context.Context, certificate *x509.Ce
 		return unavailable(err)
 	case s.checkCertificate(certificate, record) != nil, record.Spec.SelfRenewal == nil,
 		s.FindSigner(record.Spec.SignerName) != nil:
+		s.invalidCertificates.Add(id, nil)
 		return nil
 	}
 	return errMissingSigner(record.Spec.SignerName)

@@ -24,6 +24,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/lru"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
@@ -83,13 +84,15 @@ type Service struct {
 	uncachedLookups *rate.Limiter
 	// unknownIssuerLookups does the same for certificates of unknown CAs.
 	unknownIssuerLookups *rate.Limiter
-	renewals             renewalLimits
+	// invalidCertificates holds the hashes of the certificates that such a lookup has found to be invalid.
+	invalidCertificates *lru.Cache
+	renewals            renewalLimits
 }
 
 // New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call Endpoint, and start Run.
 func New(c Config) *Service {
 	return &Service{
-		Config: c, renewals: newRenewalLimits(),
+		Config: c, renewals: newRenewalLimits(), invalidCertificates: lru.New(maxInvalidCertificates),
 		uncachedLookups: rate.NewLimiter(20, 100), unknownIssuerLookups: rate.NewLimiter(20, 100),
 	}
 }
