@@ -20,6 +20,6 @@ func (m standaloneMode) openRenewalHold(ctx context.Context) (rollback.Hold, err
 			return hold, err
 		}
 	}
-	hold.Warn(ctx)
+	hold.Announce(ctx)
 	return hold, nil
 }

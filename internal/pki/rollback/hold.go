@@ -60,18 +60,20 @@ func (h Hold) Check(ctx context.Context, record metav1.Object) error {
 	}
 	// The revision does not depend on clocks, and the creation time survives a later update of the record.
 	written, _ := strconv.ParseInt(record.GetResourceVersion(), 10, 64)
-	if written >= revision && !record.GetCreationTimestamp().Time.Before(began) {
+	if written >= revision && record.GetCreationTimestamp().After(began) {
 		return nil
 	}
 	return apierrors.NewServiceUnavailable(fmt.Sprintf("self-renewal is on hold, because the server was restored "+
 		"at %s and may have lost revocations; its administrator must %s", Timestamp(began), Remedy))
 }
 
-// Warn logs that self-renewal is on hold, if it is.
-func (h Hold) Warn(ctx context.Context) {
+// Announce logs that self-renewal is on hold, if it is. It returns after the second in which the hold began, because
+// creation times have whole seconds, and must tell new records from restored ones.
+func (h Hold) Announce(ctx context.Context) {
 	if began, revision, _ := h.since(ctx); revision != 0 {
 		klog.FromContext(ctx).Error(nil,
 			"WARNING: A restore may have undone revocations, so self-renewal is on hold; "+Remedy, "restoredAt", Timestamp(began))
+		time.Sleep(min(time.Until(began.Add(time.Second)), time.Second))
 	}
 }
 
