@@ -16,9 +16,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	grpcstatus "google.golang.org/grpc/status"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/client-go/kubernetes/scheme"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -162,8 +165,19 @@ func TestFilterRejectsRevokedSeries(t *testing.T) {
 		r.recordEtcd.put(recordPrefix+serialOf(unreadable), []byte("k8s:enc:"))
 		f.want(http.StatusOK, "/unreadable-record", unreadable)
 
-		unchecked := inSeries("02")
+		unchecked, encrypted := inSeries("02"), NewIndex(r.Records, false)
+		encrypted.store = r.Index.store
+		encrypted.store.transformer, f.FindRecord = unavailableKMS{}, encrypted.SeriesRecord
+		f.want(http.StatusServiceUnavailable, "/kms-fails", unchecked)
+
+		f.FindRecord = r.Index.SeriesRecord
 		r.recordEtcd.locked(func() { r.recordEtcd.readErr = errors.New("request timed out") })
 		f.want(http.StatusServiceUnavailable, "/etcd-fails", unchecked)
 	})
+}
+
+type unavailableKMS struct{ value.Transformer }
+
+func (unavailableKMS) TransformFromStorage(context.Context, []byte, value.Context) ([]byte, bool, error) {
+	return nil, false, grpcstatus.Error(codes.Unavailable, "no KMS plugin")
 }

@@ -18,6 +18,7 @@ import (
 	jsoniter "github.com/json-iterator/go"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	grpcstatus "google.golang.org/grpc/status"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -185,7 +186,9 @@ func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate)
 		return nil, err
 	}
 	record, err := x.decode(ctx, response.Kvs[0])
-	if err != nil {
+	if _, fromKMS := grpcstatus.FromError(err); err != nil && (fromKMS || ctx.Err() != nil) {
+		return nil, err
+	} else if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnreadableRecord, err)
 	}
 	// Compare only the signed part, because the holder can alter an ECDSA signature.
