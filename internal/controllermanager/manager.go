@@ -42,6 +42,8 @@ type Config struct {
 	LeaderElection *LeaderElectionConfig
 	// WaitForWrites, if set, blocks until all in-flight writes have completed. Set it only if the server has a single replica.
 	WaitForWrites func(context.Context)
+	// NamespaceDelay, with WaitForWrites, is the time before a deleted namespace is emptied.
+	NamespaceDelay time.Duration
 }
 
 type runFunc func(context.Context)
@@ -134,12 +136,13 @@ func clientConfigFor(base *rest.Config, name string) *rest.Config {
 
 func (c Config) newNamespaceController(client kubernetes.Interface, metadataClient metadata.Interface) runFunc {
 	return namespace.New(namespace.Config{
-		Namespaces: client.CoreV1().Namespaces(),
-		Informer:   c.Informers.Core().V1().Namespaces().Informer(),
-		Discovery:  discovery.ToServerResourcesInterfaceWithContext(client.Discovery()),
-		Metadata:   metadataClient,
-		Grace:      namespace.DefaultGrace,
-		Settle:     c.WaitForWrites,
+		Namespaces:   client.CoreV1().Namespaces(),
+		Informer:     c.Informers.Core().V1().Namespaces().Informer(),
+		Discovery:    discovery.ToServerResourcesInterfaceWithContext(client.Discovery()),
+		Metadata:     metadataClient,
+		Grace:        namespace.DefaultGrace,
+		Settle:       c.WaitForWrites,
+		SettledGrace: c.NamespaceDelay,
 	}).WithCustomResources(c.CustomKinds).Run
 }
 

@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/metadata"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
@@ -23,6 +24,8 @@ type deletionResult struct {
 	deleteErrs             []error
 	// objects counts the remaining objects per resource. The finalizers map counts the same objects per finalizer.
 	objects, finalizers map[string]int
+	// graceful is true if one of the objects is within its grace period.
+	graceful bool
 }
 
 // err joins all errors. A non-nil result means that the namespace might still contain objects.
@@ -31,7 +34,7 @@ func (r *deletionResult) err() error {
 }
 
 // deleteContents deletes all objects in a namespace and counts those that remain. If one resource fails, it continues with the
-// others. Unlike upstream, it has no special handling for Pods, which Pinnace does not serve.
+// others. Unlike upstream, it does not delete Pods first. Only test servers have them.
 func (c *Controller) deleteContents(ctx context.Context, namespace instance) *deletionResult {
 	result := &deletionResult{objects: map[string]int{}, finalizers: map[string]int{}}
 	var lists []*metav1.APIResourceList
@@ -55,7 +58,9 @@ func (c *Controller) deleteContents(ctx context.Context, namespace instance) *de
 // deleteResource deletes the objects of one resource, and adds the outcome to result.
 func (c *Controller) deleteResource(ctx context.Context, namespace instance, resource schema.GroupVersionResource, verbs metav1.Verbs, result *deletionResult) {
 	left, err := c.purge(ctx, namespace, resource, verbs)
-	if err == nil && len(left) > 0 && !slices.ContainsFunc(left, func(m metav1.PartialObjectMetadata) bool { return len(m.Finalizers) > 0 }) {
+	if slices.ContainsFunc(left, func(m metav1.PartialObjectMetadata) bool { return ptr.Deref(m.DeletionGracePeriodSeconds, 0) > 0 }) {
+		result.graceful = true
+	} else if err == nil && len(left) > 0 && !slices.ContainsFunc(left, func(m metav1.PartialObjectMetadata) bool { return len(m.Finalizers) > 0 }) {
 		err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace.name, resource)
 	}
 	if err != nil {

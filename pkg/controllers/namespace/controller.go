@@ -46,6 +46,8 @@ const (
 
 	// finalizersPeriod is the interval for rechecking a namespace whose remaining objects are waiting for finalizers.
 	finalizersPeriod = 8 * time.Second
+	// gracefulPeriod is the interval while objects, such as Pods, are being deleted gracefully.
+	gracefulPeriod = 500 * time.Millisecond
 
 	initialRetryDelay, maxRetryDelay = 5 * time.Millisecond, time.Minute
 )
@@ -66,6 +68,8 @@ type Config struct {
 	// Settle is an optional function that waits until in-flight writes have finished or its context is canceled. If it is set, the
 	// controller calls it instead of sleeping for Grace, and uses Grace as the timeout. Leave it nil if other replicas can write.
 	Settle func(context.Context)
+	// SettledGrace is the delay before a namespace is emptied if Settle is set.
+	SettledGrace time.Duration
 }
 
 // instance identifies a namespace by name and UID, because it may be recreated.
@@ -92,7 +96,7 @@ func (c *Controller) Run(ctx context.Context) {
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[instance](initialRetryDelay, maxRetryDelay))
 	wait := c.config.Grace
 	if c.config.Settle != nil {
-		wait = 0
+		wait = c.config.SettledGrace
 	}
 	enqueue := func(object any) {
 		if namespace, ok := object.(*corev1.Namespace); ok && !namespace.DeletionTimestamp.IsZero() {
@@ -172,6 +176,9 @@ func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Du
 	}
 	if err := result.err(); err != nil {
 		return 0, err
+	}
+	if result.graceful {
+		return gracefulPeriod, nil
 	}
 	if len(result.objects) > 0 {
 		return finalizersPeriod, nil
