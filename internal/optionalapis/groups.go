@@ -24,9 +24,16 @@ import (
 )
 
 // AddTo returns groups with the optional kinds added. Those of the core group join that group.
-func AddTo(groups []registry.Group) []registry.Group {
+func AddTo(groups []registry.Group) []registry.Group { return add(groups, optional.Groups()) }
+
+// AddWebhooksTo is like AddTo, but leaves out ServiceAccounts.
+func AddWebhooksTo(groups []registry.Group) []registry.Group {
+	return add(groups, slices.DeleteFunc(optional.Groups(), func(group registry.Group) bool { return group.Name == "" }))
+}
+
+func add(groups, additions []registry.Group) []registry.Group {
 	groups = slices.Clone(groups)
-	for _, added := range optional.Groups() {
+	for _, added := range additions {
 		if at := slices.IndexFunc(groups, func(g registry.Group) bool { return g.Name == added.Name }); at >= 0 && added.Name == "" {
 			groups[at] = union{groups[at], added}.group()
 		} else {

@@ -46,6 +46,8 @@ type Config struct {
 	TokenFile string
 	// BootstrapTokens, if set, authenticates Kubernetes bootstrap tokens. Its results are not cached.
 	BootstrapTokens authenticator.Token
+	// ServiceAccountTokens, if set, authenticates the tokens of ServiceAccounts. Its results are not cached.
+	ServiceAccountTokens authenticator.Token
 	// ConfigurationFile is the path of an optional AuthenticationConfiguration, which configures JWT issuers and anonymous access. Run
 	// reloads it when it changes.
 	ConfigurationFile string
@@ -94,6 +96,9 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 		// Unlike kube-apiserver, do not cache static tokens. A cache would not be faster, and would keep removed tokens valid.
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
 		a.watchers = append(a.watchers, watcher)
+	}
+	if config.ServiceAccountTokens != nil {
+		authenticators = append(authenticators, config.ServiceAccountTokens)
 	}
 	if config.BootstrapTokens != nil {
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, config.BootstrapTokens))

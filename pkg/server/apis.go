@@ -67,7 +67,13 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		}
 		apis = append(apis, endpoints.API{Served: served, Storage: storage, ServedAsStored: builtin})
 	}
-	return endpoints.Install(server, endpoints.Config{Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches, Proxied: c.proxied}, apis)
+	foreign, err := c.openTestKinds(server)
+	if err != nil {
+		return err
+	}
+	return endpoints.Install(server, endpoints.Config{
+		Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches, Proxied: c.proxied, Foreign: foreign, Delegated: &c.delegation.groups,
+	}, apis)
 }
 
 // hasBuiltinStorage reports whether a group uses Pinnace's own storage function. Comparing group names is not enough,

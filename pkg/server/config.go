@@ -39,6 +39,7 @@ import (
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -84,6 +85,7 @@ type Config struct {
 	// enrollment is nil in aggregated mode, and if certificates is.
 	enrollment *grants.Service
 	delegation delegation
+	testKinds  testkinds.Parts
 	components
 	resources
 }
@@ -250,12 +252,15 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err := c.applyCertificateServices(ctx); err != nil {
 		return err
 	}
+	if err := c.applyTestKinds(); err != nil {
+		return err
+	}
 	if err := c.mode.configure(ctx, client); err != nil {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
-		config.EffectiveVersion, loopbackInitializer{c}, c.webhookInitializer())
+		config.EffectiveVersion, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
 	if err == nil {
 		err = c.guardAdmission()
 	}

@@ -23,12 +23,13 @@ func (c *Config) newCustomKinds() (*customkinds.Catalog, error) {
 	if !ok {
 		return nil, nil
 	}
+	compiled := c.compiledGroups()
 	catalog := &customkinds.Catalog{
 		KV:           backend.KV(),
 		Prefix:       c.options.Etcd.StorageConfig.Prefix,
 		Transformers: func() value.ResourceTransformers { return c.Generic.ResourceTransformers }, // set later, with the storage
 		Compiled: func(group string) bool {
-			return slices.ContainsFunc(c.Served, func(served scheme.Served) bool { return served.As.Group == group })
+			return slices.ContainsFunc(compiled, func(served scheme.Served) bool { return served.As.Group == group })
 		},
 	}
 	if !c.options.CustomResources {

@@ -44,6 +44,8 @@ func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Han
 		Storage:      c.delegation.storage,
 		ClientConfig: c.controllerClientConfig(),
 		Discovery:    c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
+		Compiled:     c.compiledGroups(),
+		TestKinds:    c.testKinds.OpenAPI,
 		NotFound:     notFound,
 		Guard:        replacement.Guard{Latest: c.pki.Replacement},
 	})
@@ -67,7 +69,7 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 	if o != nil && c.options.CustomResources {
 		o = new(*o)
 		own := slices.DeleteFunc(admission.Order(), func(name string) bool { return name == lifecycle.PluginName })
-		o.Decorators = append(slices.Clip(o.Decorators), customresources.QualifyResourceNames(own, c.Served))
+		o.Decorators = append(slices.Clip(o.Decorators), customresources.QualifyResourceNames(own, c.compiledGroups()))
 	}
 	return o
 }

@@ -46,7 +46,9 @@ import (
 type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
-	if m.options.CustomResources {
+	if m.options.TestKinds() != nil {
+		available = optionalapis.AddWebhooksTo(available) // the test kinds have ServiceAccounts, with tokens
+	} else if m.options.CustomResources {
 		available = optionalapis.AddTo(available)
 	}
 	m.Groups = available
@@ -162,21 +164,26 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 			return err
 		}
 	}
+	audiences := o.APIAudiences
+	if len(audiences) == 0 {
+		audiences = m.testKinds.Audiences
+	}
 	m.authenticator, err = authn.New(ctx, authn.Config{
-		ClientCAs:         clientCAs,
-		FrontProxy:        frontProxy,
-		TokenFile:         o.TokenFile,
-		BootstrapTokens:   m.bootstrapTokens(client),
-		ConfigurationFile: o.ConfigurationFile,
-		Anonymous:         o.Anonymous,
-		Audiences:         o.APIAudiences,
-		ServerID:          config.APIServerID,
+		ClientCAs:            clientCAs,
+		FrontProxy:           frontProxy,
+		TokenFile:            o.TokenFile,
+		BootstrapTokens:      m.bootstrapTokens(client),
+		ServiceAccountTokens: m.testKinds.Tokens,
+		ConfigurationFile:    o.ConfigurationFile,
+		Anonymous:            o.Anonymous,
+		Audiences:            audiences,
+		ServerID:             config.APIServerID,
 	})
 	if err != nil {
 		return fmt.Errorf("configuring authentication: %w", err)
 	}
 	config.Authentication.Authenticator = m.authenticator
-	config.Authentication.APIAudiences = o.APIAudiences
+	config.Authentication.APIAudiences = audiences
 	config.Authentication.RequestHeaderConfig = frontProxy
 	m.tasks = append(m.tasks, m.authenticator.Run)
 	if m.certificates != nil {
@@ -207,6 +214,7 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 		return err
 	}
 	m.addNodeBindings(policy)
+	m.addTestRoles(policy)
 	roles := controllermanager.BootstrapRoles{
 		Policy:             policy,
 		Client:             client.RbacV1(),
@@ -270,7 +278,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
 	if election := config.LeaderElection; election == nil {
-		config.WaitForWrites = m.writes.Wait
+		config.WaitForWrites, config.NamespaceDelay = m.writes.Wait, m.testKinds.NamespaceDelay
 	} else {
 		election.CAFingerprint = m.pki.Ring().Origin
 		// Make the leader step down while it may have missed the retirement of a CA key, so that it does not sign with that key.

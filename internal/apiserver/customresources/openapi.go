@@ -35,6 +35,8 @@ import (
 	"k8s.io/kube-openapi/pkg/handler3"
 	"k8s.io/kube-openapi/pkg/spec3"
 	"k8s.io/kube-openapi/pkg/validation/spec"
+
+	"github.com/pinnace-io/pinnace/internal/testkinds"
 )
 
 const openAPIV2Path, openAPIV3Path = "/openapi/v2", "/openapi/v3"
@@ -52,6 +54,8 @@ type documents struct {
 	mux *mux.PathRecorderMux
 
 	mu sync.Mutex
+	// testKinds is nil once the configurations include it.
+	testKinds *testkinds.OpenAPI
 	// builtinV2 is the v2 document without CRDs.
 	builtinV2 *spec.Swagger
 	v2        *handler.OpenAPIService
@@ -62,7 +66,6 @@ type documents struct {
 }
 
 func newDocuments(main *genericapiserver.Config) *documents {
-	v2, v3 := *main.OpenAPIConfig, *main.OpenAPIV3Config
 	namer := openapinamer.NewDefinitionNamer(apiserver.Scheme)
 	name := func(name string) (string, spec.Extensions) {
 		if strings.HasPrefix(name, "io.k8s.apiextensions-apiserver.") {
@@ -70,18 +73,39 @@ func newDocuments(main *genericapiserver.Config) *documents {
 		}
 		return main.OpenAPIV3Config.GetDefinitionName(name)
 	}
-	own := utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(generatedopenapi.GetOpenAPIDefinitions)
+	d := &documents{v2Config: main.OpenAPIConfig, v3Config: main.OpenAPIV3Config, mux: mux.NewPathRecorderMux("openapi")}
+	d.extend(generatedopenapi.GetOpenAPIDefinitions, name)
+	return d
+}
+
+// extend replaces the configurations by copies that have more definitions. Existing definitions take precedence.
+func (d *documents) extend(more common.GetOpenAPIDefinitions, name func(string) (string, spec.Extensions)) {
+	v2, v3, existing := *d.v2Config, *d.v3Config, d.v2Config.GetDefinitions
+	own := utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(more)
 	v2.GetDefinitionName, v3.GetDefinitionName = name, name
 	v2.GetDefinitions = func(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 		all := own(ref)
-		maps.Copy(all, main.OpenAPIConfig.GetDefinitions(ref))
+		maps.Copy(all, existing(ref))
 		return all
 	}
 	v3.Definitions = own(func(name string) spec.Ref {
 		return spec.MustCreateRef("#/components/schemas/" + common.EscapeJsonPointer(name))
 	})
-	maps.Copy(v3.Definitions, main.OpenAPIV3Config.Definitions)
-	return &documents{v2Config: &v2, v3Config: &v3, mux: mux.NewPathRecorderMux("openapi")}
+	maps.Copy(v3.Definitions, d.v3Config.Definitions)
+	d.v2Config, d.v3Config = &v2, &v3
+}
+
+func (d *documents) addTestKinds() {
+	kinds, existing := d.testKinds, d.v3Config
+	if d.testKinds = nil; kinds == nil {
+		return
+	}
+	d.extend(kinds.Definitions, func(name string) (string, spec.Extensions) {
+		if definition, extensions := existing.GetDefinitionName(name); extensions != nil || definition != name {
+			return definition, extensions
+		}
+		return kinds.Name(name)
+	})
 }
 
 // install adds the OpenAPI paths to main. services returns the routes of the built-in groups.
@@ -105,6 +129,7 @@ func (d *documents) serveAfter(update func(klog.Logger, []servedVersion) error) 
 func (d *documents) update(logger klog.Logger, update func(klog.Logger, []servedVersion) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.addTestKinds()
 	crds, err := d.definitions.List(labels.Everything())
 	if err != nil {
 		return err

@@ -29,6 +29,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
 // GroupVersion is the API version of CRDs.
@@ -43,6 +45,11 @@ type Config struct {
 	ClientConfig *rest.Config
 	// Discovery receives the groups of CRDs.
 	Discovery aggregated.ResourceManager
+	// Compiled lists the groups in which no CRD is served. A CRD is refused only in those of Storage. In the others,
+	// which belong to test kinds, it is accepted, so that a suite can still install a CRD in place of a built-in kind.
+	Compiled []scheme.Served
+	// TestKinds, if set, extends the OpenAPI documents.
+	TestKinds *testkinds.OpenAPI
 	// NotFound serves the paths that belong to no CRD.
 	NotFound http.Handler
 	// Guard suspends conversion webhooks.
@@ -65,15 +72,16 @@ type Server struct {
 
 // New creates the delegate. Call it before the main server is created, and InstallInto afterwards.
 func New(c Config) (*Server, error) {
-	reserved := newReservedGroups(c.Storage.Served)
+	reserved := newReservedGroups(c.Compiled)
 	s := &Server{storages: newStorages(c.Storage, c.Generic, reserved), openAPI: newDocuments(c.Generic), synced: make(chan struct{})}
+	s.openAPI.testKinds = c.TestKinds
 	c.Generic.SkipOpenAPIInstallation = true // s.openAPI builds the documents on the first request
 
 	generic := c.genericConfig()
 	generic.RESTOptionsGetter = s.storages.forDefinitions()
 	generic.OpenAPIV3Config = s.openAPI.v3Config
 	errorLimit := &errorLimiter{validators: lru.New(cachedSchemas)}
-	plugins := []admission.Interface{reserved, c.Generic.AdmissionControl, errorLimit}
+	plugins := []admission.Interface{newReservedGroups(c.Storage.Served), c.Generic.AdmissionControl, errorLimit}
 	if c.Storage.Embedded {
 		plugins = slices.Insert(plugins, 0, admission.Interface(establishedTimeRestorer{}))
 	}

@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"errors"
 	"io"
-	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -75,9 +74,7 @@ func (c requestConverter) ObjectToTyped(obj runtime.Object, options ...typed.Val
 
 // adaptHandlerRoutes changes the routes that InstallREST has added for group.
 func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) error {
-	gv := group.GroupVersion
-	services := i.server.Handler.GoRestfulContainer.RegisteredWebServices()
-	service := services[slices.IndexFunc(services, func(s *restful.WebService) bool { return s.RootPath() == path.Join(group.Root, gv.Group, gv.Version) })]
+	gv, service := group.GroupVersion, i.serviceOf(group)
 	var errs []error
 	for _, r := range a.Resources {
 		if _, ok := group.Storage[r.Plural].(ownReview); ok {

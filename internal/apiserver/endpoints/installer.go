@@ -7,11 +7,13 @@ package endpoints
 import (
 	"fmt"
 	"maps"
+	"path"
 	"reflect"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/emicklei/go-restful/v3"
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,8 +48,8 @@ type API struct {
 	ServedAsStored bool
 }
 
-func (a API) root() string {
-	if a.As.Group == "" {
+func rootOf(gv schema.GroupVersion) string {
+	if gv.Group == "" {
 		return genericapiserver.DefaultLegacyAPIPrefix
 	}
 	return genericapiserver.APIGroupPrefix
@@ -61,11 +63,19 @@ type Config struct {
 	Watches watchhandler.Routes
 	// Proxied is true if clients reach the server through kube-aggregator.
 	Proxied bool
+	// Foreign holds resources that have a scheme of their own. Those in a served group must be in a served version, and
+	// the other groups are recorded in Delegated.
+	Foreign   []*genericapi.APIGroupVersion
+	Delegated *DelegatedGroups
 }
 
 // Install registers the given API groups with the server: their routes, discovery entries and readiness checks.
 func Install(server *genericapiserver.GenericAPIServer, c Config, apis []API) error {
-	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches, proxied: c.Proxied}.install(apis)
+	i := installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches, proxied: c.Proxied, foreign: c.Foreign}
+	if err := i.install(apis); err != nil {
+		return err
+	}
+	return i.installForeignGroups(c.Delegated)
 }
 
 // installer replaces GenericAPIServer.InstallAPIGroups, which can convert objects only through a *runtime.Scheme. Pinnace needs
@@ -81,6 +91,7 @@ type installer struct {
 	// watches receives a route for each resource that can be watched.
 	watches watchhandler.Routes
 	proxied bool
+	foreign []*genericapi.APIGroupVersion
 }
 
 func (i installer) install(apis []API) error {
@@ -94,7 +105,7 @@ func (i installer) install(apis []API) error {
 	// As in kube-apiserver, the core group and the named groups have separate type converters. Clients can observe this: writing an
 	// Event through one group drops the managedFields entries of the other.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
-		groups := slices.DeleteFunc(slices.Clone(apis), func(a API) bool { return a.root() != root })
+		groups := slices.DeleteFunc(slices.Clone(apis), func(a API) bool { return rootOf(a.As) != root })
 		var served []scheme.Served
 		for _, a := range groups {
 			served = append(served, a.Served)
@@ -185,7 +196,7 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	group := i.groupVersion(a, gv, converter)
 	crds.Adapt(group)
 	i.prepareHandlers(a, group)
-	resources, _, err := group.InstallREST(i.server.Handler.GoRestfulContainer)
+	resources, err := i.installREST(group, i.server.Handler.GoRestfulContainer)
 	if err != nil {
 		return nil, err
 	}
@@ -195,18 +206,35 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	}
 	codecs := watchhandler.Codecs(i.codecs)
 	// The optimized watch routes cannot add deprecation warnings, so do not use them for a version that needs such warnings.
-	optimizeWatches := !hasDeprecations(i.scheme, a, gv)
-	for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
-		if optimizeWatches {
+	if !hasDeprecations(i.scheme, a, gv) {
+		for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
 			if err := i.watches.Add(group, name, group.Storage[name], codecs, a.ServedAsStored); err != nil {
 				return nil, err
 			}
 		}
-		if storage, ok := group.Storage[name].(rest.StorageWithReadiness); ok {
-			i.server.StorageReadinessHook.RegisterStorage(metav1.GroupVersionResource(gv.WithResource(name)), storage)
+	}
+	return i.joinForeign(gv, resources)
+}
+
+// installREST installs the routes and readiness checks of a group version.
+func (i installer) installREST(group *genericapi.APIGroupVersion, container *restful.Container) ([]apidiscoveryv2.APIResourceDiscovery, error) {
+	for name, endpoint := range group.Storage {
+		if storage, ok := endpoint.(rest.StorageWithReadiness); ok {
+			i.server.StorageReadinessHook.RegisterStorage(metav1.GroupVersionResource(group.GroupVersion.WithResource(name)), storage)
 		}
 	}
-	return resources, nil
+	resources, _, err := group.InstallREST(container)
+	return resources, err
+}
+
+// serviceOf returns the installed routes of a group version, or nil.
+func (i installer) serviceOf(group *genericapi.APIGroupVersion) *restful.WebService {
+	for _, service := range i.server.Handler.GoRestfulContainer.RegisteredWebServices() {
+		if service.RootPath() == path.Join(group.Root, group.GroupVersion.String()) {
+			return service
+		}
+	}
+	return nil
 }
 
 // storageFor returns the endpoints of the kinds that exist in gv. All versions share the same stores and watch caches.
@@ -228,13 +256,10 @@ func (i installer) groupVersion(a API, gv schema.GroupVersion, converter managed
 			served[name] = append(served[name], version.String())
 		}
 	}
-	return &genericapi.APIGroupVersion{
-		Root:                        a.root(),
+	return i.complete(&genericapi.APIGroupVersion{
 		GroupVersion:                gv,
 		Storage:                     i.storageFor(a, gv),
 		AllServedVersionsByResource: served,
-		// Meta types such as DeleteOptions are v1 in every group.
-		OptionsExternalVersion: &schema.GroupVersion{Version: "v1"},
 
 		Serializer:            fieldmanager.LimitSerializer(i.codecs),
 		ParameterCodec:        i.scheme.ParameterCodec,
@@ -244,15 +269,19 @@ func (i installer) groupVersion(a API, gv schema.GroupVersion, converter managed
 		ConvertabilityChecker: i.scheme,
 		Convertor:             i.scheme.Convertor,
 		UnsafeConvertor:       fieldmanager.LimitConvertor(i.scheme.UnsafeConvertor),
-		Namer:                 runtime.Namer(meta.NewAccessor()),
 		TypeConverter:         converter,
+	})
+}
 
-		EquivalentResourceRegistry: i.server.EquivalentResourceRegistry,
-		Authorizer:                 i.server.Authorizer,
-		Admit:                      i.config.AdmissionControl,
-		MinRequestTimeout:          minRequestTimeout(i.config),
-		MaxRequestBodyBytes:        i.config.MaxRequestBodyBytes,
-	}
+// complete sets the fields that do not depend on the scheme.
+func (i installer) complete(group *genericapi.APIGroupVersion) *genericapi.APIGroupVersion {
+	group.Root, group.Namer = rootOf(group.GroupVersion), meta.NewAccessor()
+	// Meta types such as DeleteOptions are v1 in every group.
+	group.OptionsExternalVersion = &schema.GroupVersion{Version: "v1"}
+	group.EquivalentResourceRegistry = i.server.EquivalentResourceRegistry
+	group.Authorizer, group.Admit = i.server.Authorizer, i.config.AdmissionControl
+	group.MinRequestTimeout, group.MaxRequestBodyBytes = minRequestTimeout(i.config), i.config.MaxRequestBodyBytes
+	return group
 }
 
 // discoverCore adds the core group to discovery at /api.

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -105,6 +106,14 @@ func (c Config) WithCodec(config *genericapiserver.Config, codec runtime.Codec, 
 	o.StorageConfig.Codec, o.StorageConfig.EncodeVersioner = codec, versioner
 	factory := &genericoptions.SimpleStorageFactory{StorageConfig: o.StorageConfig}
 	return restOptionsGetter{RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers), cached: c.Cached}
+}
+
+// ForTestKinds returns the storage of kinds that bring their own keys and encodings. Call it after ApplyTo.
+func (c Config) ForTestKinds(config *genericapiserver.Config, decorator generic.StorageDecorator) testkinds.Storage {
+	o := c.etcdOptions(config)
+	return testkinds.Storage{Etcd: o, RESTOptions: func(factory serverstorage.StorageFactory) generic.RESTOptionsGetter {
+		return restOptionsGetter{RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers), cached: decorator}
+	}}
 }
 
 // withoutCache returns the resources that get no watch cache. IssuedCertificates and objects with a TTL are too numerous to keep

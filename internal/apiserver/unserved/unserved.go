@@ -47,7 +47,7 @@ func Explain(config *genericapiserver.Config, served []scheme.Served) {
 			}
 			err := &apierrors.StatusError{ErrStatus: metav1.Status{
 				Status: metav1.StatusFailure, Code: http.StatusNotFound, Reason: metav1.StatusReasonNotFound,
-				Message: fmt.Sprintf("Pinnace does not serve %s (kind %s); a test that uses this resource needs kube-apiserver", name, missing[name]),
+				Message: fmt.Sprintf("Pinnace does not serve %s (kind %s) here; package envtest/allkinds adds it to a test server", name, missing[name]),
 			}}
 			responsewriters.ErrorNegotiated(err, config.Serializer, schema.GroupVersion{Version: "v1"}, w, r)
 		}), config)

@@ -3,7 +3,7 @@
 
 // Package podsecurity applies the Pod Security Standards (KEP-2579) with k8s.io/pod-security-admission. It validates a
 // namespace's pod-security.kubernetes.io labels, and warns about DaemonSets whose pods would violate them. It never
-// rejects a DaemonSet: enforcement applies to Pods, which Pinnace does not serve.
+// rejects a DaemonSet: enforcement applies to Pods, which only test servers have.
 package podsecurity
 
 import (
@@ -43,6 +43,7 @@ type Plugin struct {
 	rules      *psa.Admission
 	namespaces corev1listers.NamespaceLister
 	client     kubernetes.Interface
+	checksPods bool
 }
 
 var (
@@ -72,7 +73,12 @@ func newPlugin(config io.Reader, recorder metrics.Recorder) (*Plugin, error) {
 	}, nil
 }
 
-// noPods is a PodLister that always returns an empty list, because Pinnace does not serve Pods.
+// CheckPods extends the plugin to Pods and to all kinds with a pod template. Call it before ValidateInitialization.
+func (p *Plugin) CheckPods(client kubernetes.Interface) {
+	p.checksPods, p.rules.PodLister = true, psa.PodListerFromClient(client)
+}
+
+// noPods is a PodLister that always returns an empty list, for a server without Pods.
 type noPods struct{}
 
 // ListPods implements psa.PodLister.
@@ -105,11 +111,16 @@ func (p *Plugin) ValidateInitialization() error {
 }
 
 // Validate implements admission.ValidationInterface. It ignores the API group, which may be renamed.
-func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	if resource := a.GetResource().Resource; resource != "namespaces" && resource != "daemonsets" {
+func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	adapted := attributes{Attributes: a}
+	switch resource := a.GetResource().GroupResource(); {
+	case resource.Resource == "namespaces", resource.Resource == "daemonsets":
+	case p.checksPods && p.rules.PodSpecExtractor.HasPodSpec(resource):
+		adapted.convertor = o.GetObjectConvertor()
+	default:
 		return nil
 	}
-	response := p.rules.Validate(ctx, attributes{a})
+	response := p.rules.Validate(ctx, adapted)
 	for _, text := range response.Warnings {
 		warning.AddWarning(ctx, "", text)
 	}
@@ -122,16 +133,29 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	return &apierrors.StatusError{ErrStatus: *response.Result}
 }
 
-// attributes adapts admission.Attributes for k8s.io/pod-security-admission. The objects are already v1 and need no conversion.
-type attributes struct{ admission.Attributes }
+// attributes adapts admission.Attributes for k8s.io/pod-security-admission.
+type attributes struct {
+	admission.Attributes
+	// convertor is nil for Pinnace's own kinds, which are already v1.
+	convertor runtime.ObjectConvertor
+}
+
+func (a attributes) versioned(object runtime.Object) (runtime.Object, error) {
+	if a.convertor == nil || object == nil {
+		return object, nil
+	}
+	return a.convertor.ConvertToVersion(object, a.GetKind().GroupVersion())
+}
 
 var _ api.Attributes = attributes{}
 
 // GetObject implements api.Attributes.
-func (a attributes) GetObject() (runtime.Object, error) { return a.Attributes.GetObject(), nil }
+func (a attributes) GetObject() (runtime.Object, error) { return a.versioned(a.Attributes.GetObject()) }
 
 // GetOldObject implements api.Attributes.
-func (a attributes) GetOldObject() (runtime.Object, error) { return a.Attributes.GetOldObject(), nil }
+func (a attributes) GetOldObject() (runtime.Object, error) {
+	return a.versioned(a.Attributes.GetOldObject())
+}
 
 // GetOperation implements api.Attributes.
 func (a attributes) GetOperation() admissionv1.Operation {

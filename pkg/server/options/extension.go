@@ -49,6 +49,8 @@ type Extension struct {
 	// Setup defines the server's own flags, and returns the function that opens its dependencies. Either part is optional. Setup
 	// is called for each Options, also when the command only prints help, so it must do nothing else.
 	Setup func(flags *pflag.FlagSet) OpenFunc
+	// TestKinds, if set, are served by the stand-ins of the setup-envtest command. Other commands never serve them.
+	TestKinds TestKinds
 }
 
 // AdmissionPlugin is an out-of-tree admission plugin. It receives objects in the hub version.

@@ -10,6 +10,7 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testkinds"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
@@ -43,6 +44,9 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 		sets.FlagSet(SetupSection).AddFlagSet(o.setup.flags)
 	}
 	o.addBuiltinFlags(sets)
+	if o.testKinds != nil {
+		o.testKinds.AddFlags(sets.FlagSet(testkinds.FlagSection))
+	}
 }
 
 func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {

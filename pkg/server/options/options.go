@@ -28,6 +28,7 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 
 	"github.com/pinnace-io/pinnace/internal/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -104,6 +105,8 @@ type Options struct {
 	Logs          *logsapi.LoggingConfiguration
 
 	extension Extension
+	// testKinds is nil except in test servers.
+	testKinds testkinds.Options
 	// setup is nil until Extend is called.
 	setup *setup
 }

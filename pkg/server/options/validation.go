@@ -41,6 +41,7 @@ func (o *Options) validate() []error {
 	errs = append(errs, validateControllers(o)...)
 	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces)...)
 	errs = append(errs, o.validateImport()...)
+	errs = append(errs, o.validateTestKinds()...)
 	errs = append(errs, validateSigners(o.SignersConfigFile)...)
 	errs = append(errs, o.Certificates.validate()...)
 	errs = append(errs, validateEtcd(o)...)

@@ -1,0 +1,93 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package testkinds is the interface between a test server and the kinds that only kube-apiserver serves in production.
+// Package kubekinds implements it. The server imports only this package, so a program links those kinds only if it
+// asks for them. See ADR 0027.
+package testkinds
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/pflag"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/authenticator"
+	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/registry/generic"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	serverstorage "k8s.io/apiserver/pkg/server/storage"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/rest"
+	"k8s.io/kube-openapi/pkg/common"
+	"k8s.io/kube-openapi/pkg/validation/spec"
+)
+
+// FlagSection names the flag set to which Options adds its flags.
+const FlagSection = "kube-apiserver"
+
+// Options holds the settings of the kinds for one server.
+type Options interface {
+	AddFlags(*pflag.FlagSet)
+	// AddAdmissionPlugins registers the plugins that act on the kinds, and orders all plugins.
+	AddAdmissionPlugins(*genericoptions.AdmissionOptions)
+	Validate() []error
+	// New is called before the server configures authentication and admission.
+	New(Server) (Parts, error)
+}
+
+// Server is what the kinds need from the server.
+type Server struct {
+	// Generic is complete only when Parts.Open is called.
+	Generic      *genericapiserver.Config
+	ClientConfig *rest.Config
+	Informers    informers.SharedInformerFactory
+	DataDir      string
+	// Audiences is the value of --api-audiences.
+	Audiences authenticator.Audiences
+	// OwnResources are served by Pinnace's registries.
+	OwnResources []schema.GroupVersionResource
+	// DeletesNamespaces is true if the namespace controller runs.
+	DeletesNamespaces bool
+}
+
+// Storage connects registries to the server's etcd.
+type Storage struct {
+	Etcd genericoptions.EtcdOptions
+	// RESTOptions adds encryption and the watch cache to the keys and encodings of a factory.
+	RESTOptions func(serverstorage.StorageFactory) generic.RESTOptionsGetter
+}
+
+// OpenAPI describes the Go types of the kinds.
+type OpenAPI struct {
+	Definitions common.GetOpenAPIDefinitions
+	Name        func(string) (string, spec.Extensions)
+}
+
+// Parts is what the kinds add to the server. A server without them has the zero value.
+type Parts struct {
+	// Groups names the API groups in which they can be served.
+	Groups  []string
+	OpenAPI *OpenAPI
+
+	// Tokens authenticates ServiceAccount tokens, and Audiences replaces the server's.
+	Tokens    authenticator.Token
+	Audiences authenticator.Audiences
+	// Roles and Bindings replace the bootstrap objects with the same names.
+	Roles    []rbacv1.ClusterRole
+	Bindings []rbacv1.ClusterRoleBinding
+
+	Initializers admission.PluginInitializers
+	// NamespaceDelay holds back the namespace controller. Many suites finalize a namespace themselves, and fail on a conflict.
+	NamespaceDelay time.Duration
+
+	// Open creates the registries, and has the server destroy them.
+	Open func(*genericapiserver.GenericAPIServer, Storage) ([]*genericapi.APIGroupVersion, error)
+	// Bootstrap creates the initial objects. The server is ready only after it has returned.
+	Bootstrap genericapiserver.PostStartHookFunc
+	// Run runs controllers until ctx is done.
+	Run func(ctx context.Context)
+}

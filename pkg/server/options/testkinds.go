@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package options
+
+import (
+	"errors"
+
+	"github.com/pinnace-io/pinnace/internal/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+)
+
+// TestKinds adds kube-apiserver's other kinds, such as Pods and Deployments, to a test server. The only implementation
+// is Kinds in package envtest/allkinds.
+type TestKinds interface {
+	// NewOptions is for use by this package.
+	NewOptions() testkinds.Options
+}
+
+// ServeTestKinds adds the kinds, with their flags and admission plugins, and sets CustomResources. Call it at most once,
+// after Extend and before AddFlags or Parse. It does nothing if kinds is nil.
+func (o *Options) ServeTestKinds(kinds TestKinds) {
+	if kinds == nil {
+		return
+	}
+	if o.testKinds = kinds.NewOptions(); o.Cluster == nil {
+		o.CustomResources = true
+		optionalapis.EnableWebhooks(o.Admission)
+		o.testKinds.AddAdmissionPlugins(o.Admission)
+	}
+}
+
+// TestKinds returns the settings that ServeTestKinds has added, or nil. It is for use by package server.
+func (o *Options) TestKinds() testkinds.Options { return o.testKinds }
+
+func (o *Options) validateTestKinds() []error {
+	switch {
+	case o.testKinds == nil:
+		return nil
+	case !o.CustomResources, o.extension.OmitBuiltinAPIs:
+		return []error{errors.New("serving all kinds requires standalone mode, --enable-custom-resources and the built-in APIs")}
+	}
+	return o.testKinds.Validate()
+}

@@ -1,0 +1,71 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"slices"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	genericapi "k8s.io/apiserver/pkg/endpoints"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
+)
+
+// applyTestKinds sets c.testKinds, if the options have any.
+func (c *Config) applyTestKinds() (err error) {
+	o := c.options
+	if o.TestKinds() == nil {
+		return nil
+	}
+	server := testkinds.Server{
+		Generic: c.Generic, ClientConfig: c.controllerClientConfig(), Informers: c.Informers, DataDir: o.DataDir,
+		Audiences: o.Authentication.APIAudiences, DeletesNamespaces: o.RunsController(namespace.Name),
+	}
+	for _, group := range c.Served {
+		for _, resource := range group.Resources {
+			server.OwnResources = append(server.OwnResources, group.As.WithResource(resource.Plural))
+		}
+	}
+	if c.testKinds, err = o.TestKinds().New(server); err != nil {
+		return err
+	}
+	c.postStartHooks = append(c.postStartHooks, postStartHook{"bootstrap-controller", c.testKinds.Bootstrap})
+	c.tasks = append(c.tasks, c.testKinds.Run)
+	return nil
+}
+
+func (c *Config) openTestKinds(server *genericapiserver.GenericAPIServer) ([]*genericapi.APIGroupVersion, error) {
+	if c.testKinds.Open == nil {
+		return nil, nil
+	}
+	// Shared watches and the limit on patches know only the types of c.Scheme.
+	decorator := storage.WithShardSelectorErrors(c.capacity.Decorate(c.backend.Decorator()))
+	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, decorator))
+}
+
+// compiledGroups returns the groups that do not come from CRDs. Those of test kinds have only a name.
+func (c *Config) compiledGroups() []scheme.Served {
+	groups := slices.Clone(c.Served)
+	for _, name := range c.testKinds.Groups {
+		groups = append(groups, scheme.Served{As: schema.GroupVersion{Group: name}})
+	}
+	return groups
+}
+
+func (c *Config) addTestRoles(policy *rbac.Policy) {
+	for _, role := range c.testKinds.Roles {
+		replaced := func(own rbacv1.ClusterRole) bool { return own.Name == role.Name }
+		policy.ClusterRoles = append(slices.DeleteFunc(policy.ClusterRoles, replaced), role)
+	}
+	for _, binding := range c.testKinds.Bindings {
+		replaced := func(own rbacv1.ClusterRoleBinding) bool { return own.Name == binding.Name }
+		policy.ClusterRoleBindings = append(slices.DeleteFunc(policy.ClusterRoleBindings, replaced), binding)
+	}
+}
