@@ -58,8 +58,8 @@ type Environment struct {
 	// removes. A directory set by the caller is kept.
 	DataDir string
 	// Args are additional flags for "pinnace standalone", or for "pinnace aggregated" if Cluster is set. Use DataDir
-	// instead of --data-dir. Feature gates and --allow-privileged are process-wide: unless Program is set, they also apply
-	// to servers started later.
+	// instead of --data-dir. Feature gates, --allow-privileged and the default tolerations are process-wide: unless Program
+	// is set, they also apply to servers started later.
 	Args []string
 	// Options is called, if set, to modify the options after Args is parsed. It cannot be used with Program.
 	Options func(*options.Options)
@@ -68,6 +68,9 @@ type Environment struct {
 	// Extension describes a custom server. Use the same value that you pass to app.Run. If Program is set, Extension only provides
 	// the defaults of --service and --serving-secret.
 	Extension options.Extension
+	// Kinds, if set to a value of allkinds.Kinds, adds Pods, Deployments and kube-apiserver's other kinds. It implies
+	// --enable-custom-resources, and cannot be used with Cluster or Program.
+	Kinds options.TestKinds
 	// StartTimeout and StopTimeout limit how long Start and Stop wait. Zero selects the default.
 	StartTimeout, StopTimeout time.Duration
 
@@ -255,6 +258,14 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 	}
 	if err := o.Extend(e.Extension); err != nil {
 		return nil, nil, fmt.Errorf("invalid Extension: %w", err)
+	}
+	if e.Kinds != nil {
+		if e.Program != "" || e.Cluster != nil {
+			return nil, nil, errors.New("cannot use Kinds with Cluster or Program")
+		}
+		o.ServeTestKinds(e.Kinds)
+		// As in controller-runtime, because nothing creates the default ServiceAccount of a namespace.
+		o.Admission.DefaultOffPlugins.Insert("ServiceAccount")
 	}
 	if err := e.parse(o, args); err != nil {
 		return nil, nil, fmt.Errorf("parsing Args %q: %w", e.Args, err)

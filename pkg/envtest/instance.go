@@ -66,7 +66,7 @@ func serve(ctx context.Context, o options.CompletedOptions, groups []registry.Gr
 	if err != nil {
 		return nil, err
 	}
-	if explainUnserved {
+	if explainUnserved && o.TestKinds() == nil {
 		unserved.Explain(config.Generic, config.Served)
 	}
 	s, err := server.New(ctx, config.Complete())

@@ -26,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	pinnace "github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
 )
 
 func main() {
@@ -46,7 +47,7 @@ func run(ctx context.Context, args []string) error {
 		ControlPlaneStartTimeout: pinnace.DefaultStartTimeout * 3, ControlPlaneStopTimeout: pinnace.DefaultStopTimeout}
 	start, stop := external.Start, external.Stop
 	if args[0] == "pinnace" {
-		inProcess := &pinnace.Environment{CRDDirectoryPaths: args[1:], ErrorIfCRDPathMissing: true}
+		inProcess := &pinnace.Environment{Kinds: allkinds.Kinds{}, CRDDirectoryPaths: args[1:], ErrorIfCRDPathMissing: true}
 		start, stop = func() (*rest.Config, error) { return inProcess.Start(ctx) }, func() error { return inProcess.Stop(ctx) }
 	}
 	steps := bufio.NewScanner(os.Stdin)

@@ -124,6 +124,8 @@ func TestServerLinksNoTestingCode(t *testing.T) {
 
 func TestCheckImport(t *testing.T) {
 	t.Parallel()
+	const onlyAdapters = "which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and " +
+		"internal/optionalapis/apis/admissionregistration and internal/kubekinds and internal/kubekinds/simulation may import"
 	tests := map[string]struct {
 		from, to, want string
 	}{
@@ -153,6 +155,10 @@ func TestCheckImport(t *testing.T) {
 			"cmd/pinnace", "internal/testing/gen",
 			"cmd/pinnace imports internal/testing/gen, which is for tests",
 		},
+		"test kinds": {
+			"cmd/pinnace/app", "internal/kubekinds",
+			"cmd/pinnace/app imports internal/kubekinds, which custom servers and users of pkg/envtest must not link",
+		},
 		"a client in infrastructure": {
 			"pkg/etcd", "!k8s.io/client-go/kubernetes",
 			"pkg/etcd imports k8s.io/client-go/kubernetes, but must not use a Kubernetes client",
@@ -160,11 +166,11 @@ func TestCheckImport(t *testing.T) {
 		"k8s.io/kubernetes in an adapter": {"pkg/apis/podtemplate", "!k8s.io/kubernetes/pkg/apis/core", ""},
 		"k8s.io/kubernetes elsewhere": {
 			"pkg/apis/apps", "!k8s.io/kubernetes/pkg/apis/apps",
-			"pkg/apis/apps imports k8s.io/kubernetes/pkg/apis/apps, which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and internal/optionalapis/apis/admissionregistration may import",
+			"pkg/apis/apps imports k8s.io/kubernetes/pkg/apis/apps, " + onlyAdapters,
 		},
 		"k8s.io/kubernetes below an adapter": {
 			"pkg/apis/podtemplate/more", "!k8s.io/kubernetes",
-			"pkg/apis/podtemplate/more imports k8s.io/kubernetes, which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and internal/optionalapis/apis/admissionregistration may import",
+			"pkg/apis/podtemplate/more imports k8s.io/kubernetes, " + onlyAdapters,
 		},
 	}
 	rows := readLayers(t)

@@ -67,7 +67,11 @@ func (l layers) checkImport(from, to string) string {
 		return ""
 	}
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
-	if adapters := []string{"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/optionalapis/apis/admissionregistration"}; isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
+	adapters := []string{
+		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/optionalapis/apis/admissionregistration",
+		"internal/kubekinds", "internal/kubekinds/simulation",
+	}
+	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))
 	}
 	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "pkg/pki") || isWithin(source, "pkg/etcd")) {
@@ -81,6 +85,8 @@ func (l layers) checkImport(from, to string) string {
 	switch {
 	case isTestSupport(target):
 		return fmt.Sprintf("%s imports %s, which is for tests", source, target)
+	case linksTestKinds(target) && !linksTestKinds(source):
+		return fmt.Sprintf("%s imports %s, which custom servers and users of pkg/envtest must not link", source, target)
 	case upper == lower, upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
 		return ""
 	case upper == "pkg/admission" && lower == "pkg/authz": // Allowed, because admission plugins authorize the use of signers.
@@ -89,6 +95,10 @@ func (l layers) checkImport(from, to string) string {
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
 	}
 	return ""
+}
+
+func linksTestKinds(path string) bool {
+	return path == "cmd/pinnace" || path == "pkg/envtest/allkinds" || isWithin(path, "internal/kubekinds")
 }
 
 func checkName(path string) string {

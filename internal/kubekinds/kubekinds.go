@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package kubekinds adds the kinds that only kube-apiserver serves in production to a test server. It wires the
+// registries, admission plugins and controllers of k8s.io/kubernetes, which keep their own scheme. See ADR 0027.
+package kubekinds
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	serverstorage "k8s.io/apiserver/pkg/server/storage"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
+	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
+	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
+	"k8s.io/kubernetes/pkg/serviceaccount"
+	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
+
+	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+)
+
+// kinds holds the state of one server.
+type kinds struct {
+	testkinds.Server
+	options *Options
+	// The clients differ in their user agent, which names the manager of the fields that they write.
+	client, controllerClient kubernetes.Interface
+
+	enabled       *serverstorage.ResourceConfig
+	converter     managedfields.TypeConverter
+	tokens        serviceaccount.TokenGenerator
+	serviceRanges []*net.IPNet
+	addresses     []*ipallocator.MetaAllocator
+	nodePorts     *portallocator.PortAllocator
+	createService func(context.Context) error
+	// bootstrapped is closed once the initial objects exist.
+	bootstrapped chan struct{}
+}
+
+// New implements testkinds.Options.
+func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
+	k := &kinds{Server: server, options: o, converter: newTypeConverter(), bootstrapped: make(chan struct{})}
+	if len(k.Audiences) == 0 {
+		k.Audiences = slices.Clone(o.issuers)
+	}
+	var errs [5]error
+	k.client, errs[0] = newClient(server.ClientConfig, "kube-apiserver")
+	k.controllerClient, errs[1] = newClient(server.ClientConfig, "kube-controller-manager")
+	k.enabled, errs[2] = o.enabledResources()
+	k.serviceRanges, errs[3] = o.parseServiceRanges()
+	k.nodePorts, errs[4] = portallocator.NewInMemory(o.nodePorts)
+	err := errors.Join(errs[:]...)
+	if err != nil {
+		return testkinds.Parts{}, err
+	}
+	parts := testkinds.Parts{
+		Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences,
+		Roles: bootstrappolicy.ClusterRoles(), Bindings: bootstrappolicy.ClusterRoleBindings(),
+		Open: k.open, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
+	}
+	if k.tokens, parts.Tokens, err = k.newTokens(); err != nil {
+		return parts, err
+	}
+	if parts.Initializers, err = k.admissionInitializers(); err != nil {
+		return parts, err
+	}
+	k.createService, err = k.newServiceStep()
+	return parts, err
+}
+
+func newClient(base *rest.Config, manager string) (kubernetes.Interface, error) {
+	config := rest.CopyConfig(base)
+	config.UserAgent, config.ContentType = manager+"/pinnace", runtime.ContentTypeProtobuf
+	config.WarningHandlerWithContext = rest.NoWarnings{}
+	return kubernetes.NewForConfig(config)
+}
+
+func (k *kinds) run(ctx context.Context) {
+	select {
+	case <-k.bootstrapped:
+	case <-ctx.Done():
+		return
+	}
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { k.recreateService(ctx) })
+	if k.options.simulatedNodes > 0 {
+		if err := simulation.Run(ctx, k.controllerClient); err != nil {
+			klog.FromContext(ctx).Error(err, "Failed to start the workload controllers")
+		}
+	} else if k.DeletesNamespaces {
+		simulation.ReleaseNamespaces(ctx, k.controllerClient, k.Informers.Core().V1().Namespaces().Lister())
+	}
+}

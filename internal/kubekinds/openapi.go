@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package kubekinds
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	openapinamer "k8s.io/apiserver/pkg/endpoints/openapi"
+	aggregatorscheme "k8s.io/kube-aggregator/pkg/apiserver/scheme"
+	"k8s.io/kube-openapi/pkg/builder3"
+	"k8s.io/kube-openapi/pkg/common"
+	"k8s.io/kube-openapi/pkg/validation/spec"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
+	"k8s.io/kubernetes/pkg/generated/openapi"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
+
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+)
+
+func newOpenAPI() *testkinds.OpenAPI {
+	namer := sync.OnceValue(func() *openapinamer.DefinitionNamer {
+		return openapinamer.NewDefinitionNamer(legacyscheme.Scheme, aggregatorscheme.Scheme)
+	})
+	return &testkinds.OpenAPI{
+		Definitions: openapi.GetOpenAPIDefinitions,
+		Name:        func(name string) (string, spec.Extensions) { return namer().GetDefinitionName(name) },
+	}
+}
+
+// sharedConverter tracks the managedFields of all kinds. It keeps much less in memory than the schemas that it is built from.
+//
+//nolint:gochecknoglobals // it depends only on global schemes, so the servers of a process share it
+var sharedConverter = sync.OnceValues(func() (managedfields.TypeConverter, error) {
+	config := &common.OpenAPIV3Config{GetDefinitionName: newOpenAPI().Name}
+	config.Definitions = openapi.GetOpenAPIDefinitions(func(name string) spec.Ref { return spec.MustCreateRef("#/components/schemas/" + name) })
+	var names []string
+	for name := range config.Definitions {
+		if _, kinds := config.GetDefinitionName(name); kinds != nil && !strings.HasSuffix(name, "List") {
+			names = append(names, name)
+		}
+	}
+	models, err := builder3.BuildOpenAPIDefinitionsForResources(config, names...)
+	if err != nil {
+		return nil, fmt.Errorf("building the OpenAPI models: %w", err)
+	}
+	return managedfields.NewTypeConverter(models, false)
+})
+
+// typeConverter waits for sharedConverter.
+type typeConverter struct{}
+
+// newTypeConverter builds the converter beside the rest of the startup.
+func newTypeConverter() managedfields.TypeConverter {
+	go func() { _, _ = sharedConverter() }() // each use returns the error
+	return typeConverter{}
+}
+
+func (typeConverter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
+	converter, err := sharedConverter()
+	if err != nil {
+		return nil, err
+	}
+	return converter.ObjectToTyped(object, options...)
+}
+
+func (typeConverter) TypedToObject(value *typed.TypedValue) (runtime.Object, error) {
+	converter, err := sharedConverter()
+	if err != nil {
+		return nil, err
+	}
+	return converter.TypedToObject(value)
+}

@@ -1,0 +1,115 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package kubekinds
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	cliflag "k8s.io/component-base/cli/flag"
+	"k8s.io/kubernetes/pkg/features"
+	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
+	"k8s.io/kubernetes/plugin/pkg/admission/defaulttolerationseconds"
+	netutils "k8s.io/utils/net"
+
+	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+)
+
+// minServiceAddresses is the smallest range that kube-apiserver accepts.
+const minServiceAddresses = 8
+
+// Options implements testkinds.Options.
+type Options struct {
+	simulatedNodes int
+	runtimeConfig  cliflag.ConfigurationMap
+
+	serviceRanges      string
+	nodePorts          utilnet.PortRange
+	advertiseAddress   net.IP
+	kubernetesNodePort int
+
+	issuers, keyFiles     []string
+	signingKeyFile        string
+	maxTokenExpiration    time.Duration
+	extendTokenExpiration bool
+}
+
+// NewOptions returns the settings with which controller-runtime's envtest starts kube-apiserver.
+func NewOptions(simulatedNodes int) *Options {
+	return &Options{
+		simulatedNodes: simulatedNodes, runtimeConfig: cliflag.ConfigurationMap{},
+		nodePorts: kubeoptions.DefaultServiceNodePortRange,
+		issuers:   []string{"https://kubernetes.default.svc"}, extendTokenExpiration: true,
+	}
+}
+
+// Defaults implements options.TestKinds for the pinnace program, in which flags set the options.
+type Defaults struct{}
+
+// NewOptions implements options.TestKinds.
+func (Defaults) NewOptions() testkinds.Options { return NewOptions(0) }
+
+// AddFlags implements testkinds.Options. All flags but the first are kube-apiserver's. No command prints their help.
+func (o *Options) AddFlags(flags *pflag.FlagSet) {
+	flags.IntVar(&o.simulatedNodes, "simulated-nodes", o.simulatedNodes, "")
+	flags.Var(&o.runtimeConfig, "runtime-config", "")
+	flags.StringVar(&o.serviceRanges, "service-cluster-ip-range", "", "")
+	flags.Var(&o.nodePorts, "service-node-port-range", "")
+	flags.IPVar(&o.advertiseAddress, "advertise-address", nil, "")
+	flags.IntVar(&o.kubernetesNodePort, "kubernetes-service-node-port", 0, "")
+	flags.StringArrayVar(&o.issuers, "service-account-issuer", o.issuers, "")
+	flags.StringArrayVar(&o.keyFiles, "service-account-key-file", nil, "")
+	flags.StringVar(&o.signingKeyFile, "service-account-signing-key-file", "", "")
+	flags.DurationVar(&o.maxTokenExpiration, "service-account-max-token-expiration", 0, "")
+	flags.BoolVar(&o.extendTokenExpiration, "service-account-extend-token-expiration", o.extendTokenExpiration, "")
+	defaulttolerationseconds.RegisterFlags(flags)
+}
+
+// Validate implements testkinds.Options.
+func (o *Options) Validate() (errs []error) {
+	if o.simulatedNodes < 0 || o.simulatedNodes > simulation.MaxNodes {
+		errs = append(errs, fmt.Errorf("the number of simulated nodes must be between 0 and %d", simulation.MaxNodes))
+	}
+	if _, err := o.parseServiceRanges(); err != nil {
+		errs = append(errs, fmt.Errorf("--service-cluster-ip-range: %w", err))
+	}
+	if enabled, err := o.enabledResources(); err != nil {
+		errs = append(errs, fmt.Errorf("--runtime-config: %w", err))
+	} else if gv := schedulingv1beta1.SchemeGroupVersion; o.simulatedNodes > 0 &&
+		utilfeature.DefaultFeatureGate.Enabled(features.WorkloadWithJob) && !enabled.GroupVersionConfigs[gv] {
+		errs = append(errs, fmt.Errorf("with the feature gate %s, --simulated-nodes needs --runtime-config=%s=true", features.WorkloadWithJob, gv))
+	}
+	if port := o.kubernetesNodePort; port != 0 && !o.nodePorts.Contains(port) {
+		errs = append(errs, fmt.Errorf("--kubernetes-service-node-port must be in the range %s", o.nodePorts))
+	}
+	if o.maxTokenExpiration != 0 && o.maxTokenExpiration < time.Hour {
+		errs = append(errs, errors.New("--service-account-max-token-expiration must be at least 1h"))
+	}
+	return errs
+}
+
+func (o *Options) parseServiceRanges() ([]*net.IPNet, error) {
+	ranges, err := netutils.ParseCIDRs(strings.Split(cmp.Or(o.serviceRanges, kubeoptions.DefaultServiceIPCIDR.String()), ","))
+	if err != nil {
+		return nil, err
+	}
+	if dualStack, _ := netutils.IsDualStackCIDRs(ranges); len(ranges) > 2 || len(ranges) == 2 && !dualStack {
+		return nil, errors.New("must have at most one range for each IP family")
+	}
+	for _, cidr := range ranges {
+		if ones, bits := cidr.Mask.Size(); bits-ones > 64 || netutils.RangeSize(cidr) < minServiceAddresses {
+			return nil, fmt.Errorf("%s must have at least %d addresses, and at most 64 host bits", cidr, minServiceAddresses)
+		}
+	}
+	return ranges, nil
+}

@@ -1,0 +1,38 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package allkinds makes a test server of package envtest serve every kind that kube-apiserver serves by default, such
+// as Pods, Deployments and Services. It is a package of its own because it compiles much of k8s.io/kubernetes.
+//
+//	env := &envtest.Environment{Kinds: allkinds.Kinds{}}
+package allkinds
+
+import (
+	"github.com/pinnace-io/pinnace/internal/kubekinds"
+	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/testkinds"
+)
+
+// Kinds is a value for the Kinds field of envtest.Environment.
+type Kinds struct {
+	// SimulatedNodes, if positive, creates the Nodes node-1, node-2 and so on, and runs the DaemonSet, Deployment,
+	// ReplicaSet, StatefulSet and Job controllers. Pods are scheduled and become ready, and those of Jobs succeed, but
+	// no container runs. Nodes that the test creates are simulated too.
+	SimulatedNodes int
+}
+
+// NewOptions implements options.TestKinds.
+func (k Kinds) NewOptions() testkinds.Options { return kubekinds.NewOptions(k.SimulatedNodes) }
+
+// PodStateAnnotation puts a pod on a simulated node into one of the following states. On a Node, it selects the state
+// in which pods without the annotation start.
+const PodStateAnnotation = simulation.StateAnnotation
+
+// The values of PodStateAnnotation. PodSucceeded and PodFailed are final.
+const (
+	PodPending   = simulation.Pending
+	PodReady     = simulation.Ready
+	PodNotReady  = simulation.NotReady
+	PodSucceeded = simulation.Succeeded
+	PodFailed    = simulation.Failed
+)
