@@ -104,9 +104,10 @@ test-custom-server: kube-binaries ## Generate a server, test its handlers, and m
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) hack/test-custom-server.sh $(TEST_FLAGS)
 
 .PHONY: test-envtest
-test-envtest: build kube-binaries ## Run controller-runtime's envtest and trust-manager's suites on "pinnace setup-envtest"
+test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites on "pinnace setup-envtest"
 	assets=$$(bin/pinnace setup-envtest --bin-dir=bin/envtest --kubectl-path=bin/kube/kubectl) && KUBEBUILDER_ASSETS=$$assets \
-	  go -C test/envtest test -vet=off -count=1 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle}
+	  go -C test/envtest test -vet=off -count=1 -p=4 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
+	    sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,webhook,envtest,metrics/filters}
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint

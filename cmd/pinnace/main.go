@@ -11,6 +11,7 @@ import (
 	"k8s.io/component-base/logs"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/kubekinds"
 )
 
 func main() {
@@ -21,5 +22,5 @@ func main() {
 func run() int {
 	defer logs.FlushLogs()
 	ctx := genericapiserver.SetupSignalContext()
-	return app.Execute(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	return app.ExecuteWithTestKinds(ctx, os.Args[1:], os.Stdout, os.Stderr, kubekinds.Defaults{})
 }

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -30,13 +31,14 @@ type APIServer struct {
 	flags   kubeFlags
 	// tempDir holds the server's certificates if etcd is a real one.
 	tempDir string
-	// started is true once envtest's health check has been able to pass.
-	started bool
+	// started is true once envtest's health check has passed.
+	started atomic.Bool
 }
 
 // NewAPIServer takes ownership of the default options of standalone mode.
 func NewAPIServer(o *options.Options) *APIServer {
 	o.CustomResources = true
+	o.ServeTestKinds(o.Extension().TestKinds)
 	return &APIServer{options: o, flags: kubeFlags{runtimeConfig: cliflag.ConfigurationMap{}}}
 }
 
@@ -77,7 +79,7 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		err = nil
 	}
-	if err != nil && !s.started {
+	if err != nil && !s.started.Load() {
 		err = fmt.Errorf("Pinnace cannot replace kube-apiserver in this test: %w", err) //nolint:staticcheck // a proper name
 		if isDiscarded(stderr) {
 			err = errors.Join(err, s.serveError(ctx, err))
@@ -87,7 +89,7 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 		err = errors.Join(err, os.RemoveAll(s.tempDir))
 	}
 	// After a failed start, envtest tries again with the same directory.
-	if s.started || errors.Is(context.Cause(ctx), errTestExited) {
+	if s.started.Load() || errors.Is(context.Cause(ctx), errTestExited) {
 		err = errors.Join(err, removeIfTemporary(s.flags.certDir))
 	}
 	return err
@@ -119,9 +121,11 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 	if err != nil {
 		return err
 	}
-	unserved.Explain(config.Generic, config.Served)
+	if o.TestKinds() == nil {
+		unserved.Explain(config.Generic, config.Served)
+	}
 	ready := make(chan struct{})
-	holdHealthCheck(config.Generic, ready)
+	s.answerHealthCheck(config.Generic, ready)
 	instance, err := server.New(ctx, config.Complete())
 	if err != nil {
 		return err
@@ -141,7 +145,6 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 		exited <- instance.Run(running)
 	}()
 	if instance.WaitReady(waiting) == nil {
-		s.started = true
 		close(ready)
 		gctuner.Start()
 	}
@@ -152,16 +155,19 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 	return nil
 }
 
-// holdHealthCheck delays the response to /healthz, which envtest polls, until the server is ready. /healthz alone passes earlier
-// than /readyz, and after a failure envtest would sleep before it asks again.
-func holdHealthCheck(config *genericapiserver.Config, ready <-chan struct{}) {
+// answerHealthCheck responds to envtest's poll of /healthz once the server is ready. The real endpoint passes earlier than
+// /readyz, after a failure envtest would sleep before it asks again, and it has no credentials for --anonymous-auth=false.
+func (s *APIServer) answerHealthCheck(config *genericapiserver.Config, ready <-chan struct{}) {
 	build := config.BuildHandlerChainFunc
 	config.BuildHandlerChainFunc = func(handler http.Handler, config *genericapiserver.Config) http.Handler {
 		next := build(handler, config)
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.URL.Path == "/healthz" {
+			if r.URL.Path == "/healthz" && !s.started.Load() {
 				select {
 				case <-ready:
+					s.started.Store(true)
+					_, _ = io.WriteString(w, "ok") // fails only if the client is gone
+					return
 				case <-config.ShutdownInitiatedNotify():
 				case <-r.Context().Done():
 				}

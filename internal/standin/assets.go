@@ -36,6 +36,8 @@ type Assets struct {
 	ServerFlags []string
 	// Kubectl is the absolute path of kubectl, or "" if there is none.
 	Kubectl string
+	// ForKubebuilder also writes the scripts to k8s/pinnace, where a scaffolded suite finds them without KUBEBUILDER_ASSETS.
+	ForKubebuilder bool
 }
 
 // Write creates the directory if necessary and returns its absolute path. Concurrent calls are safe.
@@ -57,11 +59,17 @@ func (a Assets) Write() (string, error) {
 	}
 	etcd, server, kubectl := roleScript(program, RoleEtcd, nil), roleScript(program, RoleAPIServer, a.ServerFlags), a.kubectlScript()
 	dir := filepath.Join(filepath.Dir(program), digest([]byte(etcd+server+kubectl)))
-	return dir, errors.Join(
-		writeExecutable(filepath.Join(dir, RoleEtcd), []byte(etcd)),
-		writeExecutable(filepath.Join(dir, RoleAPIServer), []byte(server)),
-		writeExecutable(filepath.Join(dir, "kubectl"), []byte(kubectl)),
-	)
+	write := func(dir string) error {
+		return errors.Join(
+			writeExecutable(filepath.Join(dir, RoleEtcd), []byte(etcd)),
+			writeExecutable(filepath.Join(dir, RoleAPIServer), []byte(server)),
+			writeExecutable(filepath.Join(dir, "kubectl"), []byte(kubectl)),
+		)
+	}
+	if a.ForKubebuilder {
+		err = write(filepath.Join(base, "k8s", "pinnace"))
+	}
+	return dir, errors.Join(err, write(dir))
 }
 
 // roleScript answers --help without starting the binary, because envtest asks for it before each start. The text must not list
@@ -89,6 +97,9 @@ echo "error: Pinnace does not include kubectl: install it and run setup-envtest 
 exit 127
 `
 }
+
+// ExportCommand returns a shell command that makes envtest use the given directory.
+func ExportCommand(dir string) string { return "export KUBEBUILDER_ASSETS=" + shellQuote(dir) }
 
 func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 

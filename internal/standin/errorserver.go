@@ -44,7 +44,7 @@ func (s *APIServer) serveError(ctx context.Context, reason error) error {
 	case err := <-failed:
 		return err
 	case <-ctx.Done():
-		s.started = true
+		s.started.Store(true)
 		return server.Close()
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -55,6 +56,7 @@ func RunEtcd(ctx context.Context, args []string) error {
 	server.Protocols.SetUnencryptedHTTP2(true)
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(listener) }()
+	debug.FreeOSMemory() // this process is idle from here on, and would keep the garbage of its initialization
 	select {
 	case err = <-failed:
 	case <-ctx.Done():

@@ -14,6 +14,8 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apiserver/pkg/server/options"
 	cliflag "k8s.io/component-base/cli/flag"
+
+	"github.com/pinnace-io/pinnace/internal/testkinds"
 )
 
 // kubeFlags holds the flags of kube-apiserver that "pinnace standalone" does not have, and that cannot simply be ignored.
@@ -29,13 +31,17 @@ type kubeFlags struct {
 func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	var sets cliflag.NamedFlagSets
 	s.options.AddFlags(&sets)
-	flags := sets.FlagSet(RoleAPIServer)
+	flags := sets.FlagSet(testkinds.FlagSection)
 	flags.StringVar(&s.flags.certDir, "cert-dir", "", "")
 	flags.StringSliceVar(&s.flags.authorizationModes, "authorization-mode", nil, "")
-	flags.Var(&s.flags.runtimeConfig, "runtime-config", "")
+	if shared := flags.Lookup("runtime-config"); shared != nil {
+		s.flags.runtimeConfig = *shared.Value.(*cliflag.ConfigurationMap)
+	} else {
+		flags.Var(&s.flags.runtimeConfig, "runtime-config", "")
+	}
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
-	// These flags concern kinds that Pinnace does not serve, whose use is an error of its own.
+	// These flags concern kubelets, the aggregator, or test kinds that this server lacks. Using those is an error of its own.
 	ignore(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port service-cluster-ip-range service-node-port-range
 		default-not-ready-toleration-seconds default-unreachable-toleration-seconds
 		kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-preferred-address-types kubelet-timeout
@@ -50,14 +56,16 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	return sets
 }
 
-// ignore defines flags without effect. The names are separated by white space, and the second list names the boolean flags.
+// ignore defines flags without effect, unless they exist. The names are separated by white space, and the second list names the boolean flags.
 func ignore(flags *pflag.FlagSet, names, booleans string) {
+	ignored := pflag.NewFlagSet("", pflag.ContinueOnError)
 	for name := range strings.FieldsSeq(names) {
-		flags.String(name, "", "")
+		ignored.String(name, "", "")
 	}
 	for name := range strings.FieldsSeq(booleans) {
-		flags.Bool(name, false, "")
+		ignored.Bool(name, false, "")
 	}
+	flags.AddFlagSet(ignored)
 }
 
 // translate applies kube-apiserver's flags to the options, and rejects those whose effect Pinnace cannot provide.
@@ -85,13 +93,16 @@ func (s *APIServer) translate() error {
 	}
 	errs = append(errs, s.checkRuntimeConfig()...)
 
-	// These plugins admit everything, or act only on kinds that Pinnace does not serve.
+	// These plugins admit everything, or act only on test kinds.
 	irrelevant := strings.Fields(`AlwaysAdmit AlwaysPullImages DefaultIngressClass DefaultStorageClass DefaultTolerationSeconds
 		DenyServiceExternalIPs ExtendedResourceToleration ImagePolicyWebhook LimitPodHardAntiAffinityTopology LimitRanger
 		MutatingAdmissionPolicy NamespaceExists NodeDeclaredFeatureValidator PersistentVolumeClaimResize PersistentVolumeLabel
 		PodGroupProtection PodNodeSelector PodResizeValidator PodSecurityPolicy PodTolerationRestriction PodTopologyLabels Priority
 		ResourceQuota RuntimeClass ServiceAccount StorageObjectInUseProtection TaintNodesByCondition ValidatingAdmissionPolicy`)
 	missing := strings.Fields("AlwaysDeny EventRateLimit NamespaceAutoProvision OwnerReferencesPermissionEnforcement")
+	if o.TestKinds() != nil {
+		irrelevant, missing = strings.Fields("PersistentVolumeLabel PodSecurityPolicy"), strings.Fields("AlwaysDeny EventRateLimit ImagePolicyWebhook")
+	}
 	o.Admission.DisablePlugins = slices.DeleteFunc(o.Admission.DisablePlugins, func(name string) bool {
 		return slices.Contains(irrelevant, name) || slices.Contains(missing, name)
 	})

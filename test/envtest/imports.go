@@ -5,10 +5,16 @@
 
 package envtest
 
-// These imports keep trust-manager's suites, and the packages that only their test files use, in go.mod. This file is never compiled.
+// These imports keep the suites, and the packages that only their test files use, in go.mod. This file is never compiled.
 import (
 	_ "github.com/cert-manager/trust-manager/test/env"
 	_ "github.com/cert-manager/trust-manager/test/integration/bundle"
 	_ "github.com/cert-manager/trust-manager/test/integration/clusterbundle"
+	_ "github.com/google/go-cmp/cmp"
+	_ "github.com/google/gofuzz"
+	_ "github.com/onsi/gomega/ghttp"
 	_ "github.com/onsi/gomega/gstruct"
+	_ "go.uber.org/goleak"
+	_ "sigs.k8s.io/controller-runtime/pkg/log/zap"
+	_ "sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 )

@@ -18,9 +18,11 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	resourcev1beta2 "k8s.io/api/resource/v1beta2"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -86,9 +88,41 @@ func TestUsersAndKinds(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(io.ReadAll(stdout)).To(ContainSubstring("developers"))
 
-	g.Expect(c.List(t.Context(), &appsv1.DeploymentList{})).To(MatchError(ContainSubstring(`kind "Deployment"`)))
-	_, err = kubernetes.NewForConfigOrDie(env.Config).CoreV1().Pods("default").Create(t.Context(), &corev1.Pod{}, metav1.CreateOptions{})
-	g.Expect(err).To(MatchError(ContainSubstring("Pinnace does not serve pods")))
+	g.Expect(c.List(t.Context(), &appsv1.DeploymentList{})).To(Succeed())
+	g.Expect(c.List(t.Context(), &resourcev1beta2.DeviceClassList{})).To(Succeed())
+	service := &corev1.Service{}
+	g.Expect(c.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: "kubernetes"}, service)).To(Succeed())
+	g.Expect(service.Spec.ClusterIP).To(Equal("10.1.0.1"))
+}
+
+func TestWithoutAnonymousAccess(t *testing.T) {
+	env, g := newEnvironment(t)
+	env.ControlPlane.APIServer.Configure().Set("anonymous-auth", "false")
+	start(g, env)
+	anonymous := kubernetes.NewForConfigOrDie(rest.AnonymousClientConfig(env.Config))
+	g.Expect(anonymous.RESTClient().Get().AbsPath("/healthz").Do(t.Context()).Error()).To(MatchError(apierrors.IsUnauthorized, "IsUnauthorized"))
+}
+
+func TestSimulatedNodes(t *testing.T) {
+	env, g := newEnvironment(t, "use", "1.37", "--simulated-nodes=2")
+	nodes := &corev1.NodeList{}
+	g.Expect(start(g, env).List(t.Context(), nodes)).To(Succeed())
+	g.Expect(nodes.Items).To(HaveLen(2))
+}
+
+func TestKubebuilderCommandLine(t *testing.T) {
+	t.Parallel()
+	g := NewWithT(t)
+	for version, warns := range map[string]bool{"1.37": false, "1.31.0": true} {
+		var stderr strings.Builder
+		use := exec.Command(binDir+"/pinnace", "use", "--use-env", "--arch=amd64", version, "--bin-dir", binDir+"/envtest", "-p", "path")
+		use.Stderr = &stderr
+		dir, err := use.Output()
+		g.Expect(err).NotTo(HaveOccurred())
+		g.Expect(strings.TrimSpace(string(dir)) + "/kube-apiserver").To(BeARegularFile())
+		g.Expect(binDir + "/envtest/k8s/pinnace/etcd").To(BeARegularFile())
+		g.Expect(strings.Contains(stderr.String(), version+" was requested")).To(Equal(warns), stderr.String())
+	}
 }
 
 func TestDeprecatedFlagTemplates(t *testing.T) {

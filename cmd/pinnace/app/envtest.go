@@ -24,50 +24,110 @@ import (
 )
 
 func newSetupEnvtest(o Options) *cobra.Command {
-	var assets standin.Assets
-	var controllers string
-	command := &cobra.Command{
+	command := withEnvtestSetup(o, &cobra.Command{
 		Use:   "setup-envtest [-- SERVER-FLAGS]",
 		Short: "Print a directory for KUBEBUILDER_ASSETS, to run envtest suites on Pinnace",
 		Long: `Print a directory for KUBEBUILDER_ASSETS, and create it if necessary. With it,
 controller-runtime's envtest starts Pinnace instead of etcd and kube-apiserver.
 
-Suites that need Pods, Deployments or Services still need kube-apiserver.
-Flags after -- are those of "pinnace standalone".`,
+Flags after -- are those of "pinnace standalone" and of kube-apiserver.`,
 		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test ./...
 
   # Without garbage collection and namespace deletion, like kube-apiserver alone
   KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers=)" go test ./...`,
 		SuggestFor: []string{"envtest"},
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if len(args) > 0 && cmd.ArgsLenAtDash() != 0 {
-				return usageError{fmt.Errorf("unexpected argument %q: this command prints the path by default, and has only one Kubernetes version", args[0])}
-			}
-			if cmd.Flags().Changed("controllers") {
-				args = append(args, "--controllers="+controllers)
-			}
-			if assets.ServerFlags, err = checkServerFlags(o, args); err != nil {
-				return usageError{err}
-			}
-			if err := completeAssets(&assets, cmp.Or(o.Name, "pinnace")); err != nil {
-				return err
-			}
-			dir, err := assets.Write()
-			if err != nil {
-				return fmt.Errorf("writing the stand-ins: %w", err)
-			}
-			if assets.Kubectl == "" {
-				cmd.PrintErrln("warning: kubectl is not in PATH; tests that run it will fail")
-			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), dir)
-			return err
-		},
+	})
+	command.AddCommand(newUseEnvtest(o, false))
+	return command
+}
+
+// newUseEnvtest accepts the command line of controller-runtime's setup-envtest. It is also a hidden top-level command, so
+// that a link to this program can replace that one.
+func newUseEnvtest(o Options, hidden bool) *cobra.Command {
+	command := withEnvtestSetup(o, &cobra.Command{
+		Use:    "use [VERSION] [-- SERVER-FLAGS]",
+		Hidden: hidden,
+		Short:  "Print the same directory, with the arguments of a kubebuilder Makefile",
+		Long: `Do the same as "pinnace setup-envtest", with the arguments of controller-runtime's
+setup-envtest. Pinnace has one Kubernetes version, and warns if VERSION is another.`,
+		Example: `  pinnace setup-envtest use 1.37 --bin-dir=bin -p path`,
+	})
+	const ignored = "Has no effect: the result is always this program."
+	flags := command.Flags()
+	flags.BoolP("installed-only", "i", false, ignored)
+	flags.Bool("use-env", false, ignored)
+	flags.Bool("force", false, ignored)
+	for _, name := range []string{"arch", "os", "index"} {
+		flags.String(name, "", ignored)
 	}
+	return command
+}
+
+func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
+	assets := standin.Assets{ForKubebuilder: command.Name() == "use"}
+	var format string
 	flags := command.Flags()
 	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to pinnace in the user's cache directory.")
-	flags.StringVar(&controllers, "controllers", "*", `Controllers to run, as for "pinnace standalone". An empty value runs none.`)
 	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in PATH.")
+	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", or "env" for a shell command that exports it.`)
+	flags.String("controllers", "*", `Controllers to run, as for "pinnace standalone". An empty value runs none.`)
+	if o.Name == "" || o.TestKinds != nil {
+		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
+	}
+	command.Args = cobra.ArbitraryArgs
+	command.RunE = func(cmd *cobra.Command, args []string) error {
+		serverFlags, err := envtestServerFlags(cmd, args)
+		if err == nil {
+			assets.ServerFlags, err = checkServerFlags(o, serverFlags)
+		}
+		if format != "path" && format != "env" {
+			err = errors.Join(err, fmt.Errorf("--print must be path or env, not %q", format))
+		}
+		if err != nil {
+			return usageError{err}
+		}
+		if err := completeAssets(&assets, cmp.Or(o.Name, "pinnace")); err != nil {
+			return err
+		}
+		result, err := assets.Write()
+		if err != nil {
+			return fmt.Errorf("writing the stand-ins: %w", err)
+		}
+		if assets.Kubectl == "" {
+			cmd.PrintErrln("warning: kubectl is not in PATH; tests that run it will fail")
+		}
+		if format == "env" {
+			result = standin.ExportCommand(result)
+		}
+		_, err = fmt.Fprintln(cmd.OutOrStdout(), result)
+		return err
+	}
 	return command
+}
+
+// envtestServerFlags checks the positional arguments, and returns the flags for the server.
+func envtestServerFlags(cmd *cobra.Command, args []string) (flags []string, _ error) {
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
+		args, flags = args[:dash], args[dash:]
+	}
+	if cmd.Name() == "use" && len(args) > 0 {
+		actual := version.Get().Kubernetes
+		if matches, err := standin.MatchesVersion(args[0], actual); err != nil {
+			return nil, err
+		} else if !matches {
+			cmd.PrintErrf("warning: Kubernetes %s was requested, but the tests will run on the API of %s\n", args[0], actual)
+		}
+		args = args[1:]
+	}
+	if len(args) > 0 {
+		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
+	}
+	for _, name := range []string{"controllers", "simulated-nodes"} {
+		if cmd.Flags().Changed(name) {
+			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
+		}
+	}
+	return flags, nil
 }
 
 // checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs

@@ -10,22 +10,26 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/standin"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestSetupEnvtestRejectsFlags(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"use -- --v=2":                                              `unexpected argument "use"`,
-		"--controllers=garbage":                                     `"garbage" is not a known controller`,
-		"-- --no-such-flag":                                         `unknown flag: --no-such-flag`,
-		"-- --secure-port=1":                                        `--secure-port cannot be set`,
-		"-- --insecure-port=8080":                                   `--insecure-port is not supported`,
-		"-- --authorization-mode=RBAC,ABAC":                         `--authorization-mode=ABAC is not supported`,
-		"-- --enable-admission-plugins=AlwaysDeny":                  `--enable-admission-plugins=AlwaysDeny is not supported`,
-		"-- --disable-admission-plugins=Typo":                       `"Typo" is unknown`,
-		"-- --runtime-config=api/all=false":                         `--runtime-config=api/all=false is not supported`,
-		"-- --runtime-config=/v1/secrets=false":                     `--runtime-config=/v1/secrets=false is not supported`,
+		"list -- --v=2":                            `unknown command "list"`,
+		"use 1.37 1.36":                            `unexpected argument "1.36"`,
+		"use newest":                               `"newest" is not a Kubernetes version`,
+		"use -p json":                              `--print must be path or env`,
+		"--controllers=garbage":                    `"garbage" is not a known controller`,
+		"-- --no-such-flag":                        `unknown flag: --no-such-flag`,
+		"-- --secure-port=1":                       `--secure-port cannot be set`,
+		"-- --insecure-port=8080":                  `--insecure-port is not supported`,
+		"-- --authorization-mode=RBAC,ABAC":        `--authorization-mode=ABAC is not supported`,
+		"-- --enable-admission-plugins=AlwaysDeny": `--enable-admission-plugins=AlwaysDeny is not supported`,
+		"-- --disable-admission-plugins=Typo":      `"Typo" is unknown`,
+		"-- --runtime-config=api/all=false":        `--runtime-config=api/all=false is not supported`,
+		"-- --runtime-config=/v1/secrets=false":    `--runtime-config=/v1/secrets=false is not supported`,
 		"-- --runtime-config=admissionregistration.k8s.io/v1=false": `admissionregistration.k8s.io/v1=false is not supported`,
 	} {
 		var stdout, stderr output
@@ -45,5 +49,19 @@ func TestSetupEnvtestNormalizesFlags(t *testing.T) {
 	require.NoError(t, err)
 	if diff := cmp.Diff([]string{"--v=2", "--profiling=true", "--audit-log-path=" + log, "--runtime-config=batch/v1=false,api/alpha"}, got); diff != "" {
 		t.Errorf("flags (-want +got):\n%s", diff)
+	}
+}
+
+func TestVersionSelectors(t *testing.T) {
+	t.Parallel()
+	for want, selectors := range map[bool]string{
+		true:  "latest 1.37 1.37.x 1.37.*! v1.37.2 ~1.37.1 >=1.37 >1.9 <1.38 <=1.37.x",
+		false: "1.3 1.36 1.37.0 1.38.x ~1.36.0 ~1.37.3 >1.37 <1.37 <=1.37.1",
+	} {
+		for selector := range strings.FieldsSeq(selectors) {
+			if got, err := standin.MatchesVersion(selector, "v1.37.2"); got != want || err != nil {
+				t.Errorf("%s: got %t and error %v, want %t", selector, got, err, want)
+			}
+		}
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
@@ -44,6 +45,11 @@ func (e usageError) Unwrap() error { return e.err }
 // name and data directory, use Run instead.
 func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, extraGroups ...registry.Group) int {
 	return execute(ctx, newRoot(extraGroups), args, stdout, stderr)
+}
+
+// ExecuteWithTestKinds is like Execute, but the stand-ins of the setup-envtest command also serve the given kinds.
+func ExecuteWithTestKinds(ctx context.Context, args []string, stdout, stderr io.Writer, kinds options.TestKinds) int {
+	return execute(ctx, newCommands(Options{TestKinds: kinds}), args, stdout, stderr)
 }
 
 func execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
@@ -101,7 +107,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))
 	root.AddCommand(newBackupHelper(o))
 	root.AddCommand(newPrepareEtcdMember())
-	root.AddCommand(newSetupEnvtest(o), newEnvtestStandIn(o))
+	root.AddCommand(newSetupEnvtest(o), newUseEnvtest(o, true), newEnvtestStandIn(o))
 	if !o.OmitBuiltinAPIs {
 		root.AddCommand(newCertificate(o), newCA(o), newToken(o), newWebhook(o))
 	}

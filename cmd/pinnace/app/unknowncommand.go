@@ -52,6 +52,9 @@ func findCommand(root *cobra.Command, args []string) (*cobra.Command, error) {
 	if err := cmd.ParseFlags(rest); err != nil {
 		return cmd, flagError(cmd, err)
 	}
+	if cmd.ArgsLenAtDash() == 0 {
+		return cmd, nil // what follows -- is no command, and cmd checks it
+	}
 	return cmd, noArgs(cmd, cmd.Flags().Args())
 }
 
