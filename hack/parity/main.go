@@ -128,7 +128,7 @@ func selectScenarios(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, e
 		if f.mode == renamed && s.NeedsKubectl() {
 			continue // kubectl would resolve "ds" to the host cluster's DaemonSets
 		}
-		if f.mode != "" && s.Profile == parity.CustomResourcesProfile {
+		if f.mode != "" && (s.Profile == parity.CustomResourcesProfile || s.Profile == parity.AllKindsProfile) {
 			continue // the host cluster serves these kinds
 		}
 		out = append(out, s)

@@ -121,6 +121,8 @@ const (
 	CBORProfile     = "cbor"
 	// CustomResourcesProfile runs Pinnace with --enable-custom-resources, which only standalone mode has.
 	CustomResourcesProfile = "custom-resources"
+	// AllKindsProfile runs Pinnace as a test server with all of kube-apiserver's kinds.
+	AllKindsProfile = "all-kinds"
 )
 
 // FeatureGates returns a profile's --feature-gates values for kube-apiserver (theirs) and for Pinnace (ours).
@@ -238,7 +240,7 @@ func (c *Corpus) loadScenario(file string) (*Scenario, error) {
 			problems = append(problems, fmt.Errorf("rows.yaml has no row %q", row))
 		}
 	}
-	if !slices.Contains([]string{DefaultProfile, UpstreamProfile, CBORProfile, CustomResourcesProfile}, s.Profile) {
+	if !slices.Contains([]string{DefaultProfile, UpstreamProfile, CBORProfile, CustomResourcesProfile, AllKindsProfile}, s.Profile) {
 		problems = append(problems, fmt.Errorf("unknown profile %q", s.Profile))
 	}
 	for i, step := range s.Steps {

@@ -24,6 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/parity"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
@@ -166,6 +167,9 @@ func (p *Pinnace) Target(ctx context.Context, requirements parity.Requirements) 
 			return target, err
 		}
 		environment := &envtest.Environment{Args: args}
+		if requirements.Profile == parity.AllKindsProfile {
+			environment.Kinds = allkinds.Kinds{}
+		}
 		if _, err := environment.Start(ctx); err != nil {
 			return nil, err
 		}

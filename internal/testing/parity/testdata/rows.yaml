@@ -166,6 +166,11 @@
     definition.meta: ObjectMeta, ListMeta, Status, WatchEvent
     definition.deleteoptions: DeleteOptions
     definition.openapi: OpenAPI v2, v3
+- section: Kinds of test servers
+  rows:
+    testkinds.writes: create, update, status, delete
+    testkinds.subresources: scale, binding, eviction, token
+    testkinds.admission: default admission plugins
 - section: Clients
   rows:
     client.kubectl: kubectl
