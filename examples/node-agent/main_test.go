@@ -27,6 +27,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
 )
 
 // testTimeout is long because the machine may be busy.
@@ -127,10 +128,13 @@ func deploy(t *testing.T, c client.Client, agent *NodeAgent) []client.Object {
 	return owned
 }
 
-// startServer starts a server with the CRD for the duration of the test.
+// startServer starts a server with the CRD and three simulated nodes for the duration of the test.
 func startServer(t *testing.T) (*rest.Config, client.Client) {
 	t.Helper()
-	server := &envtest.Environment{CRDDirectoryPaths: []string{"config/crd/bases"}, ErrorIfCRDPathMissing: true, StartTimeout: testTimeout}
+	server := &envtest.Environment{
+		Kinds:             allkinds.Kinds{SimulatedNodes: 3},
+		CRDDirectoryPaths: []string{"config/crd/bases"}, ErrorIfCRDPathMissing: true, StartTimeout: testTimeout,
+	}
 	config, err := server.Start(t.Context())
 	must(t, err)
 	// t.Context() is canceled before cleanup functions run.

@@ -12,6 +12,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 	"k8s.io/client-go/util/keyutil"
@@ -89,6 +90,9 @@ func (r reconciler) ensureDaemonSet(ctx context.Context, agent *NodeAgent) error
 			}}
 		}
 		set.Spec.Template.Spec.Containers[0].Image = agent.Spec.Image
+		set.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{
+			MaxUnavailable: new(intstr.FromInt32(agent.Spec.MaxUnavailable)), MaxSurge: new(intstr.FromInt32(0)),
+		}
 		return nil
 	})
 }

@@ -21,8 +21,9 @@ type NodeAgent struct {
 
 // NodeAgentSpec is the desired state of a NodeAgent.
 type NodeAgentSpec struct {
-	Image     string `json:"image"`
-	Namespace string `json:"namespace,omitempty"`
+	Image          string `json:"image"`
+	Namespace      string `json:"namespace,omitempty"`
+	MaxUnavailable int32  `json:"maxUnavailable,omitempty"`
 }
 
 // NodeAgentStatus is the observed state of a NodeAgent.
@@ -39,7 +40,7 @@ type NodeAgentList struct {
 	Items []NodeAgent `json:"items"`
 }
 
-// DeepCopyObject implements runtime.Object. Spec and Status hold only strings, so assignment copies them.
+// DeepCopyObject implements runtime.Object. Spec and Status hold no pointers, so assignment copies them.
 func (a *NodeAgent) DeepCopyObject() runtime.Object {
 	out := *a
 	a.ObjectMeta.DeepCopyInto(&out.ObjectMeta)

@@ -43,6 +43,12 @@ spec:
                 description: The agent's container image.
                 type: string
                 minLength: 1
+              maxUnavailable:
+                description: How many nodes may be without a ready agent during an update.
+                type: integer
+                format: int32
+                default: 1
+                minimum: 1
               namespace:
                 description: The namespace of the DaemonSet, the ServiceAccount and the Secret.
                 type: string
