@@ -103,10 +103,11 @@ test-install: ## Install from an archive and a git URL, then sign a CSR and appl
 test-custom-server: kube-binaries ## Generate a server, test its handlers, and move a CRD to it
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) hack/test-custom-server.sh $(TEST_FLAGS)
 
+# Two specs of controller-runtime expect an informer not to have synced right after its start. -cpu=1 ensures that, however fast the server is.
 .PHONY: test-envtest
 test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites on "pinnace setup-envtest"
 	assets=$$(bin/pinnace setup-envtest --bin-dir=bin/envtest --kubectl-path=bin/kube/kubectl) && KUBEBUILDER_ASSETS=$$assets \
-	  go -C test/envtest test -vet=off -count=1 -p=4 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
+	  go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
 	    sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,webhook,envtest,metrics/filters}
 
 .PHONY: test-certlint
