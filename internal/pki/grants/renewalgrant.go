@@ -125,10 +125,11 @@ func (g *renewalGrant) checkOldNames(got names) error {
 // Complete compares the certificates themselves, because a signer can add to what was requested.
 func (g *renewalGrant) Complete(signed issuance.Signed) error {
 	certificate := signed.Certificate
+	ownCRL := hasOwnCRL(g.old, g.issuerKeyID) && !signed.Signer.CopiesExtension(oidCRLDistribution)
 	switch {
 	case certificate.IsCA || gainsUsage(certificate, g.old):
 		return g.forbidden("a self-renewal cannot have a usage that the old certificate lacks")
-	case !maps.Equal(requestedExtensions(signed), copiedExtensions(g.old, hasOwnCRL(g.old, g.issuerKeyID))):
+	case !maps.Equal(requestedExtensions(signed), copiedExtensions(g.old, ownCRL)):
 		return g.forbidden("a self-renewal must have the same extensions as the old certificate")
 	case certrecords.RequestedSeconds(certificate) > g.maxSeconds():
 		return g.forbidden("a self-renewal cannot have a longer lifetime than the first certificate, but the signer's minDuration is longer")
