@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apiserver/pkg/authentication/user"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
@@ -30,6 +31,7 @@ type fakeRevocations struct {
 func (fakeRevocations) Confirm(context.Context) error       { return nil }
 func (f fakeRevocations) Compromised(crypto.PublicKey) bool { return f.key }
 func (f fakeRevocations) OriginRevoked(string) bool         { return f.origin }
+func (fakeRevocations) LoginRevoked(user.Info) bool         { return false }
 func (f fakeRevocations) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevocation {
 	return f.certificate
 }

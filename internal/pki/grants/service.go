@@ -20,6 +20,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -53,6 +54,7 @@ type Revocations interface {
 	Compromised(key crypto.PublicKey) bool
 	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
 	OriginRevoked(origin string) bool
+	LoginRevoked(user.Info) bool
 }
 
 // Config configures a Service. All fields are required.

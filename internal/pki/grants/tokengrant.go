@@ -146,6 +146,10 @@ func (g *tokenGrant) Complete(signed issuance.Signed) error {
 // Commit uses up the token. A write that fails may still have been applied, so it is repeated until its outcome is
 // known. That continues if the client goes away.
 func (g *tokenGrant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) (err error) {
+	// The check of the certificate's key has just confirmed the revocations.
+	if creator := issuance.UserOf(g.Requester()); g.Revocations.LoginRevoked(creator) {
+		return g.forbidden("the token was created with a login that is now revoked, by %q", creator.GetName())
+	}
 	for attempt := range commitAttempts {
 		err = g.use(context.WithoutCancel(serveruser.Context(ctx)), record.Spec.SerialNumber)
 		if err == nil || apierrors.IsUnauthorized(err) {

@@ -7,7 +7,10 @@ package revocation
 import (
 	"bytes"
 	"crypto"
+	"crypto/sha256"
 	"crypto/x509"
+	"encoding/pem"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -25,6 +28,7 @@ type Set struct {
 	// byName holds all entries. The secondary indexes refer to the same entries.
 	byName                    map[string]*entry
 	bySerial, byKey, byOrigin index
+	byLogin                   index
 	// The changed channel is closed and replaced after each change.
 	changed chan struct{}
 }
@@ -34,6 +38,8 @@ type entry struct {
 	*pkiv1alpha1.CertificateRevocation
 	// keyID identifies the certificate's public key. It is set only if the revocation applies to other certificates for that key.
 	keyID string
+	// loginID is the credential ID of requests that logged in with the certificate. It is empty if that is only superseded.
+	loginID string
 	// revision is the etcd revision of the stored value.
 	revision int64
 	// unreadable is the error from decoding the stored value, if any. In that case only the name and the serial number are
@@ -47,6 +53,9 @@ func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
 		if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
 			e.keyID = certid.Key(chain[0])
 		}
+	}
+	if block, _ := pem.Decode([]byte(e.Spec.Certificate)); block != nil && e.Spec.Reason != pkiv1alpha1.ReasonSuperseded {
+		e.loginID = fmt.Sprintf("X509SHA256=%x", sha256.Sum256(block.Bytes))
 	}
 	revocation.Spec.Certificate = ""
 	return e
@@ -80,7 +89,10 @@ func (i index) remove(key string, e *entry) {
 }
 
 func newSet() *Set {
-	return &Set{changed: make(chan struct{}), byName: map[string]*entry{}, bySerial: index{}, byKey: index{}, byOrigin: index{}}
+	return &Set{
+		changed: make(chan struct{}), byName: map[string]*entry{},
+		bySerial: index{}, byKey: index{}, byOrigin: index{}, byLogin: index{},
+	}
 }
 
 // Changed returns a channel that is closed by the next change.
@@ -157,6 +169,13 @@ func (s *Set) OriginRevoked(origin string) bool {
 	return len(s.byOrigin[origin]) > 0
 }
 
+// LoginRevoked reports whether a user logged in with a certificate that has since been revoked, and not only superseded.
+func (s *Set) LoginRevoked(u user.Info) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return slices.ContainsFunc(u.GetExtra()[user.CredentialIDKey], func(id string) bool { return len(s.byLogin[id]) > 0 })
+}
+
 func (s *Set) anyOriginRevoked() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -175,6 +194,7 @@ func (s *Set) update(stored []*entry, removed []string) {
 		s.bySerial.add(e.Status.SerialNumber, e)
 		s.byKey.add(e.keyID, e)
 		s.byOrigin.add(e.Status.Origin, e)
+		s.byLogin.add(e.loginID, e)
 	}
 	close(s.changed)
 	s.changed = make(chan struct{})
@@ -186,5 +206,6 @@ func (s *Set) remove(name string) {
 		s.bySerial.remove(old.Status.SerialNumber, old)
 		s.byKey.remove(old.keyID, old)
 		s.byOrigin.remove(old.Status.Origin, old)
+		s.byLogin.remove(old.loginID, old)
 	}
 }

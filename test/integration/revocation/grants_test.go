@@ -25,6 +25,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
@@ -60,6 +61,34 @@ signers:
 			m := s.mustRenew(t, s.mustRequest(t, plain.with(func(o *order) { o.crlURL = "http://crl.test/ca.crl" })))
 			s.wantNoRenewal(t, m, http.StatusForbidden, "same extensions", other)
 			s.wantNoRenewal(t, m, http.StatusForbidden, "same extensions", func(o *order) { o.crlURL = "" })
+		}
+	})
+	t.Run("a requested CRL URL in the server's own form", func(t *testing.T) {
+		url := "http://crl.test/" + s.awaitKeys(t, "devices", active)[0].ID + ".crl"
+		m := s.mustRequest(t, webOrder().with(func(o *order) { o.signer, o.crlURL = renewingSigner, url }))
+		s.wantNoRenewal(t, m, http.StatusForbidden, "same extensions", func(o *order) { o.crlURL = "" })
+		s.mustRenew(t, m)
+	})
+	t.Run("a token ends with its creator's login", func(t *testing.T) {
+		_, err := s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
+			ObjectMeta: metav1.ObjectMeta{Name: "ivy"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: "ivy"}},
+			RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:enrollment-token-issuer"},
+		}, metav1.CreateOptions{})
+		require.NoError(t, err)
+		for _, reason := range []pkiv1alpha1.RevocationReason{pkiv1alpha1.ReasonSuperseded, pkiv1alpha1.ReasonPrivilegeWithdrawn} {
+			login := s.issue(t, loginSigner, "ivy")
+			secret, token := newToken(webOrder())
+			require.Eventually(t, func() error {
+				_, err := s.withCredential(login).pki.EnrollmentTokens().Create(t.Context(), token, metav1.CreateOptions{})
+				return err
+			})
+			_, err := s.revoke(t, pkiv1alpha1.CertificateRevocationSpec{SerialNumber: login.serial(), Reason: reason})
+			require.NoError(t, err)
+			if _, err = s.withToken(secret).request(t, webOrder()); reason == pkiv1alpha1.ReasonSuperseded {
+				require.NoError(t, err)
+			} else {
+				wantStatus(t, err, http.StatusForbidden, "created with a login that is now revoked")
+			}
 		}
 	})
 	t.Run("the signer's CRL URL follows a rotation", func(t *testing.T) {
