@@ -77,3 +77,14 @@ func TestRetireEndsTheUsersLogin(t *testing.T) {
 		t.Errorf("the CA has %d keys, want only the new one", len(keys))
 	}
 }
+
+// A certificate for the same names and another key may be on a second machine.
+func TestRetireAssumesNoRenewal(t *testing.T) {
+	s := startServer(t, enrollmentSigners)
+	s.t, s.dir = t, t.TempDir()
+	const flags = " --dns=web.test --approve --signer=example.com/self"
+	s.ok("certificate request @web"+flags, "Issued")
+	s.ok("ca rotate serving --publish-for=0s", "signs now")
+	s.ok("certificate request @web-0123abcd"+flags, "Issued") // named like a renewal of web
+	s.fails("ca retire serving", "cuts off 1 machine")
+}

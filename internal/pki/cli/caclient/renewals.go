@@ -30,6 +30,13 @@ type Renewal struct {
 // Renewals maps IssuedCertificate names to their renewals, for the certificates that match filter.Signer and filter.Name.
 // If the filter selects retired certificates, a retired renewal counts too, so that only a machine's last certificate has no renewal.
 func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time) (map[string]Renewal, error) {
+	return findRenewals(ctx, pki, filter, now, true)
+}
+
+// findRenewals counts a certificate that only looks like a renewal if assume is true.
+func findRenewals(
+	ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, assume bool,
+) (map[string]Renewal, error) {
 	if filter.State == StateRetired {
 		filter.Issuers = nil
 	}
@@ -42,7 +49,7 @@ func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now t
 	})
 	renewals := map[string]Renewal{}
 	for _, issued := range byNames {
-		addRenewals(renewals, issued)
+		addRenewals(renewals, issued, assume)
 	}
 	return renewals, err
 }
@@ -78,7 +85,7 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 // addRenewals links each certificate to the certificate that renewed it. All the certificates have the same signer and names, but
 // they may belong to different hosts. A certificate is therefore counted as the renewal of at most one older certificate.
 // Otherwise, when one host renews, the expiring certificates of the other hosts would also be reported as renewed.
-func addRenewals(renewals map[string]Renewal, issued []issuance) {
+func addRenewals(renewals map[string]Renewal, issued []issuance, assume bool) {
 	slices.SortFunc(issued, func(a, b issuance) int {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
 	})
@@ -91,7 +98,7 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 		}
 		if previous, found := lastOfKey[current.key]; found {
 			next[previous] = i
-		} else if current.renews == "" && !current.fromToken { // all hosts that one user enrolls have the same requester
+		} else if assume && current.renews == "" && !current.fromToken { // all hosts that one user enrolls have the same requester
 			newKeys = append(newKeys, i)
 		}
 		lastOfKey[current.key], bySerial[current.serial] = i, i

@@ -31,7 +31,7 @@ func TestAddRenewals(t *testing.T) {
 		"one of two hosts renewed": {[]issuance{cert("b", "k2", "ann", 1, true), cert("c", "k3", "ann", 8, true)}, map[string]Renewal{"b": {"c", true}}},
 	} {
 		got := map[string]Renewal{}
-		addRenewals(got, append(test.later, first))
+		addRenewals(got, append(test.later, first), true)
 		if diff := cmp.Diff(test.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}

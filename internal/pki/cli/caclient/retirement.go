@@ -124,7 +124,7 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err
 	})
 	var renewals map[string]Renewal
 	if err == nil && len(machines) > 0 {
-		renewals, err = Renewals(ctx, a.pki, Filter{}, now)
+		renewals, err = findRenewals(ctx, a.pki, Filter{}, now, false)
 	}
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
