@@ -116,9 +116,6 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if unknown {
 		c.report("Warning: no known certificate has this serial number. If it is mistyped or a fingerprint, the certificate is still valid; revoke its file to be sure.")
 	}
-	if !unknown && cmp.Or(revocation.Spec.Reason, spec.Reason) == pkiv1alpha1.ReasonSuperseded {
-		defer reportValidRenewals(ctx, c, pki, serial)
-	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), revocation)
 	}
@@ -142,18 +139,6 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 		c.report("The server now also rejects every other certificate for this administrator's key.")
 	}
 	return nil
-}
-
-// reportValidRenewals names the renewals that outlast a superseded certificate. For any other reason, the server revokes them too,
-// and reports that.
-func reportValidRenewals(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string) {
-	others, err := caclient.ValidRenewals(ctx, pki, serial)
-	if err != nil && !apierrors.IsForbidden(err) {
-		c.report("Warning: cannot list the certificate's renewals: %v", err)
-	}
-	for _, other := range others {
-		c.report("Certificate %s in the same series of renewals stays valid; to end the series, revoke it for another reason", other)
-	}
 }
 
 func revokeDuplicates(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string, reason pkiv1alpha1.RevocationReason) error {

@@ -26,6 +26,7 @@ const (
 // revokeRelated revokes the other certificates of the target's key and series. It finishes even if the request does not.
 func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alpha1.RevocationReason) error {
 	if reason != pkiv1alpha1.ReasonKeyCompromise && len(c.origins) == 0 {
+		c.config.warnAboutValidRenewals(ctx, t.record)
 		return nil
 	}
 	run := func(c *creation, warnings warning.Recorder) (keyErr error) {

@@ -56,6 +56,27 @@ func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.Re
 	return nil
 }
 
+// warnAboutValidRenewals names the certificates that outlast a superseded one in its series. The record may be nil.
+func (c Config) warnAboutValidRenewals(ctx context.Context, superseded *pkiv1alpha1.IssuedCertificate) {
+	if superseded == nil || superseded.Spec.SelfRenewal == nil {
+		return
+	}
+	var series []*pkiv1alpha1.IssuedCertificate
+	err := c.Index.awaitLoaded(ctx)
+	if err == nil {
+		series, err = c.Index.find(ctx, inSeries(superseded.Spec.SelfRenewal.Origin))
+	}
+	if err != nil {
+		warning.AddWarning(ctx, "", "cannot list the certificate's renewals, which stay valid: "+err.Error())
+	}
+	for _, record := range series {
+		if record.Name != superseded.Name && record.State(c.Clock.Now()) == pkiv1alpha1.StateValid {
+			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s in the same series of renewals stays valid; "+
+				"to end the series, revoke it for another reason", record.Spec.SerialNumber))
+		}
+	}
+}
+
 // addRenewals extends the target to the origin of a record, which may be nil. That needs permission for the record's signer.
 func (t *target) addRenewals(record *pkiv1alpha1.IssuedCertificate) {
 	if record == nil {

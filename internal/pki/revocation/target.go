@@ -38,6 +38,8 @@ const (
 	// A serial number with no letters and at least minDecimalDigits digits is treated as decimal. A random hexadecimal number of
 	// that length almost certainly contains a letter.
 	minDecimalDigits = 24
+	// fingerprintTimeout ends the search for a fingerprint, which reads all records but only explains a user's error.
+	fingerprintTimeout = 5 * time.Second
 )
 
 // target is the certificate that a revocation refers to.
@@ -99,7 +101,9 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	}
 	// Detect a fingerprint that was given by mistake. A SHA-1 fingerprint is as long as a valid serial number.
 	if len(records) == 0 && !isDecimal && len(spec.SerialNumber) >= 2*(sha1.Size-1) {
-		if record, err := c.Records.FindFingerprint(ctx, spec.SerialNumber); err != nil {
+		scanCtx, cancel := context.WithTimeout(ctx, fingerprintTimeout)
+		defer cancel()
+		if record, err := c.Records.FindFingerprint(scanCtx, spec.SerialNumber); err != nil && scanCtx.Err() == nil {
 			return target{}, err
 		} else if record != nil {
 			return invalid("this is not a serial number, but the fingerprint of the certificate with serial number %s", record.Spec.SerialNumber)

@@ -355,7 +355,7 @@ func testRevokedSelfRenewal(_ *testing.T, s session) {
 	machine.ok("certificate renew @gone --force --new-key", "^Renewed")
 	second := s.serial("gone")
 	machine.ok("certificate renew @gone --force", "^Renewed")
-	s.ok("certificate revoke --reason=superseded "+second, "Certificate "+s.serial("gone")+" in the same series of renewals stays valid")
+	s.ok("certificate revoke --reason=superseded "+second, "Warning: certificate "+s.serial("gone")+" in the same series of renewals stays valid")
 	machine.ok("certificate renew @gone", "is due for renewal")
 	s.ok("certificate revoke "+first, "also revoked certificate "+s.serial("gone")+".*Revoked certificate "+first)
 	for _, flags := range []string{"", "--force --new-key", "--watch"} {

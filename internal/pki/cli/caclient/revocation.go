@@ -62,27 +62,6 @@ func Duplicates(ctx context.Context, pki pkiclient.Interface, serial string) (du
 	return duplicates, nil
 }
 
-// ValidRenewals returns the serial numbers of the other valid certificates in a certificate's series of self-renewals.
-func ValidRenewals(ctx context.Context, pki pkiclient.Interface, serial string) (others []string, _ error) {
-	member, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) || err == nil && member.Spec.SelfRenewal == nil {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	records := certrecords.Client{API: pki.IssuedCertificates()}
-	for record, err := range records.Scan(ctx, fields.OneTermEqualSelector("spec.signerName", member.Spec.SignerName)) {
-		if err != nil {
-			return nil, err
-		}
-		self := record.Spec.SelfRenewal
-		if self != nil && self.Origin == member.Spec.SelfRenewal.Origin && record.Name != member.Name && record.State(time.Now()) == pkiv1alpha1.StateValid {
-			others = append(others, record.Spec.SerialNumber)
-		}
-	}
-	return others, nil
-}
-
 // explainInvalid rewrites a validation error for command-line users. It omits the kind and the field path, which they never see.
 func explainInvalid(spec pkiv1alpha1.CertificateRevocationSpec, cause metav1.StatusCause) error {
 	reason := strings.TrimPrefix(strings.TrimPrefix(cause.Message, "Invalid value: "), `"`+spec.SerialNumber+`": `)
