@@ -227,7 +227,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	write(`- "pinnace certificate list --state=retired" shows the certificates to reissue. For certificate files, use "pinnace certificate renew".`)
 	if !inCluster {
 		write(`- Those certificates can no longer renew themselves. Enroll their machines again.`)
-		write(`- If CA pinnace was replaced, create enrollment tokens again. Otherwise, check "pinnace token list".`)
+		write(`- Delete the tokens in "pinnace token list" that are not yours. Replacing CA pinnace ends enrollment tokens, but not bootstrap tokens.`)
 	}
 	switch {
 	case inCluster:
