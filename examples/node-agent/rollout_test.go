@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -47,10 +48,10 @@ func startPodsAs(t *testing.T, c client.Client, state string) {
 	}
 }
 
-// awaitPods waits for the given number of pods with each image and phase.
+// awaitPods waits for the given number of pods with each image and phase, and checks that the rollout stops there.
 func awaitPods(t *testing.T, c client.Client, want map[string]int) {
 	t.Helper()
-	eventually(t, func() error {
+	check := func() error {
 		pods, got := &corev1.PodList{}, map[string]int{}
 		must(t, c.List(t.Context(), pods))
 		for _, pod := range pods.Items {
@@ -60,5 +61,8 @@ func awaitPods(t *testing.T, c client.Client, want map[string]int) {
 			return fmt.Errorf("got the pods %v, want %v", got, want)
 		}
 		return nil
-	})
+	}
+	eventually(t, check)
+	time.Sleep(200 * time.Millisecond)
+	must(t, check())
 }

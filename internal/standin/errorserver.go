@@ -13,9 +13,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -73,8 +75,14 @@ func errorHandler(groups []registry.Group, reason error) http.Handler {
 		version := metav1.GroupVersionForDiscovery{GroupVersion: gv.String(), Version: gv.Version}
 		list.Groups = append(list.Groups, metav1.APIGroup{Name: gv.Group, Versions: []metav1.GroupVersionForDiscovery{version}, PreferredVersion: version})
 	}
+	resources := clientResources()
 	for _, group := range groups {
-		add(group.GroupVersion(), group.Resources)
+		if gv := group.GroupVersion(); resources[gv] == nil {
+			resources[gv] = group.Resources
+		}
+	}
+	for gv, served := range resources {
+		add(gv, served)
 	}
 	add(schema.GroupVersion{Group: "apiextensions.k8s.io", Version: "v1"}, []resource.Resource{{Plural: "customresourcedefinitions", Kind: "CustomResourceDefinition"}})
 
@@ -89,4 +97,18 @@ func errorHandler(groups []registry.Group, reason error) http.Handler {
 		}
 		_ = json.NewEncoder(w).Encode(response) // fails only if the client is gone
 	})
+}
+
+// clientResources lists the stable kinds of Kubernetes, so that a client gets as far as requesting one. Their scope is
+// irrelevant, because every request fails.
+func clientResources() map[schema.GroupVersion][]resource.Resource {
+	resources := map[schema.GroupVersion][]resource.Resource{}
+	for kind, goType := range scheme.Scheme.AllKnownTypes() {
+		if _, isObject := goType.FieldByName("ObjectMeta"); isObject && kind.Version == "v1" {
+			plural, _ := meta.UnsafeGuessKindToResource(kind)
+			gv := kind.GroupVersion()
+			resources[gv] = append(resources[gv], resource.Resource{Plural: plural.Resource, Kind: kind.Kind})
+		}
+	}
+	return resources
 }

@@ -17,7 +17,9 @@ import (
 	. "github.com/onsi/gomega"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	resourcev1beta2 "k8s.io/api/resource/v1beta2"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -146,6 +148,32 @@ func TestUnsupportedFlagWithOnlyWebhooks(t *testing.T) {
 	env.ControlPlane.APIServer.Configure().Set("no-such-flag", "a")
 	_, err := env.Start()
 	g.Expect(err).To(MatchError(ContainSubstring("--no-such-flag")))
+}
+
+func TestUnsupportedFlagFailsTheFirstRequest(t *testing.T) {
+	env, g := newEnvironment(t)
+	env.CRDDirectoryPaths = nil
+	env.ControlPlane.APIServer.Configure().Set("no-such-flag", "a")
+	c := start(g, env)
+	for _, object := range []client.Object{&corev1.Secret{}, &corev1.Pod{}, &appsv1.Deployment{}, &networkingv1.Ingress{}} {
+		object.SetNamespace("default")
+		g.Expect(c.Create(t.Context(), object)).To(MatchError(ContainSubstring("--no-such-flag")))
+	}
+}
+
+func TestTokenAudienceIsTheIssuer(t *testing.T) {
+	env, g := newEnvironment(t)
+	const issuer = "https://example.com"
+	env.ControlPlane.APIServer.Configure().Set("service-account-issuer", issuer)
+	c := start(g, env)
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "robot"}}
+	g.Expect(c.Create(t.Context(), account)).To(Succeed())
+	request := &authenticationv1.TokenRequest{}
+	g.Expect(c.SubResource("token").Create(t.Context(), account, request)).To(Succeed())
+	g.Expect(request.Spec.Audiences).To(ConsistOf(issuer))
+	review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: request.Status.Token}}
+	g.Expect(c.Create(t.Context(), review)).To(Succeed())
+	g.Expect(review.Status.Audiences).To(ConsistOf(issuer))
 }
 
 func TestUnsupportedFlagWithOutput(t *testing.T) {

@@ -38,8 +38,9 @@ const (
 // syncPod acts as the kubelet of a pod. The node is nil if it does not exist.
 func (s *simulator) syncPod(ctx context.Context, pod *corev1.Pod, node *corev1.Node) error {
 	var state string
+	lostNode := node == nil && (pod.Status.StartTime != nil || s.seenNodes.Has(pod.Spec.NodeName))
 	switch deleted := pod.DeletionTimestamp != nil; {
-	case deleted && podutil.IsPodTerminal(pod), !deleted && node == nil && pod.Status.StartTime != nil:
+	case deleted && podutil.IsPodTerminal(pod), !deleted && lostNode:
 		return forceDelete(ctx, s.client, pod)
 	case deleted:
 		state = Failed // as after SIGTERM; the Job controller waits for a terminal phase

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/client-go/dynamic"
@@ -118,6 +119,8 @@ type simulator struct {
 	client kubernetes.Interface
 	// lastPodIP is the highest offset in podRange that has been seen or assigned.
 	lastPodIP int
+	// seenNodes tells a deleted node from one that a test has yet to create.
+	seenNodes sets.Set[string]
 }
 
 func (s *simulator) sync(ctx context.Context, nodes []*corev1.Node, pods []*corev1.Pod) {
@@ -126,6 +129,7 @@ func (s *simulator) sync(ctx context.Context, nodes []*corev1.Node, pods []*core
 		byName[node.Name] = node
 		report(ctx, node, register(ctx, s.client, node))
 	}
+	s.seenNodes = s.seenNodes.Union(sets.KeySet(byName))
 	for _, pod := range pods {
 		s.lastPodIP = max(s.lastPodIP, offsetOf(pod.Status.PodIP))
 		load[pod.Spec.NodeName]++

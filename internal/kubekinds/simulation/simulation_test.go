@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/klog/v2"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 )
@@ -53,5 +55,20 @@ func TestReadinessGates(t *testing.T) {
 		if got := podutil.IsPodReadyConditionTrue(*s.statusIn(Ready, pod)); got != open {
 			t.Errorf("with the gate at %t, the pod's readiness is %t", open, got)
 		}
+	}
+}
+
+func TestDeletedNodeLosesUnstartedPods(t *testing.T) {
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "deleted"}}
+	var pods []*corev1.Pod
+	for _, name := range []string{"deleted", "future"} {
+		pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.PodSpec{NodeName: name}})
+	}
+	s := &simulator{client: fake.NewSimpleClientset(node, pods[0], pods[1])}
+	s.sync(t.Context(), []*corev1.Node{node}, nil)
+	s.sync(t.Context(), nil, pods)
+	left, err := s.client.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
+	if err != nil || len(left.Items) != 1 || left.Items[0].Name != "future" {
+		t.Errorf("got the pods %v and error %v, want only the one whose node has never existed", left, err)
 	}
 }

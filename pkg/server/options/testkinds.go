@@ -25,6 +25,7 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 	}
 	if o.testKinds = kinds.NewOptions(); o.Cluster == nil {
 		o.CustomResources = true
+		o.Authentication.APIAudiences = nil // as in kube-apiserver, the default is --service-account-issuer
 		optionalapis.EnableWebhooks(o.Admission)
 		o.testKinds.AddAdmissionPlugins(o.Admission)
 	}
