@@ -147,6 +147,12 @@ steps:
     at: /spec/signerName
     bad: x
     status: {conditions: [{type: Denied, status: "True", reason: Test, message: m, lastTransitionTime: "2020-01-01T00:00:00Z"}]}
+  - says: csinodes
+    path: "/apis/storage.k8s.io/v1/csinodes"
+    object: {metadata: {name: x}, spec: {drivers: [{name: x, nodeID: x}]}}
+    at: /spec/drivers/0/nodeID
+    bad: ""
+    status: {storageHealth: [{name: x}]}
   steps:
   - name: create invalid {says}
     do: POST {path}

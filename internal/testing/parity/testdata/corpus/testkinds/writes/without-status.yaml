@@ -63,11 +63,6 @@ steps:
     object: {metadata: {name: x}, spec: {}}
     at: /spec/fsGroupPolicy
     bad: Other
-  - says: csinodes
-    path: "/apis/storage.k8s.io/v1/csinodes"
-    object: {metadata: {name: x}, spec: {drivers: [{name: x, nodeID: x}]}}
-    at: /spec/drivers/0/nodeID
-    bad: ""
   - says: csistoragecapacities
     path: "/apis/storage.k8s.io/v1/namespaces/{ns}/csistoragecapacities"
     object: {metadata: {name: x}, storageClassName: x, capacity: 1Gi}
