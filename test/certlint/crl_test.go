@@ -28,7 +28,7 @@ func TestCRLs(t *testing.T) {
 			for i, age := range ages {
 				entries = append(entries, x509.RevocationListEntry{SerialNumber: big.NewInt(int64(i + 1)), RevocationTime: now.Add(-age), ReasonCode: i})
 			}
-			crl := must(zx509.ParseRevocationList(must(key.SignCRL(entries, now.UnixMicro(), now))))
+			crl := must(zx509.ParseRevocationList(must(key.SignCRL(entries, now.UnixMicro(), now, now.AddDate(0, 0, 1)))))
 			if crl.ThisUpdate.After(now) {
 				t.Errorf("thisUpdate %s is in the future", crl.ThisUpdate)
 			}

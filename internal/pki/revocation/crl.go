@@ -4,12 +4,14 @@
 package revocation
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"math/big"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -18,12 +20,13 @@ import (
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 const (
-	// crlRefresh is how long a signed CRL is cached if no revocation changes.
-	crlRefresh = time.Hour
+	// periodsPerLifetime is how often a CRL is signed within its lifetime if no revocation changes.
+	periodsPerLifetime = 24
 	// maxConfirmAttempts limits the retries in CRLs.confirm, so that continuous revocations cannot delay a CRL indefinitely.
 	maxConfirmAttempts = 3
 )
@@ -35,6 +38,8 @@ type CRLs struct {
 	Catalog *cacontroller.Catalog
 	Mirror  *Mirror
 	Clock   clock.PassiveClock
+	// Lifetime is how long a client may use a CRL.
+	Lifetime time.Duration
 
 	mu sync.Mutex
 	// cached holds the signed CRLs, keyed by CA certificate. They become invalid when the changed channel is closed, which
@@ -46,8 +51,11 @@ type CRLs struct {
 }
 
 type signedCRL struct {
-	der      []byte
-	signedAt time.Time
+	der []byte
+	// period is the start of the period in which the CRL was signed.
+	period time.Time
+	// version is the same on each replica for the same key, period and entries, although the CRL number differs.
+	version string
 }
 
 // confirm returns a time at which the cached revocations were known to match etcd. CRL numbers are derived from that time. This
@@ -64,11 +72,11 @@ func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
 	}
 }
 
-// get returns a key's CRL in DER form. The CRL lists every revocation that was acknowledged before the call.
-func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
+// get returns a key's CRL, which lists every revocation that was acknowledged before the call.
+func (c *CRLs) get(ctx context.Context, key keyring.Key) (signedCRL, error) {
 	confirmedAt, err := c.confirm(ctx)
 	if err != nil {
-		return nil, err
+		return signedCRL{}, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -76,16 +84,35 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
 		c.cached, c.changed = map[string]signedCRL{}, changed
 	}
 	now, cacheKey := c.Clock.Now(), string(key.Certificate().Raw)
-	if crl, ok := c.cached[cacheKey]; ok && now.Sub(crl.signedAt).Abs() < crlRefresh {
-		return crl.der, nil
+	period := now.Truncate(c.Lifetime / periodsPerLifetime)
+	if crl, ok := c.cached[cacheKey]; ok && crl.period.Equal(period) {
+		return crl, nil
+	}
+	// RFC 5280 requires an entry to appear on a CRL after its certificate has expired. Clients fetch one per lifetime.
+	cutoff := period.Add(-c.Lifetime)
+	entries := crlEntries(slices.DeleteFunc(c.Mirror.entries(), func(e *entry) bool {
+		return e.unreadable == nil && e.Status.NotAfter.Time.Before(cutoff) && e.CreationTimestamp.Time.Before(cutoff)
+	}), key.Certificate().RawSubject)
+	content := fmt.Appendln([]byte(cacheKey), period.Unix(), c.Lifetime)
+	for _, e := range entries {
+		content = fmt.Appendln(content, e.SerialNumber, e.ReasonCode)
 	}
 	// Derive the CRL number from the time, so that it also increases across replicas and after a backup is restored.
 	c.lastNumber = max(c.lastNumber+1, confirmedAt.UnixMicro())
-	der, err := key.SignCRL(crlEntries(c.Mirror.entries(), key.Certificate().RawSubject), c.lastNumber, now)
-	if err == nil {
-		c.cached[cacheKey] = signedCRL{der: der, signedAt: now}
+	der, err := key.SignCRL(entries, c.lastNumber, now, now.Add(c.Lifetime))
+	if err != nil {
+		return signedCRL{}, err
 	}
-	return der, err
+	c.cached[cacheKey] = signedCRL{der: der, period: period, version: certid.Hash(content)}
+	return c.cached[cacheKey], nil
+}
+
+// serveCRL responds with 304 if the client already has this version.
+func serveCRL(w http.ResponseWriter, r *http.Request, contentType, version string, body []byte) {
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("ETag", `W/"`+version+`"`)
+	r.Header.Del("Range") // replicas sign different bytes
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
 func crlEntries(revocations []*entry, issuer []byte) []x509.RevocationListEntry {

@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -32,7 +33,7 @@ func getCRL(crls *CRLs, keyID string) *httptest.ResponseRecorder {
 
 func TestCRL(t *testing.T) {
 	withReplica(t, func(r *replica) {
-		crls, reasons := &CRLs{Catalog: r.Catalog, Mirror: r.Mirror, Clock: r.Clock}, map[string]int{}
+		crls, reasons := r.newCRLs(24*time.Hour), map[string]int{}
 		number := new(big.Int)
 		check := func(step string, wantNew bool) []byte {
 			r.Helper()
@@ -63,14 +64,14 @@ func TestCRL(t *testing.T) {
 		}
 		require.NoError(r, r.revoke(specOf(r.issue(r.own, r.newKey(), ""), "")))
 		check("keyCompromise takes precedence, and other CAs are left out", true)
-		r.Clock.(*clocktesting.FakePassiveClock).SetTime(r.Clock.Now().Add(-crlRefresh))
+		r.Clock.(*clocktesting.FakePassiveClock).SetTime(r.Clock.Now().Add(-time.Hour))
 		der := check("clock set back", true)
 
 		subresource := crls.Subresource("pki.pinnace.dev").(rest.Connecter)
 		handler, err := subresource.Connect(r.Context(), "web", nil, nil)
 		require.NoError(r, err)
 		w := httptest.NewRecorder()
-		if handler.ServeHTTP(w, nil); !bytes.Equal(w.Body.Bytes(), pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: der})) {
+		if handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil)); !bytes.Equal(w.Body.Bytes(), pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: der})) {
 			r.Errorf("the subresource returned %q, want the same CRL as PEM", w.Body)
 		}
 	})
@@ -78,7 +79,7 @@ func TestCRL(t *testing.T) {
 
 func TestCRLErrors(t *testing.T) {
 	withReplica(t, func(r *replica) {
-		crls := &CRLs{Catalog: r.Catalog, Mirror: r.Mirror, Clock: r.Clock}
+		crls := r.newCRLs(24 * time.Hour)
 		check := func(name, keyID string, wantCode int, wantError string) {
 			r.Helper()
 			_, err := crls.Subresource("pki.pinnace.dev").(rest.Connecter).Connect(r.Context(), name, nil, nil)
@@ -92,5 +93,51 @@ func TestCRLErrors(t *testing.T) {
 		check("pinnace", r.own.ID(), http.StatusNotFound, "lacks the cRLSign key usage")
 		r.etcd.locked(func() { r.etcd.readErr = errors.New("etcd.internal is unreachable") })
 		check("web", r.web.ID(), http.StatusServiceUnavailable, "etcd.internal is unreachable")
+	})
+}
+
+func (r *replica) newCRLs(lifetime time.Duration) *CRLs {
+	return &CRLs{Catalog: r.Catalog, Mirror: r.Mirror, Clock: r.Clock, Lifetime: lifetime}
+}
+
+func TestCRLIsConditional(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		var tag string
+		check := func(step string, want int) {
+			r.Helper()
+			w, request := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil)
+			request.SetPathValue("file", r.web.ID()+".crl")
+			request.Header.Set("If-None-Match", tag)
+			r.newCRLs(24*time.Hour).serveFile(w, request) // as if each request reached another replica
+			if tag = w.Header().Get("ETag"); w.Code != want {
+				r.Errorf("%s: got status %d, want %d", step, w.Code, want)
+			}
+		}
+		check("first request", http.StatusOK)
+		check("no change", http.StatusNotModified)
+		require.NoError(r, r.revoke(specOf(r.issue(r.own, r.newKey(), ""), "")))
+		check("revocation in another CA", http.StatusNotModified)
+		require.NoError(r, r.revoke(specOf(r.issue(r.web, r.newKey(), ""), "")))
+		check("revocation", http.StatusOK)
+		r.Clock.(*clocktesting.FakePassiveClock).SetTime(r.Clock.Now().Add(time.Hour))
+		check("next period", http.StatusOK)
+	})
+}
+
+func TestCRLDropsExpiredCertificates(t *testing.T) {
+	const lifetime = 48 * time.Hour
+	withReplica(t, func(r *replica) {
+		leaf := r.issue(r.web, r.newKey(), "")
+		require.NoError(r, r.revoke(specOf(leaf, keyCompromise)))
+		for afterExpiry, want := range map[time.Duration]int{time.Second: 1, lifetime: 1, lifetime + 3*time.Hour: 0} {
+			now := leaf.NotAfter.Add(afterExpiry)
+			r.Clock.(*clocktesting.FakePassiveClock).SetTime(now)
+			crl, err := x509.ParseRevocationList(getCRL(r.newCRLs(lifetime), r.web.ID()).Body.Bytes())
+			require.NoError(r, err)
+			if got := len(crl.RevokedCertificateEntries); got != want || crl.NextUpdate.Sub(now) != lifetime {
+				r.Errorf("%s after expiry: got %d entries for %s, want %d for %s",
+					afterExpiry, got, crl.NextUpdate.Sub(now), want, lifetime)
+			}
+		}
 	})
 }

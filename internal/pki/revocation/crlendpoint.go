@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -49,9 +50,9 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 	if !found {
 		return nil, apierrors.NewNotFound(e.resource, name)
 	}
-	var body []byte
+	var body, versions []byte
 	for _, key := range authority.Ring.Keys {
-		der, err := e.crls.get(ctx, key)
+		crl, err := e.crls.get(ctx, key)
 		switch {
 		case errors.Is(err, errNotCurrent):
 			return nil, apierrors.NewServiceUnavailable(err.Error())
@@ -60,10 +61,10 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 		case err != nil:
 			return nil, err
 		}
-		body = append(body, pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: der})...)
+		body = append(body, pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: crl.der})...)
+		versions = append(versions, crl.version...)
 	}
-	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", pemContentType)
-		_, _ = w.Write(body) // fails only if the client is gone
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		serveCRL(w, r, pemContentType, certid.Hash(versions), body)
 	}), nil
 }

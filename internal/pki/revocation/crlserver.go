@@ -42,7 +42,7 @@ func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
 			if r.PathValue("file") != key.ID()+".crl" {
 				continue
 			}
-			switch der, err := c.get(r.Context(), key); {
+			switch crl, err := c.get(r.Context(), key); {
 			case errors.Is(err, keyring.ErrNoCRLSign):
 				http.Error(w, err.Error(), http.StatusNotFound)
 			case errors.Is(err, errNotCurrent): // omit the cause, which would reveal etcd's address to an anonymous client
@@ -50,9 +50,8 @@ func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
 			case err != nil:
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			default:
-				w.Header().Set("Content-Type", "application/pkix-crl")
 				w.Header().Set("Cache-Control", "no-cache")
-				_, _ = w.Write(der) // fails only if the client is gone
+				serveCRL(w, r, "application/pkix-crl", crl.version, crl.der)
 			}
 			return
 		}

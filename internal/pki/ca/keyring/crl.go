@@ -15,18 +15,14 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
-const (
-	// crlLifetime is how long a client may use a CRL.
-	crlLifetime = 24 * time.Hour
-	// crlBackdate allows for clock skew.
-	crlBackdate = 5 * time.Minute
-)
+// crlBackdate allows for clock skew.
+const crlBackdate = 5 * time.Minute
 
 // ErrNoCRLSign means that a key may not sign CRLs.
 var ErrNoCRLSign = errors.New("the CA certificate lacks the cRLSign key usage")
 
-// SignCRL returns a CRL in DER form.
-func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.Time) ([]byte, error) {
+// SignCRL returns a CRL in DER form, which clients may use from now until nextUpdate.
+func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now, nextUpdate time.Time) ([]byte, error) {
 	// crypto/x509 requires the issuer to have a key usage and a subject key ID, although RFC 5280 clients do not. Set them on a
 	// copy of the certificate if they are missing.
 	issuer := *k.Certificate()
@@ -44,7 +40,8 @@ func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.
 	}
 
 	template := &x509.RevocationList{
-		Number: big.NewInt(number), ThisUpdate: now.Add(-crlBackdate), NextUpdate: now.Add(crlLifetime), RevokedCertificateEntries: slices.Clone(entries),
+		Number: big.NewInt(number), ThisUpdate: now.Add(-crlBackdate), NextUpdate: nextUpdate,
+		RevokedCertificateEntries: slices.Clone(entries),
 	}
 	// A revocation time must not be later than the CRL's thisUpdate time, so advance thisUpdate to the latest revocation time.
 	// Cap revocation times at now first, because clients reject a CRL whose thisUpdate is in the future.

@@ -142,7 +142,7 @@ func TestSignCRL(t *testing.T) {
 		"recent entry":        {-time.Minute, -time.Minute, -time.Minute},
 		"entry in the future": {time.Hour, 0, 0},
 	} {
-		der, err := key.SignCRL([]x509.RevocationListEntry{{SerialNumber: big.NewInt(1), RevocationTime: now.Add(test.revoked)}}, 7, now)
+		der, err := key.SignCRL([]x509.RevocationListEntry{{SerialNumber: big.NewInt(1), RevocationTime: now.Add(test.revoked)}}, 7, now, now.Add(24*time.Hour))
 		require.NoError(t, err)
 		crl, err := x509.ParseRevocationList(der)
 		require.NoError(t, err)
@@ -154,11 +154,11 @@ func TestSignCRL(t *testing.T) {
 	}
 
 	key.Certificate().KeyUsage, key.Certificate().SubjectKeyId = 0, nil
-	if _, err := key.SignCRL(nil, 1, now); err != nil {
+	if _, err := key.SignCRL(nil, 1, now, now.Add(time.Hour)); err != nil {
 		t.Errorf("a CA without key usage and key identifier extensions cannot sign: %v", err)
 	}
 	key.Certificate().KeyUsage = x509.KeyUsageCertSign
-	if _, err := key.SignCRL(nil, 1, now); !errors.Is(err, ErrNoCRLSign) {
+	if _, err := key.SignCRL(nil, 1, now, now.Add(time.Hour)); !errors.Is(err, ErrNoCRLSign) {
 		t.Errorf("got %v, want ErrNoCRLSign", err)
 	}
 }
