@@ -4,6 +4,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,14 +39,16 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		return nil
 	}
 	c.certificates, err = services.New(services.Config{
-		Group:        served.Group,
-		CSRGroup:     csrs.Group,
-		ClientConfig: c.controllerClientConfig,
-		Etcd:         c.backend.(revocation.Etcd), // the embedded and external etcd backends both implement this interface
-		EmbeddedEtcd: c.options.Embedded(),
-		Retention:    o.RecordRetention,
-		Clock:        configClock{c},
-		Scheme:       c.Scheme,
+		Group:          served.Group,
+		CSRGroup:       csrs.Group,
+		ClientConfig:   c.controllerClientConfig,
+		Etcd:           c.backend.(revocation.Etcd), // the embedded and external etcd backends both implement this interface
+		EmbeddedEtcd:   c.options.Embedded(),
+		Retention:      o.RecordRetention,
+		ShortenRenewed: !o.RecordRetentionIsSet(),
+		CRLLifetime:    cmp.Or(o.CRLLifetime, 24*time.Hour),
+		Clock:          configClock{c},
+		Scheme:         c.Scheme,
 	})
 	if err != nil {
 		return err

@@ -54,7 +54,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 		handler = filters.WithProxyDetection(handler)
 	}
 	if c.enrollment != nil {
-		handler = c.enrollment.WithRoots(handler)
+		handler = c.certificates.WithRenewalCheck(c.enrollment.WithRoots(handler))
 	}
 	handler = filters.WithConnectionDrain(handler, config.ShutdownInitiatedNotify())
 	handler = filters.WithLabelSelectorTruncation(handler)

@@ -88,7 +88,7 @@ func checkMoved(sh *shell) {
 	sh.run(`kubectl get podcertificaterequests`)
 
 	report := sh.retry(`pinnace doctor | tee doctor.txt; tail -1 doctor.txt | grep -x 'no problems'`)
-	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`", "pinnace.dev/serving" and "pinnace.dev/client"`) {
+	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`", "pinnace.dev/serving", "pinnace.dev/client" and "pinnace.dev/peer"`) {
 		sh.Fatalf("want nativeRequests for all signers, got:\n%s", report)
 	}
 }

@@ -21,7 +21,7 @@ imagePullSecrets: []
 
 # The fields of a SignersConfiguration: authorities, signers, podSigners and retention.
 signersConfig: {}
-# Adds the signers pinnace.dev/serving and pinnace.dev/client in aggregated mode. With "auto", a new installation has them, and an
+# Adds the signers pinnace.dev/serving, /client and /peer in aggregated mode. With "auto", a new installation has them, and an
 # upgrade changes nothing.
 defaultSigner: auto
 # Existing namespaces in which renamed DaemonSets run pods.

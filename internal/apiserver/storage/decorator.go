@@ -12,6 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/tools/cache"
 
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
 
@@ -31,6 +32,9 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 	options.Decorator = g.cached
 	if g.withoutCache[resource] {
 		options.Decorator = g.uncached
+	}
+	if _, isRecord := example.(*pkiv1alpha1.IssuedCertificate); isRecord {
+		options.CountMetricPollPeriod = 0 // their index reports the number, without blocking etcd
 	}
 	return options, nil
 }

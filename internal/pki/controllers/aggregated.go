@@ -112,9 +112,13 @@ func (c AggregatedConfig) validate(config *apissigners.Configuration) field.Erro
 			errs = append(errs, field.Invalid(field.NewPath("signers").Index(i).Child("signerName"), signer.SignerName,
 				"kube-controller-manager serves this signer in certificates.k8s.io; use a domain of your own"))
 		}
+		const reason = "only a standalone server can renew a certificate without a login, " +
+			"because kube-apiserver authenticates the clients of this one"
 		if signer.SelfRenewal {
-			errs = append(errs, field.Forbidden(field.NewPath("signers").Index(i).Child("selfRenewal"),
-				"only a standalone server can renew a certificate without a login, because kube-apiserver authenticates the clients of this one"))
+			errs = append(errs, field.Forbidden(field.NewPath("signers").Index(i).Child("selfRenewal"), reason))
+		}
+		if signer.RenewalGracePeriod != nil {
+			errs = append(errs, field.Forbidden(field.NewPath("signers").Index(i).Child("renewalGracePeriod"), reason))
 		}
 	}
 	return errs

@@ -56,13 +56,16 @@ func (s *Service) renewableRecord(ctx context.Context, proof enrollauth.Proof) (
 	return record, s.Hold.Check(ctx, record)
 }
 
-// checkCertificate fails if a certificate has expired, is revoked or has no record. The caller must have confirmed the revocations.
+// checkCertificate fails if a certificate is past its grace period, is revoked or has no record. The caller must have
+// confirmed the revocations.
 func (s *Service) checkCertificate(certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
 	serial := certid.Serial(certificate.SerialNumber)
-	switch {
-	case s.Clock.Now().After(certificate.NotAfter):
+	switch expiredFor := s.Clock.Now().Sub(certificate.NotAfter); {
+	case expiredFor > 0 && (record == nil || record.Spec.SelfRenewal == nil ||
+		expiredFor > s.FindSigner(record.Spec.SignerName).RenewalGracePeriod()):
 		return unauthorized("certificate %s expired at %s", serial, formatTime(certificate.NotAfter))
-	case s.Revocations.Lookup(certificate) != nil:
+	// The revocation of an expired certificate can be deleted, but its record keeps the time.
+	case s.Revocations.Lookup(certificate) != nil, expiredFor > 0 && record.Status.RevocationTime != nil:
 		return unauthorized("certificate %s is revoked", serial)
 	case s.Revocations.Compromised(certificate.PublicKey):
 		return unauthorized("the key of certificate %s is revoked", serial)

@@ -21,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 type fakeRevocations struct {
@@ -71,6 +72,7 @@ func TestRenewalIsRecheckedAfterItsRecordIsStored(t *testing.T) {
 			}
 			service := New(Config{
 				Catalog: catalog, Revocations: test.revocations, SingleReplica: true, Clock: clocktesting.NewFakePassiveClock(now.Add(test.elapsed)),
+				FindSigner: func(string) *signing.Signer { return nil },
 			})
 			var got string
 			if err := (&renewalGrant{Service: service, old: old, record: record}).Commit(t.Context(), nil); apierrors.IsUnauthorized(err) {

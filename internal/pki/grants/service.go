@@ -63,6 +63,8 @@ type Config struct {
 	Group, CSRGroup string
 	Catalog         *cacontroller.Catalog
 	Records         certrecords.Client
+	// RecordsWithName returns up to limit records that have one of the names.
+	RecordsWithName func(_ context.Context, subject string, sans []string, limit int) ([]*pkiv1alpha1.IssuedCertificate, error)
 	Revocations     Revocations
 	// EndWhen cancels a watch once invalid returns true or the revocations are out of date, until stop is called.
 	EndWhen func(ctx context.Context, invalid func() bool) (_ context.Context, stop func())

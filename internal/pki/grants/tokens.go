@@ -4,9 +4,13 @@
 package grants
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,8 +19,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
@@ -99,7 +106,37 @@ func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.Enrollme
 	if len(errs) > 0 {
 		return apierrors.NewInvalid(schema.GroupKind{Group: s.Group, Kind: "EnrollmentToken"}, token.Name, errs)
 	}
+	s.warnIfNameIsInUse(ctx, creator, spec)
 	return nil
+}
+
+// warnIfNameIsInUse names a valid certificate that has one of a new token's names. A creator who may not list records
+// learns only about those of the token's signer.
+func (s *Service) warnIfNameIsInUse(ctx context.Context, creator user.Info, spec pkiv1alpha1.EnrollmentTokenSpec) {
+	const timeout, maxRecords = 2 * time.Second, 200
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	records, err := s.RecordsWithName(ctx, spec.Subject, spec.SubjectAltNames, maxRecords)
+	if err != nil {
+		warning.AddWarning(ctx, "", "cannot check whether the name already has a certificate: "+err.Error())
+	}
+	mayList, _, _ := s.authorizer.Authorize(ctx, authorizer.AttributesRecord{
+		User: creator, Verb: "list", APIGroup: s.Group, Resource: recordsResource, ResourceRequest: true,
+	})
+	records = slices.DeleteFunc(records, func(r *pkiv1alpha1.IssuedCertificate) bool {
+		return r.State(s.Clock.Now()) != pkiv1alpha1.StateValid ||
+			r.Spec.SignerName != spec.SignerName && mayList != authorizer.DecisionAllow
+	})
+	if len(records) == 0 {
+		return
+	}
+	latest := slices.MaxFunc(records, func(a, b *pkiv1alpha1.IssuedCertificate) int {
+		return a.Spec.NotAfter.Compare(b.Spec.NotAfter.Time)
+	}).Spec
+	warning.AddWarning(ctx, "", fmt.Sprintf(
+		"%s already has certificate %s from signer %s, valid until %s; using the token does not revoke it",
+		cmp.Or(strings.Join(latest.SubjectAltNames[:min(len(latest.SubjectAltNames), 3)], ", "), latest.Subject),
+		latest.SerialNumber, latest.SignerName, formatTime(latest.NotAfter.Time)))
 }
 
 // getToken returns errUnknownToken both for a missing token and for a wrong secret.

@@ -8,11 +8,11 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"iter"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
@@ -52,7 +52,13 @@ type Cleaner struct {
 	RevocationsAPI typed.CertificateRevocationInterface
 	// Retention is how long records and revocations are kept after their certificate expires.
 	Retention time.Duration
-	Clock     clock.PassiveClock
+	// ShortenRenewed keeps a record only for one more lifetime if its series has a later certificate for the same key.
+	ShortenRenewed bool
+	// GracePeriod returns how long an expired certificate of a signer can renew itself, for which it needs its record.
+	GracePeriod func(signerName string) time.Duration
+	// Scan yields all records in order of name. It ends after an error.
+	Scan  func(context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error]
+	Clock clock.PassiveClock
 }
 
 // Run cleans up periodically until ctx is done.
@@ -65,7 +71,7 @@ func (c Cleaner) Run(ctx context.Context) {
 		if steady := startedAt.Add(uptime); steady.Before(now) {
 			now = steady
 		}
-		scanned, err := c.clean(ctx, now.Add(-c.Retention), uptime >= min(c.Retention, maxRevocationDelay))
+		scanned, err := c.clean(ctx, now, uptime >= min(c.Retention, maxRevocationDelay))
 		if err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
 		}
@@ -74,14 +80,14 @@ func (c Cleaner) Run(ctx context.Context) {
 }
 
 // clean runs one cleanup. It continues after a failed write, and returns the first error.
-func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations bool) (scanned int, first error) {
+func (c Cleaner) clean(ctx context.Context, now time.Time, deleteRevocations bool) (scanned int, first error) {
 	report := func(name string, err error) {
 		if first == nil && err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 			first = fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	// Handle the revocations first, because they could change during a long scan.
-	revokedSerials := map[string]bool{}
+	revokedSerials, cutoff := map[string]bool{}, now.Add(-c.Retention)
 	for _, revocation := range c.Revocations.All() {
 		revokedSerials[revocation.Status.SerialNumber] = true
 		// Revocations for keyCompromise are never deleted, because they prevent new certificates for the key.
@@ -93,13 +99,14 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 		report(record.name, c.Records.API.Delete(ctx, record.name, *metav1.NewPreconditionDeleteOptions(string(record.uid))))
 	}
 	kept, keys := 0, newSeriesKeys()
-	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
+	for record, err := range c.Scan(ctx) {
 		if scanned++; err != nil {
 			return scanned, errors.Join(first, err)
 		}
-		if !record.Spec.NotAfter.Time.Before(cutoff) {
+		renewed, last := c.retentionOf(record)
+		if expiredFor := now.Sub(record.Spec.NotAfter.Time); expiredFor <= renewed {
 			keys.addCurrent(record)
-		} else if unneeded, found := keys.addExpired(record); found {
+		} else if unneeded, found := keys.addExpired(record, expiredFor <= last); found {
 			remove(unneeded)
 			continue
 		}
@@ -114,6 +121,21 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 		remove(record)
 	}
 	return scanned, first
+}
+
+// retentionOf returns how long a record is kept after its expiry if it has been renewed, and if it has not.
+func (c Cleaner) retentionOf(record *pkiv1alpha1.IssuedCertificate) (renewed, last time.Duration) {
+	spec := record.Spec
+	if spec.SelfRenewal == nil {
+		return c.Retention, c.Retention
+	}
+	grace, renewed := c.GracePeriod(spec.SignerName), c.Retention
+	// Releases that promised the whole retention for every record did not set expirationSeconds.
+	if c.ShortenRenewed && spec.SelfRenewal.ExpirationSeconds != 0 {
+		renewed = min(renewed, spec.NotAfter.Sub(spec.NotBefore.Time))
+	}
+	// A machine that lost the response to a renewal still has the earlier certificate.
+	return max(renewed, grace), max(c.Retention, grace)
 }
 
 func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"iter"
 	"math/big"
 	"sync/atomic"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
@@ -57,13 +59,12 @@ func TestCleanerKeepsRevocations(t *testing.T) {
 				time.AfterFunc(time.Second, func() { clock.offset.Store(int64(c.offsetLater)) })
 				ctx, cancel := context.WithTimeout(t.Context(), c.runFor)
 				defer cancel()
-				Cleaner{
-					Records: Client{API: client.PKIV1alpha1().IssuedCertificates()}, RevocationsAPI: client.PKIV1alpha1().CertificateRevocations(),
-					Revocations: revocationList{
-						revocation("unexpired", 90*day, ""), revocation("expired", -40*day, ""), revocation("compromised", -40*day, pkiv1alpha1.ReasonKeyCompromise),
-					},
-					Retention: 30 * day, Clock: clock,
-				}.Run(ctx)
+				cleaner := newCleaner(Client{API: client.PKIV1alpha1().IssuedCertificates()},
+					revocation("unexpired", 90*day, ""), revocation("expired", -40*day, ""),
+					revocation("compromised", -40*day, pkiv1alpha1.ReasonKeyCompromise))
+				cleaner.RevocationsAPI = client.PKIV1alpha1().CertificateRevocations()
+				cleaner.Retention, cleaner.Clock = 30*day, clock
+				cleaner.Run(ctx)
 
 				deleted := sets.New[string]()
 				for _, action := range client.Actions() {
@@ -87,7 +88,7 @@ func TestCleanerDeletesExpiredRecordsAndMarksRevokedOnes(t *testing.T) {
 	}
 	revocation := &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
 	revocation.Status.SerialNumber = "02"
-	_, err := Cleaner{Records: c, Revocations: revocationList{revocation}}.clean(t.Context(), time.Now().Add(-time.Hour), false)
+	_, err := newCleaner(c, revocation).clean(t.Context(), time.Now().Add(-time.Hour), false)
 	require.NoError(t, err)
 	list, err := c.API.List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
@@ -112,7 +113,7 @@ func TestCleanerPausesOnlyForRecordsThatItKeeps(t *testing.T) {
 			serveRecords(clientset, 2000, began.Add(test.lifetime), func(int64) {})
 			ctx, cancel := context.WithTimeout(t.Context(), test.timeout)
 			defer cancel()
-			_, err := Cleaner{Records: c, Revocations: revocationList{}}.clean(ctx, began, false)
+			_, err := newCleaner(c).clean(ctx, began, false)
 			if took := time.Since(began); took != test.want || !errors.Is(err, ctx.Err()) {
 				t.Errorf("%s: got %v after %s, want %v after %s", name, err, took, ctx.Err(), test.want)
 			}
@@ -122,7 +123,8 @@ func TestCleanerPausesOnlyForRecordsThatItKeeps(t *testing.T) {
 
 func TestCleanerDeletesRevocationsBeforeTheScan(t *testing.T) {
 	c, clientset := newClient()
-	cleaner := Cleaner{Records: c, Revocations: revocationList{{}}, RevocationsAPI: clientset.PKIV1alpha1().CertificateRevocations()}
+	cleaner := newCleaner(c, &pkiv1alpha1.CertificateRevocation{})
+	cleaner.RevocationsAPI = clientset.PKIV1alpha1().CertificateRevocations()
 	_, err := cleaner.clean(t.Context(), time.Now(), true)
 	require.NoError(t, err)
 	var got []string
@@ -152,7 +154,7 @@ func TestCleanerKeepsTheKeysOfASeries(t *testing.T) {
 		record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{Origin: r.origin}
 		require.NoError(t, c.create(t.Context(), certificate, record))
 	}
-	_, err := Cleaner{Records: c, Revocations: revocationList{}}.clean(t.Context(), time.Now(), false)
+	_, err := newCleaner(c).clean(t.Context(), time.Now(), false)
 	require.NoError(t, err)
 	list, err := c.API.List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
@@ -162,5 +164,58 @@ func TestCleanerKeepsTheKeysOfASeries(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"02", "04", "06"}, sets.List(kept)); diff != "" {
 		t.Errorf("remaining records (-want +got):\n%s", diff)
+	}
+}
+
+func newCleaner(c Client, revocations ...*pkiv1alpha1.CertificateRevocation) Cleaner {
+	return Cleaner{
+		Records: c, Revocations: revocationList(revocations), GracePeriod: func(string) time.Duration { return 0 },
+		Scan: func(ctx context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
+			return c.Scan(ctx, fields.Everything())
+		},
+	}
+}
+
+// Each series renews a 24-hour certificate every 16 hours for 60 days, and the cleaner runs after each renewal.
+func TestRecordsReachASteadyNumber(t *testing.T) {
+	const day, renewals = 24 * time.Hour, 90
+	for name, test := range map[string]struct {
+		retentionIsSet, earlierRelease bool
+		grace, switchedOffFor          time.Duration
+		want                           int
+	}{
+		"default":                       {want: 4},
+		"retention is set":              {retentionIsSet: true, want: 47},
+		"records of an earlier release": {earlierRelease: true, want: 47},
+		"grace period":                  {grace: 7 * day, want: 13},
+		"switched off":                  {switchedOffFor: 30 * day, want: 1},
+		"switched off for good":         {switchedOffFor: 32 * day, want: 0},
+		"grace beyond the retention":    {switchedOffFor: 60 * day, grace: 59 * day, want: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, _ := newClient()
+			ca, now, cleaner := newCA(t), time.Now().Truncate(time.Second), newCleaner(c)
+			cleaner.Retention, cleaner.ShortenRenewed = 30*day, !test.retentionIsSet
+			cleaner.GracePeriod = func(string) time.Duration { return test.grace }
+			for serial := range int64(renewals) {
+				now = now.Add(16 * time.Hour)
+				template := &x509.Certificate{SerialNumber: big.NewInt(serial + 1), NotBefore: now, NotAfter: now.Add(day)}
+				certificate, err := ca.Sign(template, ca.Signer.Public())
+				require.NoError(t, err)
+				record := newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "signer")
+				if record.Spec.SelfRenewal = (&pkiv1alpha1.SelfRenewal{Origin: "01"}); !test.earlierRelease {
+					record.Spec.SelfRenewal.ExpirationSeconds = int32(day.Seconds())
+				}
+				require.NoError(t, c.create(t.Context(), certificate, record))
+				if serial == renewals-1 {
+					now = now.Add(test.switchedOffFor)
+				}
+				_, err = cleaner.clean(t.Context(), now, false)
+				require.NoError(t, err)
+			}
+			if list, err := c.API.List(t.Context(), metav1.ListOptions{}); err != nil || len(list.Items) != test.want {
+				t.Errorf("got %d records and error %v, want %d", len(list.Items), err, test.want)
+			}
+		})
 	}
 }

@@ -19,9 +19,11 @@ import (
 // each key that the series ever had, so that revoking that key still ends the series.
 type seriesKeys struct {
 	seed maphash.Seed
-	// current holds hashes of the series that have a record within the retention, with and without each record's key.
-	current sets.Set[uint64]
-	// latest holds the latest record past the retention for each key of a series.
+	// current maps the hash of each key of a series to the latest expiry among its records that are kept in any case.
+	current map[uint64]int64
+	// retained holds the hashes of the series that have a record within the retention.
+	retained sets.Set[uint64]
+	// latest holds the latest of the other records for each key of a series.
 	latest map[seriesKey]expiredRecord
 }
 
@@ -34,7 +36,10 @@ type expiredRecord struct {
 }
 
 func newSeriesKeys() seriesKeys {
-	return seriesKeys{seed: maphash.MakeSeed(), current: sets.New[uint64](), latest: map[seriesKey]expiredRecord{}}
+	return seriesKeys{
+		seed: maphash.MakeSeed(), current: map[uint64]int64{}, retained: sets.New[uint64](),
+		latest: map[seriesKey]expiredRecord{},
+	}
 }
 
 func seriesKeyOf(record *pkiv1alpha1.IssuedCertificate) (_ seriesKey, ok bool) {
@@ -52,17 +57,24 @@ func (s seriesKeys) hash(k seriesKey) uint64 { return maphash.Comparable(s.seed,
 
 func (s seriesKeys) addCurrent(record *pkiv1alpha1.IssuedCertificate) {
 	if k, ok := seriesKeyOf(record); ok {
-		s.current.Insert(s.hash(k), s.hash(seriesKey{origin: k.origin}))
+		s.current[s.hash(k)] = max(s.current[s.hash(k)], record.Spec.NotAfter.Unix())
+		s.retained.Insert(s.hash(seriesKey{origin: k.origin}))
 	}
 }
 
-// addExpired returns a record that is known not to be needed, if there is one. Replicas make the same choice, because they
-// scan in the same order.
-func (s seriesKeys) addExpired(record *pkiv1alpha1.IssuedCertificate) (unneeded expiredRecord, found bool) {
+// addExpired adds a record that is not needed if it has been renewed, and returns a record that is known not to be
+// needed, if there is one. Replicas make the same choice, because they scan in the same order.
+func (s seriesKeys) addExpired(record *pkiv1alpha1.IssuedCertificate, retained bool) (unneeded expiredRecord, _ bool) {
 	added := expiredRecord{record.Name, record.UID, record.Spec.NotAfter.Time}
 	k, ok := seriesKeyOf(record)
+	if !ok {
+		return added, !retained
+	}
+	if retained {
+		s.retained.Insert(s.hash(seriesKey{origin: k.origin}))
+	}
 	previous, found := s.latest[k]
-	if !ok || found && !added.notAfter.After(previous.notAfter) {
+	if found && !added.notAfter.After(previous.notAfter) {
 		return added, true
 	}
 	s.latest[k] = added
@@ -72,7 +84,7 @@ func (s seriesKeys) addExpired(record *pkiv1alpha1.IssuedCertificate) (unneeded 
 // unneeded returns the remaining records that are not needed. Call it after all records were added.
 func (s seriesKeys) unneeded() (records []expiredRecord) {
 	for k, record := range s.latest {
-		if s.current.Has(s.hash(k)) || !s.current.Has(s.hash(seriesKey{origin: k.origin})) {
+		if s.current[s.hash(k)] > record.notAfter.Unix() || !s.retained.Has(s.hash(seriesKey{origin: k.origin})) {
 			records = append(records, record)
 		}
 	}

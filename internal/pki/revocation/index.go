@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"math"
 	"strings"
 	"sync"
 	"time"
@@ -56,10 +57,24 @@ func renewsNames(subject string, sans []string) property {
 	return property{"names", subject + "\x00" + strings.Join(sans, "\x00")}
 }
 
+// hasName matches a SAN, or the subject of a certificate that has none.
+func hasName(name string) property { return property{"name", strings.ToLower(name)} }
+
+func namesOf(subject string, sans []string) (names []property) {
+	if len(sans) == 0 {
+		return []property{hasName(subject)}
+	}
+	for _, san := range sans {
+		names = append(names, hasName(san))
+	}
+	return names
+}
+
 // unreadable matches the records that could not be decoded, which may have any other property.
 func unreadable() property { return property{kind: "unreadable"} }
 
-func propertiesOf(name string, spec pkiv1alpha1.IssuedCertificateSpec) (properties []property) {
+func propertiesOf(name string, spec pkiv1alpha1.IssuedCertificateSpec) []property {
+	properties := namesOf(spec.Subject, spec.SubjectAltNames)
 	// A certificate that is too large for its record cannot be used.
 	if certificate, err := x509.ParseCertificate(spec.Certificate); err == nil {
 		properties = append(properties, hasKey(certificate))
@@ -103,6 +118,7 @@ func NewIndex(records certrecords.Client, exclusive bool) *Index {
 // Run loads the index, and keeps it up to date until ctx is done.
 func (x *Index) Run(ctx context.Context) {
 	defer x.scans.Wait()
+	go wait.UntilWithContext(ctx, x.publishCount, countPeriod)
 	x.follow(ctx)
 }
 
@@ -209,6 +225,14 @@ func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
 	return terms
 }
 
+// WithName returns some of the records that share a SAN with the given ones, or that have only the given subject. It
+// reads at most limit records.
+func (x *Index) WithName(
+	ctx context.Context, subject string, sans []string, limit int,
+) ([]*pkiv1alpha1.IssuedCertificate, error) {
+	return x.findSome(ctx, limit, namesOf(subject, sans)...)
+}
+
 // waitListed returns an error if ctx is done while the index loads, at startup or after it has fallen behind.
 func (x *Index) waitListed(ctx context.Context) error {
 	var scanned int
@@ -236,7 +260,14 @@ func (x *Index) awaitLoaded(ctx context.Context) error {
 
 // find returns the records that have one of the properties, in order of name. It misses none that was stored before the
 // call, and so waits while the index loads. It warns the user about records that cannot be read.
-func (x *Index) find(ctx context.Context, wanted ...property) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
+func (x *Index) find(ctx context.Context, wanted ...property) ([]*pkiv1alpha1.IssuedCertificate, error) {
+	return x.findSome(ctx, math.MaxInt, wanted...)
+}
+
+// findSome is like find, but reads at most limit records.
+func (x *Index) findSome(
+	ctx context.Context, limit int, wanted ...property,
+) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
 	for {
 		if err := cmp.Or(x.waitListed(ctx), x.sync(ctx)); err != nil {
 			return nil, err
@@ -252,7 +283,7 @@ func (x *Index) find(ctx context.Context, wanted ...property) (found []*pkiv1alp
 		names.Insert(x.postings.names(x.term(p))...)
 	}
 	x.mu.RUnlock()
-	for _, name := range sets.List(names) {
+	for _, name := range sets.List(names)[:min(len(names), limit)] {
 		switch record, err := x.records.API.Get(ctx, name, metav1.GetOptions{}); {
 		case apierrors.IsNotFound(err):
 		case isUnreadable(err) && suspects.Has(name):

@@ -29,6 +29,8 @@ type postings struct {
 	buckets map[term][]posting
 	// otherNames holds the names that are not their own id.
 	otherNames map[[16]byte]string
+	// records is the number of names that have postings.
+	records int64
 }
 
 func newPostings() postings {
@@ -43,7 +45,8 @@ func idOf(name string) (id [16]byte, isName bool) {
 	return [16]byte(sum[:]), false
 }
 
-func (p postings) add(name string, terms []term) {
+func (p *postings) add(name string, terms []term) {
+	p.records++
 	id, isName := idOf(name)
 	if !isName {
 		p.otherNames[id] = name
@@ -53,19 +56,22 @@ func (p postings) add(name string, terms []term) {
 	}
 }
 
-func (p postings) remove(name string, terms []term) {
+func (p *postings) remove(name string, terms []term) {
 	id, _ := idOf(name)
 	delete(p.otherNames, id)
-	for _, t := range terms {
+	for n, t := range terms {
 		bucket := p.buckets[t%bucketCount]
 		if i := slices.Index(bucket, posting{uint32(t >> 32), id}); i >= 0 {
 			bucket[i] = bucket[len(bucket)-1]
 			p.buckets[t%bucketCount] = bucket[:len(bucket)-1]
+			if n == 0 {
+				p.records--
+			}
 		}
 	}
 }
 
-func (p postings) names(t term) (names []string) {
+func (p *postings) names(t term) (names []string) {
 	for _, found := range p.buckets[t%bucketCount] {
 		if found.hash == uint32(t>>32) {
 			names = append(names, cmp.Or(p.otherNames[found.id], hex.EncodeToString(found.id[:])))

@@ -118,8 +118,11 @@ func (c *creation) revokeRenewals(ctx context.Context, reason pkiv1alpha1.Revoca
 func (c *creation) revokeRenewal(ctx context.Context, record *pkiv1alpha1.IssuedCertificate, reason pkiv1alpha1.RevocationReason) (note string, _ error) {
 	serial := record.Spec.SerialNumber
 	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
-	if err != nil || c.config.Clock.Now().After(certificate.NotAfter) {
+	if err != nil {
 		return "", nil // a certificate that is too large for its record cannot be used
+	}
+	if c.config.Clock.Now().After(certificate.NotAfter) {
+		return "", c.markExpired(ctx, record, reason)
 	}
 	if stored := c.config.Mirror.Lookup(certificate); stored != nil && stored.Status.SerialNumber == serial && record.Status.RevocationTime != nil {
 		return "", nil
@@ -134,4 +137,20 @@ func (c *creation) revokeRenewal(ctx context.Context, record *pkiv1alpha1.Issued
 	default:
 		return "", err
 	}
+}
+
+// markExpired keeps an expired certificate from renewing itself in a grace period, even after the revocations of its
+// series are deleted. It needs no entry in a CRL.
+func (c *creation) markExpired(
+	ctx context.Context, record *pkiv1alpha1.IssuedCertificate, reason pkiv1alpha1.RevocationReason,
+) error {
+	if record.Status.RevocationTime != nil {
+		return nil
+	}
+	revocation := &pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{Reason: reason}}
+	revocation.CreationTimestamp.Time = c.config.Clock.Now()
+	if err := c.config.Records.MarkRevoked(ctx, record.Name, revocation); !apierrors.IsNotFound(err) {
+		return err
+	}
+	return nil
 }

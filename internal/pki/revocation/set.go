@@ -151,6 +151,25 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 	return nil
 }
 
+// SerialRevoked reports whether any issuer's certificate with the given serial number is revoked.
+func (s *Set) SerialRevoked(serial string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.bySerial[serial]) > 0
+}
+
+// LastRevision returns the etcd revision of the latest revocation that applies to an issuer.
+func (s *Set) LastRevision(issuer []byte) (last int64) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for _, e := range s.byName {
+		if e.revision > last && e.covers(issuer) {
+			last = e.revision
+		}
+	}
+	return last
+}
+
 // Compromised reports whether any certificate for the given key was revoked with the reason keyCompromise.
 func (s *Set) Compromised(key crypto.PublicKey) bool {
 	s.mu.RLock()

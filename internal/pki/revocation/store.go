@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 
@@ -36,6 +37,7 @@ type Etcd interface {
 // entirely if one value were unreadable.
 type store struct {
 	Etcd
+	config      *storagebackend.ConfigForResource
 	prefix      string
 	codec       runtime.Codec
 	transformer value.Transformer
@@ -45,7 +47,7 @@ func newStore(client Etcd, options generic.RESTOptions) store {
 	config := options.StorageConfig
 	s := store{
 		Etcd: client, prefix: etcdkeys.Prefix(cmp.Or(config.Prefix, etcd.DefaultPrefix), options.ResourcePrefix),
-		codec: config.Codec, transformer: config.Transformer,
+		config: config, codec: config.Codec, transformer: config.Transformer,
 	}
 	if s.transformer == nil {
 		s.transformer = identity.NewEncryptCheckTransformer()

@@ -30,6 +30,7 @@ import (
 func (s *Services) ExtendEndpoints(group string, storage map[string]rest.Storage, config *genericapiserver.Config) error {
 	switch group {
 	case certificatesv1.GroupName:
+		s.checker.Bundles, _ = storage["clustertrustbundles"].(rest.Lister)
 		return extend(storage, "certificatesigningrequests/status", func(status certificatesigningrequest.StatusEndpoint) rest.Storage {
 			return certificatesigningrequest.CountIssued(certrecords.WithRecording(status, s.recorder()))
 		})
@@ -67,6 +68,7 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		}
 		open(c.Etcd, options)
 	}
+	s.checker.Authorities, _ = authorities.(rest.Lister)
 	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)
 
 	issuances := issuance.Config{

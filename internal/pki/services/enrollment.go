@@ -4,6 +4,8 @@
 package services
 
 import (
+	"net/http"
+
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
@@ -17,9 +19,15 @@ func (s *Services) EnableEnrollment(config *genericapiserver.Config, hold rollba
 	service := grants.New(grants.Config{
 		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Revocations: s.revocations,
 		EndWhen: s.enforcer.EndWhen, FindSigner: s.findSigner, SingleReplica: c.EmbeddedEtcd, Clock: c.Clock, Hold: hold,
+		RecordsWithName: s.index.WithName,
 	})
 	config.Authentication.Authenticator = service.Authenticator(config.Authentication.Authenticator)
 	config.Authorization.Authorizer = service.Authorizer(config.Authorization.Authorizer)
 	s.enrollment = service
 	return service
+}
+
+// WithRenewalCheck serves the checks of idle machines. Install it before authentication, if enrollment is enabled.
+func (s *Services) WithRenewalCheck(handler http.Handler) http.Handler {
+	return s.checker.Handler(handler)
 }

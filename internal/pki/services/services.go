@@ -41,8 +41,11 @@ type Config struct {
 	EmbeddedEtcd bool
 	// Retention is how long records and revocations are kept after their certificate expires.
 	Retention time.Duration
-	Clock     clock.PassiveClock
-	Scheme    *scheme.Scheme
+	// ShortenRenewed is passed to the cleaner.
+	ShortenRenewed bool
+	CRLLifetime    time.Duration
+	Clock          clock.PassiveClock
+	Scheme         *scheme.Scheme
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -54,6 +57,7 @@ type Services struct {
 	index       *revocation.Index
 	crls        *revocation.CRLs
 	cleaner     certrecords.Cleaner
+	checker     *grants.Checker
 	// enforcer and clientCA are set by the Enforce method, in standalone mode only. In aggregated mode, kube-apiserver
 	// authenticates clients.
 	enforcer *revocation.Enforcer
@@ -73,9 +77,11 @@ func New(c Config) (*Services, error) {
 	}
 	s.records = certrecords.Client{API: client.IssuedCertificates()}
 	s.index = revocation.NewIndex(s.records, c.EmbeddedEtcd)
-	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: c.Clock}
+	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: c.Clock, Lifetime: c.CRLLifetime}
+	s.checker = &grants.Checker{Catalog: s.catalog, Revocations: s.revocations, CRLLifetime: c.CRLLifetime, Clock: c.Clock}
 	s.cleaner = certrecords.Cleaner{
-		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Retention: c.Retention, Clock: c.Clock,
+		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Scan: s.index.Scan,
+		Retention: c.Retention, ShortenRenewed: c.ShortenRenewed, GracePeriod: s.gracePeriod, Clock: c.Clock,
 	}
 	return s, nil
 }
@@ -100,6 +106,10 @@ func (s *Services) recorder() certrecords.Recorder {
 
 // findSigner returns nil if this server does not run the named signer.
 func (s *Services) findSigner(name string) *signing.Signer { return s.signers.Find(name) }
+
+func (s *Services) gracePeriod(name string) time.Duration {
+	return s.findSigner(name).RenewalGracePeriod()
+}
 
 // HasCA reports whether the named CA is loaded.
 func (s *Services) HasCA(name string) bool {

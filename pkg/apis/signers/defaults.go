@@ -19,6 +19,8 @@ const (
 	defaultMinDuration = 10 * time.Minute
 	// defaultMaxDuration is the default of kube-controller-manager's --cluster-signing-duration.
 	defaultMaxDuration = 365 * 24 * time.Hour
+	// maxRenewalGracePeriod bounds the time for which an expired certificate is a credential.
+	maxRenewalGracePeriod = 365 * 24 * time.Hour
 )
 
 // These constants name the signer for TLS server certificates and its generated CA. Both are part of the Standalone
@@ -35,17 +37,30 @@ const (
 	ClientAuthority  = "pinnace-client"
 )
 
+// These constants name the signer for machines that are both TLS server and client to each other, and its generated CA.
+// Both are part of the Standalone configuration.
+const (
+	PeerSignerName = "pinnace.dev/peer"
+	PeerAuthority  = "pinnace-peer"
+)
+
 // Standalone returns the configuration for standalone mode if --signers-config is not set. It extends the result of Default with
-// a signer for TLS servers and one for their clients. Each has its own CA, whose certificates cannot log in to this server.
+// signers for TLS servers, their clients, and peers. Each has its own CA, whose certificates cannot log in to this server.
 func Standalone() *Configuration {
 	config := Default()
-	config.Authorities = []Authority{{Name: ServingAuthority}, {Name: ClientAuthority}}
+	config.Authorities = []Authority{{Name: ServingAuthority}, {Name: ClientAuthority}, {Name: PeerAuthority}}
 	config.Signers = append(config.Signers, Signer{
 		SignerName: ServingSignerName, Authority: ServingAuthority, MaxDuration: duration(90 * 24 * time.Hour),
 		Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment, certificatesv1.UsageServerAuth},
 	}, Signer{
 		SignerName: ClientSignerName, Authority: ClientAuthority, MaxDuration: duration(90 * 24 * time.Hour),
 		Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment, certificatesv1.UsageClientAuth},
+	}, Signer{
+		SignerName: PeerSignerName, Authority: PeerAuthority, MaxDuration: duration(90 * 24 * time.Hour),
+		Usages: []certificatesv1.KeyUsage{
+			certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment,
+			certificatesv1.UsageServerAuth, certificatesv1.UsageClientAuth,
+		},
 	})
 	return config
 }

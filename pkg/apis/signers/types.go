@@ -106,6 +106,9 @@ type Signer struct {
 	// SelfRenewal lets the certificates of this signer renew themselves with their key, without a new approval, until they are
 	// revoked or expire. It is supported only in standalone mode. Default: false.
 	SelfRenewal bool `json:"selfRenewal,omitempty"`
+	// RenewalGracePeriod is how long after its expiry a certificate may still renew itself, at most 365 days. It never
+	// applies to a revoked series. It is supported only in standalone mode. Default: 0.
+	RenewalGracePeriod *Duration `json:"renewalGracePeriod,omitempty"`
 	// Retention is how long CSRs for this signer are kept. Unset fields default to the top-level retention.
 	Retention Retention `json:"retention,omitzero"`
 }

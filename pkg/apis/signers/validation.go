@@ -129,6 +129,11 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 	if len(errs) == 0 && s.MaxDuration.Duration < s.MinDuration.Duration {
 		errs = append(errs, field.Invalid(path.Child("maxDuration"), s.MaxDuration.String(), "must be at least minDuration, "+s.MinDuration.String()))
 	}
+	if grace, path := s.RenewalGracePeriod, path.Child("renewalGracePeriod"); grace != nil {
+		if errs = append(errs, grace.validate(0, path)...); grace.Duration > maxRenewalGracePeriod {
+			errs = append(errs, field.Invalid(path, grace.String(), "must be at most 365d"))
+		}
+	}
 	errs = append(errs, s.validateUsages(path.Child("usages"))...)
 	errs = append(errs, validateKeys(s.Keys, path.Child("keys"))...)
 	errs = append(errs, s.validateExtensions(path.Child("extensions"))...)

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/google/cel-go/cel"
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -58,6 +59,14 @@ func (s *Signer) KeyID() string { return s.authority.ID() }
 
 // SelfRenewal reports whether the signer's certificates may renew themselves.
 func (s *Signer) SelfRenewal() bool { return s.config.SelfRenewal }
+
+// RenewalGracePeriod returns how long after its expiry a certificate may still renew itself. s may be nil.
+func (s *Signer) RenewalGracePeriod() time.Duration {
+	if s == nil || s.config.RenewalGracePeriod == nil {
+		return 0
+	}
+	return s.config.RenewalGracePeriod.Duration
+}
 
 // CopiesExtension reports whether the signer copies the extension with this OID from a request.
 func (s *Signer) CopiesExtension(oid string) bool { return slices.Contains(s.config.Extensions, oid) }

@@ -18,13 +18,34 @@ type Certificates struct {
 	RecordRetention time.Duration
 	// CRLAddress is the host:port on which CRLs are served over plain HTTP. Empty disables the listener.
 	CRLAddress string
+	// CRLLifetime is how long a client may use a CRL. Zero means the default.
+	CRLLifetime time.Duration
+
+	retentionFlag *pflag.Flag
 }
 
-func newCertificates() Certificates { return Certificates{RecordRetention: 30 * 24 * time.Hour} }
+const (
+	defaultRecordRetention         = 30 * 24 * time.Hour
+	minCRLLifetime, maxCRLLifetime = time.Hour, 365 * 24 * time.Hour
+)
+
+func newCertificates() Certificates {
+	return Certificates{RecordRetention: defaultRecordRetention, CRLLifetime: 24 * time.Hour}
+}
+
+// RecordRetentionIsSet reports whether RecordRetention was chosen. Only then does it also apply to the records of
+// certificates that have renewed themselves.
+func (c Certificates) RecordRetentionIsSet() bool {
+	return c.RecordRetention != defaultRecordRetention || c.retentionFlag != nil && c.retentionFlag.Changed
+}
 
 func (c *Certificates) addFlags(flags *pflag.FlagSet) {
 	flags.DurationVar(&c.RecordRetention, "certificate-record-retention", c.RecordRetention,
-		"Amount of time to retain the record and the revocation of a certificate after it expires. 0 deletes them on expiry.")
+		"Amount of time to retain the record and the revocation of a certificate after it expires. 0 deletes them on expiry. "+
+			"Unless you set this flag, a certificate that has renewed itself keeps its record only for one more lifetime.")
+	c.retentionFlag = flags.Lookup("certificate-record-retention")
+	flags.DurationVar(&c.CRLLifetime, "crl-lifetime", c.CRLLifetime,
+		"How long a CRL is valid, from 1h to 8760h. Clients that check CRLs tolerate an outage of two thirds of that.")
 	flags.StringVar(&c.CRLAddress, "crl-address", c.CRLAddress,
 		"Address on which to serve CRLs over plain HTTP and without authentication, such as :8080. A signer's crlBaseURL should lead there.")
 }
@@ -33,6 +54,9 @@ func (c *Certificates) validate() []error {
 	var errs []error
 	if c.RecordRetention < 0 {
 		errs = append(errs, fmt.Errorf("--certificate-record-retention must not be negative: %s", c.RecordRetention))
+	}
+	if c.CRLLifetime != 0 && (c.CRLLifetime < minCRLLifetime || c.CRLLifetime > maxCRLLifetime) {
+		errs = append(errs, fmt.Errorf("--crl-lifetime must be between 1h and 8760h: %s", c.CRLLifetime))
 	}
 	if c.CRLAddress != "" {
 		_, port, err := net.SplitHostPort(c.CRLAddress)

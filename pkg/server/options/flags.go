@@ -87,7 +87,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+
-				"reloaded when it changes. By default the server's CA signs for the kubernetes.io signers, separate CAs for pinnace.dev/serving and pinnace.dev/client, and approval is manual.")
+				"reloaded when it changes. By default the server's CA signs for the kubernetes.io signers, separate CAs for pinnace.dev/serving, /client and /peer, and approval is manual.")
 	} else {
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers for CSRs and pod certificates. This SignersConfiguration also sets automatic approval and "+

@@ -51,22 +51,22 @@ func TestChartDefaultSignerMatchesStandalone(t *testing.T) {
 func TestChartAddsDefaultSigner(t *testing.T) {
 	t.Parallel()
 	const own = `--set-json=signersConfig={"authorities":[{"name":"AUTHORITY"}],"signers":[{"signerName":"SIGNER","authority":"AUTHORITY"}]}`
-	const serving, client = signers.ServingSignerName, signers.ClientSignerName
+	const serving, client, peer = signers.ServingSignerName, signers.ClientSignerName, signers.PeerSignerName
 	configure := func(signer, authority string) string {
 		return strings.NewReplacer("SIGNER", signer, "AUTHORITY", authority).Replace(own)
 	}
 	for name, test := range map[string]struct{ args, want []string }{
-		"takeover":                   {[]string{"--set=mode=takeover"}, []string{serving, client}},
+		"takeover":                   {[]string{"--set=mode=takeover"}, []string{serving, client, peer}},
 		"turned off":                 {args: []string{"--set=defaultSigner=false"}},
 		"upgrade":                    {args: []string{"--is-upgrade"}},
-		"upgrade that asks for it":   {[]string{"--is-upgrade", "--set=defaultSigner=true"}, []string{serving, client}},
+		"upgrade that asks for it":   {[]string{"--is-upgrade", "--set=defaultSigner=true"}, []string{serving, client, peer}},
 		"template, maybe an upgrade": {args: []string{"--set=etcd.external.servers={https://etcd.example:2379}"}},
 		"own file":                   {args: []string{"--set=extraArgs={--signers-config=/own.yaml}"}},
-		"other signers":              {[]string{configure("example.com/a", "a")}, []string{"example.com/a", serving, client}},
-		"own CA for the signer":      {[]string{"--set=signersConfig.authorities[0].name=pinnace-serving"}, []string{serving, client}},
+		"other signers":              {[]string{configure("example.com/a", "a")}, []string{"example.com/a", serving, client, peer}},
+		"own CA for the signer":      {[]string{"--set=signersConfig.authorities[0].name=pinnace-serving"}, []string{serving, client, peer}},
 		"signer name in use":         {[]string{configure("pinnace.dev/*", "a")}, []string{"pinnace.dev/*"}},
-		"authority name in use":      {[]string{configure("example.com/a", "pinnace-serving")}, []string{"example.com/a", client}},
-		"own client signer":          {[]string{configure(client, "pinnace-client")}, []string{client, serving}},
+		"authority name in use":      {[]string{configure("example.com/a", "pinnace-serving")}, []string{"example.com/a", client, peer}},
+		"own client signer":          {[]string{configure(client, "pinnace-client")}, []string{client, serving, peer}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
@@ -85,7 +85,7 @@ func TestChartOverridesDefaultSigner(t *testing.T) {
 	for _, entry := range []string{`"nativeRequests":true`, `"nativeRequests":true,"authority":"pinnace-serving"`} {
 		out := renderChart(t, `--set-json=signersConfig.signers=[{"signerName":"pinnace.dev/serving",`+entry+`}]`)
 		got := signersOf(t, out)
-		if len(got) != 2 || !got[0].NativeRequests || got[1].NativeRequests ||
+		if len(got) != 3 || !got[0].NativeRequests || got[1].NativeRequests ||
 			got[0].Authority != signers.ServingAuthority || got[0].MaxDuration.Hours() != 90*24 {
 			t.Errorf("%s: got signers %+v, want the default signer with nativeRequests", entry, got)
 		}

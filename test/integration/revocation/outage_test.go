@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,6 +24,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -125,6 +127,9 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 		if _, err := holder.get(t, "/api"); !apierrors.IsServiceUnavailable(err) {
 			t.Errorf("a machine during the outage: got %v, want 503", err)
 		}
+	}
+	if code, _ := b.check(t, enrollauth.Check{Serial: enrolled.serial()}, ""); code != http.StatusServiceUnavailable {
+		t.Errorf("a renewal check during the outage: got %d, want 503", code)
 	}
 	require.NoError(t, carol.login(t.Context()))
 	if _, err := connect(operator).issueDirectly(t, servingSigner); !apierrors.IsServiceUnavailable(err) {

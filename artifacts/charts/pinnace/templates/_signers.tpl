@@ -4,7 +4,7 @@
 */ -}}
 
 {{/*
-The release's default signers: "serving client", "serving" or none. An upgrade must not start to sign unasked, so "auto" keeps what the
+The release's default signers: "serving client peer", the first of those, or none. An upgrade must not start to sign unasked, so "auto" keeps what the
 Service's annotations record. "helm template" also reports an upgrade as an installation, but only an installation can use newly generated
 etcd certificates.
 */}}
@@ -14,12 +14,13 @@ etcd certificates.
 {{- fail "defaultSigner requires aggregated mode: a standalone server has its default signers unless you set signersConfig" }}
 {{- end }}
 {{- else if kindIs "bool" .Values.defaultSigner }}
-{{- if .Values.defaultSigner }}serving client{{ end }}
+{{- if .Values.defaultSigner }}serving client peer{{ end }}
 {{- else if join " " .Values.extraArgs | contains "--signers-config" }}
 {{- else if .Release.IsUpgrade }}
 {{- $recorded := lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" dict }}
-{{- if get $recorded "pinnace.dev/default-signer" }}serving{{ if get $recorded "pinnace.dev/default-client-signer" }} client{{ end }}{{ end }}
-{{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (lookup "v1" "Namespace" "" "kube-system") }}serving client
+{{- if get $recorded "pinnace.dev/default-signer" }}serving{{ if get $recorded "pinnace.dev/default-client-signer" }} client{{ end }}
+{{- if get $recorded "pinnace.dev/default-peer-signer" }} peer{{ end }}{{ end }}
+{{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (lookup "v1" "Namespace" "" "kube-system") }}serving client peer
 {{- end }}
 {{- end }}
 
@@ -48,7 +49,9 @@ if signersConfig defines it completely, or uses its CA for another signer.
 {{- if or (has .signerName (list $name "pinnace.dev/*")) (and $ownCA (eq (toString .authority) $authority)) }}{{ $add = false }}{{ end }}
 {{- end }}
 {{- if $add }}
-{{- $usages := list "digital signature" "key encipherment" (eq $purpose "serving" | ternary "server auth" "client auth") }}
+{{- $usages := list "digital signature" "key encipherment" }}
+{{- if ne $purpose "client" }}{{ $usages = append $usages "server auth" }}{{ end }}
+{{- if ne $purpose "serving" }}{{ $usages = append $usages "client auth" }}{{ end }}
 {{- $signer := dict "signerName" $name "authority" $authority "maxDuration" "90d" "usages" $usages }}
 {{- if $.Values.formerTakeover }}{{ $_ := set $signer "nativeRequests" true }}{{ end }}
 {{- range $field, $value := $overrides }}{{ $_ := set $signer $field $value }}{{ end }}

@@ -14,6 +14,9 @@ kind: Service
     {{- if include "pinnace.defaultSigner" . | contains "client" }}
     pinnace.dev/default-client-signer: "true"
     {{- end }}
+    {{- if include "pinnace.defaultSigner" . | contains "peer" }}
+    pinnace.dev/default-peer-signer: "true"
+    {{- end }}
     {{- with .Values.service.annotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

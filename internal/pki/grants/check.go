@@ -1,0 +1,178 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package grants
+
+import (
+	"context"
+	"fmt"
+	"hash/crc32"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/utils/clock"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	// snapshotLifetime is how long one reading of the watch caches serves all checks.
+	snapshotLifetime = time.Second
+	// A machine's ETag changes once per fullReadPeriod, so that it also notices what the ETag does not cover. If the
+	// machine keeps CRLs, it changes crlReadsPerLifetime times before one expires.
+	fullReadPeriod, crlReadsPerLifetime = 24 * time.Hour, 12
+	// settlingTime is how long other replicas may still have the previous keys. The ETag changes again after that, in
+	// case the machine has read from such a replica.
+	settlingTime = 2 * keyring.MaxStaleness
+	// maxCheckQueryBytes bounds the work for a request, which anyone can send.
+	maxCheckQueryBytes = 16 << 10
+)
+
+// CheckedRevocations is what a Checker needs of this replica's copy of the revocations.
+type CheckedRevocations interface {
+	// Check fails if the copy may be out of date.
+	Check() error
+	SerialRevoked(serial string) bool
+	LastRevision(issuer []byte) int64
+}
+
+// Checker tells idle machines whether anything that they keep in files has changed. It reads only memory, and reveals
+// nothing but hashes and what a CRL has.
+type Checker struct {
+	Catalog     *cacontroller.Catalog
+	Revocations CheckedRevocations
+	CRLLifetime time.Duration
+	Clock       clock.PassiveClock
+	// Bundles and Authorities are the storage of ClusterTrustBundles and CertificateAuthorities. If one is nil,
+	// there are no checks, and machines watch instead.
+	Bundles, Authorities rest.Lister
+
+	mu      sync.Mutex
+	current snapshot
+}
+
+// snapshot holds the versions of what machines read. They derive from content, so that all replicas agree on them.
+type snapshot struct {
+	takenAt time.Time
+	// keys covers the keys of all CAs, and keysChangedAt is when this replica saw a change.
+	keys          string
+	keysChangedAt time.Time
+	// roots and crls are by signer name, which can be a wildcard.
+	roots, crls map[string]string
+}
+
+// Handler serves enrollauth.CheckPath, and passes other requests to next. It runs before authentication.
+func (c *Checker) Handler(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != enrollauth.CheckPath || r.Method != http.MethodGet || len(r.URL.RawQuery) > maxCheckQueryBytes ||
+			c.Bundles == nil || c.Authorities == nil {
+			next.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Cache-Control", "no-cache, private")
+		w.Header().Set("Connection", "close") // as for anonymous HTTP/2 clients
+		check := enrollauth.ParseCheck(r.URL.Query())
+		switch tag, err := c.tag(r.Context(), check); {
+		case err != nil: // omit the cause, which can have etcd's address
+			http.Error(w, "this replica is not current", http.StatusServiceUnavailable)
+		case c.Revocations.SerialRevoked(check.Serial):
+			w.WriteHeader(http.StatusGone)
+		// A proxy that compresses responses makes their ETags weak.
+		case strings.Contains(r.Header.Get("If-None-Match"), tag):
+			w.Header().Set("ETag", tag)
+			w.WriteHeader(http.StatusNotModified)
+		default:
+			w.Header().Set("ETag", tag)
+		}
+	})
+}
+
+func (c *Checker) tag(ctx context.Context, check enrollauth.Check) (string, error) {
+	if err := c.Revocations.Check(); err != nil {
+		return "", err
+	}
+	s, err := c.snapshot(ctx)
+	if err != nil {
+		return "", err
+	}
+	period := fullReadPeriod
+	if len(check.CRLs) > 0 {
+		period = min(period, c.CRLLifetime/crlReadsPerLifetime)
+	}
+	// Each machine's periods start at another time.
+	offset := time.Duration(crc32.ChecksumIEEE([]byte(check.Serial))) * time.Millisecond
+	now := c.Clock.Now()
+	content := fmt.Appendln(nil, s.keys, now.Sub(s.keysChangedAt) < settlingTime, now.Add(offset).Truncate(period).Unix())
+	for _, signer := range check.Roots {
+		content = fmt.Appendln(content, s.roots[signer], s.roots[wildcardOf(signer)])
+	}
+	for _, signer := range check.CRLs {
+		content = fmt.Appendln(content, s.crls[signer], s.crls[wildcardOf(signer)], c.CRLLifetime)
+	}
+	return `"` + certid.Hash(content) + `"`, nil
+}
+
+func wildcardOf(signer string) string {
+	domain, _, _ := strings.Cut(signer, "/")
+	return domain + "/*"
+}
+
+func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.current.takenAt) < snapshotLifetime {
+		return c.current, nil
+	}
+	ctx, cancel := context.WithTimeout(serveruser.Context(ctx), snapshotLifetime)
+	defer cancel()
+	bundles, err := c.Bundles.List(ctx, &metainternalversion.ListOptions{ResourceVersion: "0"})
+	if err != nil {
+		return snapshot{}, err
+	}
+	authorities, err := c.Authorities.List(ctx, &metainternalversion.ListOptions{ResourceVersion: "0"})
+	if err != nil {
+		return snapshot{}, err
+	}
+	s := snapshot{
+		takenAt: time.Now(), keysChangedAt: c.current.keysChangedAt, roots: map[string]string{}, crls: map[string]string{},
+	}
+	for _, bundle := range bundles.(*certificatesv1.ClusterTrustBundleList).Items {
+		signer := bundle.Spec.SignerName
+		if strings.HasSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath) {
+			signer = wildcardOf(signer)
+		}
+		s.roots[signer] += certid.Hash([]byte(bundle.Spec.TrustBundle))
+	}
+	var keys []byte
+	for _, authority := range authorities.(*pkiv1alpha1.CertificateAuthorityList).Items {
+		for _, key := range authority.Status.Keys {
+			keys = fmt.Appendln(keys, key.ID, key.Phase)
+		}
+	}
+	for _, authority := range c.Catalog.All() {
+		crl := authority.Name
+		for _, key := range authority.Ring.Keys {
+			keys = append(keys, key.Certificate().Raw...)
+			crl = fmt.Sprintln(crl, c.Revocations.LastRevision(key.Certificate().RawSubject))
+		}
+		for _, signer := range slices.Concat(authority.Signers, authority.PodSigners) {
+			s.crls[signer.Name] = crl
+		}
+	}
+	if s.keys = certid.Hash(keys); c.current.keys != "" && s.keys != c.current.keys {
+		s.keysChangedAt = c.Clock.Now()
+	}
+	c.current = s
+	return s, nil
+}
