@@ -12,13 +12,18 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const authorityTimeout, forcedCheckTimeout = 2 * time.Minute, 20 * time.Second
+const (
+	authorityTimeout, forcedCheckTimeout = 2 * time.Minute, 20 * time.Second
+	// maxListedMachines keeps the output for a large fleet readable.
+	maxListedMachines = 20
+)
 
 func newCARotate(o Options) *cobra.Command {
 	var publishFor time.Duration
@@ -52,10 +57,38 @@ has leaked, use "ca replace" instead.`,
 		}
 		c.printLine("Published the new root of CA %s", authority.Name)
 		printSchedule(c, authority)
+		if showMoved(ctx, c, authorities, authority, forcedCheckTimeout) {
+			c.printLine(`To follow the machines once the new key signs, run "%s ca retire %s --dry-run"`,
+				c.Root().Name(), authority.Name)
+		}
 		return nil
 	})
-	durationFlag(command.Flags(), &publishFor, "publish-for", day, "How long the new root is published before it signs.")
+	durationFlag(command.Flags(), &publishFor, "publish-for", day, "How long the new root is published before it signs. "+
+		"Machines that renew themselves look for it every 20 minutes by default.")
 	return command
+}
+
+// showMoved reports how many machines have a certificate from the newest key, and returns whether any has none. A
+// timeout of 0 sets no limit of its own.
+func showMoved(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
+	authority *pkiv1alpha1.CertificateAuthority, timeout time.Duration,
+) bool {
+	if timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, timeout, fmt.Errorf("it took more than %s", timeout))
+		defer cancel()
+	}
+	defer time.AfterFunc(2*time.Second, func() { c.report("Waiting for the server to list the certificate records") }).Stop()
+	const format = "Moved to the new key: %d of %s"
+	moved, all, err := authorities.Moved(ctx, authority)
+	if err != nil && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) {
+		c.report("Warning: cannot count the machines that have moved: %v", err)
+	} else if all > 0 && c.json {
+		c.report(format, moved, counted(all, "machine"))
+	} else if all > 0 {
+		c.printLine(format, moved, counted(all, "machine"))
+	}
+	return moved < all
 }
 
 func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority) {
@@ -80,7 +113,7 @@ func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority
 }
 
 func newCARetire(o Options) *cobra.Command {
-	var force bool
+	var force, dryRun bool
 	command := newClientCommand(o, &cobra.Command{
 		Use:   "retire NAME",
 		Short: "Distrust the previous roots of a CA now",
@@ -88,8 +121,8 @@ func newCARetire(o Options) *cobra.Command {
 their certificates to expire. Those certificates stop working, and this cannot be
 undone. If a key has leaked, use "ca replace" instead.
 
-Use it once every certificate is renewed. To check that, run
-"certificate list --retiring --state=valid --not-renewed".
+Use it once every certificate is renewed. --dry-run shows how many machines have
+moved, and "certificate list --retiring --state=valid --not-renewed" the others.
 
 Without --force, the command names the machines that it would cut off from the
 server, and changes nothing: those whose login or self-renewing certificate is
@@ -106,8 +139,19 @@ from a previous key, and those that may not have the server's new root.`,
 		if err != nil {
 			return err
 		}
+		if dryRun && len(plan.Removed) > 0 {
+			showMoved(ctx, c, authorities, plan.CertificateAuthority, 0)
+		} else if len(plan.Removed) > 0 {
+			showMoved(ctx, c, authorities, plan.CertificateAuthority, forcedCheckTimeout)
+		}
 		if err := checkCutOff(ctx, c, authorities, plan, force); err != nil {
 			return err
+		}
+		if dryRun && c.json {
+			return printJSON(c.OutOrStdout(), plan.CertificateAuthority)
+		} else if dryRun {
+			c.printLine("CA %s would retire %s (dry run)", plan.Name, counted(len(plan.Removed), "key"))
+			return nil
 		}
 		removal, loginEnded, err := authorities.Retire(ctx, plan)
 		if loginEnded {
@@ -133,6 +177,7 @@ from a previous key, and those that may not have the server's new root.`,
 	})
 	command.Flags().BoolVar(&force, "force", false,
 		"Retire the keys even if that cuts off machines, or if that cannot be checked.")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "Only show how many machines have moved, and which would be cut off.")
 	return command
 }
 
@@ -158,8 +203,11 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 		return nil
 	}
 	c.report("Warning: retiring cuts off %s:", counted(len(machines), "machine"))
-	for _, machine := range machines {
+	for _, machine := range machines[:min(len(machines), maxListedMachines)] {
 		c.report("  %s", machine)
+	}
+	if len(machines) > maxListedMachines {
+		c.report("  and %d more", len(machines)-maxListedMachines)
 	}
 	if force {
 		c.report("A certificate from the retired key needs a new token or kubeconfig. Other machines only need the new root, unless they have it.")

@@ -10,12 +10,15 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
@@ -31,11 +34,11 @@ type renewFlags struct {
 func newCertificateRenew(o Options) *cobra.Command {
 	f := &renewFlags{}
 	command := newClientCommand(o, &cobra.Command{
-		Use:   "renew NAME",
-		Short: "Renew a certificate once, or keep it renewed",
+		Use:   "renew NAME...",
+		Short: "Renew certificates once, or keep them renewed",
 		Long: `Refresh NAME-ca.crt from the signer's trust bundle, and renew NAME.crt if it is
-due: when a third of its lifetime remains, or its root is no longer trusted.
-The new certificate has the same key, names, usages and lifetime.
+due: when about a third of its lifetime remains, or its root is no longer
+trusted. The new certificate has the same key, names, usages and lifetime.
 
 A certificate renews itself if its token or its signer allows that. It then needs
 no kubeconfig and no approval, and is also due when its CA has a new key. The
@@ -45,6 +48,9 @@ used only if a flag selects it, or if it is for the same server.
 
 Any other renewal needs approval like a first request. If that comes after
 --timeout, the next run installs the certificate.
+
+The flags apply to each NAME. If one certificate is revoked or cannot be renewed,
+the others are still kept current, and the command fails once it ends.
 
 Files are replaced atomically and keep their permissions and encoding. Even if
 the command is killed, the key matches the certificate.
@@ -58,8 +64,8 @@ fails.`,
   pinnace certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
 
   # As a service
-  pinnace certificate renew web --watch --approve`,
-		Args:              oneArg,
+  pinnace certificate renew web db --watch --approve`,
+		Args:              someArgs,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, f.run)
 	flags := command.Flags()
@@ -75,11 +81,15 @@ fails.`,
 func addRenewalFlags(flags *pflag.FlagSet, renewal *enrollment.Renewal, watch *bool) {
 	flags.BoolVar(watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. "+
 		"It exits if the certificate is revoked, or has expired and cannot be renewed. --timeout does not apply.")
+	durationFlag(flags, &renewal.CheckInterval, "check-interval", enrollment.DefaultCheckInterval,
+		"How often --watch asks the server for a revocation or a new root, between 1s and 1h. "+
+			"After a rotation, it renews at a random time within six intervals.")
 	flags.BoolVar(&renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
 	flags.Var((*commandList)(&renewal.ReloadCommands), "reload-command",
 		"Shell command to run after any file has changed, whoever changed it. Can be repeated. "+
 			"If it fails or takes over 5 minutes, it is run again the next time.")
-	durationFlag(flags, &renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime. Ignored, with a warning, unless it is shorter than the lifetime.")
+	durationFlag(flags, &renewal.Before, "renew-before", 0, "Renew when this much time remains or slightly earlier, instead of a third of the lifetime. "+
+		"Ignored, with a warning, unless it is shorter than the lifetime.")
 	durationFlag(flags, &renewal.Duration, "duration", 0,
 		"Lifetime to ask for. Defaults to the one that was requested before.")
 	addApprovalFlags(flags, &renewal.Options)
@@ -110,26 +120,88 @@ func (c *clientCommand) retryIfTimeoutIsSet(
 	return enrollment.Retry(ctx, c.report, run)
 }
 
-func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) error {
-	renewal := f.renewal
-	renewal.Locate = c.connection.ForSelfRenewal
-	var err error
-	renewal.Files, err = filesOf(args[0])
-	if err == nil && renewal.Key.Type != "" && !renewal.Key.New {
-		err = errors.New("--key-type requires --new-key")
+// completeRenewal checks the flags of addRenewalFlags, and sets the callbacks.
+func (c *clientCommand) completeRenewal(renewal *enrollment.Renewal) (err error) {
+	if interval := renewal.CheckInterval; interval < time.Second || interval > time.Hour {
+		err = fmt.Errorf("--check-interval must be between 1s and 1h, not %s", formatDuration(interval))
 	}
-	if err := errors.Join(err, validateKeyFlags(renewal.Key), c.completeOptions(&renewal.Options)); err != nil {
+	var reloading sync.Mutex
+	renewal.Reload = func(command string) error {
+		reloading.Lock()
+		defer reloading.Unlock()
+		return runReload(c, command)
+	}
+	return errors.Join(err, c.completeOptions(&renewal.Options))
+}
+
+// complete returns a Renewal for each name.
+func (f *renewFlags) complete(c *clientCommand, names []string) (renewals []*enrollment.Renewal, _ error) {
+	key := f.renewal.Key
+	errs := []error{validateKeyFlags(key), c.completeRenewal(&f.renewal)}
+	if key.Type != "" && !key.New {
+		errs = append(errs, errors.New("--key-type requires --new-key"))
+	}
+	if len(names) > 1 && key.KeyFile+key.RequestFile != "" {
+		errs = append(errs, errors.New("--key and --csr apply to one certificate, so give only one NAME"))
+	}
+	seen := sets.New[string]()
+	for _, name := range names {
+		renewal := f.renewal
+		renewal.Locate = c.connection.ForSelfRenewal
+		var err error
+		renewal.Files, err = filesOf(name)
+		errs = append(errs, err)
+		if len(names) > 1 {
+			renewal.Report = func(format string, args ...any) { c.report("%s: %s", name, fmt.Sprintf(format, args...)) }
+		}
+		if path, _ := filepath.Abs(string(renewal.Files)); !seen.Has(path) {
+			seen.Insert(path)
+			renewals = append(renewals, &renewal)
+		}
+	}
+	return renewals, errors.Join(errs...)
+}
+
+func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) error {
+	renewals, err := f.complete(c, args)
+	if err != nil {
 		return usageError{err}
 	}
-	renewal.Reload = func(command string) error { return runReload(c, command) }
-	if f.watch {
-		return renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = printRenewal(c, result) })
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var printing sync.Mutex
+	show := func(result enrollment.Result) error {
+		printing.Lock()
+		defer printing.Unlock()
+		return printRenewal(c, result)
 	}
-	result, err := c.retryIfTimeoutIsSet(ctx, func() (enrollment.Result, error) { return renewal.Run(ctx, c.connect) })
-	if err == nil || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
-		err = errors.Join(err, printRenewal(c, result))
+	run := func(renewal *enrollment.Renewal) error {
+		if !f.watch {
+			result, err := c.retryIfTimeoutIsSet(ctx, func() (enrollment.Result, error) { return renewal.Run(ctx, c.connect) })
+			if err == nil || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
+				err = errors.Join(err, show(result))
+			}
+			return err
+		}
+		err := renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = show(result) })
+		if !enrollment.HasEnded(err) {
+			cancel() // the command line is wrong, which the user must see at once
+		} else if cause, _, _ := strings.Cut(err.Error(), "\n"); len(renewals) > 1 {
+			renewal.Report("No longer renewing: %s", cause)
+		}
+		return err
 	}
-	return err
+	var wg sync.WaitGroup
+	errs := make([]error, len(renewals))
+	for i, renewal := range renewals {
+		wg.Go(func() {
+			if errs[i] = run(renewal); errs[i] != nil && len(renewals) > 1 {
+				errs[i] = fmt.Errorf("%s: %w", renewal.Files, errs[i])
+			}
+		})
+	}
+	wg.Wait()
+	return errors.Join(errs...)
 }
 
 // runReload runs the user's reload command in a shell. An interrupt cancels the command, but --timeout does not apply to it.

@@ -57,7 +57,7 @@ and any other to the group that Pinnace serves.`,
 		"Key usages, such as server-auth,client-auth. Defaults to those in the --csr file, or else those of NAME.crt. "+
 			"Without either, it is server-auth for the default signer or with a DNS name or IP address, and otherwise client-auth.")
 	flags.StringVar(&f.request.Signer, "signer", "", "The signer to ask. Defaults to the one that issued NAME.crt, or else "+enrollment.DefaultSigner+
-		", or "+signers.ClientSignerName+" if the only usage is client-auth.")
+		", or "+signers.ClientSignerName+" if the only usage is client-auth, or "+signers.PeerSignerName+" if it has both.")
 	durationFlag(flags, &f.request.Duration, "duration", 0, "Lifetime to ask for, such as 30d or 12h. Defaults to the signer's maximum.")
 	addApprovalFlags(flags, &f.request.Options)
 	addKeyFlags(flags, &f.request.Key)

@@ -20,12 +20,18 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-type revokeFlags struct{ reason, authority string }
+const noCRLInCluster = "Warning: kube-apiserver reads no CRL. " +
+	"A certificate that logs in to the cluster keeps working until it expires; remove its user's role bindings."
+
+type revokeFlags struct {
+	reason, authority string
+	yes               bool
+}
 
 func newCertificateRevoke(o Options) *cobra.Command {
 	f := &revokeFlags{}
 	command := newClientCommand(o, &cobra.Command{
-		Use:   "revoke FILE|SERIAL|csr/NAME",
+		Use:   "revoke FILE|SERIAL|HOST|csr/NAME",
 		Short: "Revoke a certificate",
 		Long: `Revoke a certificate. This cannot be undone, and repeating it is not an error.
 
@@ -33,6 +39,9 @@ FILE is a certificate in PEM or DER form, or a kubeconfig with one client
 certificate. SERIAL is hexadecimal, as openssl prints it, or decimal. csr/NAME
 is the certificate in a CSR that still exists. If a second certificate was
 recorded for the same native CSR, it is revoked too.
+
+HOST is a DNS name. The command lists every unrevoked certificate that has exactly
+that name, and asks before it revokes them. Write a name without a dot as dns/NAME.
 
 If the certificate renews itself, its earlier and later renewals are revoked as
 well, unless the reason is superseded.
@@ -46,12 +55,15 @@ to a cluster keeps working there.
 no signer certifies that key again. The certificate may then be an expired one.`,
 		Example: `  pinnace certificate revoke ada.kubeconfig --reason=keyCompromise
 
+  pinnace certificate revoke web.example.test
+
   pinnace certificate revoke "$(openssl x509 -in web.crt -noout -serial)"`,
 		Args:              oneArg,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, 0, f.run)
 	command.Flags().StringVar(&f.reason, "reason", string(pkiv1alpha1.ReasonUnspecified), "Reason for the CRL: "+revocationReasons()+".")
 	command.Flags().StringVar(&f.authority, "authority", "", "The CA that issued SERIAL. Needed if the certificate has no record, or several have that serial number.")
+	command.Flags().BoolVarP(&f.yes, "yes", "y", false, "Revoke the certificates of a HOST without asking.")
 	return command
 }
 
@@ -70,6 +82,9 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	})
 	if i < 0 {
 		return usageError{fmt.Errorf("--reason must be one of %s, not %q", revocationReasons(), f.reason)}
+	}
+	if name, isHost := caclient.HostName(args[0]); isHost && f.authority == "" {
+		return f.revokeHost(ctx, c, name, reasons[i])
 	}
 	var spec pkiv1alpha1.CertificateRevocationSpec
 	var csr string
@@ -93,7 +108,7 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 		}
 	}
 	if client.InCluster {
-		c.report("Warning: kube-apiserver reads no CRL. A certificate that logs in to the cluster keeps working until it expires; remove its user's role bindings.")
+		c.report(noCRLInCluster)
 	}
 	pki, err := client.Records()
 	if err != nil {

@@ -65,7 +65,7 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 	root, storesNothing := newCommands(o), o.StoresNothing()
 	// Replace the program name in help texts, but keep the pinnace.dev domain and the CA names.
 	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace-serving", "pinnace-serving", "pinnace-client", "pinnace-client",
-		"pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
+		"pinnace-peer", "pinnace-peer", "pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {
 		if o.OmitBuiltinAPIs {
 			hideBuiltinAPIFlags(cmd)

@@ -78,7 +78,7 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 }
 
 func checkLoginSigner(signer string) error {
-	if signer == enrollment.DefaultSigner || signer == signers.ClientSignerName {
+	if signer == enrollment.DefaultSigner || signer == signers.ClientSignerName || signer == signers.PeerSignerName {
 		return fmt.Errorf("certificates from --signer=%s cannot log in", signer)
 	}
 	return nil

@@ -32,10 +32,9 @@ cannot be renewed.`,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		renewal.Path = args[0]
-		if err := c.completeOptions(&renewal.Renewal.Options); err != nil {
+		if err := c.completeRenewal(&renewal.Renewal); err != nil {
 			return usageError{err}
 		}
-		renewal.Renewal.Reload = func(command string) error { return runReload(c, command) }
 		if watch {
 			return renewal.Watch(ctx, func(result enrollment.Result) { _ = printRenewal(c, result) })
 		}

@@ -138,7 +138,9 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 		cmd.PrintErrln("Startup keeps what the server has revoked or retired until then, and logs the result.")
 	}
 	printCarriedOver(cmd, result.CarriedOver)
-	isDefault := func(name string) bool { return name == signers.ServingAuthority || name == signers.ClientAuthority }
+	isDefault := func(name string) bool {
+		return slices.ContainsFunc(signers.Standalone().Authorities, func(a signers.Authority) bool { return a.Name == name })
+	}
 	if custom := slices.DeleteFunc(result.Authorities, isDefault); len(custom) > 0 {
 		cmd.PrintErrf("warning: the backup does not include the signers file. Unless the server gets it with --signers-config, these CAs are unused: %s\n",
 			printable(strings.Join(custom, ", ")))

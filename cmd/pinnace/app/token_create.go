@@ -46,7 +46,8 @@ approves the certificate, and needs permission to approve for the signer. If the
 signer would refuse the certificate, no token is created.
 
 The certificate then renews itself, without a kubeconfig or another approval,
-until it is revoked or expires.`,
+until it is revoked or expires. The command warns if a name already has a valid
+certificate. It passes --pem and the other flags for extra files to the machine.`,
 		Example: `  pinnace token create --dns=web.example.test --path=/etc/nginx/tls/web
 
   # A TLS client certificate, which grants no login
@@ -61,7 +62,8 @@ until it is revoked or expires.`,
 	flags.StringSliceVar(&f.usages, "usage", nil,
 		"Key usages, such as server-auth,client-auth. Defaults to server-auth for the default signer or with a DNS name or IP address, and otherwise client-auth.")
 	flags.StringVar(&f.request.Signer, "signer", "", "The certificate's signer. Defaults to "+enrollment.DefaultSigner+", to "+signers.ClientSignerName+
-		" with --usage=client-auth, and to "+certificatesv1.KubeAPIServerClientSignerName+" with --login.")
+		" with --usage=client-auth, to "+signers.PeerSignerName+" with --usage=server-auth,client-auth, and to "+
+		certificatesv1.KubeAPIServerClientSignerName+" with --login.")
 	durationFlag(flags, &f.request.Duration, "duration", 0, "Lifetime of the certificate, such as 30d or 12h. Defaults to the signer's maximum.")
 	durationFlag(flags, &f.request.TTL, "ttl", time.Hour, "Lifetime of the token. An enrollment token lasts at most 30d.")
 	addKeyTypeFlag(flags, &f.request.KeyType)
@@ -70,6 +72,7 @@ until it is revoked or expires.`,
 	flags.StringSliceVar(&f.groups, "group", nil, "With --login, the user's groups.")
 	flags.StringVar(&f.request.Path, "path", "", "Where the machine writes its files: the NAME or FILE in the printed command. Defaults to the certificate's first name.")
 	flags.StringVar(&f.server, "server-address", "", "The URL at which the machine reaches the server. Defaults to that in your kubeconfig.")
+	f.request.Extras.AddFlags(flags)
 	f.bootstrap.addFlags(flags)
 	return command
 }

@@ -430,7 +430,8 @@ func testUnattendedRotation(t *testing.T, s session) {
 	machine.ok(enroll, "^Issued")
 	_, enroll = s.createToken("@login", "--login=lou")
 	machine.ok(enroll, "^Issued")
-	files, login := machine.start("certificate renew @node --watch"), machine.start("kubeconfig renew @login --watch")
+	files := machine.start("certificate renew @node --watch --check-interval=1s")
+	login := machine.start("kubeconfig renew @login --watch --check-interval=1s")
 	files.await("is due for renewal")
 	login.await("is due for renewal")
 	roots := func(want int) {
@@ -455,6 +456,7 @@ func testUnattendedRotation(t *testing.T, s session) {
 	login.await("Renewed")
 	s.ok("ca retire pinnace --force", "no longer trusts")
 	roots(1)
+	login.await("(?s)Renewed.*Updated")
 	for _, watch := range []*backgroundCommand{files, login} {
 		watch.interrupt()
 		watch.exits(0, "")

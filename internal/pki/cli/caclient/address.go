@@ -118,6 +118,7 @@ func (a Address) Refresh(ctx context.Context) (Address, error) {
 	}
 	roots, err := a.server().CurrentRoots(ctx)
 	if err != nil {
+		updateAttempt(ctx, func(attempt *Attempt) { attempt.outcome.RootsUnread = true })
 		return a, fmt.Errorf("reading the roots of %s: %w", a.URL, err)
 	}
 	return a.withRoots(roots), nil

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -50,6 +51,7 @@ type Client struct {
 func New(ctx context.Context, config *rest.Config, csrGroup string, report Reporter) (*Client, error) {
 	config = rest.CopyConfig(config)
 	config.WarningHandler = warningReporter(report)
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return attemptTransport{next} })
 	api, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
@@ -29,7 +30,7 @@ type Connection struct {
 
 	kubeconfig, group string
 	overrides         clientcmd.ConfigOverrides
-	loaded            bool
+	loaded            atomic.Bool
 }
 
 // AddFlags adds the connection flags.
@@ -52,10 +53,9 @@ var ErrNoConfig = errors.New("cannot load a kubeconfig")
 func (c *Connection) Connect(ctx context.Context, report Reporter) (*Client, error) {
 	// Report warnings only once, because "certificate renew --watch" reconnects many times.
 	warn := report
-	if c.loaded {
+	if c.loaded.Swap(true) {
 		warn = discard
 	}
-	c.loaded = true
 	config, cluster, err := c.load(warn)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoConfig, err)

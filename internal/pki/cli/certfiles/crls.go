@@ -222,9 +222,11 @@ func sameEntries(a, b *x509.RevocationList) bool {
 }
 
 // isAsGood reports whether a stored CRL can stand in for the latest one. The server signs a new CRL every hour, and each write
-// causes a reload. The stored CRL is therefore used for a third of its lifetime, which leaves the rest for an outage.
+// causes a reload. The stored CRL is therefore used until it is older by a quarter of the lifetime. A machine looks
+// within another twelfth, which leaves two thirds for an outage.
 func isAsGood(stored, latest *x509.RevocationList, now time.Time) bool {
-	due := stored.ThisUpdate.Add(stored.NextUpdate.Sub(stored.ThisUpdate) / 3)
+	lifetime := latest.NextUpdate.Sub(latest.ThisUpdate)
+	isFresh := now.Sub(stored.ThisUpdate) < lifetime/4 && stored.NextUpdate.Sub(now) > lifetime*2/3
 	return bytes.Equal(stored.Raw, latest.Raw) || bytes.Equal(stored.RawIssuer, latest.RawIssuer) &&
-		bytes.Equal(stored.AuthorityKeyId, latest.AuthorityKeyId) && sameEntries(stored, latest) && now.Before(due)
+		bytes.Equal(stored.AuthorityKeyId, latest.AuthorityKeyId) && sameEntries(stored, latest) && isFresh
 }

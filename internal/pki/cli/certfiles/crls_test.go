@@ -87,8 +87,8 @@ func TestUpdatePeers(t *testing.T) {
 		want, wantMessage string
 	}{
 		"missing files":      {roots: both, served: crls{a.crl(1, 0), b.crl(2, 0)}, firstUse: true, want: "a1 b2 .crl .crt"},
-		"only signed again":  {onlyA, onlyA, crls{a.crl(1, 7*hour, 5)}, crls{a.crl(2, 0, 5)}, false, "a1", ""},
-		"a third has passed": {onlyA, onlyA, crls{a.crl(1, 9*hour, 5)}, crls{a.crl(2, 0, 5)}, false, "a2 .crl", ""},
+		"only signed again":  {onlyA, onlyA, crls{a.crl(1, 5*hour, 5)}, crls{a.crl(2, 0, 5)}, false, "a1", ""},
+		"a quarter is over":  {onlyA, onlyA, crls{a.crl(1, 7*hour, 5)}, crls{a.crl(2, 0, 5)}, false, "a2 .crl", ""},
 		"a revocation":       {onlyA, onlyA, crls{a.crl(1, 0, 5)}, crls{a.crl(2, 0, 5, 6)}, false, "a2 .crl", ""},
 		"an older CRL":       {onlyA, onlyA, crls{a.crl(2, 9*hour, 5)}, crls{a.crl(1, 0)}, false, "a2", "the server's is older"},
 		"older and newer":    {both, both, crls{a.crl(2, 0), b.crl(1, 0)}, crls{a.crl(1, 0), b.crl(2, 0, 5)}, false, "a2 b2 .crl", ""},

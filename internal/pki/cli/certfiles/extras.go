@@ -18,6 +18,8 @@ type Extras struct {
 	PasswordFile string `json:"pkcs12PasswordFile,omitempty"`
 	// Alias is the alias of the key in NAME.p12. If it is empty, the file keeps the alias that it has.
 	Alias string `json:"pkcs12Alias,omitempty"`
+	// TrustStore selects NAME-ca.p12 and, with PeerSigners, NAME-peers.p12. It needs PasswordFile.
+	TrustStore bool `json:"trustStore,omitempty"`
 	// CRL selects NAME-ca.crl.
 	CRL bool `json:"crl,omitempty"`
 	// PeerSigners select NAME-peers.crt and NAME-peers.crl.
@@ -56,6 +58,8 @@ func (s Set) ExtraFiles(extras Extras) []ExtraFile {
 		{"CRL", s.CRL(), "crl=false", extras.CRL, false},
 		{"peer CA", s.PeerRoots(), "peer-signer=", len(extras.PeerSigners) > 0, false},
 		{"peer CRL", s.PeerCRL(), "peer-signer=", len(extras.PeerSigners) > 0, false},
+		{"trust store", trustStoreOf(s.Roots()), "truststore=false", extras.TrustStore, false},
+		{"peer trust store", trustStoreOf(s.PeerRoots()), "truststore=false", extras.TrustStore && len(extras.PeerSigners) > 0, false},
 	}
 }
 

@@ -34,9 +34,18 @@ func (s Set) Version(kubeconfig string) Version {
 	return version
 }
 
+// Fingerprint changes with the Version, the saved state, the password or one of the other files.
+func (s Set) Fingerprint(others ...string) string {
+	content := fmt.Append(nil, s.Version(""))
+	for _, path := range append(others, s.hidden(".state"), s.Extras().PasswordFile) {
+		content = fmt.Append(content, hashOf(path))
+	}
+	return certid.Hash(content)
+}
+
 func hashOf(path string) []string {
 	info, err := os.Stat(path)
-	if err != nil {
+	if err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
 	content, _ := os.ReadFile(path) // the time still shows that an unreadable file has changed

@@ -36,6 +36,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -52,6 +53,7 @@ func TestRenewalConverges(t *testing.T) {
 		for seed := range *convergenceSeeds {
 			withServer(t, fmt.Sprint(kind, "/", seed), func(t *testing.T, s *fakeServer) {
 				m := newModel(s, seed, kind == "kubeconfig")
+				m.hasCheck, m.checkInterval = seed%4 != 3, 20*time.Second
 				defer m.stopWatch()
 				for range 50 {
 					m.step()
@@ -75,6 +77,9 @@ type model struct {
 	random     *rand.Rand
 	kubeconfig string
 	watcher    *process
+	// hasCheck is false for a server of an earlier release.
+	hasCheck      bool
+	checkInterval time.Duration
 
 	// lock guards the following fields.
 	lock sync.Mutex
@@ -82,6 +87,9 @@ type model struct {
 	cas         []certgen.CA
 	revocations int
 	fault       int
+	retryAfter  string
+	// requests holds the last element of each request's path.
+	requests    []string
 	reloadFails bool
 	reloadTime  time.Duration
 	// busyUntil is when the last reload ends.
@@ -291,6 +299,7 @@ func (p *process) config() *rest.Config {
 // renewal returns the command. withAddress adds the flags that replace the address in a lost state file.
 func (p *process) renewal(withAddress bool) *Renewal {
 	renewal := &Renewal{Options: Options{Program: "pinnace", Report: p.report}, Files: p.files}
+	renewal.CheckInterval = p.checkInterval
 	renewal.ReloadCommands, renewal.Reload = p.services, p.reload
 	renewal.Locate = func(saved caclient.Address) (*rest.Config, bool, error) {
 		if saved.URL == "" && !withAddress {
@@ -376,7 +385,11 @@ func (p *process) RoundTrip(r *http.Request) (*http.Response, error) {
 		if fault = p.fault; !p.survives() {
 			fault = unreachable
 		}
-		body = p.serveCA(r)
+		body, p.requests = p.serveCA(r), append(p.requests, path.Base(r.URL.Path))
+		recorder.Header().Set("Retry-After", p.retryAfter)
+		if fault == noFault && r.URL.Path == enrollauth.CheckPath && p.hasCheck {
+			fault = p.serveCheck(recorder.Header(), r)
+		}
 	})
 	switch {
 	case fault == unreachable:
@@ -395,6 +408,18 @@ func (p *process) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // CancelRequest keeps client-go from logging that it cannot cancel a request.
 func (*process) CancelRequest(*http.Request) {}
+
+// serveCheck returns the status of a renewal check.
+func (m *model) serveCheck(header http.Header, r *http.Request) int {
+	state := fmt.Append(nil, m.ca.Root().Subject, m.cas[0].Root().Subject, len(m.cas))
+	if len(enrollauth.ParseCheck(r.URL.Query()).CRLs) > 0 {
+		state = fmt.Append(state, "/", m.revocations)
+	}
+	if header.Set("ETag", certid.Hash(state)); r.Header.Get("If-None-Match") == header.Get("ETag") {
+		return http.StatusNotModified
+	}
+	return http.StatusOK
+}
 
 // serveCA returns the response to a request for the CA or its CRLs, and nil for other requests.
 func (m *model) serveCA(r *http.Request) (body []byte) {

@@ -68,7 +68,7 @@ func (o *Options) openSession(
 		return s, o.explainTokenError(err, name)
 	}
 	// The certificate's record names the token even after the token has been deleted.
-	if key != nil {
+	if key != nil && time.Now().Before(installed[0].NotAfter) {
 		client, record, holderErr := o.connectAsHolder(ctx, server.Config(), installed[0], key)
 		if holderErr == nil && record.Spec.SelfRenewal.Token == name {
 			o.Signer = record.Spec.SignerName
@@ -176,7 +176,7 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 	r.guardsPrevious = !r.Force && session.yielded == nil
 	result, err := r.Run(ctx, connect)
 	if extras := r.Files.Extras(); result.Issued && !result.SelfRenewal && (extras.CRL || len(extras.PeerSigners) > 0) {
-		r.Report("Warning: the CRLs expire within a day, and refreshing them needs a kubeconfig, because the certificate does not renew itself")
+		r.Report("Warning: the CRLs expire, by default within a day, and refreshing them needs a kubeconfig, because the certificate does not renew itself")
 	}
 	return result, r.explainTokenError(err, session.token.Name)
 }
@@ -232,7 +232,8 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 		return result, err
 	}
 	spec := session.token.Spec
-	if !slices.Contains(spec.Usages, certificatesv1.UsageClientAuth) || spec.SignerName == signers.ClientSignerName {
+	if !slices.Contains(spec.Usages, certificatesv1.UsageClientAuth) ||
+		spec.SignerName == signers.ClientSignerName || spec.SignerName == signers.PeerSignerName {
 		return result, fmt.Errorf("the certificate of token %s cannot log in: use \"%s certificate enroll\"", session.token.Name, u.Program)
 	}
 	// Keep the key next to the kubeconfig until that is written, so that the same command can recover from a lost response.

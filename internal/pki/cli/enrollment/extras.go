@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spf13/pflag"
 
@@ -39,6 +40,9 @@ func (e *Extras) AddFlags(flags *pflag.FlagSet) {
 		"Also write NAME.p12, a PKCS #12 keystore whose password is the first line of this file."+kept)
 	flags.StringVar(&e.values.Alias, "pkcs12-alias", "",
 		"The alias of the key in NAME.p12. By default, the file keeps its alias, which Java shows as 1 in a new file.")
+	flags.BoolVar(&e.values.TrustStore, "truststore", false,
+		"Also write NAME-ca.p12 and, with --peer-signer, NAME-peers.p12: the roots as trust stores for Java. "+
+			"Requires --pkcs12-password-file. Later runs keep them current.")
 	flags.BoolVar(&e.values.CRL, "crl", false, "Also write NAME-ca.crl, with the CRLs of the signer's CA."+kept)
 	flags.StringSliceVar(&e.values.PeerSigners, "peer-signer", nil,
 		"Also write NAME-peers.crt and NAME-peers.crl, with the roots and CRLs of these signers, to verify clients. Later runs keep them current.")
@@ -47,6 +51,31 @@ func (e *Extras) AddFlags(flags *pflag.FlagSet) {
 // AddWatchFlags adds the flags that only Watch uses.
 func (e *Extras) AddWatchFlags(flags *pflag.FlagSet) {
 	flags.DurationVar(&e.crlInterval, "crl-interval", defaultCRLInterval, "How often --watch checks for new CRLs, between 1s and 5m.")
+}
+
+// arguments returns the flags that are set, for a command that another machine runs.
+func (e Extras) arguments() (words []string, _ error) {
+	if _, err := e.applyTo(certfiles.Extras{}); err != nil {
+		return nil, err
+	}
+	for _, name := range []string{"pem", "pkcs12-password-file", "pkcs12-alias", "truststore", "crl", "peer-signer"} {
+		if !e.isSet(name) {
+			continue
+		}
+		value := e.flags.Lookup(name).Value.String()
+		if name == "peer-signer" {
+			value = strings.Join(e.values.PeerSigners, ",")
+		}
+		if strings.ContainsFunc(value, unicode.IsControl) {
+			return nil, fmt.Errorf("--%s %q has a control character", name, value)
+		}
+		if word := "--" + name; e.flags.Lookup(name).NoOptDefVal == value && value != "" {
+			words = append(words, word)
+		} else {
+			words = append(words, word+"="+value)
+		}
+	}
+	return words, nil
 }
 
 func (e Extras) isSet(flag string) bool { return e.flags != nil && e.flags.Changed(flag) }
@@ -75,6 +104,12 @@ func (e Extras) applyTo(extras certfiles.Extras) (_ certfiles.Extras, err error)
 			extras.PasswordFile, err = filepath.Abs(extras.PasswordFile)
 		}
 	}
+	if e.isSet("truststore") {
+		if extras.TrustStore = e.values.TrustStore; extras.TrustStore && extras.PasswordFile == "" {
+			return extras, errors.New("--truststore requires --pkcs12-password-file")
+		}
+	}
+	extras.TrustStore = extras.TrustStore && extras.PasswordFile != ""
 	if e.isSet("pkcs12-alias") {
 		if extras.Alias = e.values.Alias; extras.Alias != "" && extras.PasswordFile == "" {
 			return extras, errors.New("--pkcs12-alias requires --pkcs12-password-file")
@@ -140,8 +175,9 @@ func (w extrasWriter) update(ctx context.Context, client *caclient.Client, resul
 	keystores, keystoresErr := w.files.UpdateKeystores(ctx, w.keyPath(), w.warn)
 	crl, crlErr := w.updateCRL(ctx, client, extras.CRL)
 	peers, peersErr := w.updatePeers(ctx, client, extras.PeerSigners)
+	trust, trustErr := w.updateTrustStores(ctx, extras)
 
-	updated, earlier := slices.Concat(keystores, crl, peers), result.ExtraFiles
+	updated, earlier := slices.Concat(keystores, crl, peers, trust), result.ExtraFiles
 	result.ExtraFiles = nil
 	for _, file := range w.files.ExtraFiles(extras) {
 		flag, _, _ := strings.Cut(file.Off, "=")
@@ -156,7 +192,17 @@ func (w extrasWriter) update(ctx context.Context, client *caclient.Client, resul
 				path, flag, file.Off)
 		}
 	}
-	return errors.Join(keystoresErr, crlErr, peersErr)
+	return errors.Join(keystoresErr, crlErr, peersErr, trustErr)
+}
+
+func (w extrasWriter) updateTrustStores(ctx context.Context, extras certfiles.Extras) (updated []string, err error) {
+	if extras.TrustStore {
+		updated, err = w.files.UpdateTrustStores(ctx, extras, w.warn)
+	}
+	if err == nil && extras.TrustStore != w.files.Extras().TrustStore {
+		err = w.files.UpdateExtras(ctx, func(saved *certfiles.Extras) { saved.TrustStore = extras.TrustStore })
+	}
+	return updated, err
 }
 
 func (w extrasWriter) updateCRL(ctx context.Context, client *caclient.Client, selected bool) (updated []string, err error) {

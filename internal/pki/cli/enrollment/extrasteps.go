@@ -51,10 +51,11 @@ func (r *Renewal) extrasWriter() extrasWriter {
 	return extrasWriter{flags: r.Extras, files: r.Files, key: r.Key, signer: r.Signer, warn: r.warnOnce, unattended: true}
 }
 
-// checkPeriod returns the longest time between two iterations of Watch.
+// checkPeriod returns the longest time between two checks of Watch.
 func (r *Renewal) checkPeriod() time.Duration {
+	period := cmp.Or(r.CheckInterval, DefaultCheckInterval)
 	if extras, _ := r.Extras.applyTo(r.Files.Extras()); extras.CRL || len(extras.PeerSigners) > 0 {
-		return cmp.Or(r.Extras.crlInterval, defaultCRLInterval)
+		return min(period, cmp.Or(r.Extras.crlInterval, defaultCRLInterval))
 	}
-	return recheckPeriod
+	return period
 }

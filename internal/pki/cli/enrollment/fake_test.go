@@ -41,8 +41,9 @@ import (
 // fakeServer is an in-memory API server that signs approved CSRs for any signer. It is also an http.RoundTripper, so
 // that it can be used with synctest's fake clock.
 type fakeServer struct {
-	t     *testing.T
-	files certfiles.Set
+	gracePeriod time.Duration
+	t           *testing.T
+	files       certfiles.Set
 
 	mu sync.Mutex
 	ca certgen.CA
@@ -102,8 +103,18 @@ func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
 	}
-	recorder := httptest.NewRecorder()
-	s.ServeHTTP(recorder, r)
+	recorder, expired := httptest.NewRecorder(), false
+	if proof, found := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); found {
+		_, _ = enrollauth.VerifyProof(proof, r, func(c *x509.Certificate) bool {
+			expired = time.Now().After(c.NotAfter.Add(s.gracePeriod))
+			return false
+		})
+	}
+	if expired {
+		recorder.WriteHeader(http.StatusUnauthorized)
+	} else {
+		s.ServeHTTP(recorder, r)
+	}
 	response := recorder.Result()
 	if r.URL.Query().Has("watch") {
 		s.mu.Lock()

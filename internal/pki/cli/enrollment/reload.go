@@ -82,9 +82,13 @@ func (r *Renewal) version() certfiles.Version { return r.Files.Version(r.kubecon
 
 // sleepWhileUnchanged is like sleep, but returns early if a file needs a reload.
 func (r *Renewal) sleepWhileUnchanged(ctx context.Context, duration time.Duration) {
+	if len(r.ReloadCommands) == 0 {
+		sleep(ctx, duration)
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
-	for ctx.Err() == nil && (len(r.ReloadCommands) == 0 || r.seen.Includes(r.version())) {
+	for ctx.Err() == nil && r.seen.Includes(r.version()) {
 		sleep(ctx, filePollPeriod)
 	}
 }

@@ -44,6 +44,8 @@ type Renewal struct {
 	Extras Extras
 	// Before is how long before expiry the certificate is renewed. Zero means a third of the certificate's lifetime.
 	Before time.Duration
+	// CheckInterval is the longest time until Watch notices a change on the server. Zero means DefaultCheckInterval.
+	CheckInterval time.Duration
 	// Force renews a certificate that is not due.
 	Force bool
 	// Reload runs one of the ReloadCommands. It is called for each of them after any file has changed.
@@ -56,6 +58,14 @@ type Renewal struct {
 	kubeconfig string
 	// holdUntil is the earliest time for the next renewal attempt.
 	holdUntil time.Time
+	// watching is true in Watch, and noCheckUntil is when that tries the server's renewal check again.
+	watching     bool
+	noCheckUntil time.Time
+	// expiry is that of the certificate that was last read.
+	expiry time.Time
+	// moveAt is when the certificate is renewed because its CA has a new key. It is chosen at random within moveWithin.
+	moveAt     time.Time
+	moveWithin time.Duration
 	// signerIsFound is true if Signer is that of the installed certificate, and not the user's choice.
 	signerIsFound bool
 	// reloaded holds the version that each reload command is known to have loaded, and seen the one that was last checked.
@@ -71,6 +81,8 @@ type renewalState struct {
 	bundles caclient.Bundles
 	// keys is read only if the certificate renews itself.
 	keys caclient.Keys
+	// idle is set if Watch can use the server's renewal check.
+	idle *idleState
 	// login connects with the user's kubeconfig instead of the certificate's key. It is nil if there is no such alternative.
 	login Connector
 	// sameSigner is true if the current certificate is known to come from the signer that will renew it.
@@ -105,6 +117,7 @@ func (r *Renewal) read(ctx context.Context, steps renewer) (renewalState, error)
 	if err != nil {
 		return state, err
 	}
+	r.expiry = state.chain[0].NotAfter
 	if err := steps.readServer(ctx, &state); err != nil {
 		return state, errors.Join(err, r.reload()) // a pending reload does not need the server
 	}
@@ -157,6 +170,9 @@ func (r fileRenewal) readServer(ctx context.Context, state *renewalState) error 
 	if err := r.readSigner(ctx, state); err != nil {
 		return err
 	}
+	if state.group.HasNoLogin() {
+		r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, true))
+	}
 	state.sameSigner = issuer == r.Signer || caclient.RootOf(state.chain, state.bundles.Roots(r.Signer)) != nil
 	if issuer != "" {
 		r.warnIfUnsaved(r.Files.UpdateState(ctx, state.chain[0], func(saved *certfiles.State) { saved.SignerName = issuer }))
@@ -167,6 +183,11 @@ func (r fileRenewal) readServer(ctx context.Context, state *renewalState) error 
 func (r *Renewal) readSigner(ctx context.Context, state *renewalState) (err error) {
 	if state.group, err = state.client.GroupFor(r.Signer); err != nil {
 		return err
+	}
+	if state.group.HasNoLogin() {
+		if state.idle, err = r.startIdle(ctx, state.client, state.chain[0]); err != nil {
+			return err
+		}
 	}
 	if state.bundles, err = state.group.Bundles(ctx); err != nil || !state.group.HasNoLogin() {
 		return err

@@ -51,7 +51,7 @@ func TestRenewal(t *testing.T) {
 	withServer(t, "renews when a third of the lifetime remains", func(t *testing.T, s *fakeServer) {
 		s.succeeds(s.request())
 		old := s.installed()
-		time.Sleep(20*time.Hour - time.Second)
+		time.Sleep(time.Until(dueAt(old, 10*time.Hour)) - time.Second)
 		wantEqual(t, "issued a second early", s.succeeds(s.renewal()).Issued, false)
 		time.Sleep(time.Second)
 		wantEqual(t, "issued when due", s.succeeds(s.renewal()).Issued, true)
@@ -66,7 +66,9 @@ func TestRenewal(t *testing.T) {
 		renewal := s.renewal()
 		for before, want := range map[time.Duration]time.Duration{time.Hour: 29 * time.Hour, 40 * time.Hour: 20 * time.Hour} {
 			renewal.Before = before
-			wantEqual(t, "time until renewal", time.Until(s.succeeds(renewal).RenewAfter), want)
+			if got := time.Until(s.succeeds(renewal).RenewAfter); got > want || got < want-(30*time.Hour-want)/5 {
+				t.Errorf("--renew-before=%s: got a renewal in %s, want %s less the jitter", before, got, want)
+			}
 		}
 		s.wantMessage("--renew-before is not shorter than the lifetime")
 	})

@@ -31,7 +31,7 @@ func TestRequest(t *testing.T) {
 		wantEqual(t, "usages", usagesOf(certificate), usages{"digital signature", "server auth"})
 		wantEqual(t, "result", []string{result.CSR, result.SerialNumber, result.KeyFile, result.CAFile},
 			[]string{"web", certid.Serial(certificate.SerialNumber), s.files.Key(), s.files.Roots()})
-		wantEqual(t, "time until renewal", time.Until(result.RenewAfter), 20*time.Hour)
+		wantEqual(t, "time until renewal", time.Until(result.RenewAfter), time.Until(dueAt(certificate, 10*time.Hour)))
 		wantEqual(t, "saved signer", s.files.State(certificate).SignerName, DefaultSigner)
 		wantEqual(t, "pending CSR", s.files.Pending(), certfiles.Pending{})
 		wantEqual(t, "messages", s.messages, nil)

@@ -45,11 +45,3 @@ func (r *Result) describe(files certfiles.Set, key KeySource, certificate *x509.
 		r.CAFile = files.Roots()
 	}
 }
-
-// dueAt returns when a certificate should be renewed. By default, that is when a third of its lifetime remains.
-func dueAt(certificate *x509.Certificate, renewBefore time.Duration) time.Time {
-	if renewBefore == 0 {
-		renewBefore = certificate.NotAfter.Sub(certificate.NotBefore) / 3
-	}
-	return certificate.NotAfter.Add(-renewBefore).Truncate(time.Second)
-}

@@ -6,6 +6,9 @@ package enrollment
 import (
 	"cmp"
 	"crypto/x509"
+	"hash/crc32"
+	"math"
+	"math/rand/v2"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
@@ -15,6 +18,10 @@ import (
 
 func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
 	chain := state.chain
+	retiring := state.keys.IsRetiring(certrecords.Name(chain[0].RawIssuer))
+	if !retiring {
+		r.moveAt = time.Time{}
+	}
 	switch now := time.Now(); {
 	case now.Before(r.holdUntil):
 		return false
@@ -23,12 +30,45 @@ func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
 	case isUntrusted(chain, roots):
 		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.path(), r.Signer)
 		return true
-	case state.keys.IsRetiring(certrecords.Name(chain[0].RawIssuer)):
+	case retiring && r.moveAt.IsZero() && r.moveWithin > 0:
+		// All machines see the new key within one check interval.
+		r.moveAt = now.Add(between(0, r.moveWithin)).Round(0)
+		r.Report("Renewing %s at %s, because its CA has a new key", r.path(), r.moveAt.UTC().Format(time.RFC3339))
+	case retiring && !now.Before(r.moveAt):
 		// Do not wait until the key is retired, because its certificates can then no longer renew themselves.
 		r.Report("Renewing %s, because its CA has a new key", r.path())
 		return true
 	}
 	return false
+}
+
+// nextRenewal returns when isDue next becomes true, unless something changes on the server.
+func (r *Renewal) nextRenewal(result Result) time.Time {
+	next := result.RenewAfter
+	if !result.Issued && !r.moveAt.IsZero() && r.moveAt.Before(next) {
+		next = r.moveAt
+	}
+	if next.Before(r.holdUntil) {
+		return r.holdUntil
+	}
+	return next
+}
+
+// dueAt returns when a certificate should be renewed. By default, that is when a third of its lifetime remains.
+//
+// It is earlier by up to a fifth of that remainder, so that machines that were enrolled together drift apart. The
+// jitter derives from the serial number, so that every run agrees on it.
+func dueAt(certificate *x509.Certificate, renewBefore time.Duration) time.Time {
+	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
+	renewBefore = cmp.Or(renewBefore, lifetime/3)
+	share := float64(crc32.ChecksumIEEE(certificate.SerialNumber.Bytes())) / math.MaxUint32
+	jitter := time.Duration(share * float64(min(max(lifetime-backdate-renewBefore, 0)/10, renewBefore/5)))
+	return certificate.NotAfter.Add(-renewBefore - jitter).Truncate(time.Second)
+}
+
+// between returns a random duration in a range.
+func between(shortest, longest time.Duration) time.Duration {
+	return shortest + rand.N(longest-shortest+1)
 }
 
 // path returns the file that holds the certificate.

@@ -38,14 +38,14 @@ func (o Options) connectAsHolder(
 	ctx context.Context, config *rest.Config, certificate *x509.Certificate, key crypto.Signer,
 ) (*caclient.Client, *pkiv1alpha1.IssuedCertificate, error) {
 	serial := certid.Serial(certificate.SerialNumber)
-	if time.Now().After(certificate.NotAfter) {
-		return nil, nil, fmt.Errorf("certificate %s expired at %s, so %w",
-			serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
-	}
 	client, err := caclient.NewWithCertificate(ctx, config, certificate, key, o.Report)
 	switch reason := caclient.RejectionReason(err); {
 	case strings.Contains(reason, "revoked"):
 		return nil, nil, fmt.Errorf("certificate %s is revoked, so %w", serial, errEnded)
+	// Only the server knows whether the signer has a grace period.
+	case apierrors.IsUnauthorized(err) && time.Now().After(certificate.NotAfter):
+		return nil, nil, fmt.Errorf("certificate %s expired at %s, so %w",
+			serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
 	case reason != "":
 		return nil, nil, fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
 	case apierrors.IsUnauthorized(err):
@@ -99,7 +99,6 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 		if hasLogin && saved.URL != "" {
 			state.login = login
 		}
-		r.warnIfUnsaved(r.saveServer(ctx, r.Files, state.client, true))
 		return nil
 	case !hasLogin && errors.As(err, new(x509.UnknownAuthorityError)):
 		return fmt.Errorf("%w\nif the server's CA has changed, renew once with its new root in --certificate-authority", err)

@@ -20,16 +20,21 @@ import (
 
 var errUnknownSigner = errors.New("set --signer")
 
-// defaultSigner returns the signer for a first certificate: the one for TLS clients if the server has it and the usages are only
-// those of a client, and otherwise DefaultSigner.
+// defaultSigner returns the signer for a first certificate: the one for TLS clients or for peers if the server has it
+// and the usages are exactly theirs, and otherwise DefaultSigner.
 func defaultSigner(ctx context.Context, client *caclient.Client, usages []certificatesv1.KeyUsage) string {
-	if purposes, _ := purposesIn(usages); !slices.Equal(purposes, []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}) {
+	purposes, onlyTLS := purposesIn(usages)
+	if !onlyTLS || !slices.Contains(purposes, certificatesv1.UsageClientAuth) {
 		return DefaultSigner
 	}
+	signer := signers.ClientSignerName
+	if slices.Contains(purposes, certificatesv1.UsageServerAuth) {
+		signer = signers.PeerSignerName
+	}
 	// The caller reads the same bundles again, and reports any error then.
-	if group, err := client.GroupFor(signers.ClientSignerName); err == nil {
-		if bundles, _ := group.Bundles(ctx); slices.Contains(bundles.Signers(), signers.ClientSignerName) {
-			return signers.ClientSignerName
+	if group, err := client.GroupFor(signer); err == nil {
+		if bundles, _ := group.Bundles(ctx); slices.Contains(bundles.Signers(), signer) {
+			return signer
 		}
 	}
 	return DefaultSigner

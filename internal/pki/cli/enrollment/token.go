@@ -39,6 +39,8 @@ type TokenRequest struct {
 	Kubeconfig bool
 	// Path is where the machine writes its files. If empty, it is derived from the certificate's first name.
 	Path string
+	// Extras selects more files for the machine to write.
+	Extras Extras
 	// Server, if set, is the address at which the machine reaches the server.
 	Server      *url.URL
 	TTL         time.Duration
@@ -66,6 +68,10 @@ func (t TokenRequest) Run(ctx context.Context, client *caclient.Client) (Token, 
 	if err != nil {
 		return Token{}, err
 	}
+	extras, err := t.extraArguments(ctx, client)
+	if err != nil {
+		return Token{}, err
+	}
 	address, fingerprints, err := t.identifyServer(ctx, client)
 	if err != nil {
 		return Token{}, err
@@ -90,8 +96,24 @@ func (t TokenRequest) Run(ctx context.Context, client *caclient.Client) (Token, 
 		Name: secret.Name, Token: secret.Bearer(), Server: address.URL, Fingerprints: fingerprints,
 		ExpirationTime: created.Spec.ExpirationTime.UTC(), SignerName: t.Signer,
 	}
-	token.Command = t.command(token, address.Name)
+	token.Command = t.command(token, address.Name, extras...)
 	return token, nil
+}
+
+// extraArguments returns the machine's flags for extra files, once it has checked that they can work.
+func (t TokenRequest) extraArguments(ctx context.Context, client *caclient.Client) ([]string, error) {
+	words, err := t.Extras.arguments()
+	if err != nil {
+		return nil, err
+	} else if len(words) > 0 && t.Kubeconfig {
+		return nil, fmt.Errorf("%s applies to certificate files, so it cannot be combined with --login", words[0])
+	}
+	for _, signer := range t.Extras.values.PeerSigners {
+		if _, _, err := client.SignerCRLs(ctx, signer); err != nil {
+			return nil, fmt.Errorf("--peer-signer: %w\nno token was created", err)
+		}
+	}
+	return words, nil
 }
 
 // identifyServer returns the address and the fingerprints that the machine needs. It warns if another machine cannot use the address.
@@ -190,7 +212,7 @@ func (t TokenRequest) firstName() string {
 
 // command returns the shell command that uses a token. echo is built into shells, so the token is in no process's arguments. Unlike
 // an environment variable, a pipe also passes through sudo and ssh.
-func (t TokenRequest) command(token Token, serverName string) string {
+func (t TokenRequest) command(token Token, serverName string, extras ...string) string {
 	kind, path := "certificate", cmp.Or(t.Path, t.firstName())
 	if t.Kubeconfig {
 		kind, path = "kubeconfig", cmp.Or(t.Path, t.firstName()+".kubeconfig")
@@ -205,6 +227,7 @@ func (t TokenRequest) command(token Token, serverName string) string {
 	if t.KeyType != "" {
 		words = append(words, "--key-type="+string(t.KeyType))
 	}
+	words = append(words, extras...)
 	for i, word := range words {
 		words[i] = shellQuote(word)
 	}

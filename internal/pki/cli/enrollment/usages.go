@@ -66,6 +66,9 @@ func withKeyUsage(usages []certificatesv1.KeyUsage) []certificatesv1.KeyUsage {
 
 // defaultUsages returns TLS server usages if the signer or the names suggest a server, and otherwise TLS client usages.
 func defaultUsages(signer string, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
+	if signer == signers.PeerSignerName {
+		return tlsUsages(request, certificatesv1.UsageServerAuth, certificatesv1.UsageClientAuth)
+	}
 	purpose := purposeOf(signer)
 	if purpose == "" && hasHost(request) {
 		purpose = certificatesv1.UsageServerAuth

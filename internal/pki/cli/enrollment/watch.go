@@ -11,19 +11,23 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 )
 
 const (
-	// recheckPeriod is the maximum time until Watch notices a revocation, or a clock jump after the machine was suspended.
+	// DefaultCheckInterval is the default of Renewal.CheckInterval. A rotation publishes its root a day ahead, and a
+	// revocation takes effect without the machine, so nothing needs a shorter one.
+	DefaultCheckInterval = 20 * time.Minute
+	// moveIntervals is the number of check intervals over which machines spread their renewals after a rotation.
+	moveIntervals = 6
+	// recheckPeriod is the pause after a renewal that was of no use, and the longest time for which a watch is open.
 	recheckPeriod = 5 * time.Minute
 	// minPause prevents a busy loop if the trust bundle watch closes immediately.
 	minPause = 200 * time.Millisecond
-	// maxRetryDelay is the longest backoff after an error. It is short, because trust bundles are not watched during a backoff.
-	maxRetryDelay = 30 * time.Second
+	// urgentRetryDelay is the longest backoff for a certificate that is about to expire.
+	urgentRetryDelay = 30 * time.Second
 	// readTimeout and iterationTimeout end an attempt if the server accepts a request but does not respond.
 	readTimeout, iterationTimeout = time.Minute, 3 * recheckPeriod
 )
@@ -41,65 +45,98 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 	if _, err := steps.readFiles(ctx); err != nil {
 		return err
 	}
+	r.watching = true
+	var idle *idleState
 	first, retry, failures := true, time.Second, 0
+	succeeded := func() {
+		// During a hold, an iteration succeeds without trying to renew.
+		if failures > 0 && !time.Now().Before(r.holdUntil) {
+			r.Report("Recovered: attempt %d succeeded", failures+1)
+			failures = 0
+		}
+	}
 	for ctx.Err() == nil {
-		err := r.runIteration(ctx, steps, func(result Result, err error) {
-			// During a hold, an iteration succeeds without trying to renew.
-			if err == nil && failures > 0 && !time.Now().Before(r.holdUntil) {
-				r.Report("Recovered: attempt %d succeeded", failures+1)
-				failures = 0
-			}
-			if first || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
-				onChange(result)
-			}
-			first = false
-		})
+		attemptCtx, attempt := caclient.NewAttempt(ctx)
+		wasIdle, err := r.isIdle(attemptCtx, idle)
+		if !wasIdle {
+			idle, err = r.runIteration(attemptCtx, steps, func(result Result, err error) {
+				if err == nil {
+					succeeded()
+				}
+				if first || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
+					onChange(result)
+				}
+				first, r.moveWithin = false, moveIntervals*cmp.Or(r.CheckInterval, DefaultCheckInterval)
+			})
+		} else if err == nil {
+			succeeded()
+		}
+		outcome := attempt.End()
+		if outcome.RootsUnread && idle != nil {
+			idle.tag = ""
+		}
 		isUsageError := errors.Is(err, errUnknownSigner) || errors.Is(err, errNoKey) ||
 			errors.Is(err, caclient.ErrAmbiguous) || errors.Is(err, caclient.ErrNoConfig)
-		switch {
+		switch period := r.checkPeriod(); {
 		case ctx.Err() != nil:
-		case needsNewKey(err), errors.Is(err, errEnded), first && isUsageError:
+		case HasEnded(err), first && isUsageError:
 			return err
 		case err != nil:
 			failures++
-			for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", retry, err), "\n") {
-				r.Report("%s", line)
-			}
-			sleep(ctx, wait.Jitter(retry, 0.1))
-			retry = min(2*retry, maxRetryDelay)
-		default:
+			delay := max(between(retry/2, retry), between(outcome.RetryAfter, outcome.RetryAfter*3/2))
+			r.reportRetry(delay, err)
+			sleep(ctx, delay)
+			retry = min(2*retry, r.maxRetryDelay())
+		case idle == nil:
 			retry = time.Second
 			sleep(ctx, minPause)
+		default:
+			// The first pause has any length, so that machines do not stay in step after a common start or an outage.
+			pause := between(period*4/5, period)
+			if !wasIdle || retry > time.Second {
+				pause = between(minPause, period)
+			}
+			retry = time.Second
+			r.sleepWhileUnchanged(ctx, max(minPause, min(pause, time.Until(idle.until))))
 		}
 	}
 	return nil
 }
 
-// runIteration runs one iteration of Watch: it updates the files, calls done, and then sleeps until the next check. Each call
-// reconnects to the server, so that changes to the kubeconfig take effect.
-func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result, error)) error {
+// HasEnded reports whether an error means that no retry can renew the certificate.
+func HasEnded(err error) bool { return needsNewKey(err) || errors.Is(err, errEnded) }
+
+// maxRetryDelay returns the longest backoff. It spreads the requests to a server that returns after an outage, except
+// those of machines that are short of time.
+func (r *Renewal) maxRetryDelay() time.Duration {
+	return min(r.checkPeriod(), recheckPeriod, max(urgentRetryDelay, time.Until(r.expiry).Abs()/60))
+}
+
+func (r *Renewal) reportRetry(delay time.Duration, err error) {
+	for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", delay.Round(time.Second), err), "\n") {
+		r.Report("%s", line)
+	}
+}
+
+// runIteration runs one iteration of Watch: it updates the files, and calls done. Unless it returns an idleState, it then
+// watches for a change until the next check. Each call reconnects, so that changes to the kubeconfig take effect.
+func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result, error)) (*idleState, error) {
+	files := r.fingerprint()
 	ctx, cancelIteration := context.WithTimeout(ctx, iterationTimeout)
 	defer cancelIteration()
 	readCtx, cancelRead := context.WithTimeout(ctx, readTimeout)
 	defer cancelRead()
 	state, err := r.read(readCtx, steps)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	// A change of a trust bundle or a CA, or the periodic recheck interrupts any wait for approval. The next iteration resumes the CSR.
 	unchanged, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer time.AfterFunc(r.checkPeriod(), cancel).Stop()
-	bundles, bundlesErr := state.group.WatchBundles(unchanged, state.bundles)
-	keys, keysErr := state.group.WatchKeys(unchanged, state.keys)
-	for _, changes := range []watch.Interface{bundles, keys} {
-		if changes != nil {
-			defer changes.Stop()
-			go func() {
-				<-changes.ResultChan()
-				cancel()
-			}()
-		}
+	defer time.AfterFunc(min(r.checkPeriod(), recheckPeriod), cancel).Stop()
+	var watchErr error
+	if state.idle == nil {
+		watchErr = cancelOnChange(unchanged, state, cancel)
 	}
 	renewalCtx := unchanged
 	if state.group.HasNoLogin() && state.login == nil {
@@ -107,7 +144,7 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	}
 	result, err := steps.update(ctx, renewalCtx, state)
 	// Without the watches, the files are still updated, and the backoff takes the place of waiting for a change.
-	if watchErr := cmp.Or(bundlesErr, keysErr); err == nil && unchanged.Err() == nil {
+	if err == nil && unchanged.Err() == nil {
 		err = watchErr
 	}
 	if result.CertificateFile != "" {
@@ -117,21 +154,41 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	_, refused := errors.AsType[*caclient.RefusedError](err)
 	switch {
 	case needsNewKey(err):
-		return err
+		return nil, err
 	case refused:
 		r.Report("Next attempt in %s: %v", recheckPeriod, err)
 		r.holdUntil = time.Now().Add(recheckPeriod)
 	case errors.Is(err, context.Canceled) && unchanged.Err() != nil:
-		return nil
+		return nil, nil
 	case result.Issued && (time.Now().After(result.RenewAfter) || result.untrusted):
 		r.Report("Warning: the new certificate is already due; next renewal in %s", recheckPeriod)
 		r.holdUntil = time.Now().Add(recheckPeriod)
 	}
 	if err != nil && !refused {
-		return err
+		return nil, err
 	}
-	r.sleepWhileUnchanged(unchanged, min(recheckPeriod, max(time.Until(result.RenewAfter), time.Until(r.holdUntil))))
-	return nil
+	if r.expiry = result.NotAfter; state.idle != nil {
+		state.idle.files, state.idle.until = files, r.nextRenewal(result)
+	} else {
+		r.sleepWhileUnchanged(unchanged, time.Until(r.nextRenewal(result)))
+	}
+	return state.idle, nil
+}
+
+// cancelOnChange calls cancel when a trust bundle or a CA changes. The watches end with ctx.
+func cancelOnChange(ctx context.Context, state renewalState, cancel func()) error {
+	bundles, bundlesErr := state.group.WatchBundles(ctx, state.bundles)
+	keys, keysErr := state.group.WatchKeys(ctx, state.keys)
+	for _, changes := range []watch.Interface{bundles, keys} {
+		if changes != nil {
+			context.AfterFunc(ctx, changes.Stop)
+			go func() {
+				<-changes.ResultChan()
+				cancel()
+			}()
+		}
+	}
+	return cmp.Or(bundlesErr, keysErr)
 }
 
 func sleep(ctx context.Context, duration time.Duration) {

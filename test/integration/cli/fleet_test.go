@@ -1,0 +1,127 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+func TestFleet(t *testing.T) {
+	ts.SkipIfExternal(t, "the test needs the default signers")
+	// A machine must not find the developer's kubeconfig or data directory.
+	for _, name := range []string{"HOME", "XDG_DATA_HOME", "PINNACE_DATA_DIR"} {
+		t.Setenv(name, t.TempDir())
+	}
+	t.Setenv("KUBECONFIG", "")
+	t.Setenv("KUBERNETES_SERVICE_HOST", "")
+	dir := t.TempDir()
+	ts.StartEnvironment(t, &envtest.Environment{DataDir: dir})
+	admin := session{kubeconfig: filepath.Join(dir, "admin.kubeconfig")}
+	for name, test := range map[string]func(*testing.T, session){
+		"several certificates": testSeveralCertificates, "revoke a host": testRevokeHost, "name in use": testNameInUse,
+		"peers": testPeers, "trust stores": testTrustStores,
+	} {
+		t.Run(name, func(t *testing.T) { test(t, admin.forSubtest(t)) })
+	}
+}
+
+func testSeveralCertificates(_ *testing.T, s session) {
+	machine := s.machine()
+	s.enroll("@web", "--dns=several.test --crl", "")
+	s.enroll("@db", "--dns=db.several.test", "")
+	machine.ok("certificate renew @web @db @web.crt --force", `^(Renewed [^\n]*\n){2}$`)
+	machine.fails("certificate renew @missing @db --force", `Renewed \S+db.crt.*missing.crt|missing.crt.*Renewed \S+db.crt`)
+	machine.fails("certificate renew @missing @db --watch", "missing.crt")
+	machine.start("certificate renew @web @db --key=@web.key").exits(exitUsage, "only one NAME")
+	machine.start("certificate renew @web --check-interval=0s").exits(exitUsage, "between 1s and 1h")
+
+	watch := machine.start("certificate renew @web @db --watch --check-interval=1s")
+	watch.await("(?s)is due.*is due")
+	s.ok("certificate revoke @db.crt", "Revoked")
+	watch.await(`db: No longer renewing: certificate \w+ is revoked`)
+	watch.await(`Updated \S+web-ca.crl`)
+	watch.interrupt()
+	watch.exits(exitFailure, "db: certificate .* is revoked.*get a new token")
+}
+
+func testRevokeHost(_ *testing.T, s session) {
+	s.enroll("@first", "--dns=bücher.test,alias.test", "")
+	earlier := s.serial("first")
+	s.machine().ok("certificate renew @first --force", "Renewed")
+	for name, host := range map[string]string{"second": "bücher.test", "other": "www.bücher.test", "short": "intranet"} {
+		s.ok("certificate request @"+name+" --approve --dns="+host, "Issued")
+	}
+	s.fails("certificate revoke BÜCHER.test.", `has 3 certificates:\n.*alias.test.*nothing was revoked: add --yes`)
+	s.ok("certificate list --state=revoked --name=bücher", "No certificates")
+	output := s.ok("certificate revoke xn--bcher-kva.test --yes", `(Revoked certificate \w+\n){3}`)
+	for _, serial := range []string{earlier, s.serial("first"), s.serial("second")} {
+		if !strings.Contains(output, "Revoked certificate "+serial) {
+			s.t.Errorf("certificate %s is not revoked:\n%s", serial, output)
+		}
+	}
+	s.ok("certificate list --state=valid --name=bücher", "^SERIAL[^\n]*\n"+s.serial("other")+"[^\n]*\n$")
+	s.fails("certificate revoke bücher.test --yes", "nor the DNS name of an unrevoked certificate")
+	s.ok("certificate revoke dns/intranet -y", "Revoked certificate "+s.serial("short"))
+}
+
+func testNameInUse(_ *testing.T, s session) {
+	const create = "token create --dns=new.test,USED.test"
+	s.enroll("@web", "--dns=used.test", "")
+	s.ok(create, "Warning: DNS:used.test already has certificate "+s.serial("web"))
+	s.ok("certificate revoke @web.crt", "Revoked")
+	if output := s.ok(create, ""); strings.Contains(output, "already has") {
+		s.t.Errorf("got a warning about a revoked certificate:\n%s", output)
+	}
+}
+
+func testPeers(t *testing.T, s session) {
+	for _, flags := range []string{"--usage=server-auth,client-auth", "--signer=pinnace.dev/peer"} {
+		s.enroll("@etcd", "--dns=etcd.test --pem --peer-signer=pinnace.dev/client "+flags, "")
+		if got := s.issuerAndUsages("etcd"); !regexp.MustCompile("pinnace-peer.*serverAuth clientAuth").MatchString(got) {
+			t.Errorf("%s: got %s, want the CA for peers and both usages", flags, got)
+		}
+	}
+	s.machine().ok("certificate renew @etcd -o json", `etcd.pem.*etcd-peers.crt.*etcd-peers.crl`)
+	s.fails("token create --dns=a.test --peer-signer=example.com/typo", "no trust bundle.*no token was created")
+	s.fails("token create --login=ada --pem", "--pem applies to certificate files")
+	s.start("token create --login=ada --signer=pinnace.dev/peer").exits(exitUsage, "cannot log in")
+}
+
+func testTrustStores(t *testing.T, s session) {
+	if _, err := exec.LookPath("keytool"); err != nil {
+		t.Skip("keytool not found: install it")
+	}
+	wantRoots := func(name string, want int) {
+		t.Helper()
+		output, err := exec.CommandContext(t.Context(), "keytool", "-list", "-keystore", s.path(name), "-storepass", "sesame").Output()
+		if got := strings.Count(string(output), "trustedCertEntry"); err != nil || got != want {
+			t.Errorf("%s: got %d roots and error %v, want %d:\n%s", name, got, err, want, output)
+		}
+	}
+	machine := s.machine()
+	ts.WriteFile(t, s.path("password"), "sesame\n")
+	s.enroll("@kafka", "--dns=kafka.test --peer-signer=pinnace.dev/client", "")
+	machine.fails("certificate renew @kafka --truststore", "requires --pkcs12-password-file")
+	const renew = "certificate renew @kafka --truststore --pkcs12-password-file=@password"
+	ts.WriteFile(t, s.path("kafka-ca.p12"), "another file")
+	machine.fails(renew, "kafka-ca.p12: it holds more than the roots")
+	require.NoError(t, os.Remove(s.path("kafka-ca.p12")))
+	machine.ok(renew, `Updated \S+kafka-ca.p12\nUpdated \S+kafka-peers.p12`)
+	machine.ok("certificate renew @kafka", `^\S+ is due`)
+	wantRoots("kafka-ca.p12", 1)
+
+	s.ok("certificate request @ada --common-name=ada --usage=client-auth --approve", "Issued")
+	s.ok("ca rotate pinnace-client", "Moved to the new key: 0 of 1 machine\n")
+	machine.ok("certificate renew @kafka", `Updated \S+kafka-peers.p12`)
+	wantRoots("kafka-peers.p12", 2)
+}
