@@ -62,6 +62,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"allocs":      verifyAllocs,
 		"crd":         compareWithCRD,
 		"envtest":     measureEnvtest,
+		"fleet":       measureFleet,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
 		"memory":      measureMemory,

@@ -25,11 +25,13 @@ import (
 	"go.etcd.io/etcd/server/v3/lease"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -55,6 +57,8 @@ type revokingServer struct {
 	admin   *typed.PKIV1alpha1Client
 	// indexed is the time from readiness to the first complete revocation.
 	indexed time.Duration
+	// slowestWrite is the longest that a write took while the periodic tasks ran.
+	slowestWrite time.Duration
 	// milliseconds holds the duration of each revocation, by reason.
 	milliseconds map[pkiv1alpha1.RevocationReason][]float64
 }
@@ -65,10 +69,19 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 	binary := set.String("binary", program, "path of the pinnace binary")
 	records := set.Int("records", 1_000_000, "number of records on the larger server")
 	rounds := set.Int("rounds", 50, "number of revocations of each kind on each server")
+	observe := set.Duration("observe", 150*time.Second, "how long to look for stalled writes")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	if *rounds < 1 {
 		return errors.New("--rounds must be at least 1")
+	}
+	assets, err := kube.Assets()
+	if err != nil {
+		return err
+	}
+	environment, err := describe(ctx, assets, *binary)
+	if err != nil {
+		return err
 	}
 	dir, remove, err := dataDir()
 	if err != nil {
@@ -98,15 +111,45 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 			}
 		}
 	}
-	rows := [][]string{{"Other records", "Revoke a series (ms)", "Revoke a key (ms)", "Indexing after startup (s)"}, nil}
-	for _, s := range servers {
-		rows = append(rows, []string{strconv.Itoa(s.records), medianAndRange(s.milliseconds[reasons[0]], 1),
-			medianAndRange(s.milliseconds[reasons[1]], 1), digits(s.indexed.Seconds())})
-	}
-	if err := saveReport(revocationCommand, markdown(rows)); err != nil || *document == "" {
+	fmt.Fprintf(os.Stderr, "Writing for %s\n", *observe)
+	if err := forEach(len(servers), func(i int) error { return servers[i].observeWrites(ctx, *observe) }); err != nil {
 		return err
 	}
-	return writeDocument(*document, revocationCommand, markdown(rows))
+	rows := [][]string{{
+		"Other records", "Revoke a series (ms)", "Revoke a key (ms)", "Indexing after startup (s)", "Slowest write (ms)",
+		"Memory (MiB)",
+	}, nil}
+	for _, s := range servers {
+		memory, err := anonymousMemory(s.processes)
+		if err != nil {
+			return err
+		}
+		rows = append(rows, []string{
+			strconv.Itoa(s.records), medianAndRange(s.milliseconds[reasons[0]], 1),
+			medianAndRange(s.milliseconds[reasons[1]], 1), digits(s.indexed.Seconds()),
+			digits(s.slowestWrite.Seconds() * 1000), digits(memory / (1 << 20)),
+		})
+	}
+	report := markdown(rows) + "\n" + environment
+	if err := saveReport(revocationCommand, report); err != nil || *document == "" {
+		return err
+	}
+	return writeDocument(*document, revocationCommand, report)
+}
+
+// observeWrites changes an object 50 times a second. Meanwhile the server counts its objects, compacts etcd, and looks
+// for expired records.
+func (s *revokingServer) observeWrites(ctx context.Context, duration time.Duration) error {
+	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+		began := time.Now()
+		patch := fmt.Appendf(nil, `{"metadata": {"annotations": {"time": "%d"}}}`, began.UnixNano())
+		request := s.admin.RESTClient().Patch(types.MergePatchType).AbsPath("/api/v1/namespaces/default")
+		if _, err := request.Body(patch).DoRaw(ctx); err != nil {
+			return err
+		}
+		s.slowestWrite = max(s.slowestWrite, time.Since(began))
+	}
+	return nil
 }
 
 func (s *revokingServer) start(ctx context.Context, binary, dir string) (err error) {
@@ -114,7 +157,8 @@ func (s *revokingServer) start(ctx context.Context, binary, dir string) (err err
 	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(signers, []byte(renewingSigners), 0o600)); err != nil {
 		return err
 	}
-	if s.server, err = startPinnace(ctx, binary, dir, "--controllers=*", "--signers-config="+signers); err != nil {
+	if s.server, err = startPinnace(ctx, binary, dir, "--controllers=*", "--signers-config="+signers,
+		"--etcd-compaction-interval=1m"); err != nil {
 		return err
 	}
 	if s.config, err = s.user("admin", "system:masters"); err == nil {

@@ -1,0 +1,200 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"fmt"
+	"net/http/httptrace"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	machinecli "github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+)
+
+// pinnaceFleet runs the code of "certificate renew --watch" for each machine.
+type pinnaceFleet struct {
+	name, program string
+	hasChecks     bool
+	// rate is the number of check intervals that the fleet completes each second.
+	rate   float64
+	window time.Duration
+}
+
+// fleetMachine has files and connections of its own.
+type fleetMachine struct {
+	files  certfiles.Set
+	report caclient.Reporter
+}
+
+func (m fleetMachine) enroll(ctx context.Context, admin *caclient.Client) error {
+	name := filepath.Base(filepath.Dir(string(m.files))) + ".fleet.test"
+	if err := os.MkdirAll(filepath.Dir(string(m.files)), 0o700); err != nil {
+		return err
+	}
+	_, err := machinecli.Request{
+		Options: machinecli.Options{Signer: renewingSigner, Duration: day, Approve: true, Report: m.report}, Files: m.files,
+		Template: &x509.CertificateRequest{Subject: pkix.Name{CommonName: name}, DNSNames: []string{name}},
+	}.Run(ctx, func(context.Context) (*caclient.Client, error) { return admin, nil })
+	return err
+}
+
+func (m fleetMachine) renewal() *machinecli.Renewal {
+	return &machinecli.Renewal{
+		Options: machinecli.Options{Report: m.report}, Files: m.files,
+		Locate: func(saved caclient.Address) (*rest.Config, bool, error) {
+			// client-go shares a connection among equal TLS configurations.
+			saved.Roots += "# " + string(m.files) + "\n"
+			return saved.Config(), false, nil
+		},
+	}
+}
+
+// renew does what Watch does for one renewal. If the server has checks, it then reads everything once more.
+func (m fleetMachine) renew(ctx context.Context, passes int) error {
+	for pass := range passes {
+		renewal := m.renewal()
+		renewal.Force = pass == 0
+		passCtx, attempt := caclient.NewAttempt(ctx)
+		_, err := renewal.Run(passCtx, nil)
+		if attempt.End(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs fleetCosts, err error) {
+	costs = fleetCosts{name: f.name, machines: size}
+	s := &revokingServer{}
+	if err := s.start(ctx, f.program, dir); err != nil {
+		return costs, err
+	}
+	defer func() { err = errors.Join(err, s.close(ctx)) }()
+	// The machines' disks are not the server's.
+	filesDir, err := os.MkdirTemp("/dev/shm", "pinnace-fleet-")
+	if err != nil {
+		return costs, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(filesDir)) }()
+	var problem atomic.Pointer[string]
+	report := func(format string, args ...any) { problem.CompareAndSwap(nil, new(fmt.Sprintf(format, args...))) }
+	admin, err := caclient.New(ctx, s.config, "", report)
+	if err != nil {
+		return costs, err
+	}
+	machine := func(i int) fleetMachine {
+		return fleetMachine{certfiles.Set(filepath.Join(filesDir, strconv.Itoa(i), "tls")), report}
+	}
+	fmt.Fprintf(os.Stderr, "%s: enrolling %d machines\n", f.name, size)
+	empty, err := s.databaseBytes(ctx)
+	if err == nil {
+		err = forEach(size, func(i int) error { return machine(i).enroll(ctx, admin) })
+	}
+	if err != nil {
+		return costs, err
+	}
+	passes := 1
+	if f.hasChecks {
+		passes = 2
+	}
+	cpu, err := cpuDuring(s.server, func() error {
+		return forEach(renewalSample, func(i int) error { return machine(i).renew(ctx, passes) })
+	})
+	filled, sizeErr := s.databaseBytes(ctx)
+	if err := errors.Join(err, sizeErr); err != nil {
+		return costs, err
+	}
+	costs.renewal, costs.bytesPerRecord = cpu/renewalSample, (filled-empty)/float64(size+renewalSample)
+	if err := f.measureIdle(ctx, s.server, machine, &costs); err != nil {
+		return costs, err
+	}
+	if passes > 1 {
+		costs.idle += costs.renewal / 2 // the daily read of everything costs less than that
+	}
+	if text := problem.Load(); text != nil {
+		return costs, fmt.Errorf("a machine reported: %s", *text)
+	}
+	return costs, nil
+}
+
+// measureIdle starts the machines' watches with a shortened check interval, and scales their cost to the default one.
+func (f pinnaceFleet) measureIdle(ctx context.Context, s *server, machine func(int) fleetMachine, costs *fleetCosts) error {
+	fmt.Fprintf(os.Stderr, "%s: starting %d machines\n", f.name, costs.machines)
+	var requests atomic.Int64
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { requests.Add(1) }})
+	interval := time.Duration(float64(costs.machines) / f.rate * float64(time.Second))
+	// A machine that watches keeps the phase of its start, so spread the starts over an interval.
+	starts := rate.NewLimiter(rate.Limit(f.rate), 1)
+	err := forEach(costs.machines, func(i int) error {
+		started, renewal := make(chan struct{}), machine(i).renewal()
+		renewal.CheckInterval = interval
+		if err := starts.Wait(ctx); err != nil {
+			return err
+		}
+		once := sync.OnceFunc(func() { close(started) })
+		running.Go(func() {
+			defer once()
+			stop(renewal.Watch(ctx, nil, func(machinecli.Result) { once() }))
+		})
+		<-started
+		return nil
+	})
+	pause := func(duration time.Duration) error {
+		select {
+		case <-ctx.Done():
+		case <-time.After(duration):
+		}
+		return context.Cause(ctx)
+	}
+	// The first pause of a machine that checks is shorter than the others.
+	if err == nil && f.hasChecks {
+		err = pause(interval)
+	}
+	if err != nil {
+		return errors.Join(err, context.Cause(ctx))
+	}
+	requests.Store(0)
+	cpu, err := cpuDuring(s, func() error { return pause(f.window) })
+	if err != nil {
+		return err
+	}
+	if interval = machinecli.DefaultCheckInterval; !f.hasChecks {
+		interval = 5 * time.Minute // a machine that watches starts again this often
+	}
+	machineDays := f.window.Seconds() * f.rate * interval.Seconds() / day.Seconds()
+	costs.idle, costs.requests = time.Duration(float64(cpu)/machineDays), float64(requests.Load())/machineDays
+	costs.memory, err = anonymousMemory(s.processes)
+	return err
+}
+
+func (s *revokingServer) databaseBytes(ctx context.Context) (float64, error) {
+	time.Sleep(200 * time.Millisecond) // etcd commits to its file in batches
+	metrics, err := s.admin.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
+	if err != nil {
+		return 0, err
+	}
+	size := regexp.MustCompile(`(?m)^apiserver_storage_size_bytes\S* (\S+)$`).FindSubmatch(metrics)
+	if size == nil {
+		return 0, errors.New("metric apiserver_storage_size_bytes not found")
+	}
+	return strconv.ParseFloat(string(size[1]), 64)
+}
