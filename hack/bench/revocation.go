@@ -99,6 +99,11 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 			return err
 		}
 	}
+	// The first cleanup begins a minute after startup.
+	fmt.Fprintf(os.Stderr, "Writing for %s\n", *observe)
+	if err := forEach(len(servers), func(i int) error { return servers[i].observeWrites(ctx, *observe) }); err != nil {
+		return err
+	}
 	reasons := []pkiv1alpha1.RevocationReason{pkiv1alpha1.ReasonUnspecified, pkiv1alpha1.ReasonKeyCompromise}
 	for round := range *rounds {
 		for _, i := range order(round, len(servers)) {
@@ -110,10 +115,6 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 				servers[i].milliseconds[reason] = append(servers[i].milliseconds[reason], took.Seconds()*1000)
 			}
 		}
-	}
-	fmt.Fprintf(os.Stderr, "Writing for %s\n", *observe)
-	if err := forEach(len(servers), func(i int) error { return servers[i].observeWrites(ctx, *observe) }); err != nil {
-		return err
 	}
 	rows := [][]string{{
 		"Other records", "Revoke a series (ms)", "Revoke a key (ms)", "Indexing after startup (s)", "Slowest write (ms)",

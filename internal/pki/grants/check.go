@@ -60,11 +60,13 @@ type Checker struct {
 
 	mu      sync.Mutex
 	current snapshot
+	// readAt is when the last attempt to update current ended, and err is its result.
+	readAt time.Time
+	err    error
 }
 
 // snapshot holds the versions of what machines read. They derive from content, so that all replicas agree on them.
 type snapshot struct {
-	takenAt time.Time
 	// keys covers the keys of all CAs, and keysChangedAt is when this replica saw a change.
 	keys          string
 	keysChangedAt time.Time
@@ -131,22 +133,25 @@ func wildcardOf(signer string) string {
 func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.current.takenAt) < snapshotLifetime {
-		return c.current, nil
+	if time.Since(c.readAt) >= snapshotLifetime {
+		c.err = c.update(context.WithoutCancel(ctx))
+		c.readAt = time.Now()
 	}
+	return c.current, c.err
+}
+
+func (c *Checker) update(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(serveruser.Context(ctx), snapshotLifetime)
 	defer cancel()
 	bundles, err := c.Bundles.List(ctx, &metainternalversion.ListOptions{ResourceVersion: "0"})
 	if err != nil {
-		return snapshot{}, err
+		return err
 	}
 	authorities, err := c.Authorities.List(ctx, &metainternalversion.ListOptions{ResourceVersion: "0"})
 	if err != nil {
-		return snapshot{}, err
+		return err
 	}
-	s := snapshot{
-		takenAt: time.Now(), keysChangedAt: c.current.keysChangedAt, roots: map[string]string{}, crls: map[string]string{},
-	}
+	s := snapshot{keysChangedAt: c.current.keysChangedAt, roots: map[string]string{}, crls: map[string]string{}}
 	for _, bundle := range bundles.(*certificatesv1.ClusterTrustBundleList).Items {
 		signer := bundle.Spec.SignerName
 		if strings.HasSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath) {
@@ -174,5 +179,5 @@ func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
 		s.keysChangedAt = c.Clock.Now()
 	}
 	c.current = s
-	return s, nil
+	return nil
 }

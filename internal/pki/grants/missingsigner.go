@@ -50,7 +50,7 @@ func (s *Service) explainUnknownIssuer(ctx context.Context, certificate *x509.Ce
 	switch {
 	case err != nil:
 		return unavailable(err)
-	case s.checkCertificate(certificate, record) != nil, record.Spec.SelfRenewal == nil,
+	case apierrors.IsUnauthorized(s.checkCertificate(certificate, record)), record.Spec.SelfRenewal == nil,
 		s.FindSigner(record.Spec.SignerName) != nil:
 		s.invalidCertificates.Add(id, nil)
 		return nil

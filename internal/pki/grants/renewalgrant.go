@@ -24,6 +24,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // renewableRecord returns the record of a proof's certificate, if that certificate may renew itself now.
@@ -60,9 +62,17 @@ func (s *Service) renewableRecord(ctx context.Context, proof enrollauth.Proof) (
 // confirmed the revocations.
 func (s *Service) checkCertificate(certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
 	serial := certid.Serial(certificate.SerialNumber)
-	switch expiredFor := s.Clock.Now().Sub(certificate.NotAfter); {
-	case expiredFor > 0 && (record == nil || record.Spec.SelfRenewal == nil ||
-		expiredFor > s.FindSigner(record.Spec.SignerName).RenewalGracePeriod()):
+	var signer *signing.Signer
+	var grace time.Duration
+	expiredFor := s.Clock.Now().Sub(certificate.NotAfter)
+	if expiredFor > 0 && record != nil && record.Spec.SelfRenewal != nil {
+		signer, grace = s.FindSigner(record.Spec.SignerName), signers.MaxRenewalGracePeriod
+		if signer != nil {
+			grace = signer.RenewalGracePeriod()
+		}
+	}
+	switch {
+	case expiredFor > grace:
 		return unauthorized("certificate %s expired at %s", serial, formatTime(certificate.NotAfter))
 	// The revocation of an expired certificate can be deleted, but its record keeps the time.
 	case s.Revocations.Lookup(certificate) != nil, expiredFor > 0 && record.Status.RevocationTime != nil:
@@ -73,6 +83,8 @@ func (s *Service) checkCertificate(certificate *x509.Certificate, record *pkiv1a
 		return unauthorized("certificate %s has no record", serial)
 	case record.Spec.SelfRenewal != nil && s.Revocations.OriginRevoked(record.Spec.SelfRenewal.Origin):
 		return unauthorized("certificate %s is revoked together with an earlier or later renewal", serial)
+	case expiredFor > 0 && signer == nil: // it may have a grace period once it is back
+		return errMissingSigner(record.Spec.SignerName)
 	}
 	return nil
 }

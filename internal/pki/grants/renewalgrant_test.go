@@ -72,7 +72,7 @@ func TestRenewalIsRecheckedAfterItsRecordIsStored(t *testing.T) {
 			}
 			service := New(Config{
 				Catalog: catalog, Revocations: test.revocations, SingleReplica: true, Clock: clocktesting.NewFakePassiveClock(now.Add(test.elapsed)),
-				FindSigner: func(string) *signing.Signer { return nil },
+				FindSigner: func(string) *signing.Signer { return &signing.Signer{} },
 			})
 			var got string
 			if err := (&renewalGrant{Service: service, old: old, record: record}).Commit(t.Context(), nil); apierrors.IsUnauthorized(err) {

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
 
@@ -55,7 +56,8 @@ type Cleaner struct {
 	// ShortenRenewed keeps a record only for one more lifetime if its series has a later certificate for the same key.
 	ShortenRenewed bool
 	// GracePeriod returns how long an expired certificate of a signer can renew itself, for which it needs its record.
-	GracePeriod func(signerName string) time.Duration
+	// It returns false if the signer is not configured.
+	GracePeriod func(signerName string) (time.Duration, bool)
 	// Scan yields all records in order of name. It ends after an error.
 	Scan  func(context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error]
 	Clock clock.PassiveClock
@@ -88,7 +90,9 @@ func (c Cleaner) clean(ctx context.Context, now time.Time, deleteRevocations boo
 	}
 	// Handle the revocations first, because they could change during a long scan.
 	revokedSerials, cutoff := map[string]bool{}, now.Add(-c.Retention)
+	revokedSeries := map[string]*pkiv1alpha1.CertificateRevocation{}
 	for _, revocation := range c.Revocations.All() {
+		revokedSeries[revocation.Status.Origin] = revocation
 		revokedSerials[revocation.Status.SerialNumber] = true
 		// Revocations for keyCompromise are never deleted, because they prevent new certificates for the key.
 		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
@@ -113,6 +117,11 @@ func (c Cleaner) clean(ctx context.Context, now time.Time, deleteRevocations boo
 		if record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber] {
 			report(record.Name, c.markIfRevoked(ctx, record))
 		}
+		// An earlier release, or an interrupted request, has left the expired records of a series unmarked.
+		if series := record.Spec.SelfRenewal; series != nil && revokedSeries[series.Origin] != nil &&
+			record.State(now) == pkiv1alpha1.StateExpired {
+			report(record.Name, c.Records.MarkRevoked(ctx, record.Name, revokedSeries[series.Origin]))
+		}
 		if kept++; kept%batchSize == 0 && !sleep(ctx, batchPause) {
 			return scanned, ctx.Err()
 		}
@@ -129,13 +138,16 @@ func (c Cleaner) retentionOf(record *pkiv1alpha1.IssuedCertificate) (renewed, la
 	if spec.SelfRenewal == nil {
 		return c.Retention, c.Retention
 	}
-	grace, renewed := c.GracePeriod(spec.SignerName), c.Retention
+	grace, known := c.GracePeriod(spec.SignerName)
+	if renewed, last = c.Retention, max(c.Retention, grace); !known {
+		last = max(last, signers.MaxRenewalGracePeriod) // the signer may be missing by mistake
+	}
 	// Releases that promised the whole retention for every record did not set expirationSeconds.
 	if c.ShortenRenewed && spec.SelfRenewal.ExpirationSeconds != 0 {
 		renewed = min(renewed, spec.NotAfter.Sub(spec.NotBefore.Time))
 	}
 	// A machine that lost the response to a renewal still has the earlier certificate.
-	return max(renewed, grace), max(c.Retention, grace)
+	return max(renewed, grace), last
 }
 
 func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {

@@ -169,7 +169,7 @@ func TestCleanerKeepsTheKeysOfASeries(t *testing.T) {
 
 func newCleaner(c Client, revocations ...*pkiv1alpha1.CertificateRevocation) Cleaner {
 	return Cleaner{
-		Records: c, Revocations: revocationList(revocations), GracePeriod: func(string) time.Duration { return 0 },
+		Records: c, Revocations: revocationList(revocations), GracePeriod: func(string) (time.Duration, bool) { return 0, true },
 		Scan: func(ctx context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
 			return c.Scan(ctx, fields.Everything())
 		},
@@ -181,6 +181,7 @@ func TestRecordsReachASteadyNumber(t *testing.T) {
 	const day, renewals = 24 * time.Hour, 90
 	for name, test := range map[string]struct {
 		retentionIsSet, earlierRelease bool
+		missingSigner                  bool
 		grace, switchedOffFor          time.Duration
 		want                           int
 	}{
@@ -190,13 +191,14 @@ func TestRecordsReachASteadyNumber(t *testing.T) {
 		"grace period":                  {grace: 7 * day, want: 13},
 		"switched off":                  {switchedOffFor: 30 * day, want: 1},
 		"switched off for good":         {switchedOffFor: 32 * day, want: 0},
+		"missing signer":                {switchedOffFor: 60 * day, missingSigner: true, want: 1},
 		"grace beyond the retention":    {switchedOffFor: 60 * day, grace: 59 * day, want: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := newClient()
 			ca, now, cleaner := newCA(t), time.Now().Truncate(time.Second), newCleaner(c)
 			cleaner.Retention, cleaner.ShortenRenewed = 30*day, !test.retentionIsSet
-			cleaner.GracePeriod = func(string) time.Duration { return test.grace }
+			cleaner.GracePeriod = func(string) (time.Duration, bool) { return test.grace, !test.missingSigner }
 			for serial := range int64(renewals) {
 				now = now.Add(16 * time.Hour)
 				template := &x509.Certificate{SerialNumber: big.NewInt(serial + 1), NotBefore: now, NotAfter: now.Add(day)}
@@ -217,5 +219,24 @@ func TestRecordsReachASteadyNumber(t *testing.T) {
 				t.Errorf("got %d records and error %v, want %d", len(list.Items), err, test.want)
 			}
 		})
+	}
+}
+
+func TestCleanerMarksExpiredRecordsOfARevokedSeries(t *testing.T) {
+	c, _ := newClient()
+	ca := newCA(t)
+	certificate, err := ca.Sign(&x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now()}, ca.Signer.Public())
+	require.NoError(t, err)
+	record := newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "signer")
+	record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{Origin: "01"}
+	require.NoError(t, c.create(t.Context(), certificate, record))
+	revocation := &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+	revocation.Status.SerialNumber, revocation.Status.Origin = "02", "01"
+	cleaner := newCleaner(c, revocation)
+	cleaner.Retention = time.Hour
+	_, err = cleaner.clean(t.Context(), time.Now().Add(time.Minute), false)
+	require.NoError(t, err)
+	if record, err = c.Find(t.Context(), certificate); err != nil || record.Status.RevocationTime == nil {
+		t.Errorf("got the record %v and error %v, want a revoked one", record, err)
 	}
 }

@@ -40,7 +40,7 @@ func (x *Index) Scan(ctx context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertifica
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		wanted := true
-		_, err := x.store.list(ctx, x.store.prefix, false, func(kv *mvccpb.KeyValue) {
+		_, err := x.store.listRanges(ctx, x.store.prefix, x.store.rangeEnd(x.store.prefix), false, func(kv *mvccpb.KeyValue) {
 			if !wanted {
 				return
 			}

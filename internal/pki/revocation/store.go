@@ -64,9 +64,16 @@ func (s store) revision(ctx context.Context) (int64, error) {
 }
 
 // list calls visit for each value from a key on. If consistent is true, they are all from the returned revision.
-func (s store) list(ctx context.Context, from string, consistent bool, visit func(*mvccpb.KeyValue)) (revision int64, _ error) {
-	end := clientv3.GetPrefixRangeEnd(s.prefix)
-	for to := end; from < end; to = s.rangeEnd(from) {
+func (s store) list(ctx context.Context, from string, consistent bool, visit func(*mvccpb.KeyValue)) (int64, error) {
+	return s.listRanges(ctx, from, clientv3.GetPrefixRangeEnd(s.prefix), consistent, visit)
+}
+
+// listRanges is like list, but its first request ends at the given key. That of list covers all keys, which is the
+// fastest way to read a few.
+func (s store) listRanges(
+	ctx context.Context, from, to string, consistent bool, visit func(*mvccpb.KeyValue),
+) (revision int64, _ error) {
+	for end := clientv3.GetPrefixRangeEnd(s.prefix); from < end; to = s.rangeEnd(from) {
 		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
 		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
 		cancel()

@@ -107,8 +107,9 @@ func (s *Services) recorder() certrecords.Recorder {
 // findSigner returns nil if this server does not run the named signer.
 func (s *Services) findSigner(name string) *signing.Signer { return s.signers.Find(name) }
 
-func (s *Services) gracePeriod(name string) time.Duration {
-	return s.findSigner(name).RenewalGracePeriod()
+func (s *Services) gracePeriod(name string) (_ time.Duration, known bool) {
+	signer := s.findSigner(name)
+	return signer.RenewalGracePeriod(), signer != nil
 }
 
 // HasCA reports whether the named CA is loaded.

@@ -19,8 +19,8 @@ const (
 	defaultMinDuration = 10 * time.Minute
 	// defaultMaxDuration is the default of kube-controller-manager's --cluster-signing-duration.
 	defaultMaxDuration = 365 * 24 * time.Hour
-	// maxRenewalGracePeriod bounds the time for which an expired certificate is a credential.
-	maxRenewalGracePeriod = 365 * 24 * time.Hour
+	// MaxRenewalGracePeriod bounds the time for which an expired certificate is a credential.
+	MaxRenewalGracePeriod = 365 * 24 * time.Hour
 )
 
 // These constants name the signer for TLS server certificates and its generated CA. Both are part of the Standalone

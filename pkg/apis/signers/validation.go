@@ -130,7 +130,7 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, field.Invalid(path.Child("maxDuration"), s.MaxDuration.String(), "must be at least minDuration, "+s.MinDuration.String()))
 	}
 	if grace, path := s.RenewalGracePeriod, path.Child("renewalGracePeriod"); grace != nil {
-		if errs = append(errs, grace.validate(0, path)...); grace.Duration > maxRenewalGracePeriod {
+		if errs = append(errs, grace.validate(0, path)...); grace.Duration > MaxRenewalGracePeriod {
 			errs = append(errs, field.Invalid(path, grace.String(), "must be at most 365d"))
 		}
 	}

@@ -21,7 +21,7 @@ type Certificates struct {
 	// CRLLifetime is how long a client may use a CRL. Zero means the default.
 	CRLLifetime time.Duration
 
-	retentionFlag *pflag.Flag
+	flags *pflag.FlagSet
 }
 
 const (
@@ -36,14 +36,16 @@ func newCertificates() Certificates {
 // RecordRetentionIsSet reports whether RecordRetention was chosen. Only then does it also apply to the records of
 // certificates that have renewed themselves.
 func (c Certificates) RecordRetentionIsSet() bool {
-	return c.RecordRetention != defaultRecordRetention || c.retentionFlag != nil && c.retentionFlag.Changed
+	return c.RecordRetention != defaultRecordRetention || c.isSet("certificate-record-retention")
 }
 
+func (c Certificates) isSet(flag string) bool { return c.flags != nil && c.flags.Changed(flag) }
+
 func (c *Certificates) addFlags(flags *pflag.FlagSet) {
+	c.flags = flags
 	flags.DurationVar(&c.RecordRetention, "certificate-record-retention", c.RecordRetention,
 		"Amount of time to retain the record and the revocation of a certificate after it expires. 0 deletes them on expiry. "+
 			"Unless you set this flag, a certificate that has renewed itself keeps its record only for one more lifetime.")
-	c.retentionFlag = flags.Lookup("certificate-record-retention")
 	flags.DurationVar(&c.CRLLifetime, "crl-lifetime", c.CRLLifetime,
 		"How long a CRL is valid, from 1h to 8760h. Clients that check CRLs tolerate an outage of two thirds of that.")
 	flags.StringVar(&c.CRLAddress, "crl-address", c.CRLAddress,
@@ -55,7 +57,8 @@ func (c *Certificates) validate() []error {
 	if c.RecordRetention < 0 {
 		errs = append(errs, fmt.Errorf("--certificate-record-retention must not be negative: %s", c.RecordRetention))
 	}
-	if c.CRLLifetime != 0 && (c.CRLLifetime < minCRLLifetime || c.CRLLifetime > maxCRLLifetime) {
+	if (c.CRLLifetime != 0 || c.isSet("crl-lifetime")) &&
+		(c.CRLLifetime < minCRLLifetime || c.CRLLifetime > maxCRLLifetime) {
 		errs = append(errs, fmt.Errorf("--crl-lifetime must be between 1h and 8760h: %s", c.CRLLifetime))
 	}
 	if c.CRLAddress != "" {
