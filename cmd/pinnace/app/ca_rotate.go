@@ -12,18 +12,13 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const (
-	authorityTimeout, forcedCheckTimeout = 2 * time.Minute, 20 * time.Second
-	// maxListedMachines keeps the output for a large fleet readable.
-	maxListedMachines = 20
-)
+const authorityTimeout, forcedCheckTimeout = 2 * time.Minute, 20 * time.Second
 
 func newCARotate(o Options) *cobra.Command {
 	var publishFor time.Duration
@@ -57,8 +52,8 @@ has leaked, use "ca replace" instead.`,
 		}
 		c.printLine("Published the new root of CA %s", authority.Name)
 		printSchedule(c, authority)
-		if showMoved(ctx, c, authorities, authority, forcedCheckTimeout) {
-			c.printLine(`To follow the machines once the new key signs, run "%s ca retire %s --dry-run"`,
+		if showProgress(ctx, c, authorities, authority) {
+			c.printLine(`To follow the machines, run "%s ca retire %s --dry-run"`,
 				c.Root().Name(), authority.Name)
 		}
 		return nil
@@ -66,29 +61,6 @@ has leaked, use "ca replace" instead.`,
 	durationFlag(command.Flags(), &publishFor, "publish-for", day, "How long the new root is published before it signs. "+
 		"Machines that renew themselves look for it every 20 minutes by default.")
 	return command
-}
-
-// showMoved reports how many machines have a certificate from the newest key, and returns whether any has none. A
-// timeout of 0 sets no limit of its own.
-func showMoved(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
-	authority *pkiv1alpha1.CertificateAuthority, timeout time.Duration,
-) bool {
-	if timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, timeout, fmt.Errorf("it took more than %s", timeout))
-		defer cancel()
-	}
-	defer time.AfterFunc(2*time.Second, func() { c.report("Waiting for the server to list the certificate records") }).Stop()
-	const format = "Moved to the new key: %d of %s"
-	moved, all, err := authorities.Moved(ctx, authority)
-	if err != nil && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) {
-		c.report("Warning: cannot count the machines that have moved: %v", err)
-	} else if all > 0 && c.json {
-		c.report(format, moved, counted(all, "machine"))
-	} else if all > 0 {
-		c.printLine(format, moved, counted(all, "machine"))
-	}
-	return moved < all
 }
 
 func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority) {
@@ -135,23 +107,18 @@ from a previous key, and those that may not have the server's new root.`,
 		if err != nil {
 			return err
 		}
+		if dryRun {
+			return previewRetirement(ctx, c, authorities, args[0])
+		}
 		plan, err := authorities.PlanRetirement(ctx, args[0])
 		if err != nil {
 			return err
 		}
-		if dryRun && len(plan.Removed) > 0 {
-			showMoved(ctx, c, authorities, plan.CertificateAuthority, 0)
-		} else if len(plan.Removed) > 0 {
-			showMoved(ctx, c, authorities, plan.CertificateAuthority, forcedCheckTimeout)
+		if len(plan.Removed) > 0 {
+			showProgress(ctx, c, authorities, plan.CertificateAuthority)
 		}
 		if err := checkCutOff(ctx, c, authorities, plan, force); err != nil {
 			return err
-		}
-		if dryRun && c.json {
-			return printJSON(c.OutOrStdout(), plan.CertificateAuthority)
-		} else if dryRun {
-			c.printLine("CA %s would retire %s (dry run)", plan.Name, counted(len(plan.Removed), "key"))
-			return nil
 		}
 		removal, loginEnded, err := authorities.Retire(ctx, plan)
 		if loginEnded {
@@ -203,12 +170,7 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 		return nil
 	}
 	c.report("Warning: retiring cuts off %s:", counted(len(machines), "machine"))
-	for _, machine := range machines[:min(len(machines), maxListedMachines)] {
-		c.report("  %s", machine)
-	}
-	if len(machines) > maxListedMachines {
-		c.report("  and %d more", len(machines)-maxListedMachines)
-	}
+	listMachines(c.report, machines)
 	if force {
 		c.report("A certificate from the retired key needs a new token or kubeconfig. Other machines only need the new root, unless they have it.")
 		return nil

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -49,8 +50,9 @@ used only if a flag selects it, or if it is for the same server.
 Any other renewal needs approval like a first request. If that comes after
 --timeout, the next run installs the certificate.
 
-The flags apply to each NAME. If one certificate is revoked or cannot be renewed,
-the others are still kept current, and the command fails once it ends.
+The flags apply to each NAME. If one certificate is revoked or missing, the others
+are still kept current, and --watch resumes it once it is replaced. The command
+fails when it ends, which --watch does as soon as no certificate is left.
 
 Files are replaced atomically and keep their permissions and encoding. Even if
 the command is killed, the key matches the certificate.
@@ -169,6 +171,7 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	var stopped atomic.Int64
 	var printing sync.Mutex
 	show := func(result enrollment.Result) error {
 		printing.Lock()
@@ -183,13 +186,20 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 			}
 			return err
 		}
-		err := renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = show(result) })
-		if !enrollment.HasEnded(err) {
-			cancel() // the command line is wrong, which the user must see at once
-		} else if cause, _, _ := strings.Cut(err.Error(), "\n"); len(renewals) > 1 {
-			renewal.Report("No longer renewing: %s", cause)
+		for {
+			err := renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = show(result) })
+			if err == nil || stopped.Add(1) == int64(len(renewals)) {
+				cancel()
+				return err
+			}
+			for line := range strings.SplitSeq("Waiting for a new certificate: "+err.Error(), "\n") {
+				renewal.Report("%s", line)
+			}
+			if !renewal.AwaitNewCertificate(ctx) {
+				return err
+			}
+			stopped.Add(-1)
 		}
-		return err
 	}
 	var wg sync.WaitGroup
 	errs := make([]error, len(renewals))

@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"golang.org/x/term"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -29,12 +31,20 @@ func (f *revokeFlags) revokeHost(
 	if err != nil {
 		return err
 	}
-	progress := time.AfterFunc(2*time.Second, func() { c.report("Waiting for the server to list the certificate records") })
-	records, err := caclient.RecordsOfHost(ctx, pki, name, time.Now())
-	if progress.Stop(); err != nil {
+	done := announceScan(c)
+	records, anyRevoked, err := caclient.RecordsOfHost(ctx, pki, name, reason)
+	if done(); err != nil {
 		return err
+	}
+	warnAboutTokens(ctx, c, pki, name)
+	if reason == pkiv1alpha1.ReasonSuperseded {
+		c.report("Warning: this reason ends no series of renewals, so an expired certificate can still use a grace period")
+	}
+	if len(records) == 0 && anyRevoked {
+		c.report("All certificates of %s are already revoked or have expired", name)
+		return nil
 	} else if len(records) == 0 {
-		return fmt.Errorf("%q is neither a file, nor a serial number, nor the DNS name of an unrevoked certificate", name)
+		return fmt.Errorf("%q is neither a file, nor a serial number, nor the DNS name of a valid certificate", name)
 	}
 	c.report("%s has %s:", name, counted(len(records), "certificate"))
 	for _, record := range records {
@@ -51,9 +61,6 @@ func (f *revokeFlags) revokeHost(
 	var errs []error
 	for _, record := range records {
 		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: reason}
-		if record.State(time.Now()) == pkiv1alpha1.StateExpired && reason == pkiv1alpha1.ReasonSuperseded {
-			continue // this reason does not end a series
-		}
 		switch revocation, _, err := caclient.Revoke(ctx, pki, spec); {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("revoking certificate %s: %w", spec.SerialNumber, err))
@@ -66,6 +73,19 @@ func (f *revokeFlags) revokeHost(
 	return errors.Join(errs...)
 }
 
+func warnAboutTokens(ctx context.Context, c *clientCommand, pki pkiclient.Interface, name string) {
+	tokens, err := pki.EnrollmentTokens().List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return // revoking needs no permission for tokens
+	}
+	for _, token := range tokens.Items {
+		if token.Status.UseTime == nil && time.Now().Before(token.Spec.ExpirationTime.Time) &&
+			caclient.HasHost(token.Spec.SubjectAltNames, name) {
+			c.report(`Warning: an unused token has this name; to withdraw it, run "%s token delete %s"`, c.Root().Name(), token.Name)
+		}
+	}
+}
+
 func (f *revokeFlags) confirm(ctx context.Context, c *clientCommand) error {
 	if f.yes {
 		return nil
@@ -75,8 +95,11 @@ func (f *revokeFlags) confirm(ctx context.Context, c *clientCommand) error {
 	}
 	c.PrintErr("Revoke them? This cannot be undone. [y/N] ")
 	line, err := readLine(ctx, c.InOrStdin())
-	if reply := strings.ToLower(strings.TrimSpace(string(line))); reply != "y" && reply != "yes" {
-		return errors.Join(errors.New("nothing was revoked"), err)
+	if err != nil {
+		c.PrintErrln()
+		return fmt.Errorf("nothing was revoked: %w", err)
+	} else if reply := strings.ToLower(strings.TrimSpace(string(line))); reply != "y" && reply != "yes" {
+		return errors.New("nothing was revoked")
 	}
 	return nil
 }

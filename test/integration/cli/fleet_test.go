@@ -41,16 +41,19 @@ func testSeveralCertificates(_ *testing.T, s session) {
 	s.enroll("@db", "--dns=db.several.test", "")
 	machine.ok("certificate renew @web @db @web.crt --force", `^(Renewed [^\n]*\n){2}$`)
 	machine.fails("certificate renew @missing @db --force", `Renewed \S+db.crt.*missing.crt|missing.crt.*Renewed \S+db.crt`)
-	machine.fails("certificate renew @missing @db --watch", "missing.crt")
+	machine.fails("certificate renew @missing @typo --watch", "missing.crt.*typo.crt|typo.crt.*missing.crt")
 	machine.start("certificate renew @web @db --key=@web.key").exits(exitUsage, "only one NAME")
 	machine.start("certificate renew @web --check-interval=0s").exits(exitUsage, "between 1s and 1h")
 
 	watch := machine.start("certificate renew @web @db --watch --check-interval=1s")
 	watch.await("(?s)is due.*is due")
 	s.ok("certificate revoke @db.crt", "Revoked")
-	watch.await(`db: No longer renewing: certificate \w+ is revoked`)
+	watch.await(`db: Waiting for a new certificate: certificate \w+ is revoked`)
 	watch.await(`Updated \S+web-ca.crl`)
-	watch.interrupt()
+	s.enroll("@db", "--dns=db.several.test", "--new-key")
+	watch.await(`(?s)db.crt is due.*db.crt is due`)
+	s.ok("certificate revoke @db.crt", "Revoked")
+	s.ok("certificate revoke @web.crt", "Revoked")
 	watch.exits(exitFailure, "db: certificate .* is revoked.*get a new token")
 }
 
@@ -70,7 +73,11 @@ func testRevokeHost(_ *testing.T, s session) {
 		}
 	}
 	s.ok("certificate list --state=valid --name=bücher", "^SERIAL[^\n]*\n"+s.serial("other")+"[^\n]*\n$")
-	s.fails("certificate revoke bücher.test --yes", "nor the DNS name of an unrevoked certificate")
+	token, _ := s.createToken("@unused", "--dns=bücher.test")
+	s.ok("certificate revoke bücher.test --yes", "token delete "+token.Name+".*already revoked")
+	s.ok("certificate revoke bücher.test --yes --reason=keyCompromise", "has 3 certificates")
+	s.fails("certificate request @second --approve --dns=bücher.test", "revoked")
+	s.fails("certificate revoke typo.test --yes", "nor the DNS name of a valid certificate")
 	s.ok("certificate revoke dns/intranet -y", "Revoked certificate "+s.serial("short"))
 }
 

@@ -26,8 +26,8 @@ func TestRetireChecksForMachines(t *testing.T) {
 
 	const idle = `^Warning: retiring cuts off 1 machine:\n  DNS:idle.test: [^\n]*\n`
 	s.fails("ca retire serving", idle+"error: no key was changed.*--force")
-	s.fails("ca retire serving --dry-run", "Moved to the new key: 1 of 3 machines")
-	s.ok("ca retire serving --dry-run --force", idle+".*would retire 1 key")
+	s.ok("ca retire serving --dry-run", "^Moved to the new key: 1 of 3 machines\n.*retire 1 key, and cut off 1 machine.*idle.test")
+	s.ok("ca retire serving --dry-run -o json", `"machines": 3,\s+"moved": 1,.*"cutOff"`)
 	s.ok("ca list", `serving +\w+ +Retiring`)
 	s.ok("ca retire serving --force", idle+`[^\n]*new token[^\n]*\nMoved[^\n]*\nCA serving no longer trusts`)
 	s.ok("certificate list --state=retired --not-renewed --name=idle.test", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")

@@ -49,6 +49,9 @@ func (a *Attempt) End() Outcome {
 	return a.outcome
 }
 
+// InAttempt reports whether the caller of a request does its own retrying.
+func InAttempt(ctx context.Context) bool { return ctx.Value(attemptKey{}) != nil }
+
 func updateAttempt(ctx context.Context, update func(*Attempt)) {
 	if a, found := ctx.Value(attemptKey{}).(*Attempt); found {
 		a.mu.Lock()

@@ -25,33 +25,43 @@ func HostName(argument string) (_ string, found bool) {
 	return strings.TrimSuffix(name, "."), found
 }
 
-// RecordsOfHost returns the unrevoked certificates that have exactly the given DNS name, in order of expiry. Of the
-// expired ones, it returns only the last of a series, which may come back in a grace period.
+// HasHost reports whether the SANs of a record or a token include exactly the given DNS name.
+func HasHost(sans []string, name string) bool {
+	return slices.ContainsFunc(sans, func(san string) bool { return comparableName(san) == comparableName("DNS:"+name) })
+}
+
+// RecordsOfHost returns the certificates with a DNS name that a revocation for the given reason would change, in order
+// of expiry. Of the expired ones, it returns only the last of a series, which may come back in a grace period.
+// anyRevoked is true if it has left out a revoked one.
 func RecordsOfHost(
-	ctx context.Context, pki pkiclient.Interface, name string, now time.Time,
-) (records []*pkiv1alpha1.IssuedCertificate, _ error) {
-	isName := func(san string) bool { return comparableName(san) == comparableName("DNS:"+name) }
-	last := map[string]*pkiv1alpha1.IssuedCertificate{}
+	ctx context.Context, pki pkiclient.Interface, name string, reason pkiv1alpha1.RevocationReason,
+) (records []*pkiv1alpha1.IssuedCertificate, anyRevoked bool, _ error) {
+	now, last := time.Now(), map[string]*pkiv1alpha1.IssuedCertificate{}
 	err := EachRecord(ctx, pki, Filter{}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-		if !slices.ContainsFunc(record.Spec.SubjectAltNames, isName) {
+		if !HasHost(record.Spec.SubjectAltNames, name) {
+			return nil
+		}
+		if status := record.Status; status.RevocationTime != nil &&
+			(reason != pkiv1alpha1.ReasonKeyCompromise || status.RevocationReason == reason) {
+			anyRevoked = true
 			return nil
 		}
 		record = record.DeepCopy() // do not keep its whole page
-		if record.State(now) == pkiv1alpha1.StateValid {
+		if !now.After(record.Spec.NotAfter.Time) {
 			records = append(records, record)
 		}
-		if series := record.Spec.SelfRenewal; series != nil && record.Status.RevocationTime == nil &&
+		if series := record.Spec.SelfRenewal; series != nil && reason != pkiv1alpha1.ReasonSuperseded &&
 			(last[series.Origin] == nil || byExpiry(last[series.Origin], record) < 0) {
 			last[series.Origin] = record
 		}
 		return nil
 	})
 	maps.DeleteFunc(last, func(_ string, record *pkiv1alpha1.IssuedCertificate) bool {
-		return record.State(now) != pkiv1alpha1.StateExpired
+		return !now.After(record.Spec.NotAfter.Time)
 	})
 	records = slices.AppendSeq(records, maps.Values(last))
 	slices.SortStableFunc(records, byExpiry)
-	return records, err
+	return records, anyRevoked, err
 }
 
 func byExpiry(a, b *pkiv1alpha1.IssuedCertificate) int {

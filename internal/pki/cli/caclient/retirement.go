@@ -148,33 +148,3 @@ func (a *Authorities) newServerRootSince(ctx context.Context, plan Removal) (tim
 	}
 	return active.NotBefore.Add(certgen.Backdate), nil
 }
-
-// Moved counts the machines that have a valid certificate from a CA, and those among them that have one from its newest
-// key. A machine is a series of self-renewals, or else a private key.
-func (a *Authorities) Moved(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority) (moved, all int, _ error) {
-	newest := slices.Concat(KeyIDs(authority, pkiv1alpha1.KeyPending), KeyIDs(authority, pkiv1alpha1.KeyActive))
-	isNew := map[string]bool{}
-	for _, key := range authority.Status.Keys {
-		isNew[key.Subject] = key.ID == cmp.Or(newest...)
-	}
-	machines, valid := map[string]bool{}, Filter{State: pkiv1alpha1.StateValid}
-	err := EachRecord(ctx, a.pki, valid, time.Now(), func(record *pkiv1alpha1.IssuedCertificate) error {
-		fromNewKey, fromCA := isNew[record.Spec.Issuer]
-		if !fromCA {
-			return nil
-		}
-		machine := newIssuance(record, pkiv1alpha1.StateValid).key
-		if series := record.Spec.SelfRenewal; series != nil {
-			machine = series.Origin
-		}
-		if fromNewKey && !machines[machine] {
-			moved++
-		}
-		machines[machine] = machines[machine] || fromNewKey
-		return nil
-	})
-	if err != nil {
-		return 0, 0, cmp.Or(context.Cause(ctx), err)
-	}
-	return moved, len(machines), nil
-}

@@ -57,7 +57,7 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 		spec.SerialNumber, _, _ = strings.Cut(argument, ".")
 		return spec, nil
 	case !exists:
-		return spec, fmt.Errorf("%q is neither a file nor a hexadecimal serial number", argument)
+		return spec, fmt.Errorf("%q is neither a file nor a hexadecimal serial number; for a DNS name, write dns/NAME", argument)
 	}
 	content, err := userfile.Read(argument)
 	if err != nil {

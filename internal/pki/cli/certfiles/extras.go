@@ -59,7 +59,7 @@ func (s Set) ExtraFiles(extras Extras) []ExtraFile {
 		{"peer CA", s.PeerRoots(), "peer-signer=", len(extras.PeerSigners) > 0, false},
 		{"peer CRL", s.PeerCRL(), "peer-signer=", len(extras.PeerSigners) > 0, false},
 		{"trust store", trustStoreOf(s.Roots()), "truststore=false", extras.TrustStore, false},
-		{"peer trust store", trustStoreOf(s.PeerRoots()), "truststore=false", extras.TrustStore && len(extras.PeerSigners) > 0, false},
+		{"peer trust", trustStoreOf(s.PeerRoots()), "truststore=false", extras.TrustStore && len(extras.PeerSigners) > 0, false},
 	}
 }
 

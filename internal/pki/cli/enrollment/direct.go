@@ -49,7 +49,7 @@ func (o Options) issueWithoutLogin(ctx context.Context, group *caclient.Group, c
 	const lastDelay = 4 * time.Second
 	for delay := time.Second; ; delay *= 2 {
 		got, err := o.issueDirectly(ctx, group, csr)
-		if !apierrors.IsServiceUnavailable(err) || delay > lastDelay {
+		if !apierrors.IsServiceUnavailable(err) || delay > lastDelay || caclient.InAttempt(ctx) {
 			return got, err
 		}
 		o.Report("Retrying in %s: %v", delay, err)

@@ -143,3 +143,10 @@ func TestMachineComesBackInTheGracePeriod(t *testing.T) {
 		m.watcher.wantCurrent(nil)
 	})
 }
+
+func TestRetryAfterDoesNotOutlastTheCertificate(t *testing.T) {
+	renewal := &Renewal{expiry: time.Now().Add(20 * time.Minute)}
+	if got := renewal.retryDelay(time.Second, time.Hour); got > 10*time.Minute {
+		t.Errorf("got a delay of %s, want at most half of the remaining 20 minutes", got)
+	}
+}

@@ -25,6 +25,7 @@ func (r *Renewal) reload() error {
 			errs = append(errs, r.reloadIfNeeded(command))
 		}
 		if err := errors.Join(errs...); err != nil {
+			r.seen = r.version() // Watch retries on its own schedule
 			return err
 		}
 	}

@@ -43,7 +43,8 @@ func (o Options) connectAsHolder(
 	case strings.Contains(reason, "revoked"):
 		return nil, nil, fmt.Errorf("certificate %s is revoked, so %w", serial, errEnded)
 	// Only the server knows whether the signer has a grace period.
-	case apierrors.IsUnauthorized(err) && time.Now().After(certificate.NotAfter):
+	case apierrors.IsUnauthorized(err) && time.Now().After(certificate.NotAfter) &&
+		(reason == "" || strings.Contains(reason, "expired")):
 		return nil, nil, fmt.Errorf("certificate %s expired at %s, so %w",
 			serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
 	case reason != "":

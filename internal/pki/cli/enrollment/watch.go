@@ -4,10 +4,12 @@
 package enrollment
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -79,11 +81,11 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 			errors.Is(err, caclient.ErrAmbiguous) || errors.Is(err, caclient.ErrNoConfig)
 		switch period := r.checkPeriod(); {
 		case ctx.Err() != nil:
-		case HasEnded(err), first && isUsageError:
+		case needsNewKey(err), errors.Is(err, errEnded), first && isUsageError:
 			return err
 		case err != nil:
 			failures++
-			delay := max(between(retry/2, retry), between(outcome.RetryAfter, outcome.RetryAfter*3/2))
+			delay := r.retryDelay(retry, outcome.RetryAfter)
 			r.reportRetry(delay, err)
 			sleep(ctx, delay)
 			retry = min(2*retry, r.maxRetryDelay())
@@ -103,13 +105,28 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 	return nil
 }
 
-// HasEnded reports whether an error means that no retry can renew the certificate.
-func HasEnded(err error) bool { return needsNewKey(err) || errors.Is(err, errEnded) }
+// AwaitNewCertificate waits until NAME.crt is replaced, and returns false if ctx is done first.
+func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
+	for old, _ := os.ReadFile(r.path()); ctx.Err() == nil; sleep(ctx, filePollPeriod) {
+		if current, _ := os.ReadFile(r.path()); !bytes.Equal(old, current) {
+			return true
+		}
+	}
+	return false
+}
 
 // maxRetryDelay returns the longest backoff. It spreads the requests to a server that returns after an outage, except
 // those of machines that are short of time.
 func (r *Renewal) maxRetryDelay() time.Duration {
 	return min(r.checkPeriod(), recheckPeriod, max(urgentRetryDelay, time.Until(r.expiry).Abs()/60))
+}
+
+// retryDelay adds jitter to a backoff and to a Retry-After. It does not let the latter outlast the certificate.
+func (r *Renewal) retryDelay(backoff, retryAfter time.Duration) time.Duration {
+	if left := time.Until(r.expiry); left > 0 {
+		retryAfter = min(retryAfter, max(urgentRetryDelay, left/3))
+	}
+	return max(between(backoff/2, backoff), between(retryAfter, retryAfter*3/2))
 }
 
 func (r *Renewal) reportRetry(delay time.Duration, err error) {
