@@ -22,7 +22,7 @@ go tool client-gen "$header" --clientset-name=clientset --input-base="$module/pk
 
 # PKIV1alpha1Interface is released, and a new method would break its implementations. Only the concrete client gets newer kinds.
 client=pkg/generated/clientset/typed/pki/v1alpha1/pki_client.go
-grep -Ev '^[[:space:]](CertificateIssuances|EnrollmentTokens)Getter$' "$client" >"$scratch/client"
+grep -Ev '^[[:space:]](ACME[A-Za-z]+|CertificateIssuances|EnrollmentTokens)Getter$' "$client" >"$scratch/client"
 cp "$scratch/client" "$client"
 
 # The generators put a build constraint before the license header, which must come first.

@@ -58,3 +58,37 @@ type CertificateIssuance = v1alpha1.CertificateIssuance
 // +pinnace:garbageCollection=Unsupported
 // +pinnace:columns
 type EnrollmentToken = v1alpha1.EnrollmentToken
+
+// ACMECredential lets an ACME client create an account.
+//
+// +pinnace:resource=acmecredentials
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:printColumn=Signer,path=spec.signerName
+// +pinnace:printColumn=Creator,path=status.creator.username
+type ACMECredential = v1alpha1.ACMECredential
+
+// ACMEAccount is the account of an ACME client.
+//
+// +pinnace:resource=acmeaccounts
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:selectableField=spec.thumbprint
+// +pinnace:selectableField=spec.credentialName
+// +pinnace:printColumn=Credential,path=spec.credentialName
+// +pinnace:printColumn=Deactivated,path=spec.deactivated
+type ACMEAccount = v1alpha1.ACMEAccount
+
+// ACMEOrder is an account's request for one certificate.
+//
+// +pinnace:resource=acmeorders
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:transient=1h
+// +pinnace:selectableField=spec.accountName
+// +pinnace:printColumn=Account,path=spec.accountName
+// +pinnace:printColumn=Serial,path=status.serialNumber
+type ACMEOrder = v1alpha1.ACMEOrder

@@ -7,6 +7,7 @@ package pki
 
 import (
 	"fmt"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,11 +32,23 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&pkiv1alpha1.CertificateIssuance{},
 			&pkiv1alpha1.EnrollmentToken{},
 			&pkiv1alpha1.EnrollmentTokenList{},
+			&pkiv1alpha1.ACMECredential{},
+			&pkiv1alpha1.ACMECredentialList{},
+			&pkiv1alpha1.ACMEAccount{},
+			&pkiv1alpha1.ACMEAccountList{},
+			&pkiv1alpha1.ACMEOrder{},
+			&pkiv1alpha1.ACMEOrderList{},
 		)
 	}
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("IssuedCertificate"), issuedCertificateLabel); err != nil {
 		return fmt.Errorf("registering field labels for IssuedCertificate: %w", err)
+	}
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("ACMEAccount"), acmeAccountLabel); err != nil {
+		return fmt.Errorf("registering field labels for ACMEAccount: %w", err)
+	}
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("ACMEOrder"), acmeOrderLabel); err != nil {
+		return fmt.Errorf("registering field labels for ACMEOrder: %w", err)
 	}
 	return nil
 }
@@ -52,6 +65,9 @@ func Group() resource.Group {
 			certificateAuthorityResource(),
 			certificateIssuanceResource(),
 			enrollmentTokenResource(),
+			acmeCredentialResource(),
+			acmeAccountResource(),
+			acmeOrderResource(),
 		},
 	}
 }
@@ -131,5 +147,65 @@ func enrollmentTokenResource() resource.Resource {
 		Verbs:    []string{"create", "delete", "get", "list", "patch", "update", "watch"},
 		New:      func() runtime.Object { return &pkiv1alpha1.EnrollmentToken{} },
 		NewList:  func() runtime.Object { return &pkiv1alpha1.EnrollmentTokenList{} },
+	}
+}
+
+// acmeCredentialResource describes acmecredentials.
+func acmeCredentialResource() resource.Resource {
+	return resource.Resource{
+		Kind:     "ACMECredential",
+		Plural:   "acmecredentials",
+		Singular: "acmecredential",
+		Verbs:    []string{"create", "delete", "get", "list", "patch", "update", "watch"},
+		New:      func() runtime.Object { return &pkiv1alpha1.ACMECredential{} },
+		NewList:  func() runtime.Object { return &pkiv1alpha1.ACMECredentialList{} },
+	}
+}
+
+// acmeAccountResource describes acmeaccounts.
+func acmeAccountResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "ACMEAccount",
+		Plural:           "acmeaccounts",
+		Singular:         "acmeaccount",
+		Verbs:            []string{"create", "delete", "get", "list", "patch", "update", "watch"},
+		SelectableFields: []string{"spec.thumbprint", "spec.credentialName"},
+		New:              func() runtime.Object { return &pkiv1alpha1.ACMEAccount{} },
+		NewList:          func() runtime.Object { return &pkiv1alpha1.ACMEAccountList{} },
+	}
+}
+
+// acmeAccountLabel accepts the field selector labels that acmeaccounts support.
+func acmeAccountLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "spec.thumbprint", "spec.credentialName":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
+	}
+}
+
+// acmeOrderResource describes acmeorders.
+func acmeOrderResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "ACMEOrder",
+		Plural:           "acmeorders",
+		Singular:         "acmeorder",
+		Verbs:            []string{"create", "delete", "get", "list", "patch", "update", "watch"},
+		Transient:        true,
+		TTL:              3600 * time.Second,
+		SelectableFields: []string{"spec.accountName"},
+		New:              func() runtime.Object { return &pkiv1alpha1.ACMEOrder{} },
+		NewList:          func() runtime.Object { return &pkiv1alpha1.ACMEOrderList{} },
+	}
+}
+
+// acmeOrderLabel accepts the field selector labels that acmeorders support.
+func acmeOrderLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "spec.accountName":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
 	}
 }

@@ -28,6 +28,17 @@ import (
 
 func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 	return map[string]common.OpenAPIDefinition{
+		v1alpha1.ACMEAccount{}.OpenAPIModelName():                              schema_pkg_apis_pki_v1alpha1_ACMEAccount(ref),
+		v1alpha1.ACMEAccountList{}.OpenAPIModelName():                          schema_pkg_apis_pki_v1alpha1_ACMEAccountList(ref),
+		v1alpha1.ACMEAccountSpec{}.OpenAPIModelName():                          schema_pkg_apis_pki_v1alpha1_ACMEAccountSpec(ref),
+		v1alpha1.ACMECredential{}.OpenAPIModelName():                           schema_pkg_apis_pki_v1alpha1_ACMECredential(ref),
+		v1alpha1.ACMECredentialList{}.OpenAPIModelName():                       schema_pkg_apis_pki_v1alpha1_ACMECredentialList(ref),
+		v1alpha1.ACMECredentialSpec{}.OpenAPIModelName():                       schema_pkg_apis_pki_v1alpha1_ACMECredentialSpec(ref),
+		v1alpha1.ACMECredentialStatus{}.OpenAPIModelName():                     schema_pkg_apis_pki_v1alpha1_ACMECredentialStatus(ref),
+		v1alpha1.ACMEOrder{}.OpenAPIModelName():                                schema_pkg_apis_pki_v1alpha1_ACMEOrder(ref),
+		v1alpha1.ACMEOrderList{}.OpenAPIModelName():                            schema_pkg_apis_pki_v1alpha1_ACMEOrderList(ref),
+		v1alpha1.ACMEOrderSpec{}.OpenAPIModelName():                            schema_pkg_apis_pki_v1alpha1_ACMEOrderSpec(ref),
+		v1alpha1.ACMEOrderStatus{}.OpenAPIModelName():                          schema_pkg_apis_pki_v1alpha1_ACMEOrderStatus(ref),
 		v1alpha1.AuthorityKey{}.OpenAPIModelName():                             schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref),
 		v1alpha1.CertificateAuthority{}.OpenAPIModelName():                     schema_pkg_apis_pki_v1alpha1_CertificateAuthority(ref),
 		v1alpha1.CertificateAuthorityList{}.OpenAPIModelName():                 schema_pkg_apis_pki_v1alpha1_CertificateAuthorityList(ref),
@@ -257,6 +268,568 @@ func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenA
 		runtime.RawExtension{}.OpenAPIModelName():                              schema_k8sio_apimachinery_pkg_runtime_RawExtension(ref),
 		intstr.IntOrString{}.OpenAPIModelName():                                schema_apimachinery_pkg_util_intstr_IntOrString(ref),
 		version.Info{}.OpenAPIModelName():                                      schema_k8sio_apimachinery_pkg_version_Info(ref),
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEAccount(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEAccount is the account of an ACME client. Only the server and the group system:masters can create one or change its key. It works only while its ACMECredential exists.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec describes the account.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.ACMEAccountSpec{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.ACMEAccountSpec{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEAccountList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEAccountList is a list of ACMEAccounts.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items is the list of ACMEAccounts.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.ACMEAccount{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.ACMEAccount{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEAccountSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEAccountSpec describes an account.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"credentialName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "credentialName is the name of the ACMECredential that created the account. It is immutable.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"credentialUID": {
+						SchemaProps: spec.SchemaProps{
+							Description: "credentialUID is the UID of that ACMECredential. It is immutable.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"publicKey": {
+						SchemaProps: spec.SchemaProps{
+							Description: "publicKey is the account's key, as a DER-encoded SubjectPublicKeyInfo.",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
+					"thumbprint": {
+						SchemaProps: spec.SchemaProps{
+							Description: "thumbprint is the SHA-256 thumbprint (RFC 7638) of the key, in lowercase hexadecimal.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"contact": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "contact holds the URLs that the client has given. The server does not use them.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"deactivated": {
+						SchemaProps: spec.SchemaProps{
+							Description: "deactivated ends the account. It cannot be undone.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+				},
+				Required: []string{"credentialName", "credentialUID", "publicKey", "thumbprint"},
+			},
+		},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMECredential(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMECredential lets an ACME client create an account, which gets certificates for certain names without a challenge. It is the key of an external account binding, and its name is the key ID. Creating it approves those certificates, and so needs the permissions to approve CSRs for the signer. Deleting it ends its accounts.\n\nNo object or response has the secret. The creator and the server each derive it from spec.creatorKey and status.serverKey, and one of their private keys.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec describes the credential and its certificates. It is immutable.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.ACMECredentialSpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status is set by the server.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.ACMECredentialStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.ACMECredentialSpec{}.OpenAPIModelName(), v1alpha1.ACMECredentialStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMECredentialList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMECredentialList is a list of ACMECredentials.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items is the list of ACMECredentials.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.ACMECredential{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.ACMECredential{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMECredentialSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMECredentialSpec describes a credential and the certificates that it yields.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"signerName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "signerName is the certificates' signer. Its CA must not grant logins.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"names": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "names are what the certificates may have: a DNS name, \"*.example.com\" for one more label or that wildcard, \".example.com\" for any name in the domain, an IP address, or a network such as \"10.0.0.0/8\".",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"expirationSeconds": {
+						SchemaProps: spec.SchemaProps{
+							Description: "expirationSeconds is the lifetime of the certificates. The default is the signer's limit.",
+							Type:        []string{"integer"},
+							Format:      "int32",
+						},
+					},
+					"expirationTime": {
+						SchemaProps: spec.SchemaProps{
+							Description: "expirationTime is when the credential stops creating accounts. Existing accounts keep working.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"reusable": {
+						SchemaProps: spec.SchemaProps{
+							Description: "reusable allows any number of accounts instead of one.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"creatorKey": {
+						SchemaProps: spec.SchemaProps{
+							Description: "creatorKey is an X25519 public key that the creator has generated for this credential.",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
+				},
+				Required: []string{"signerName", "names", "expirationTime", "creatorKey"},
+			},
+		},
+		Dependencies: []string{
+			metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMECredentialStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMECredentialStatus reports the origin and the use of a credential.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"creator": {
+						SchemaProps: spec.SchemaProps{
+							Description: "creator is the user who created the credential. Each certificate is requested and approved as this user.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.Requester{}.OpenAPIModelName()),
+						},
+					},
+					"serverKey": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serverKey is the X25519 public key of the signer's CA. It changes when that CA is replaced, which ends the credential.",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
+					"directoryURL": {
+						SchemaProps: spec.SchemaProps{
+							Description: "directoryURL is the URL that clients needed when the credential was created. It is empty if ACME was off.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"servingSignerName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "servingSignerName is the signer whose roots verify that URL.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"account": {
+						SchemaProps: spec.SchemaProps{
+							Description: "account is the name of the one account of a credential that is not reusable.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.Requester{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEOrder(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEOrder is an account's request for one certificate. It grants nothing, because the server compares its names with the account's credential when it is finalized. It is deleted an hour after its last change.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec describes the order. It is immutable.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.ACMEOrderSpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status reports the outcome. Once set, it is immutable.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.ACMEOrderStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.ACMEOrderSpec{}.OpenAPIModelName(), v1alpha1.ACMEOrderStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEOrderList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEOrderList is a list of ACMEOrders.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items is the list of ACMEOrders.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.ACMEOrder{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.ACMEOrder{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEOrderSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEOrderSpec describes an order.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"accountName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "accountName is the name of the ACMEAccount.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"names": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "names are the DNS names and IP addresses of the certificate.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"replaces": {
+						SchemaProps: spec.SchemaProps{
+							Description: "replaces is the identifier (RFC 9773) of the certificate that the client is renewing.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+				Required: []string{"accountName", "names"},
+			},
+		},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_ACMEOrderStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "ACMEOrderStatus reports the outcome of an order.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"serialNumber": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serialNumber is that of the order's certificate.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"deactivated": {
+						SchemaProps: spec.SchemaProps{
+							Description: "deactivated is true if the client has given up one of the order's authorizations.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+				},
+			},
+		},
 	}
 }
 
@@ -1510,6 +2083,20 @@ func schema_pkg_apis_pki_v1alpha1_RequestReference(ref common.ReferenceCallback)
 						SchemaProps: spec.SchemaProps{
 							Description: "direct is true if the request was a CertificateIssuance, and not a CSR.",
 							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"acmeAccount": {
+						SchemaProps: spec.SchemaProps{
+							Description: "acmeAccount is the name of the ACMEAccount that ordered the certificate, if any.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"acmeCredential": {
+						SchemaProps: spec.SchemaProps{
+							Description: "acmeCredential is the name of that account's ACMECredential.",
+							Type:        []string{"string"},
 							Format:      "",
 						},
 					},

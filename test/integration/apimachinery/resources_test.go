@@ -191,6 +191,29 @@ func examples() map[string]example {
 			}},
 			key: "/registry/pki.pinnace.dev/enrollmenttokens/x", needsSigner: true,
 		},
+		"acmecredentials.pki.pinnace.dev": {
+			stub: map[string]any{"spec": map[string]any{
+				"creatorKey": strings.Repeat("A", 43) + "=", "expirationTime": time.Now().Add(time.Hour).Format(time.RFC3339),
+				"signerName": "pinnace.dev/serving", "names": []any{"x.test"},
+			}},
+			key: "/registry/pki.pinnace.dev/acmecredentials/x", needsSigner: true,
+		},
+		"acmeaccounts.pki.pinnace.dev": {
+			stub: map[string]any{"spec": map[string]any{"credentialName": "x", "credentialUID": "x", "publicKey": "AAAA", "thumbprint": "x"}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"deactivated": true},
+			},
+			key: "/registry/pki.pinnace.dev/acmeaccounts/x",
+		},
+		"acmeorders.pki.pinnace.dev": {
+			stub: map[string]any{"spec": map[string]any{"accountName": "x", "names": []any{"x.test"}}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"status":   map[string]any{"deactivated": true},
+			},
+			key: "/registry/pki.pinnace.dev/acmeorders/x",
+		},
 		"namespaces": {
 			stub: map[string]any{},
 			changes: map[string]any{

@@ -102,6 +102,12 @@ type RequestReference struct {
 	// direct is true if the request was a CertificateIssuance, and not a CSR.
 	// +optional
 	Direct bool `json:"direct,omitempty"`
+	// acmeAccount is the name of the ACMEAccount that ordered the certificate, if any.
+	// +optional
+	ACMEAccount string `json:"acmeAccount,omitempty"`
+	// acmeCredential is the name of that account's ACMECredential.
+	// +optional
+	ACMECredential string `json:"acmeCredential,omitempty"`
 }
 
 // IssuedCertificateStatus mirrors the certificate's CertificateRevocation. Changing it has no effect on the revocation.

@@ -9,6 +9,61 @@
 package v1alpha1
 
 // OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEAccount) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEAccount"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEAccountList) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEAccountList"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEAccountSpec) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEAccountSpec"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMECredential) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMECredential"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMECredentialList) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMECredentialList"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMECredentialSpec) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMECredentialSpec"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMECredentialStatus) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMECredentialStatus"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEOrder) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEOrder"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEOrderList) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEOrderList"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEOrderSpec) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEOrderSpec"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
+func (in ACMEOrderStatus) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.ACMEOrderStatus"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
 func (in AuthorityKey) OpenAPIModelName() string {
 	return "dev.pinnace.pki.v1alpha1.AuthorityKey"
 }

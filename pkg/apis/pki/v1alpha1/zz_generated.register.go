@@ -49,6 +49,12 @@ func init() {
 // Adds the list of known types to Scheme.
 func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(SchemeGroupVersion,
+		&ACMEAccount{},
+		&ACMEAccountList{},
+		&ACMECredential{},
+		&ACMECredentialList{},
+		&ACMEOrder{},
+		&ACMEOrderList{},
 		&CertificateAuthority{},
 		&CertificateAuthorityList{},
 		&CertificateIssuance{},

@@ -18,6 +18,12 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/acmeaccount"
+	acmeaccountstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmeaccount/storage"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential"
+	acmecredentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/acmeorder"
+	acmeorderstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmeorder/storage"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateauthority"
 	certificateauthoritystorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateauthority/storage"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
@@ -55,6 +61,9 @@ func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Sto
 		p.certificateAuthorityStorage,
 		p.certificateIssuanceStorage,
 		p.enrollmentTokenStorage,
+		p.acmeCredentialStorage,
+		p.acmeAccountStorage,
+		p.acmeOrderStorage,
 	} {
 		added, err := resource(getter)
 		if err != nil {
@@ -142,5 +151,54 @@ func (p Provider) enrollmentTokenStorage(getter generic.RESTOptionsGetter) (map[
 	}
 	return map[string]rest.Storage{
 		"enrollmenttokens": storage.EnrollmentToken,
+	}, nil
+}
+
+// acmeCredentialStorage returns the endpoints of acmecredentials.
+func (p Provider) acmeCredentialStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := acmecredentialstorage.NewStorage(getter, acmecredentialstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     acmecredential.NewStrategy(),
+		Clock:        p.Clock,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"acmecredentials": storage.ACMECredential,
+	}, nil
+}
+
+// acmeAccountStorage returns the endpoints of acmeaccounts.
+func (p Provider) acmeAccountStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := acmeaccountstorage.NewStorage(getter, acmeaccountstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     acmeaccount.NewStrategy(),
+		Clock:        p.Clock,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"acmeaccounts": storage.ACMEAccount,
+	}, nil
+}
+
+// acmeOrderStorage returns the endpoints of acmeorders.
+func (p Provider) acmeOrderStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := acmeorderstorage.NewStorage(getter, acmeorderstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     acmeorder.NewStrategy(),
+		Clock:        p.Clock,
+		TTL:          3600 * time.Second,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"acmeorders": storage.ACMEOrder,
 	}, nil
 }

@@ -5,6 +5,12 @@
 
 package v1alpha1
 
+type ACMEAccountExpansion interface{}
+
+type ACMECredentialExpansion interface{}
+
+type ACMEOrderExpansion interface{}
+
 type CertificateAuthorityExpansion interface{}
 
 type CertificateIssuanceExpansion interface{}

@@ -25,6 +25,18 @@ type PKIV1alpha1Client struct {
 	restClient rest.Interface
 }
 
+func (c *PKIV1alpha1Client) ACMEAccounts() ACMEAccountInterface {
+	return newACMEAccounts(c)
+}
+
+func (c *PKIV1alpha1Client) ACMECredentials() ACMECredentialInterface {
+	return newACMECredentials(c)
+}
+
+func (c *PKIV1alpha1Client) ACMEOrders() ACMEOrderInterface {
+	return newACMEOrders(c)
+}
+
 func (c *PKIV1alpha1Client) CertificateAuthorities() CertificateAuthorityInterface {
 	return newCertificateAuthorities(c)
 }

@@ -15,6 +15,18 @@ type FakePKIV1alpha1 struct {
 	*testing.Fake
 }
 
+func (c *FakePKIV1alpha1) ACMEAccounts() v1alpha1.ACMEAccountInterface {
+	return newFakeACMEAccounts(c)
+}
+
+func (c *FakePKIV1alpha1) ACMECredentials() v1alpha1.ACMECredentialInterface {
+	return newFakeACMECredentials(c)
+}
+
+func (c *FakePKIV1alpha1) ACMEOrders() v1alpha1.ACMEOrderInterface {
+	return newFakeACMEOrders(c)
+}
+
 func (c *FakePKIV1alpha1) CertificateAuthorities() v1alpha1.CertificateAuthorityInterface {
 	return newFakeCertificateAuthorities(c)
 }

@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package acmecredential implements the strategy for ACMECredentials. The server's endpoint also checks the signer and the
+// creator's permissions.
+package acmecredential
+
+import (
+	"context"
+	"slices"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
+	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
+)
+
+// minExpirationSeconds is the minimum of a CSR.
+const minExpirationSeconds, maxNames = 600, 1000
+
+// Strategy makes a credential's spec immutable, and keeps users from changing its status.
+type Strategy struct {
+	strategy.Default[*pkiv1alpha1.ACMECredential]
+}
+
+// NewStrategy returns the strategy.
+func NewStrategy() Strategy { return Strategy{} }
+
+// PrepareForCreate sets the creator. The endpoint has already replaced the rest of the status.
+func (Strategy) PrepareForCreate(ctx context.Context, credential *pkiv1alpha1.ACMECredential) {
+	credential.Status.Creator, credential.Status.Account = pkiv1alpha1.Requester{}, ""
+	if u, ok := request.UserFrom(ctx); ok {
+		extra := map[string]certificatesv1.ExtraValue{}
+		for key, values := range u.GetExtra() {
+			extra[key] = values
+		}
+		credential.Status.Creator = pkiv1alpha1.Requester{Username: u.GetName(), UID: u.GetUID(), Groups: u.GetGroups(), Extra: extra}
+	}
+}
+
+// PrepareForUpdate keeps the old status. Only the server can mark a credential as used, and nobody can undo that.
+func (Strategy) PrepareForUpdate(ctx context.Context, credential, old *pkiv1alpha1.ACMECredential) {
+	account := credential.Status.Account
+	credential.Status = *old.Status.DeepCopy()
+	if serveruser.In(ctx) && old.Status.Account == "" {
+		credential.Status.Account = account
+	}
+}
+
+// Validate validates a new credential.
+func (Strategy) Validate(_ context.Context, credential *pkiv1alpha1.ACMECredential) field.ErrorList {
+	spec, path := credential.Spec, field.NewPath("spec")
+	errs := slices.Concat(
+		validation.ValidateObjectMetaAccessor(credential, false, validation.NameIsDNSLabel, field.NewPath("metadata")),
+		forbidFinalizers(credential),
+		certificates.ValidateSignerName(spec.SignerName, path.Child("signerName")),
+	)
+	if len(spec.Names) == 0 {
+		errs = append(errs, field.Required(path.Child("names"), ""))
+	} else if len(spec.Names) > maxNames {
+		return append(errs, field.TooMany(path.Child("names"), len(spec.Names), maxNames))
+	}
+	for i, pattern := range spec.Names {
+		if err := acmecred.ValidatePattern(pattern); err != nil {
+			errs = append(errs, field.Invalid(path.Child("names").Index(i), pattern, err.Error()))
+		}
+	}
+	if len(spec.CreatorKey) != acmecred.KeySize {
+		errs = append(errs, field.Invalid(path.Child("creatorKey"), field.OmitValueType{}, "must be an X25519 public key of 32 bytes"))
+	}
+	if spec.ExpirationTime.IsZero() {
+		errs = append(errs, field.Required(path.Child("expirationTime"), ""))
+	}
+	if seconds := spec.ExpirationSeconds; seconds != nil && *seconds < minExpirationSeconds {
+		errs = append(errs, field.Invalid(path.Child("expirationSeconds"), *seconds, "must be at least 600"))
+	}
+	return errs
+}
+
+// ValidateUpdate rejects changes to the spec.
+func (Strategy) ValidateUpdate(_ context.Context, credential, old *pkiv1alpha1.ACMECredential) field.ErrorList {
+	errs := forbidFinalizers(credential)
+	if !equality.Semantic.DeepEqual(credential.Spec, old.Spec) {
+		errs = append(errs, field.Forbidden(field.NewPath("spec"), "is immutable"))
+	}
+	return errs
+}
+
+func forbidFinalizers(credential *pkiv1alpha1.ACMECredential) field.ErrorList {
+	if len(credential.Finalizers) == 0 {
+		return nil
+	}
+	path := field.NewPath("metadata", "finalizers")
+	return field.ErrorList{field.Forbidden(path, "the deletion of a credential must take effect at once")}
+}
