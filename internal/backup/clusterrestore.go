@@ -18,6 +18,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -194,6 +195,13 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	}
 	cas := caComparison{current: m.restore.CurrentCAs, outdated: m.restore.OutdatedCAs}
 	switch {
+	// They may have been withdrawn since the backup, and aggregated mode has no hold.
+	case rollback.IsACMEGrant(key):
+		const note = "ACME credentials and accounts are not restored. Those in the database are kept."
+		if !slices.Contains(m.Notes, note) {
+			m.Notes = append(m.Notes, note)
+		}
+		return nil
 	case resource == revocations || resource == records:
 		if archived == nil {
 			m.newer[resource]++

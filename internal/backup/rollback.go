@@ -29,7 +29,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	dir := filepath.Join(m.restored, datadir.EtcdDir)
 	custom := readCustomPrefixes(dir)
 	isRelevant := func(key string) bool {
-		isToken := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key)
+		isToken := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || rollback.IsACMEGrant(key)
 		return key == rollback.HoldKey || isToken && !custom.contains(key)
 	}
 	restored, replaced := map[string]*mvccpb.KeyValue{}, map[string]*mvccpb.KeyValue{}
@@ -52,13 +52,23 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	} else if previous != nil {
 		writer.Put(rollback.HoldKey, nil, previous)
 	}
-	var enrollment, bootstrap int
+	// An account may have been withdrawn, or got another key, since the backup. Without the replaced database, the hold
+	// covers that.
+	for key, kv := range replaced {
+		if rollback.IsACMEGrant(key) && kv.ModRevision >= restored[key].GetModRevision() &&
+			!bytes.Equal(kv.Value, restored[key].GetValue()) {
+			writer.Put(key, kv.Value, restored[key])
+		}
+	}
+	var enrollment, bootstrap, acme int
 	for key, stored := range restored {
 		switch {
 		case rollback.IsEnrollmentToken(key):
 			enrollment++
 		case rollback.IsBootstrapToken(key) && !bytes.Equal(stored.Value, replaced[key].GetValue()):
 			bootstrap++
+		case rollback.IsACMEGrant(key) && current != "" && replaced[key] == nil:
+			acme++
 		default:
 			continue
 		}
@@ -69,6 +79,9 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	}
 	if bootstrap > 0 {
 		m.notef("Bootstrap tokens that may have been deleted or changed are not restored. The backup had %d.", bootstrap)
+	}
+	if acme > 0 {
+		m.notef("ACME credentials and accounts that the replaced database lacks are not restored. The backup had %d.", acme)
 	}
 	return writer.Close()
 }

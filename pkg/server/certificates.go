@@ -35,32 +35,47 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		}
 		if o.CRLAddress != "" {
 			return errors.New("--crl-address: this server does not serve CSRs")
+		} else if o.ACME.URL != "" {
+			return errors.New("--acme-url: this server does not serve CSRs")
 		}
 		return nil
 	}
+	acmeURL, acmeAddress, err := o.ACME.Parse(c.options.SecureServing.BindAddress)
+	if err != nil {
+		return err
+	}
 	c.certificates, err = services.New(services.Config{
-		Group:          served.Group,
-		CSRGroup:       csrs.Group,
-		ClientConfig:   c.controllerClientConfig,
-		Etcd:           c.backend.(revocation.Etcd), // the embedded and external etcd backends both implement this interface
-		EmbeddedEtcd:   c.options.Embedded(),
-		Retention:      o.RecordRetention,
-		ShortenRenewed: !o.RecordRetentionIsSet(),
-		CRLLifetime:    cmp.Or(o.CRLLifetime, 24*time.Hour),
-		Clock:          configClock{c},
-		Scheme:         c.Scheme,
+		Group:             served.Group,
+		CSRGroup:          csrs.Group,
+		ClientConfig:      c.controllerClientConfig,
+		Etcd:              c.backend.(revocation.Etcd), // the embedded and external etcd backends both implement this interface
+		EmbeddedEtcd:      c.options.Embedded(),
+		Retention:         o.RecordRetention,
+		ShortenRenewed:    !o.RecordRetentionIsSet(),
+		CRLLifetime:       cmp.Or(o.CRLLifetime, 24*time.Hour),
+		ACMEURL:           acmeURL,
+		ACMEServingSigner: o.ACME.ServingSigner,
+		EtcdPrefix:        c.options.Etcd.StorageConfig.Prefix,
+		Clock:             configClock{c},
+		Scheme:            c.Scheme,
 	})
 	if err != nil {
 		return err
 	}
 	c.postStartHooks = append(c.postStartHooks, postStartHook{"load-certificate-revocations", c.certificates.PostStartHook})
-	c.tasks = append(c.tasks, c.certificates.RunCleaner)
+	c.tasks = append(c.tasks, c.certificates.RunCleaner, c.certificates.RunACMECleaner)
 
 	if o.CRLAddress != "" {
 		if c.crlListener, err = new(net.ListenConfig).Listen(ctx, "tcp", o.CRLAddress); err != nil {
 			return fmt.Errorf("--crl-address: %w", err)
 		}
 		c.tasks = append(c.tasks, func(ctx context.Context) { c.certificates.ServeCRLs(ctx, c.crlListener) })
+	}
+	if acmeURL != nil {
+		if c.acmeListener, err = new(net.ListenConfig).Listen(ctx, "tcp", acmeAddress); err != nil {
+			return fmt.Errorf("--acme-url: %w; to listen elsewhere, set --acme-address", err)
+		}
+		c.tasks = append(c.tasks, func(ctx context.Context) { c.certificates.ServeACME(ctx, c.acmeListener) })
 	}
 	return nil
 }

@@ -70,6 +70,7 @@ type resources struct {
 	backend       etcd.Backend
 	listener      net.Listener
 	crlListener   net.Listener
+	acmeListener  net.Listener
 	authenticator *authn.Authenticator
 }
 
@@ -80,7 +81,7 @@ func (r resources) release(ctx context.Context) error {
 	if r.authenticator != nil {
 		r.authenticator.Close()
 	}
-	for _, listener := range []net.Listener{r.crlListener, r.listener} {
+	for _, listener := range []net.Listener{r.acmeListener, r.crlListener, r.listener} {
 		if listener == nil {
 			continue
 		}

@@ -47,15 +47,15 @@ func (g Guard) Validate(ctx context.Context, _ admission.Attributes, _ admission
 
 // Admit sets the annotation on an object with webhooks that is new, was confirmed, or is being confirmed. Otherwise it
 // removes it, so a replica that still trusts the leaked key stores no confirmation for a later replacement. An
-// enrollment token keeps the annotation from its creation.
+// enrollment token or an ACME credential keeps the annotation from its creation.
 func (g Guard) Admit(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	id, _ := g.Latest()
-	if token, ok := a.GetObject().(*pkiv1alpha1.EnrollmentToken); ok {
-		if old, ok := a.GetOldObject().(*pkiv1alpha1.EnrollmentToken); ok {
+	if grant := grantOf(a.GetObject()); grant != nil {
+		if old := grantOf(a.GetOldObject()); old != nil {
 			id = old.Annotations[keyring.ReplacementAnnotation]
 		}
-		if delete(token.Annotations, keyring.ReplacementAnnotation); id != "" {
-			metav1.SetMetaDataAnnotation(&token.ObjectMeta, keyring.ReplacementAnnotation, id)
+		if delete(grant.Annotations, keyring.ReplacementAnnotation); id != "" {
+			metav1.SetMetaDataAnnotation(grant, keyring.ReplacementAnnotation, id)
 		}
 	}
 	object, hasWebhooks := metadataOf(a.GetObject())
@@ -71,6 +71,17 @@ func (g Guard) Admit(ctx context.Context, a admission.Attributes, _ admission.Ob
 		metav1.SetMetaDataAnnotation(object, keyring.ReplacementAnnotation, id)
 	case a.GetSubresource() == "":
 		warning.AddWarning(ctx, "", errSuspended.Error())
+	}
+	return nil
+}
+
+// grantOf returns nil unless the object yields certificates.
+func grantOf(object runtime.Object) *metav1.ObjectMeta {
+	switch o := object.(type) {
+	case *pkiv1alpha1.EnrollmentToken:
+		return &o.ObjectMeta
+	case *pkiv1alpha1.ACMECredential:
+		return &o.ObjectMeta
 	}
 	return nil
 }

@@ -18,6 +18,8 @@ type Interface interface {
 	typed.PKIV1alpha1Interface
 	typed.CertificateIssuancesGetter
 	typed.EnrollmentTokensGetter
+	typed.ACMECredentialsGetter
+	typed.ACMEAccountsGetter
 }
 
 // New returns a client without a rate limit. group is the name under which the server serves pki.pinnace.dev.
@@ -27,6 +29,8 @@ func New(config *rest.Config, group string) (Interface, error) {
 		&pkiv1alpha1.CertificateRevocation{}, &pkiv1alpha1.CertificateRevocationList{},
 		&pkiv1alpha1.CertificateAuthority{}, &pkiv1alpha1.CertificateAuthorityList{},
 		&pkiv1alpha1.EnrollmentToken{}, &pkiv1alpha1.EnrollmentTokenList{},
+		&pkiv1alpha1.ACMECredential{}, &pkiv1alpha1.ACMECredentialList{},
+		&pkiv1alpha1.ACMEAccount{}, &pkiv1alpha1.ACMEAccountList{},
 		&pkiv1alpha1.CertificateIssuance{},
 	)
 	if err != nil {

@@ -208,7 +208,7 @@ func (a *attempt) identify(ctx context.Context) (err error) {
 	if a.requester, found = request.UserFrom(ctx); !found {
 		return errors.New("the request has no user")
 	}
-	if a.Grants != nil {
+	if a.grant, _ = ctx.Value(grantKey{}).(Grant); a.grant == nil && a.Grants != nil {
 		if a.grant, err = a.Grants.Find(ctx); err != nil {
 			return err
 		}

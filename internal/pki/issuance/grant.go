@@ -19,8 +19,8 @@ type Grants interface {
 	Find(ctx context.Context) (Grant, error)
 }
 
-// Grant lets an enrollment token, or a certificate that renews itself, request a certificate on behalf of a user. It
-// only adds restrictions to the guards that apply to that user. API errors reach the client, and others become a 503.
+// Grant lets an enrollment token, a certificate that renews itself or an ACME account request a certificate on behalf of
+// a user. It only adds restrictions to the guards that apply to that user. API errors reach the client, and others become a 503.
 type Grant interface {
 	// Requester returns the user whom authorization, admission and the signer's rules see.
 	Requester() pkiv1alpha1.Requester
@@ -38,6 +38,13 @@ type Grant interface {
 	// Commit is called once the record is stored and the revocations are confirmed. If it fails, the client gets no
 	// certificate. The record is then deleted, unless the error is records.ErrOutcomeUnknown.
 	Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error
+}
+
+type grantKey struct{}
+
+// WithGrant returns a context in which the endpoint applies a grant that the caller has already authenticated.
+func WithGrant(ctx context.Context, grant Grant) context.Context {
+	return context.WithValue(ctx, grantKey{}, grant)
 }
 
 // Signed is a certificate that has been neither recorded nor released.

@@ -21,3 +21,10 @@ func IsEnrollmentToken(key string) bool {
 	parent := path.Dir(key)
 	return path.Base(parent) == "enrollmenttokens" && strings.HasPrefix(path.Base(path.Dir(parent)), "pki.")
 }
+
+// IsACMEGrant reports whether an etcd key is that of an ACMECredential or an ACMEAccount.
+func IsACMEGrant(key string) bool {
+	parent := path.Dir(key)
+	return (path.Base(parent) == "acmecredentials" || path.Base(parent) == "acmeaccounts") &&
+		strings.HasPrefix(path.Base(path.Dir(parent)), "pki.")
+}

@@ -94,5 +94,6 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		extend(storage, etcdkeys.Revocations, revocations.Endpoint),
 		extend(storage, "certificateissuances", issuances.Endpoint),
 		extend(storage, "enrollmenttokens", tokens),
+		s.extendACME(storage, config),
 	)
 }

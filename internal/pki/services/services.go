@@ -10,6 +10,7 @@ import (
 	"crypto"
 	"net"
 	"net/http"
+	"net/url"
 	"time"
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -18,6 +19,7 @@ import (
 	restclient "k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
@@ -44,8 +46,12 @@ type Config struct {
 	// ShortenRenewed is passed to the cleaner.
 	ShortenRenewed bool
 	CRLLifetime    time.Duration
-	Clock          clock.PassiveClock
-	Scheme         *scheme.Scheme
+	// ACMEURL is nil if ACME is off. ACMEServingSigner issues the certificate of its listener.
+	ACMEURL           *url.URL
+	ACMEServingSigner string
+	EtcdPrefix        string
+	Clock             clock.PassiveClock
+	Scheme            *scheme.Scheme
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -58,6 +64,7 @@ type Services struct {
 	crls        *revocation.CRLs
 	cleaner     certrecords.Cleaner
 	checker     *grants.Checker
+	acme        *acme.Server
 	// enforcer and clientCA are set by the Enforce method, in standalone mode only. In aggregated mode, kube-apiserver
 	// authenticates clients.
 	enforcer *revocation.Enforcer
@@ -83,7 +90,8 @@ func New(c Config) (*Services, error) {
 		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Scan: s.index.Scan,
 		Retention: c.Retention, ShortenRenewed: c.ShortenRenewed, GracePeriod: s.gracePeriod, Clock: c.Clock,
 	}
-	return s, nil
+	s.acme, err = s.newACME()
+	return s, err
 }
 
 func (s *Services) client(userAgent string) (pkiclient.Interface, error) {

@@ -63,7 +63,7 @@ clusterRoles:
   - nonResourceURLs: [/flagz, /healthz, /healthz/*, /livez, /livez/*, /metrics, /metrics/slis, /readyz, /readyz/*, /statusz]
     verbs: [get]
 
-# Roles for requesting, approving, signing and revoking certificates. The first five apply to every signer.
+# Roles for requesting, approving, signing and revoking certificates. The first six apply to every signer.
 - metadata: {name: "pinnace:certificate-requester"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}
@@ -88,6 +88,12 @@ clusterRoles:
   rules:
   - {apiGroups: [pki.pinnace.dev], resources: [enrollmenttokens], verbs: [create, delete, get, list, watch]}
   - {apiGroups: [pki.pinnace.dev], resources: [certificateissuances], verbs: [create]}
+  - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests/approval], verbs: [update]}
+  - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [approve]}
+- metadata: {name: "pinnace:acme-credential-issuer"}
+  rules:
+  - {apiGroups: [pki.pinnace.dev], resources: [acmecredentials], verbs: [create, delete, get, list, watch]}
+  - {apiGroups: [pki.pinnace.dev], resources: [acmeaccounts], verbs: [delete, get, list, patch, watch]}
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests/approval], verbs: [update]}
   - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [approve]}
 - metadata: {name: "system:node-bootstrapper"}

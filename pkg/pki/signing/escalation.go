@@ -33,6 +33,13 @@ func (s *Signer) checkEscalation(id *identity, isCA bool) error {
 	return nil
 }
 
+// MayGrantLogins reports whether this server or its cluster may accept the signer's certificates as logins.
+func (s *Signer) MayGrantLogins() bool {
+	roots := s.clientCAs()
+	return signers.IsKubernetes(s.Name()) || s.config.Authority == signers.OwnAuthority ||
+		s.authority.chainsTo(roots, s.clock.Now()) || s.authority.mayChainTo(roots)
+}
+
 // chainsTo reports whether a client that trusts roots accepts the CA's certificates.
 func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
 	trusted, between := x509.NewCertPool(), x509.NewCertPool()

@@ -68,6 +68,11 @@ func (s *Signer) RenewalGracePeriod() time.Duration {
 	return s.config.RenewalGracePeriod.Duration
 }
 
+// AllowsUsage reports whether a usage is in the signer's configuration.
+func (s *Signer) AllowsUsage(usage certificatesv1.KeyUsage) bool {
+	return slices.Contains(s.config.Usages, usage)
+}
+
 // CopiesExtension reports whether the signer copies the extension with this OID from a request.
 func (s *Signer) CopiesExtension(oid string) bool { return slices.Contains(s.config.Extensions, oid) }
 

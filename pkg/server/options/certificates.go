@@ -20,6 +20,8 @@ type Certificates struct {
 	CRLAddress string
 	// CRLLifetime is how long a client may use a CRL. Zero means the default.
 	CRLLifetime time.Duration
+	// ACME configures the listener for ACME clients.
+	ACME ACME
 
 	flags *pflag.FlagSet
 }
@@ -30,7 +32,7 @@ const (
 )
 
 func newCertificates() Certificates {
-	return Certificates{RecordRetention: defaultRecordRetention, CRLLifetime: 24 * time.Hour}
+	return Certificates{RecordRetention: defaultRecordRetention, CRLLifetime: 24 * time.Hour, ACME: newACME()}
 }
 
 // RecordRetentionIsSet reports whether RecordRetention was chosen. Only then does it also apply to the records of
@@ -43,6 +45,7 @@ func (c Certificates) isSet(flag string) bool { return c.flags != nil && c.flags
 
 func (c *Certificates) addFlags(flags *pflag.FlagSet) {
 	c.flags = flags
+	c.ACME.addFlags(flags)
 	flags.DurationVar(&c.RecordRetention, "certificate-record-retention", c.RecordRetention,
 		"Amount of time to retain the record and the revocation of a certificate after it expires. 0 deletes them on expiry. "+
 			"Unless you set this flag, a certificate that has renewed itself keeps its record only for one more lifetime.")
@@ -54,6 +57,9 @@ func (c *Certificates) addFlags(flags *pflag.FlagSet) {
 
 func (c *Certificates) validate() []error {
 	var errs []error
+	if _, _, err := c.ACME.Parse(net.IPv4zero); err != nil {
+		errs = append(errs, err)
+	}
 	if c.RecordRetention < 0 {
 		errs = append(errs, fmt.Errorf("--certificate-record-retention must not be negative: %s", c.RecordRetention))
 	}

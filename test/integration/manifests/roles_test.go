@@ -48,8 +48,9 @@ func standaloneGrants(t *testing.T, group string) map[string]grant {
 	require.NoError(t, err)
 	out := map[string]grant{}
 	for _, role := range policy.ClusterRoles {
-		// Only a standalone server has enrollment tokens.
-		if !strings.HasPrefix(role.Name, "pinnace:") || role.Name == "pinnace:enrollment-token-issuer" {
+		// Only a standalone server has enrollment tokens. The chart has the role for ACME only if that is enabled.
+		if !strings.HasPrefix(role.Name, "pinnace:") || role.Name == "pinnace:enrollment-token-issuer" ||
+			role.Name == "pinnace:acme-credential-issuer" {
 			continue
 		}
 		for _, rule := range role.Rules {

@@ -53,6 +53,7 @@ type trial struct {
 	name        string
 	hooks       *webhooks
 	auditLog    string
+	acme        *acmeListeners
 	order       order
 }
 
@@ -72,6 +73,12 @@ var ways = map[string]way{
 	"token": {"internal/pki/grants/tokengrant.go", func(tr *trial) func() (machine, error) {
 		holder := tr.admin.withToken(tr.user.createToken(tr.T, tr.order))
 		return func() (machine, error) { return holder.request(tr.T, tr.order.with(defaultLifetime)) }
+	}},
+	"ACME": {"internal/pki/acme/finalize.go", func(tr *trial) func() (machine, error) {
+		account, _ := tr.user.newAccount(tr.T, tr.acme, pkiv1alpha1.ACMECredentialSpec{
+			SignerName: deviceSigner, Names: []string{"web.test", "10.0.0.1", tr.name}, ExpirationSeconds: tr.order.seconds,
+		})
+		return func() (machine, error) { return viaACME(tr.T, account, tr.order) }
 	}},
 	"renewal": {"internal/pki/grants/renewalgrant.go", func(tr *trial) func() (machine, error) {
 		holder := tr.admin.withKeyOf(tr.user.enroll(tr.T, tr.order.with(func(o *order) { o.key = nil })))
@@ -151,7 +158,8 @@ var guards = map[string]guard{
 	"audit": {check: func(tr *trial, m machine) {
 		tr.awaitAudit("the certificate's names and requester", func(annotations map[string]string) bool {
 			return annotations[serialAnnotation] == m.serial() && annotations["pki.pinnace.dev/subject"] == "CN="+tr.name &&
-				annotations["pki.pinnace.dev/subject-alt-names"] == "DNS:web.test,IP:10.0.0.1" && annotations["pki.pinnace.dev/requester"] == tr.name
+				annotations["pki.pinnace.dev/subject-alt-names"] == "DNS:"+tr.name+",DNS:web.test,IP:10.0.0.1" &&
+				annotations["pki.pinnace.dev/requester"] == tr.name
 		})
 	}},
 	"revocation of the key": {
@@ -173,17 +181,21 @@ const serialAnnotation = "pki.pinnace.dev/serial-number"
 func TestEveryGuardAppliesToEveryWay(t *testing.T) {
 	t.Parallel()
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
-	s, hooks := startWithWebhooks(t, signersFlag(t, guardSigners), "--audit-log-path="+auditLog)
+	acme := &acmeListeners{}
+	s, hooks := startWithWebhooks(t, append(acme.flags(t), "--acme-serving-signer="+deviceSigner,
+		signersFlag(t, guardSigners), "--audit-log-path="+auditLog)...)
 	s.allow(t, "system:authenticated", mayRequest, mayUpdateApproval, rbacv1.PolicyRule{
-		APIGroups: []string{pkiv1alpha1.GroupName}, Resources: []string{"enrollmenttokens"}, Verbs: []string{"create"},
+		APIGroups: []string{pkiv1alpha1.GroupName}, Resources: []string{"enrollmenttokens", "acmecredentials"},
+		Verbs: []string{"create"},
 	})
 	for guardName, g := range guards {
 		for wayName, w := range ways {
 			t.Run(guardName+"/"+wayName, func(t *testing.T) {
 				name := ts.UniqueName("user")
 				s.allow(t, name, mayApprove(deviceSigner))
-				tr := &trial{T: t, admin: s, user: s.as(name, name), name: name, hooks: hooks, auditLog: auditLog}
+				tr := &trial{T: t, admin: s, user: s.as(name, name), name: name, hooks: hooks, auditLog: auditLog, acme: acme}
 				tr.order = webOrder().with(func(o *order) { o.subject, o.seconds, o.key = "CN="+name, new(int32(3600)), generateKey(t) })
+				tr.order.sans = slices.Insert(tr.order.sans, 0, "DNS:"+name)
 				get := w.prepare(tr)
 				if g.enable != nil {
 					g.enable(tr)

@@ -30,6 +30,8 @@ type Filter struct {
 	// Signer is a signer name, or a domain wildcard such as "example.com/*".
 	Signer    string
 	Requester string
+	// ACME is the name of an ACME account or credential.
+	ACME string
 	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.
 	Name  string
 	State pkiv1alpha1.CertificateState
@@ -79,6 +81,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 	}
 	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
 		(f.Requester == "" || f.Requester == spec.Requester) &&
+		(f.ACME == "" || f.ACME == spec.Request.ACMEAccount || f.ACME == spec.Request.ACMECredential) &&
 		(!f.Native || spec.Request.Native) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
 		(f.State == "" || f.State == f.StateOf(record, now)) &&

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"k8s.io/apiserver/pkg/registry/rest"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/pki/acme"
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
+)
+
+func (s *Services) newACME() (*acme.Server, error) {
+	client, err := s.client("acme")
+	if err != nil {
+		return nil, err
+	}
+	c := s.config
+	config := acme.Config{
+		URL: c.ACMEURL, ServingSigner: c.ACMEServingSigner, Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog,
+		Revocations: s.revocations, FindSigner: s.findSigner, Client: client, Clock: c.Clock,
+	}
+	if !c.EmbeddedEtcd {
+		// This is outside the group's keys, so that backups omit it.
+		config.SharedEtcd, config.NoncePrefix = c.Etcd.KV, etcdkeys.Prefix(c.EtcdPrefix, "acme-nonces."+c.Group)
+	}
+	return acme.New(config), nil
+}
+
+// extendACME must run after the endpoint of CertificateIssuances has its guards.
+func (s *Services) extendACME(storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	accounts, hasAccounts := storage["acmeaccounts"].(acme.Storage)
+	orders, hasOrders := storage["acmeorders"].(acme.Storage)
+	records, hasRecords := storage[etcdkeys.Records].(rest.Getter)
+	issuances, hasIssuances := storage["certificateissuances"].(rest.Creater)
+	if s.config.ACMEURL != nil && (!hasAccounts || !hasOrders || !hasRecords || !hasIssuances || storage["acmecredentials"] == nil) {
+		return fmt.Errorf("--acme-url needs the storage of all kinds in %s", s.config.Group)
+	}
+	backend := acme.Backend{
+		Accounts: accounts, Orders: orders, Records: records, Issuances: issuances, Authorizer: config.Authorization.Authorizer,
+		AuditSink: config.AuditBackend, AuditPolicy: config.AuditPolicyRuleEvaluator,
+		CheckKeys: func() error { return nil },
+	}
+	if s.enrollment != nil {
+		ready := s.ReadyCheck()
+		backend.CheckHold, backend.CheckKeys = s.enrollment.Hold.Check, func() error { return ready.Check(nil) }
+	}
+	return extend(storage, "acmecredentials", func(generated *credentialstorage.REST) rest.Storage {
+		return s.acme.Attach(generated, backend)
+	})
+}
+
+// RunACMECleaner deletes the credentials of revoked logins until ctx is done. It runs even if ACME is off.
+func (s *Services) RunACMECleaner(ctx context.Context) { s.acme.Run(ctx) }
+
+// ServeACME serves ACME until ctx is done.
+func (s *Services) ServeACME(ctx context.Context, listener net.Listener) { s.acme.Serve(ctx, listener) }
