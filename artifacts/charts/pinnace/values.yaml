@@ -32,6 +32,12 @@ certificateRecordRetention: ""
 crl:
   enabled: false
   nodePort: 0
+# Serves ACME on port 8443 of the Service. See docs/operations/acme.md.
+acme:
+  enabled: false
+  # Where clients reach that port. "" means https://pinnace.NAMESPACE.svc:8443.
+  url: ""
+  nodePort: 0
 # Scheduled backups in aggregated mode. See docs/operations/backup-restore.md.
 backup:
   # A cron expression, such as "0 3 * * *". "" disables backups.

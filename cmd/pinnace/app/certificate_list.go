@@ -61,6 +61,7 @@ records, in the order of their names, each with an added field "state".`,
 	flags := command.Flags()
 	flags.StringVar(&f.filter.Signer, "signer", "", "Only certificates from this signer, or from a domain such as example.com/*.")
 	flags.StringVar(&f.filter.Requester, "requester", "", "Only certificates that this user requested.")
+	flags.StringVar(&f.filter.ACME, "acme", "", "Only certificates that this ACME account or credential ordered.")
 	flags.StringVar(&f.filter.Name, "name", "", "Only certificates whose subject or alternative names contain this text.")
 	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired, revoked or retired.")
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
@@ -160,6 +161,9 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 	showRenewals := f.renewals != nil && !f.notRenewed
 	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
+		if spec.Request.ACMEAccount != "" {
+			spec.Requester += " (ACME account " + spec.Request.ACMEAccount + ")"
+		}
 		cells := []string{
 			spec.SerialNumber, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time),
 			string(f.filter.StateOf(record, now)),

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
@@ -130,6 +131,9 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	unknown := f.authority != "" && strings.Contains(revocation.Name+".", "."+f.authority+".")
 	if unknown {
 		c.report("Warning: no known certificate has this serial number. If it is mistyped or a fingerprint, the certificate is still valid; revoke its file to be sure.")
+	}
+	if record, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{}); err == nil {
+		warnAboutAccount(c, record)
 	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), revocation)

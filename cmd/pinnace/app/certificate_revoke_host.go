@@ -61,6 +61,7 @@ func (f *revokeFlags) revokeHost(
 	var errs []error
 	for _, record := range records {
 		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: reason}
+		warnAboutAccount(c, record)
 		switch revocation, _, err := caclient.Revoke(ctx, pki, spec); {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("revoking certificate %s: %w", spec.SerialNumber, err))

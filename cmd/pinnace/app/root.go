@@ -109,7 +109,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	root.AddCommand(newPrepareEtcdMember())
 	root.AddCommand(newSetupEnvtest(o), newUseEnvtest(o, true), newEnvtestStandIn(o))
 	if !o.OmitBuiltinAPIs {
-		root.AddCommand(newCertificate(o), newCA(o), newToken(o), newWebhook(o))
+		root.AddCommand(newCertificate(o), newCA(o), newToken(o), newACME(o), newWebhook(o))
 	}
 	return root
 }

@@ -44,6 +44,10 @@
 {{- if (.Values.crl).enabled }}
 - --crl-address=:8080
 {{- end }}
+{{- if (.Values.acme).enabled }}
+- {{ .Values.acme.url | default (printf "https://pinnace.%s.svc:8443" .Release.Namespace) | print "--acme-url=" | quote }}
+- --acme-address=:8443
+{{- end }}
 {{- range .Values.extraArgs }}
 - {{ quote . }}
 {{- end }}
@@ -115,6 +119,10 @@ containers:
   {{- if (.Values.crl).enabled }}
   - name: crl
     containerPort: 8080
+  {{- end }}
+  {{- if (.Values.acme).enabled }}
+  - name: acme
+    containerPort: 8443
   {{- end }}
   startupProbe:
     httpGet:

@@ -22,4 +22,7 @@ spec:
     {{- if (.Values.crl).enabled }}
     - port: crl
     {{- end }}
+    {{- if (.Values.acme).enabled }}
+    - port: acme
+    {{- end }}
 {{- end }}

@@ -41,3 +41,11 @@ spec:
     nodePort: {{ . }}
     {{- end }}
   {{- end }}
+  {{- if (.Values.acme).enabled }}
+  - name: acme
+    port: 8443
+    targetPort: acme
+    {{- with .Values.acme.nodePort }}
+    nodePort: {{ . }}
+    {{- end }}
+  {{- end }}

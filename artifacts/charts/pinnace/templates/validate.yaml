@@ -59,3 +59,9 @@
 {{- else if ne $installed $requested }}
 {{- fail (printf "changing %s to %s would hide the stored objects: pass --reset-then-reuse-values to keep the release's values, or uninstall it first" $installed $requested) }}
 {{- end }}
+{{- if and (or (.Values.acme).url (.Values.acme).nodePort) (not .Values.acme.enabled) }}
+{{- fail "acme.url and acme.nodePort require acme.enabled=true" }}
+{{- end }}
+{{- if and (.Values.acme).nodePort (eq .Values.service.type "ClusterIP") }}
+{{- fail "acme.nodePort requires service.type=NodePort or LoadBalancer" }}
+{{- end }}

@@ -88,4 +88,23 @@ rules:
 - apiGroups: [{{ $certificates }}]
   resources: [signers]
   verbs: [revoke]
+{{- if (.Values.acme).enabled }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+{{ include "pinnace.metadata" (list "pinnace:acme-credential-issuer") }}
+rules:
+- apiGroups: [{{ $pki }}]
+  resources: [acmecredentials]
+  verbs: [create, delete, get, list, watch]
+- apiGroups: [{{ $pki }}]
+  resources: [acmeaccounts]
+  verbs: [delete, get, list, patch, watch]
+- apiGroups: [{{ $certificates }}]
+  resources: [certificatesigningrequests/approval]
+  verbs: [update]
+- apiGroups: [{{ $certificates }}]
+  resources: [signers]
+  verbs: [approve]
+{{- end }}
 {{- end }}
