@@ -30,7 +30,7 @@ jobs:
         go-version: "1.26"
         cache-dependency-path: "**/go.sum"
     - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-    - run: sudo apt-get update && sudo apt-get install --yes nginx-light
+    - run: sudo apt-get update && sudo apt-get install --yes nginx-light caddy certbot lego
     - run: .ci/run
 
   extended:

@@ -84,6 +84,7 @@ func scenarios() []scenario {
 			{"cluster", documented(serviceTLSPage, "Create a cluster", 2)},
 			{"default-install", documented(helmPage, "Renamed groups", 1)},
 			{"readme", requestAsInReadme},
+			{"acme", orderWithCertbot},
 			{"install", documented(serviceTLSPage, "Install Pinnace", 1)},
 			{"kubectl", requestForService},
 			{"service-tls", verifyService("Verify the server", "web.demo.svc")},

@@ -41,6 +41,8 @@ type Config struct {
 	LogDir string
 	// Flags are extra command-line flags for each standalone server.
 	Flags []string
+	// ACMEURL, if set, gives each standalone server an ACME listener for that URL.
+	ACMEURL string
 	// QuotaBytes, if set, is the size at which the database is full.
 	QuotaBytes int
 }
@@ -68,6 +70,8 @@ type Server struct {
 	*Process
 	DataDir string
 	Admin   *rest.Config
+	// ACMEAddress is the address of its ACME listener, if it has one.
+	ACMEAddress string
 	// Link is the server's network path to etcd. It is nil unless the cluster was started by the Linked function.
 	Link *Link
 }
@@ -129,7 +133,13 @@ func (c *Cluster) NewDataDir() string { return filepath.Join(c.t.TempDir(), "dat
 
 // StartStandalone starts a server and waits until it is ready. The server is not added to c.Servers.
 func (c *Cluster) StartStandalone(dataDir string, args ...string) *Server {
+	var acmeAddress string
+	if c.ACMEURL != "" {
+		acmeAddress = fmt.Sprint("127.0.0.1:", c.reservePort())
+		args = slices.Concat(args, []string{"--acme-url=" + c.ACMEURL, "--acme-address=" + acmeAddress})
+	}
 	server := c.startServer("standalone", dataDir, c.reservePort(), slices.Concat(args, c.Flags)...)
+	server.ACMEAddress = acmeAddress
 	c.Await(server.name+" to be ready", func(ctx context.Context) (err error) {
 		kubeconfig, err := os.ReadFile(filepath.Join(dataDir, "admin.kubeconfig"))
 		if err != nil {

@@ -109,6 +109,9 @@ func (r *run) replace(argument string, cas ...authority) (output string, err err
 			keys = append(keys, key)
 		}
 	}
+	if _, err := r.newAccount(); err != nil {
+		return "", err
+	}
 	p := r.anyReplica()
 	commands := [][]string{{"ca", "replace", argument}}
 	if !r.helpMentions("  replace ", "ca") {
@@ -124,6 +127,9 @@ func (r *run) replace(argument string, cas ...authority) (output string, err err
 		}
 	}
 	r.markRetired(p, keys)
+	for _, a := range r.accounts {
+		a.end("is from before a CA was replaced", time.Now().Add(staleness))
+	}
 	return output, nil
 }
 

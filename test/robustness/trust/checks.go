@@ -35,6 +35,7 @@ func checks() []check {
 		{name: "crls", run: checkCRLs, always: true},
 		{name: "enrollment", run: checkEnrollment, always: true},
 		{name: "readiness", run: checkReadiness, always: true},
+		{name: "accounts", run: checkAccounts},
 		{name: "roots", run: checkRoots},
 		{name: "openssl", run: checkOpenSSL},
 		{name: "records", run: checkRecords},

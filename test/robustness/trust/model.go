@@ -79,6 +79,7 @@ type token struct {
 type model struct {
 	certificates     []*certificate
 	enrollmentTokens []*token
+	accounts         []*account
 	// recorded maps the serial number of each certificate that must have an IssuedCertificate to its name.
 	recorded map[string]string
 	// backups are the archives of each replica, oldest first.

@@ -57,7 +57,8 @@ type run struct {
 	// inspected counts the results of orders. It is separate from names, which also determines lifetimes.
 	inspected int
 	// enrolls is false for a release without CertificateIssuances, enrollment tokens and self-renewal.
-	enrolls bool
+	enrolls    bool
+	servesACME bool
 	// trace has the steps and commands so far.
 	trace    []string
 	reported map[string]bool
@@ -124,6 +125,9 @@ func (r *run) start() {
 		if r.helpMentions(flag, "standalone", "--help-all") {
 			config.Flags = append(config.Flags, flag)
 		}
+	}
+	if r.servesACME = r.helpMentions("--acme-url", "standalone", "--help-all"); r.servesACME {
+		config.ACMEURL = acmeURL
 	}
 	r.cluster = r.Start(r.t, config)
 	for i, server := range r.cluster.Servers {

@@ -29,7 +29,8 @@ func restoreSnapshot(r *run) error {
 	machine, machineErr := r.selfRenewing()
 	stolen, t, thiefErr := r.stealLogin()
 	bootstrapErr := r.decode(r.anyReplica(), &bootstrap, "token", "create", "--bootstrap")
-	if err := errors.Join(tokenErr, machineErr, thiefErr, bootstrapErr); err != nil {
+	withdrawn, accountErr := r.newAccount()
+	if err := errors.Join(tokenErr, machineErr, thiefErr, bootstrapErr, accountErr); err != nil {
 		return err
 	}
 	if err := r.retry(r.anyReplica().as(bearer(bootstrap.Token)).login); err != nil {
@@ -41,7 +42,7 @@ func restoreSnapshot(r *run) error {
 	recordedRenewal, recorded := t.latest, len(r.certificates)
 	_, err := r.obtain(token.order)
 	id, _, _ := strings.Cut(bootstrap.Token, ".")
-	if err := errors.Join(err, r.try(r.anyReplica(), "token", "delete", id), t.renew()); err != nil {
+	if err := errors.Join(err, r.try(r.anyReplica(), "token", "delete", id), t.renew(), r.withdraw(withdrawn)); err != nil {
 		return err
 	}
 	if err := t.revokeKeyOf(stolen, r.anyReplica(), stolen.name+".crt"); err != nil {
@@ -63,6 +64,9 @@ func restoreSnapshot(r *run) error {
 			r.expectRefusal("enrolling with a used token", func() error { _, err := p.submit(token.order); return err }),
 			r.expectRefusal("a login with a deleted bootstrap token", p.as(bearer(bootstrap.Token)).login),
 		)
+		if withdrawn != nil && withdrawn.read(r, p) == nil {
+			errs = append(errs, fmt.Errorf("%s accepts an ACME account that was withdrawn", p.name))
+		}
 		for _, c := range []*certificate{stolen, recordedRenewal, t.latest} {
 			if _, err := p.submit(c.renewal()); err == nil {
 				errs = append(errs, fmt.Errorf("%s renews %s, whose series had ended", p.name, c.name))
@@ -78,7 +82,7 @@ func restoreSnapshot(r *run) error {
 			return err
 		}
 	}
-	if err := r.must(p, "certificate", "resume-renewals"); err != nil {
+	if err := errors.Join(r.withdraw(withdrawn), r.must(p, "certificate", "resume-renewals")); err != nil {
 		return err
 	}
 	r.markRevokedAgain(stolen, p)

@@ -31,6 +31,8 @@ func steps() []step {
 		{name: "self-renew", run: selfRenew},
 		{name: "revoke during renewals", run: revokeDuringRenewals},
 		{name: "expire", run: expire},
+		// Steps defined in acme.go.
+		{name: "order with ACME", run: orderWithACME},
 		// Steps defined in thief.go and webhooks.go.
 		{name: "steal a key", run: stealKey},
 		{name: "steal a token", run: stealToken},
