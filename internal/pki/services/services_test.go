@@ -18,7 +18,8 @@ import (
 // In aggregated mode, kube-apiserver authenticates clients, so requests must not wait for this replica to load revocations.
 func TestFilterPassesRequestsUnlessEnforcing(t *testing.T) {
 	services, err := New(Config{
-		Group: "pki.pinnace.dev", Clock: clock.RealClock{}, ClientConfig: func() *restclient.Config { return &restclient.Config{Host: "unused.invalid"} },
+		EmbeddedEtcd: true,
+		Group:        "pki.pinnace.dev", Clock: clock.RealClock{}, ClientConfig: func() *restclient.Config { return &restclient.Config{Host: "unused.invalid"} },
 	})
 	require.NoError(t, err)
 	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusAccepted) })
