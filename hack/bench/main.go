@@ -59,6 +59,7 @@ func main() {
 // commands returns the subcommands by name. If no subcommand is given, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
+		"acme":        measureACME,
 		"allocs":      verifyAllocs,
 		"crd":         compareWithCRD,
 		"envtest":     measureEnvtest,

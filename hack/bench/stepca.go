@@ -19,6 +19,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -59,10 +60,10 @@ func buildStepCA(ctx context.Context) (string, error) {
 // each write.
 const stepCAConfig = `{"root": %[1]q, "crt": %[2]q, "key": %[3]q, "address": %[4]q, "dnsNames": ["127.0.0.1"],
 	"db": {"type": "badgerv2", "dataSource": %[5]q},
-	"authority": {"provisioners": [{"type": "JWK", "name": "bench",
+	"authority": {"provisioners": [{"type": "ACME", "name": "acme"}, {"type": "JWK", "name": "bench",
 		"key": {"use": "sig", "kty": "EC", "kid": "bench", "crv": "P-256", "alg": "ES256", "x": %[6]q, "y": %[7]q}}]}}`
 
-func stepCA(program string) contender {
+func stepCA(program string, flags ...string) contender {
 	return contender{"step-ca", func(ctx context.Context, dir string) (*server, error) {
 		port, err := kube.HoldPort()
 		if err != nil {
@@ -73,7 +74,7 @@ func stepCA(program string) contender {
 			return nil, errors.Join(err, port.Close())
 		}
 		log := filepath.Join(dir, "step-ca.log")
-		s, ended, err := startServer(ctx, port, log, []string{"STEPPATH=" + dir}, program, config)
+		s, ended, err := startServer(ctx, port, log, []string{"STEPPATH=" + dir}, program, append(slices.Clone(flags), config)...)
 		if err != nil {
 			return nil, err
 		}
