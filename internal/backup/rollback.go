@@ -81,7 +81,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 		m.notef("Bootstrap tokens that may have been deleted or changed are not restored. The backup had %d.", bootstrap)
 	}
 	if acme > 0 {
-		m.notef("ACME credentials and accounts that the replaced database lacks are not restored. The backup had %d.", acme)
+		m.notef("ACME credentials and accounts that the replaced database lacks are not restored. That omits %d.", acme)
 	}
 	return writer.Close()
 }

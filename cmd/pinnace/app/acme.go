@@ -72,15 +72,17 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 	for _, account := range accounts.Items {
 		byCredential[account.Spec.CredentialUID] = append(byCredential[account.Spec.CredentialUID], account)
 	}
-	rows := []string{tableRow("CREDENTIAL", "NAMES", "SIGNER", "CREATOR", "NEW-ACCOUNTS", "ACCOUNT", "CONTACT")}
+	rows := []string{tableRow("CREDENTIAL", "NAMES", "SIGNER", "CREATOR", "CREATED", "NEW-ACCOUNTS", "ACCOUNT", "CONTACT")}
 	for _, credential := range credentials.Items {
-		spec, open := credential.Spec, "no"
-		if credential.Status.Account == "" && time.Now().Before(spec.ExpirationTime.Time) {
+		spec, open := credential.Spec, "expired"
+		if credential.Status.Account != "" {
+			open = "used"
+		} else if time.Now().Before(spec.ExpirationTime.Time) {
 			open = "until " + formatTime(spec.ExpirationTime.Time)
 		}
 		addRow := func(account, contact string) {
 			rows = append(rows, tableRow(credential.Name, joinNames(spec.Names), spec.SignerName,
-				credential.Status.Creator.Username, open, account, contact))
+				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact))
 		}
 		if len(byCredential[credential.UID]) == 0 {
 			addRow("", "")
@@ -102,7 +104,7 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 func newACMEWithdraw(o Options) *cobra.Command {
 	var revoke bool
 	command := newClientCommand(o, &cobra.Command{
-		Use:   "withdraw NAME",
+		Use:   "withdraw ID",
 		Short: "End a credential and its accounts, or one account",
 		Long: `Delete a credential and its accounts, or deactivate one account. This cannot be
 undone. Their certificates stay valid unless you add --revoke, which also works later.`,
@@ -122,7 +124,9 @@ undone. Their certificates stay valid unless you add --revoke, which also works 
 		}
 		var known bool
 		if err == nil && revoke {
-			result.Revoked, known, err = revokeOrdered(ctx, c, pki, args[0])
+			if result.Revoked, known, err = revokeOrdered(ctx, c, pki, args[0]); err != nil {
+				err = fmt.Errorf("%w\nits other certificates stay valid: repeat the command as a user with the role pinnace:certificate-revoker", err)
+			}
 		}
 		switch {
 		case err != nil:

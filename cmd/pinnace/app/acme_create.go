@@ -107,6 +107,9 @@ func (f *acmeCreateFlags) run(ctx context.Context, c *clientCommand, names []str
 	format := acmeSettings.plain
 	if f.client != "" {
 		format = acmeClients()[f.client]
+		if name := settings.example(); !slices.Contains(settings.Names, name) && strings.Contains(format(settings), name) {
+			c.report("Replace the example name %s with yours.", name)
+		}
 	}
 	_, err = fmt.Fprint(c.OutOrStdout(), format(settings))
 	return err
@@ -124,7 +127,9 @@ func createACMECredential(ctx context.Context, client *caclient.Client, spec pki
 	}
 	spec.CreatorKey = key.PublicKey().Bytes()
 	wanted := &pkiv1alpha1.ACMECredential{ObjectMeta: metav1.ObjectMeta{Name: rand.String(12)}, Spec: spec}
-	credential, err := pki.ACMECredentials().Create(ctx, wanted, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+	dryRun := wanted.DeepCopy()
+	dryRun.Spec.ExpirationSeconds = nil // a warning about it would appear twice
+	credential, err := pki.ACMECredentials().Create(ctx, dryRun, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	if apierrors.IsNotFound(err) {
 		return s, fmt.Errorf("%s does not serve ACME credentials: upgrade it", client.Config.Host)
 	} else if err != nil {

@@ -6,7 +6,9 @@ package app
 import (
 	"encoding/base64"
 	"fmt"
+	"net"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
@@ -32,9 +34,12 @@ func (s acmeSettings) plain() string {
 	return fmt.Sprintf("Directory URL: %s\nEAB key ID:    %s\nEAB HMAC key:  %s\nRoots to trust:\n%s", s.DirectoryURL, s.KeyID, s.Secret, s.Roots)
 }
 
-// example returns one name that the credential allows.
+// example returns one name that the credential allows. It prefers DNS names, because older clients cannot order addresses.
 func (s acmeSettings) example() string {
-	name := s.Names[0]
+	name := s.Names[max(0, slices.IndexFunc(s.Names, func(name string) bool {
+		address, _, _ := strings.Cut(name, "/")
+		return net.ParseIP(address) == nil
+	}))]
 	if network, err := netip.ParsePrefix(name); err == nil {
 		return network.Addr().String()
 	} else if strings.HasPrefix(name, ".") || strings.HasPrefix(name, "*.") {
@@ -50,7 +55,7 @@ func (s acmeSettings) writeRoots() string {
 
 // certbot needs an authenticator, but never starts it.
 func (s acmeSettings) certbot() string {
-	return s.writeRoots() + fmt.Sprintf(`# "certbot renew" needs this variable too.
+	return s.writeRoots() + fmt.Sprintf(`# "certbot renew" needs this variable too. Set it for the timer with "systemctl edit certbot.service".
 export REQUESTS_CA_BUNDLE="$PWD/acme-roots.pem"
 certbot certonly --non-interactive --agree-tos --register-unsafely-without-email --standalone \
   --server='%s' --eab-kid=%s --eab-hmac-key=%s --domain=%s
@@ -58,7 +63,8 @@ certbot certonly --non-interactive --agree-tos --register-unsafely-without-email
 }
 
 func (s acmeSettings) lego() string {
-	return s.writeRoots() + fmt.Sprintf(`export LEGO_CA_CERTIFICATES="$PWD/acme-roots.pem"
+	return s.writeRoots() + fmt.Sprintf(`# To renew, repeat these commands with "renew" in place of "run".
+export LEGO_CA_CERTIFICATES="$PWD/acme-roots.pem"
 lego --accept-tos --email=admin@example.com --http \
   --server='%s' --eab --kid=%s --hmac=%s --domains=%s run
 `, s.DirectoryURL, s.KeyID, s.Secret, s.example())
@@ -66,7 +72,7 @@ lego --accept-tos --email=admin@example.com --http \
 
 // caddy names the issuer in the site, because Caddy would otherwise use its own CA for a private name.
 func (s acmeSettings) caddy() string {
-	return s.writeRoots() + fmt.Sprintf(`cat >> Caddyfile <<EOF
+	return s.writeRoots() + fmt.Sprintf(`(umask 077; cat >> Caddyfile) <<EOF
 %s {
 	tls {
 		issuer acme {
@@ -83,7 +89,7 @@ EOF
 
 func (s acmeSettings) traefik() string {
 	return s.writeRoots() + fmt.Sprintf(`# In a router, set tls.certResolver to private.
-cat >> traefik.yaml <<EOF
+(umask 077; cat >> traefik.yaml) <<EOF
 certificatesResolvers:
   private:
     acme:

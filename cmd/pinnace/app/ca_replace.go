@@ -229,7 +229,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 		write(`- Those certificates can no longer renew themselves. Enroll their machines again.`)
 		write(`- Delete the tokens in "pinnace token list" that are not yours. Replacing CA pinnace ends enrollment tokens, but not bootstrap tokens.`)
 	}
-	write(`- ACME credentials end with their CA. Withdraw those in "pinnace acme list" that have ended or are not yours.`)
+	write(`- ACME credentials end with their signer's CA, and with CA pinnace. Withdraw the ended ones in "pinnace acme list".`)
 	switch {
 	case inCluster:
 		write("- %s", recreatePods)

@@ -52,6 +52,10 @@ has leaked, use "ca replace" instead.`,
 		}
 		c.printLine("Published the new root of CA %s", authority.Name)
 		printSchedule(c, authority)
+		if credentials, _ := authorities.ACMECredentialsWithoutNewRoot(ctx, authority); len(credentials) > 0 { // only advice
+			c.report(`Warning: the clients of %s need the new root before it signs; update their root file from "%s ca bundle %s"`,
+				counted(len(credentials), "ACME credential"), c.Root().Name(), authority.Name)
+		}
 		if showProgress(ctx, c, authorities, authority) {
 			c.printLine(`To follow the machines, run "%s ca retire %s --dry-run"`,
 				c.Root().Name(), authority.Name)
@@ -98,7 +102,8 @@ moved, and "certificate list --retiring --state=valid --not-renewed" the others.
 
 Without --force, the command names the machines that it would cut off from the
 server, and changes nothing: those whose login or self-renewing certificate is
-from a previous key, and those that may not have the server's new root.`,
+from a previous key, and those that may not have the new root of the server or
+its ACME listener.`,
 		Example: `  pinnace certificate list --retiring --state=valid --not-renewed
   pinnace ca retire pinnace-serving`,
 		Args: oneArg,
@@ -176,7 +181,8 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 		return nil
 	}
 	return fmt.Errorf(`no key was changed: first run "%s certificate renew --force" or `+
-		`"%[1]s kubeconfig renew --force" on those machines, or add --force to cut them off`, c.Root().Name())
+		`"%[1]s kubeconfig renew --force" on those machines, or add --force to cut them off; ACME clients only need the new root, `+
+		`so add --force once they have it`, c.Root().Name())
 }
 
 // checkRetiredBundles fails if a trust bundle still has a removed root.

@@ -61,7 +61,7 @@ records, in the order of their names, each with an added field "state".`,
 	flags := command.Flags()
 	flags.StringVar(&f.filter.Signer, "signer", "", "Only certificates from this signer, or from a domain such as example.com/*.")
 	flags.StringVar(&f.filter.Requester, "requester", "", "Only certificates that this user requested.")
-	flags.StringVar(&f.filter.ACME, "acme", "", "Only certificates that this ACME account or credential ordered.")
+	flags.StringVar(&f.filter.ACME, "acme", "", "Only certificates of the ACME account or credential with this ID.")
 	flags.StringVar(&f.filter.Name, "name", "", "Only certificates whose subject or alternative names contain this text.")
 	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired, revoked or retired.")
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")

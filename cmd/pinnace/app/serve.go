@@ -56,7 +56,7 @@ access. All other users are authorized with RBAC.`,
   pinnace standalone --signers-config=signers.yaml --audit-log-path=audit.log`,
 		commonFlags: []string{
 			"data-dir", "bind-address", "secure-port", "serving-names", "signers-config", "token-auth-file", "client-ca-file",
-			"authentication-config", "tls-cert-file", "tls-private-key-file", "etcd-servers", "audit-log-path", "v",
+			"authentication-config", "tls-cert-file", "tls-private-key-file", "etcd-servers", "acme-url", "audit-log-path", "v",
 		},
 		preset: options.NewStandalone, extension: o,
 	}.command()
@@ -81,7 +81,7 @@ admission webhooks and admission policies apply.` + groupSuffixHelp,
     --kubeconfig=cluster.kubeconfig --etcd-servers=http://127.0.0.1:2379`,
 		commonFlags: []string{
 			"kubeconfig", "api-group-suffix", "service", "serving-secret", "data-dir", "etcd-servers", "bind-address", "secure-port",
-			"tls-cert-file", "tls-private-key-file", "audit-log-path", "v",
+			"tls-cert-file", "tls-private-key-file", "acme-url", "audit-log-path", "v",
 		},
 		preset: options.NewAggregated, extension: o,
 	}.command()

@@ -88,7 +88,8 @@ func (s *Server) identifyAccount(r *http.Request, signed *signedRequest) error {
 	verify := func(resourceVersion string) error {
 		account, err := s.accounts.getAt(r.Context(), name, resourceVersion)
 		if !isOurs || apierrors.IsNotFound(err) {
-			return badRequest(accountDoesNotExist, "there is no account %.200q", signed.message.kid)
+			return badRequest(accountDoesNotExist, "there is no account %.200q; if its credential was withdrawn, "+
+				"delete the account in the client, and register with a new credential", signed.message.kid)
 		} else if err != nil {
 			return err
 		}

@@ -16,11 +16,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
@@ -94,6 +96,9 @@ func (s *Server) checkNewCredential(ctx context.Context, credential *pkiv1alpha1
 		errs = append(errs, field.Invalid(path.Child("signerName"), spec.SignerName, "this server does not run that signer"))
 	} else if err := checkSigner(signer); err != nil {
 		errs = append(errs, field.Invalid(path.Child("signerName"), spec.SignerName, err.Error()))
+	} else if seconds := spec.ExpirationSeconds; seconds != nil && signer.Lifetime(seconds) != time.Duration(*seconds)*time.Second {
+		warning.AddWarning(ctx, "", fmt.Sprintf("signer %s does not allow that lifetime, so its certificates will last %s",
+			spec.SignerName, duration.HumanDuration(signer.Lifetime(seconds))))
 	}
 	if len(errs) > 0 {
 		return apierrors.NewInvalid(schema.GroupKind{Group: s.Group, Kind: "ACMECredential"}, credential.Name, errs)
@@ -151,7 +156,7 @@ func (s *Server) checkCredential(ctx context.Context, credential *pkiv1alpha1.AC
 		return nil
 	}
 	if err := s.backend.CheckHold(ctx, credential); err != nil {
-		return unavailable("ACME accounts are on hold, as self-renewal is, if the server was restored; its administrator must check")
+		return unavailable(`the account may be on hold after a restore; if so, an administrator ends the hold with "certificate resume-renewals"`)
 	}
 	return nil
 }

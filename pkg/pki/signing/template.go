@@ -119,7 +119,7 @@ func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now tim
 	if err := s.authority.checkValidity(now); err != nil {
 		return err
 	}
-	duration := s.duration(seconds)
+	duration := s.Lifetime(seconds)
 	if duration >= shortLifetime {
 		duration -= backdate
 	}
@@ -134,8 +134,8 @@ func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now tim
 	return nil
 }
 
-// duration clamps spec.expirationSeconds to the signer's limits.
-func (s *Signer) duration(seconds *int32) time.Duration {
+// Lifetime clamps spec.expirationSeconds to the signer's limits.
+func (s *Signer) Lifetime(seconds *int32) time.Duration {
 	if seconds == nil {
 		return s.config.MaxDuration.Duration
 	}

@@ -73,7 +73,7 @@ func (s *Signer) activation(csr *parsedCSR) activation {
 		"request": map[string]any{"username": csr.spec.Username, "uid": csr.spec.UID, "groups": csr.spec.Groups, "extra": extra},
 	}
 	if csr.spec.ExpirationSeconds == nil {
-		a.defaultSeconds = int64(s.duration(nil).Seconds())
+		a.defaultSeconds = int64(s.Lifetime(nil).Seconds())
 	}
 	return a
 }

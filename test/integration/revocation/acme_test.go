@@ -17,6 +17,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
@@ -421,4 +422,25 @@ func TestRestoreRevivesNoACMEAccount(t *testing.T) {
 	require.NoError(t, os.RemoveAll(s.dir))
 	restore()
 	wantNoOrder(t, withdrawn, "serverInternal", "on hold")
+}
+
+func TestRotationNamesACMEClientsThatNeedTheRoot(t *testing.T) {
+	t.Parallel()
+	l := &acmeListeners{}
+	s := startRestorableServer(t, l.flags(t)...)
+	_, credential := s.newAccount(t, l, webCredential())
+	run := func(want string, wantSuccess bool, args ...string) {
+		t.Helper()
+		args = append(args, "--kubeconfig="+filepath.Join(s.dir, "admin.kubeconfig"))
+		output, err := exec.CommandContext(t.Context(), ts.Binary(t), args...).CombinedOutput()
+		if (err == nil) != wantSuccess || !strings.Contains(string(output), want) {
+			t.Errorf("pinnace %v ended with %v, want success=%t and %q:\n%s", args, err, wantSuccess, want, output)
+		}
+	}
+	run("the clients of 1 ACME credential need the new root", true, "ca", "rotate", "pinnace-serving", "--publish-for=0s")
+	s.awaitKeys(t, "pinnace-serving", retiring, active)
+	run("ACME credential "+credential.name, false, "ca", "retire", "pinnace-serving")
+	run("Withdrew", true, "acme", "withdraw", credential.name)
+	run("no longer trusts", true, "ca", "retire", "pinnace-serving")
+	run("its certificates will last 90d", true, "acme", "create", "web.test", "--duration=900d")
 }

@@ -11,8 +11,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
@@ -91,10 +94,51 @@ func (r Removal) rootsAndActive() (roots []*x509.Certificate, active *x509.Certi
 
 // CutOff describes the machines that could no longer reach the server after a planned removal, in alphabetical order.
 // It omits certificates that are expired, revoked or already renewed.
-func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err error) {
-	if len(plan.Removed) == 0 || a.InCluster() { // only a standalone server has self-renewal and logins
+func (a *Authorities) CutOff(ctx context.Context, plan Removal) (machines []string, err error) {
+	if len(plan.Removed) == 0 {
 		return nil, nil
 	}
+	if !a.InCluster() { // only a standalone server has self-renewal and logins
+		if machines, err = a.certificatesCutOff(ctx, plan); err != nil {
+			return nil, err
+		}
+	}
+	credentials, err := a.ACMECredentialsWithoutNewRoot(ctx, plan.CertificateAuthority)
+	for _, credential := range credentials {
+		machines = append(machines, "ACME credential "+credential+": its clients may trust the listener only through the previous root")
+	}
+	slices.Sort(machines)
+	return machines, err
+}
+
+// ACMECredentialsWithoutNewRoot names the credentials whose settings lack the newest root of a CA that signs the ACME
+// listener's certificate. Nothing shows whether their clients got it later. A user who may not list credentials gets none.
+func (a *Authorities) ACMECredentialsWithoutNewRoot(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority) (names []string, _ error) {
+	credentials, err := a.pki.ACMECredentials().List(ctx, metav1.ListOptions{})
+	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
+		return nil, nil
+	} else if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	var generated time.Time
+	roots, _ := rootsOf(authority)
+	for _, root := range roots {
+		if t := root.NotBefore.Add(certgen.Backdate); t.After(generated) {
+			generated = t
+		}
+	}
+	for _, credential := range credentials.Items {
+		signer := credential.Status.ServingSignerName
+		domain, _, _ := strings.Cut(signer, "/")
+		serves := slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
+		if serves && !credential.CreationTimestamp.After(generated) {
+			names = append(names, credential.Name)
+		}
+	}
+	return names, nil
+}
+
+func (a *Authorities) certificatesCutOff(ctx context.Context, plan Removal) (_ []string, err error) {
 	defer time.AfterFunc(firstPoll, func() {
 		a.report("Waiting for the server to list the certificate records, to find the machines that this cuts off")
 	}).Stop()
@@ -132,7 +176,7 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (_ []string, err
 	for name := range renewals {
 		delete(machines, name)
 	}
-	return slices.Sorted(maps.Values(machines)), nil
+	return slices.Collect(maps.Values(machines)), nil
 }
 
 // newServerRootSince returns when the CA's Active key was generated, or the zero time if machines do not verify
