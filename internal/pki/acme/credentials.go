@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/ecdh"
 	"errors"
 	"fmt"
 	"time"
@@ -26,6 +27,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
@@ -59,7 +61,7 @@ func (e *credentialEndpoint) Create(
 		credential.Status.DirectoryURL, credential.Status.ServingSignerName = s.link("directory"), s.ServingSigner
 	}
 	authority, _ := s.authorityOf(credential.Spec.SignerName)
-	if key, err := acmecred.ServerKey(authority.Ring.SharingKey); err == nil {
+	if key, err := s.serverKey(authority); err == nil {
 		credential.Status.ServerKey = key.PublicKey().Bytes()
 	}
 	return e.REST.Create(ctx, credential, func(ctx context.Context, obj runtime.Object) error {
@@ -141,7 +143,7 @@ func (s *Server) checkCredential(ctx context.Context, credential *pkiv1alpha1.AC
 	if !found {
 		return unavailable("the server does not run signer %q now", credential.Spec.SignerName)
 	}
-	key, err := acmecred.ServerKey(authority.Ring.SharingKey)
+	key, err := s.serverKey(authority)
 	if err := cmp.Or(err, s.Revocations.Confirm(ctx), s.backend.CheckKeys()); err != nil {
 		return err
 	}
@@ -197,7 +199,7 @@ func (s *Server) secretOf(credential *pkiv1alpha1.ACMECredential) ([]byte, error
 	if !found {
 		return nil, unavailable("the server does not run the signer of this credential now")
 	}
-	key, err := acmecred.ServerKey(authority.Ring.SharingKey)
+	key, err := s.serverKey(authority)
 	if err != nil {
 		return nil, err
 	}
@@ -206,4 +208,16 @@ func (s *Server) secretOf(credential *pkiv1alpha1.ACMECredential) ([]byte, error
 		return nil, errWrongBinding()
 	}
 	return secret, nil
+}
+
+// serverKey remembers its results, because every request needs one and deriving it costs as much as a signature.
+func (s *Server) serverKey(authority cacontroller.Authority) (*ecdh.PrivateKey, error) {
+	if key, found := s.serverKeys.Load(string(authority.Ring.SharingKey)); found {
+		return key.(*ecdh.PrivateKey), nil
+	}
+	key, err := acmecred.ServerKey(authority.Ring.SharingKey)
+	if err == nil {
+		s.serverKeys.Store(string(authority.Ring.SharingKey), key)
+	}
+	return key, err
 }

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -84,6 +85,8 @@ type Server struct {
 	orders      store[*pkiv1alpha1.ACMEOrder]
 	nonces      *nonces
 	limits      limits
+	// serverKeys maps the sharing key of a CA to its *ecdh.PrivateKey.
+	serverKeys sync.Map
 }
 
 // New returns a Server. The caller must call Attach and install its result, and then start Run and any Serve.
