@@ -212,7 +212,11 @@ func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	require.NoError(t, new(services.Services).ExtendEndpoints("certificates.k8s.io", storage, nil))
+	certificates, err := services.New(services.Config{
+		Group: "pki.pinnace.dev", EmbeddedEtcd: true, ClientConfig: func() *restclient.Config { return &restclient.Config{Host: "unused.invalid"} },
+	})
+	require.NoError(t, err)
+	require.NoError(t, certificates.ExtendEndpoints("certificates.k8s.io", storage, nil))
 	wrapper := reflect.TypeOf(storage[status])
 	if wrapper == reflect.TypeOf(generated) {
 		t.Fatal("the status endpoint was not wrapped")
