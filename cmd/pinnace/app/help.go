@@ -37,7 +37,11 @@ func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []st
 		cmd.Printf("\nFlags:\n%s", own.FlagUsagesWrapped(columns))
 	}
 	for _, name := range common {
-		flag := *cmd.Flags().Lookup(name)
+		defined := cmd.Flags().Lookup(name)
+		if defined == nil { // a custom server may lack the feature
+			continue
+		}
+		flag := *defined
 		flag.Usage, _, _ = strings.Cut(strings.TrimSuffix(flag.Usage, "."), ". ")
 		summaries.AddFlag(&flag)
 	}
