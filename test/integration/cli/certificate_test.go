@@ -281,11 +281,11 @@ func testRotate(t *testing.T, s session) {
 	watch.await("is due for renewal")
 	s.ok("ca retire rotating", "has no previous root")
 
-	s.ok("ca rotate rotating", `Published the new root of CA rotating\n  key \w+ signs until .*\n  key \w+ signs from \S+\n$`)
+	s.ok("ca rotate rotating", `Published the new root of CA rotating\n  key \w+ signs until .*\n  key \w+ signs from \S+\nMoved to the new key: 0 of 1 machine\n`)
 	watch.await(`(?s)^2\n.*Updated \S+node-ca.crt`)
 	s.ok("ca list", `rotating +\w+ +Active .*rotating +\w+ +Pending +2\S+ +2\S+ +example.com/rotating\n`)
 	s.fails("ca retire rotating", "still signs")
-	s.ok("ca rotate rotating --publish-for=0s", `already being rotated.*no longer signs.*signs now\n$`)
+	s.ok("ca rotate rotating --publish-for=0s", `already being rotated.*no longer signs.*signs now\nMoved`)
 	if !s.verify("node").Equal(old) {
 		t.Error("the certificate was renewed while its root was still trusted")
 	}

@@ -39,7 +39,7 @@ func testSeveralCertificates(_ *testing.T, s session) {
 	machine := s.machine()
 	s.enroll("@web", "--dns=several.test --crl", "")
 	s.enroll("@db", "--dns=db.several.test", "")
-	machine.ok("certificate renew @web @db @web.crt --force", `^(Renewed [^\n]*\n){2}$`)
+	machine.ok("certificate renew @web @db @web.crt --force", `^((Updated \S+\.crl\n)?Renewed [^\n]*\n){2}(Updated \S+\.crl\n)?$`)
 	machine.fails("certificate renew @missing @db --force", `Renewed \S+db.crt.*missing.crt|missing.crt.*Renewed \S+db.crt`)
 	machine.fails("certificate renew @missing @typo --watch", "missing.crt.*typo.crt|typo.crt.*missing.crt")
 	machine.start("certificate renew @web @db --key=@web.key").exits(exitUsage, "only one NAME")
