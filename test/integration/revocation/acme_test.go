@@ -191,7 +191,10 @@ func TestACMEOnTwoReplicas(t *testing.T) {
 		c, _ := s.newAccount(t, l, webCredential())
 		m := mustOrder(t, c)
 		s.patchAuthority(t, "pinnace-serving", rotateNow, s.awaitKeys(t, "pinnace-serving", active)[0].ID)
-		require.Until(t, "renewal information", func() bool { return isDueNow(t, c, m) && isDueNow(t, c, m) })
+		require.Until(t, "renewal information", func() bool {
+			first, second := isDueNow(t, c, m), isDueNow(t, c, m) // the requests alternate between the replicas
+			return first && second
+		})
 		require.Eventually(t, func() error {
 			renewed, err := viaACME(t, c, webOrder())
 			if err == nil && renewed.Issuer.String() == m.Issuer.String() {
