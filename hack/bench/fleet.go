@@ -57,6 +57,7 @@ func measureFleet(ctx context.Context, args []string) (err error) {
 	before := set.String("before", "", "path of the pinnace binary of a release without renewal checks")
 	sizes := set.String("machines", "1000,10000", "sizes of the fleets")
 	window := set.Duration("window", 20*time.Second, "how long an idle fleet is measured")
+	withCurrent := set.Bool("current", true, "measure bin/pinnace")
 	withStepCA := set.Bool("step-ca", true, "also measure step-ca")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
@@ -68,7 +69,10 @@ func measureFleet(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	measures := []fleetMeasure{pinnaceFleet{"Pinnace", program, true, 300, *window}.measure}
+	var measures []fleetMeasure
+	if *withCurrent {
+		measures = append(measures, pinnaceFleet{"Pinnace", program, true, 300, *window}.measure)
+	}
 	if *before != "" {
 		measures = append(measures, pinnaceFleet{"Pinnace without checks", *before, false, 100, *window}.measure)
 	}

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -92,7 +93,12 @@ func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs 
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(filesDir)) }()
 	var problem atomic.Pointer[string]
-	report := func(format string, args ...any) { problem.CompareAndSwap(nil, new(fmt.Sprintf(format, args...))) }
+	report := func(format string, args ...any) {
+		// Stopping the fleet interrupts the requests in flight.
+		if text := fmt.Sprintf(format, args...); !strings.HasSuffix(text, context.Canceled.Error()) {
+			problem.CompareAndSwap(nil, &text)
+		}
+	}
 	admin, err := caclient.New(ctx, s.config, "", report)
 	if err != nil {
 		return costs, err
