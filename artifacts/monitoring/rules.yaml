@@ -76,8 +76,19 @@ groups:
     annotations:
       summary: The CA {{ $labels.authority }} expires in {{ $value | humanizeDuration }} ({{ $labels.job }}).
       description: >-
-        Create a new CA, and make clients trust both before it starts signing. Until then, new certificates are shortened so that
+        Rotate it, or give an intermediate a new certificate with "pinnace ca csr". Until then, new certificates are shortened so that
         they expire with the current CA. See docs/operations/ca-rotation.md.
+
+  # The server tests an idle key every 30 s, and an unavailable one every 2 s.
+  - alert: PinnaceKeyUnavailable
+    expr: min by (job, instance, authority) (pinnace_external_key_available{job=~"pinnace.*"}) == 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: A key of the CA {{ $labels.authority }} cannot sign on {{ $labels.instance }} ({{ $labels.job }}).
+      description: >-
+        The key is in a device, and its program fails or does not finish. The server log has the program's error. Requests are
+        retried, but the CA's CRL cannot be renewed. See docs/operations/intermediates.md#when-the-device-is-unavailable.
 
   # Pinnace renews 122 days before expiry (30 in aggregated mode), and external tools typically 30. With a week left, renewal has
   # failed but there is time to do it manually. This is also the final alert for a CA.

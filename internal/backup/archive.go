@@ -12,9 +12,11 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // An archive is a gzipped tar file with these entries, in order: the manifest, the files below pki/, the snapshot, and
@@ -50,9 +52,18 @@ type Contents struct {
 	PKIFiles int
 	// Authorities are the names of the signers' CAs.
 	Authorities []string
+	// ExternalKeys names the CAs that have a key in a device. The archive has only a reference to that.
+	ExternalKeys []string
 	// Objects is the number of API objects in the archive of an aggregated installation, and Secrets holds its Secrets by name.
 	Objects int
 	Secrets map[string][]byte
+}
+
+// noteExternalKey adds a CA to ExternalKeys if one of its files refers to such a key.
+func (c *Contents) noteExternalKey(authority string, file []byte) {
+	if bytes.Contains(file, []byte(certgen.ExternalKeyLabel)) && !slices.Contains(c.ExternalKeys, authority) {
+		c.ExternalKeys = append(c.ExternalKeys, authority)
+	}
 }
 
 type checksums struct {

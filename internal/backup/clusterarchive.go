@@ -119,6 +119,11 @@ func (a *archiveReader) readCluster(ctx context.Context, handleObject func(objec
 		}
 		if isSecret {
 			contents.Secrets[secret] = content
+			var decoded struct{ Data map[string][]byte }
+			_ = json.Unmarshal(content, &decoded) // a restore reports an invalid Secret
+			for _, file := range decoded.Data {
+				contents.noteExternalKey(strings.TrimSuffix(strings.TrimPrefix(secret, "ca-"), ".json"), file)
+			}
 			continue
 		}
 		for line := range bytes.Lines(content) {

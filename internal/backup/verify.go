@@ -71,9 +71,14 @@ func (a *archiveReader) readDataDir(ctx context.Context, progress Progress, hand
 		}
 		seen[name] = true
 		content := io.TeeReader(a, a.sums.add(name))
+		var file bytes.Buffer
+		if name != snapshotName {
+			content = io.TeeReader(content, &file)
+		}
 		if err := handleEntry(name, header.Size, progress.reader(ctx, content, header.Size)); err != nil {
 			return Contents{}, err
 		}
+		contents.noteExternalKey(path.Base(path.Dir(name)), file.Bytes())
 	}
 }
 

@@ -135,6 +135,18 @@ func OrderChain(certificates []*x509.Certificate, key crypto.Signer) (chain, oth
 	return chain, others, nil
 }
 
+// Lowest returns the first certificate that has issued none of the others. The list must not be empty.
+func Lowest(certificates []*x509.Certificate) *x509.Certificate {
+	return certificates[max(0, slices.IndexFunc(certificates, func(parent *x509.Certificate) bool {
+		return !slices.ContainsFunc(certificates, func(child *x509.Certificate) bool {
+			return !child.Equal(parent) && issued(parent, child)
+		})
+	}))]
+}
+
+// IsSelfSigned reports whether a certificate is a root.
+func IsSelfSigned(certificate *x509.Certificate) bool { return issued(certificate, certificate) }
+
 func issued(parent, child *x509.Certificate) bool {
 	return bytes.Equal(parent.RawSubject, child.RawIssuer) &&
 		parent.CheckSignature(child.SignatureAlgorithm, child.RawTBSCertificate, child.Signature) == nil

@@ -108,6 +108,7 @@ func checks() []check {
 		{"storage", storage},
 		{"backup", scheduledBackups},
 		{"signers", signersConfig},
+		{"authorities", authorities},
 		{"signing", signing},
 		{"native-csrs", nativeCSRs},
 		{"clock", clocks},
@@ -123,7 +124,11 @@ func Examine(ctx context.Context, clients Clients, config Config) Report {
 	if out[0].Status == Problem {
 		return newReport(config.Service.String(), out)
 	}
-	for _, c := range checks() {
+	remaining := checks()
+	if insp.standalone {
+		remaining = []check{{"authorities", standaloneAuthorities}}
+	}
+	for _, c := range remaining {
 		out = append(out, c.do(ctx, insp)...)
 	}
 	return newReport(config.Service.String(), out)
@@ -159,12 +164,12 @@ func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil {
 		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
 	}
-	if strings.Contains(version.GitVersion, "+pinnace-") {
+	insp.clockOffset = response.clockOffset().middle()
+	if insp.standalone = strings.Contains(version.GitVersion, "+pinnace-"); insp.standalone {
 		return []Finding{{
-			Status: Problem, Message: fmt.Sprintf("this is a standalone Pinnace (%s), not a cluster with an aggregated Pinnace", version.GitVersion),
-			Remedy: "point --kubeconfig or $KUBECONFIG at the host cluster; a standalone server reports its problems in its log",
+			Status: Skipped, Message: fmt.Sprintf("this is a standalone Pinnace (%s), so only its CAs are checked", version.GitVersion),
+			Remedy: "for an aggregated installation, point --kubeconfig or $KUBECONFIG at the host cluster",
 		}}, nil
 	}
-	insp.clockOffset = response.clockOffset().middle()
 	return []Finding{{Status: OK, Message: "kube-apiserver " + version.GitVersion + " is reachable"}}, nil
 }

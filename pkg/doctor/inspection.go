@@ -30,7 +30,9 @@ type inspection struct {
 	Config
 	// clockOffset is how far kube-apiserver's clock is ahead of the local one. It is used to check certificate validity.
 	clockOffset time.Duration
-	all         []apiService
+	// standalone is true if the kubeconfig is for a standalone server instead of a cluster.
+	standalone bool
+	all        []apiService
 	// The permissions check sets these. account is Pinnace's service account, as NAMESPACE:NAME, or "" if it is unknown.
 	// nativeDenied is true if that account may not serve native CSRs.
 	account      string

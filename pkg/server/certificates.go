@@ -52,6 +52,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		EmbeddedEtcd:      c.options.Embedded(),
 		Retention:         o.RecordRetention,
 		ShortenRenewed:    !o.RecordRetentionIsSet(),
+		KeyProgramDir:     o.KeyProgramDir,
 		CRLLifetime:       cmp.Or(o.CRLLifetime, 24*time.Hour),
 		ACMEURL:           acmeURL,
 		ACMEServingSigner: o.ACME.ServingSigner,

@@ -119,6 +119,9 @@ func writeBackup(cmd *cobra.Command, file backup.File, writeArchive func(io.Writ
 }
 
 func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
+	for _, authority := range contents.ExternalKeys {
+		defer cmd.PrintErrf("The key of CA %s that is in a device is NOT INCLUDED: back it up with that device's tools.\n", printable(authority))
+	}
 	if contents.Cluster != nil {
 		printClusterContents(cmd, contents)
 		return

@@ -15,7 +15,7 @@ import (
 
 func newCA(o Options) *cobra.Command {
 	group := newCommandGroup("ca", "List and rotate CAs, and print their roots and CRLs",
-		newCAList(o), newCABundle(o), newCACRL(o), newCARotate(o), newCARetire(o), newCAReplace(o))
+		newCAList(o), newCABundle(o), newCACRL(o), newCARotate(o), newCACSR(o), newCAImport(o), newCARetire(o), newCAReplace(o))
 	for _, command := range group.Commands() {
 		withResourcePrefix(caPrefix, command)
 	}
@@ -62,6 +62,9 @@ UNTIL is when a key leaves that phase.`,
 			}
 			if len(authority.Status.Keys) == 0 {
 				rows = append(rows, tableRow(authority.Name, "", "", "", "", signers))
+			}
+			if id := authority.Status.RequestedKeyID; id != "" {
+				c.report(`CA %s waits for the certificate of key %s; add it with "%s ca import"`, authority.Name, id, c.Root().Name())
 			}
 			if authority.Status.Message != "" {
 				c.report("Warning: CA %s: %s", authority.Name, authority.Status.Message)

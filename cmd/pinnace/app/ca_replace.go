@@ -89,29 +89,40 @@ func authorityNames(ctx context.Context, authorities *caclient.Authorities) (nam
 }
 
 func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, names []string, all bool) error {
-	var generated []*pkiv1alpha1.CertificateAuthority
+	var replaced []*pkiv1alpha1.CertificateAuthority
+	var removals []caclient.Removal
 	var remaining []error
 	for _, name := range names {
 		authority, err := authorities.Refresh(ctx, name)
 		if err != nil {
 			return err
 		}
-		if authority.Status.Generated {
-			generated = append(generated, authority)
+		// A key in a device is not in a leaked data directory or backup.
+		plan := caclient.PlanReplacement(authority, all)
+		if len(plan.Removed) > 0 {
+			removals = append(removals, plan)
 		}
-		remaining = append(remaining, replacementErrors(authority, all)...)
+		switch kept := keptKey(plan); {
+		case kept == nil:
+			replaced = append(replaced, authority)
+		case all && kept.Program != "":
+			c.report("CA %s keeps key %s, which is in a device", name, kept.ID)
+		default:
+			remaining = append(remaining, errProvided(authority))
+		}
+		remaining = append(remaining, replacementErrors(plan, all)...)
 	}
 	var webhooks []caclient.Webhook
 	own := slices.Contains(names, signers.OwnAuthority) && !authorities.InCluster()
 	if own {
 		webhooks, _ = authorities.Webhooks(ctx) // shown only if the wait fails, after which the user may have no login
 	}
-	removals, err := authorities.Replace(ctx, generated)
+	err := authorities.Replace(ctx, removals)
 	if err != nil {
 		return err
 	}
 	// Print the next steps even if the wait below fails.
-	defer printNextSteps(c, generated, all, authorities.InCluster())
+	defer printNextSteps(c, replaced, all, authorities.InCluster())
 	var result pkiv1alpha1.CertificateAuthorityList
 	for i := range removals {
 		if removals[i], err = authorities.AwaitRemoval(ctx, removals[i]); err != nil {
@@ -120,7 +131,11 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 		}
 		result.Items = append(result.Items, *removals[i].CertificateAuthority)
 		if !c.json {
-			c.printLine("Replaced CA %s: key %s signs now; discarded %s", removals[i].Name,
+			format := "CA %s: key %s still signs; discarded %s"
+			if slices.ContainsFunc(replaced, func(ca *pkiv1alpha1.CertificateAuthority) bool { return ca.Name == removals[i].Name }) {
+				format = "Replaced CA %s: key %s signs now; discarded %s"
+			}
+			c.printLine(format, removals[i].Name,
 				strings.Join(caclient.KeyIDs(removals[i].CertificateAuthority, pkiv1alpha1.KeyActive), ", "), strings.Join(removals[i].RemovedIDs(), ", "))
 		}
 	}
@@ -179,20 +194,28 @@ A suspended webhook is not called. If its failure policy is Fail, the requests t
 `)
 }
 
-// replacementErrors returns an error for each key that the server cannot replace. Each error tells the user what to do.
-func replacementErrors(authority *pkiv1alpha1.CertificateAuthority, all bool) (errs []error) {
-	switch {
-	case authority.Status.Generated:
-	case authority.Name == signers.OwnAuthority:
-		errs = append(errs, fmt.Errorf("CA %s was not replaced, because you provided it: stop all replicas, replace or remove ca.crt and ca.key in <data-dir>/pki, "+
-			"remove serving.* and admin.* there, start them, and run this command again", authority.Name))
-	default:
-		errs = append(errs, fmt.Errorf("CA %s was not replaced, because you provided it: if its key has leaked, give it a new key and certificate, "+
-			"and have its issuer revoke the previous certificate", authority.Name))
+// keptKey returns the Active key unless the plan removes it.
+func keptKey(plan caclient.Removal) *pkiv1alpha1.AuthorityKey {
+	for _, key := range plan.Status.Keys {
+		if !slices.Contains(plan.RemovedIDs(), key.ID) {
+			return &key
+		}
 	}
-	for _, key := range authority.Status.MissingKeys {
-		errs = append(errs, fmt.Errorf("the earlier key %s of CA %s is still valid under its root: if it has leaked, have its issuer revoke it", key.ID, authority.Name))
+	return nil
+}
+
+func errProvided(authority *pkiv1alpha1.CertificateAuthority) error {
+	if authority.Name == signers.OwnAuthority {
+		return fmt.Errorf("CA %s was not replaced, because you provided it: stop all replicas, replace or remove ca.crt and ca.key in <data-dir>/pki, "+
+			"remove serving.* and admin.* there, start them, and run this command again", authority.Name)
 	}
+	return fmt.Errorf("CA %s was not replaced, because you provided it: if its key has leaked, give it a new key and certificate, "+
+		"run this command again, and have its issuer revoke the previous certificate", authority.Name)
+}
+
+// replacementErrors returns an error for each other key that stays trusted. Each error tells the user what to do.
+func replacementErrors(authority caclient.Removal, all bool) []error {
+	errs := stillValidUnderRoot(authority.Name, slices.Concat(authority.Removed, authority.Status.MissingKeys))
 	for _, name := range authority.Status.UnusedAuthorities {
 		if all {
 			errs = append(errs, fmt.Errorf("CA %s was not replaced, because it is no longer configured: remove <data-dir>/pki/authorities/%[1]s on every replica, "+
@@ -218,6 +241,9 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 			write("- Only with external etcd and several replicas:")
 			write("  - Copy ca.crt, ca.key and rotation.json in <data-dir>/pki to any replica that is not running.")
 			write("  - Stop any replica of a release without this command now: it still trusts the discarded keys. Upgrade it, and copy those files to it.")
+		}
+		if !authority.Status.Generated {
+			write(`- CA %s has a root of its own now. To put it under yours again, run "pinnace ca csr %[1]s".`, authority.Name)
 		}
 		write(`- Give the clients of CA %s its new root from "pinnace ca bundle %[1]s", and remove the previous ones.`, authority.Name)
 		if len(authority.Status.SignerNames) > 0 {

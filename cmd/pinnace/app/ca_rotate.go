@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -52,10 +51,7 @@ has leaked, use "ca replace" instead.`,
 		}
 		c.printLine("Published the new root of CA %s", authority.Name)
 		printSchedule(c, authority)
-		if credentials, _ := authorities.ACMECredentialsWithoutNewRoot(ctx, authority); len(credentials) > 0 { // only advice
-			c.report(`Warning: the clients of %s need the new root before it signs; update their root file from "%s ca bundle %s"`,
-				counted(len(credentials), "ACME credential"), c.Root().Name(), authority.Name)
-		}
+		warnAboutACMERoots(ctx, c, authorities, authority)
 		if showProgress(ctx, c, authorities, authority) {
 			c.printLine(`To follow the machines, run "%s ca retire %s --dry-run"`,
 				c.Root().Name(), authority.Name)
@@ -65,6 +61,26 @@ has leaked, use "ca replace" instead.`,
 	durationFlag(command.Flags(), &publishFor, "publish-for", day, "How long the new root is published before it signs. "+
 		"Machines that renew themselves look for it every 20 minutes by default.")
 	return command
+}
+
+func warnAboutACMERoots(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
+	authority *pkiv1alpha1.CertificateAuthority,
+) {
+	if credentials, _ := authorities.ACMECredentialsWithoutNewRoot(ctx, authority); len(credentials) > 0 { // only advice
+		c.report(`Warning: the clients of %s need the new root before it signs; update their root file from "%s ca bundle %s"`,
+			counted(len(credentials), "ACME credential"), c.Root().Name(), authority.Name)
+	}
+}
+
+// stillValidUnderRoot returns an error for each intermediate among the keys. Only its issuer can revoke it.
+func stillValidUnderRoot(authority string, keys []pkiv1alpha1.AuthorityKey) (errs []error) {
+	for _, key := range keys {
+		if caclient.IsIntermediate(key) && time.Now().Before(key.NotAfter.Time) {
+			errs = append(errs, fmt.Errorf("the earlier key %s of CA %s is still valid under its root: if it has leaked, have its issuer revoke it",
+				key.ID, authority))
+		}
+	}
+	return errs
 }
 
 func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority) {
@@ -95,7 +111,8 @@ func newCARetire(o Options) *cobra.Command {
 		Short: "Distrust the previous roots of a CA now",
 		Long: `Remove the roots that no longer sign from the trust bundles, without waiting for
 their certificates to expire. Those certificates stop working, and this cannot be
-undone. If a key has leaked, use "ca replace" instead.
+undone. If a key has leaked, use "ca replace" instead. The previous key of an
+intermediate loses its CRL and its renewals, but only its issuer can revoke it.
 
 Use it once every certificate is renewed. --dry-run shows how many machines have
 moved, and "certificate list --retiring --state=valid --not-renewed" the others.
@@ -141,6 +158,9 @@ its ACME listener.`,
 			c.printLine("CA %s has no previous root", removal.Name)
 		default:
 			c.printLine("CA %s no longer trusts key %s", removal.Name, strings.Join(removal.RemovedIDs(), ", "))
+			for _, err := range stillValidUnderRoot(removal.Name, removal.Removed) {
+				c.report("Warning: %v", err)
+			}
 			if authorities.InCluster() {
 				c.report("%s", recreatePods)
 			}
@@ -197,16 +217,11 @@ func checkRetiredBundles(ctx context.Context, c *clientCommand, authorities *cac
 		return err
 	}
 	for _, bundle := range bundles {
-		if bundle.Authority == removal.Name && !usesSigner(removal.CertificateAuthority, bundle.Signer) {
+		if bundle.Authority == removal.Name && !caclient.UsesSigner(removal.CertificateAuthority, bundle.Signer) {
 			c.report(`Warning: signer %s no longer uses CA %s, but still trusts its current key; to end that, run "kubectl delete %s"`, bundle.Signer, removal.Name, bundle.Ref)
 		}
 	}
 	return nil
-}
-
-func usesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {
-	domain, _, _ := strings.Cut(signer, "/")
-	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
 }
 
 // reconnectingAuthorities returns a CA client that reloads the kubeconfig when it reconnects. Use it in commands that can

@@ -98,9 +98,8 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	if f.filter.Issuers, err = caclient.Issuers(ctx, pki); err != nil {
 		return err
 	}
-	var keys caclient.Keys
-	if f.retiring {
-		if keys, err = caclient.ReadKeys(ctx, pki); err != nil {
+	if f.retiring && f.filter.Issuers == nil {
+		if _, err := caclient.ReadKeys(ctx, pki); err != nil { // Issuers hides a missing permission
 			return err
 		}
 	}
@@ -112,7 +111,7 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	}
 	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
 		return caclient.EachRecord(ctx, pki, f.filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-			if _, renewed := f.renewals[record.Name]; renewed && f.notRenewed || f.retiring && !keys.IsRetiring(record.Spec.Issuer) {
+			if _, renewed := f.renewals[record.Name]; renewed && f.notRenewed || f.retiring && !f.filter.Issuers.OfRecord(record).IsRetiring() {
 				return nil
 			}
 			return visit(record)

@@ -37,8 +37,9 @@ func newDoctor(o Options) *cobra.Command {
 	}
 	command := &cobra.Command{
 		Use:   "doctor",
-		Short: "Diagnose an aggregated installation",
+		Short: "Diagnose an aggregated installation, or the CAs of any server",
 		Long: `Diagnose an aggregated installation and suggest fixes. It changes nothing.
+For a standalone server, it checks only the CAs.
 
 Each check reports ok, warning, problem, or skipped if it could not run. Users
 other than cluster administrators need these permissions:

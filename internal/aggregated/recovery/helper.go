@@ -15,12 +15,15 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -68,7 +71,9 @@ type checkResult struct {
 	backup.Changes
 	// GeneratedCAs and Projection tell which Secrets the installation uses.
 	GeneratedCAs []string
-	Projection   bool
+	// ProvidedCAs are the configured CAs that come from files.
+	ProvidedCAs []string
+	Projection  bool
 	// PKIGroup and TrustBundleGroup are the names under which the installation serves those groups.
 	PKIGroup, TrustBundleGroup string
 }
@@ -130,7 +135,7 @@ func (h Helper) check(ctx context.Context, server serverFlags, database backup.D
 		PKIGroup:         kubegroups.WithSuffix(pkiv1alpha1.GroupName, server.groupSuffix),
 		TrustBundleGroup: kubegroups.WithSuffix(nativeTrustBundleGroup, server.groupSuffix),
 	}
-	if result.GeneratedCAs, err = server.generatedCAs(); err != nil {
+	if result.GeneratedCAs, result.ProvidedCAs, err = server.authorities(); err != nil {
 		return err
 	}
 	var r backup.ClusterRestore
@@ -226,29 +231,31 @@ func parseServerArgs(args []string, defaultService string) (s serverFlags, _ err
 	return s, nil
 }
 
-// generatedCAs returns the names of the configured CAs that are stored in Secrets.
-func (s serverFlags) generatedCAs() (names []string, _ error) {
+// authorities returns the names of the configured CAs. Generated ones have a Secret, and provided ones may have.
+func (s serverFlags) authorities() (generated, provided []string, _ error) {
 	if s.signersConfig == "" {
-		return nil, nil
+		return nil, nil, nil
 	}
 	content, err := userfile.Read(s.signersConfig)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	config, err := signers.Read(content)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", s.signersConfig, err)
+		return nil, nil, fmt.Errorf("%s: %w", s.signersConfig, err)
 	}
 	for _, authority := range config.Authorities {
 		if authority.CertificateFile == "" {
-			names = append(names, authority.Name)
+			generated = append(generated, authority.Name)
+		} else {
+			provided = append(provided, authority.Name)
 		}
 	}
-	return names, nil
+	return generated, provided, nil
 }
 
 func (s serverFlags) readSecrets(ctx context.Context) (map[string][]byte, error) {
-	authorities, err := s.generatedCAs()
+	authorities, provided, err := s.authorities()
 	if err != nil {
 		return nil, err
 	}
@@ -267,5 +274,11 @@ func (s serverFlags) readSecrets(ctx context.Context) (map[string][]byte, error)
 		return nil, err
 	}
 	namespace, service, _ := strings.Cut(s.service, "/")
+	for _, authority := range provided {
+		_, err := client.Secrets(namespace).Get(ctx, casecrets.Name(service, authority), metav1.GetOptions{})
+		if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) { // the server keeps no copy in these cases
+			authorities = append(authorities, authority)
+		}
+	}
 	return encodeSecrets(ctx, client.Secrets(namespace), service, authorities, s.daemonSetNamespaces != "")
 }

@@ -245,7 +245,7 @@ func (r *restore) report(changes backup.Changes) {
 			"incomplete. Revoke those certificates and retire those keys again")
 	}
 	for _, authority := range slices.Sorted(maps.Keys(r.archived.cas)) {
-		if !slices.Contains(r.checked.GeneratedCAs, authority) {
+		if !slices.Contains(slices.Concat(r.checked.GeneratedCAs, r.checked.ProvidedCAs), authority) {
 			warnings = append(warnings, fmt.Sprintf("CA %q is unused and has no CRL until you add it to the signer configuration", authority))
 		}
 	}

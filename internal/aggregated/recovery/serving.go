@@ -87,7 +87,7 @@ func (r *restore) checkCA(ctx context.Context, pki pkiclient.Interface, name str
 	}
 	key := ring.Keys[slices.IndexFunc(ring.Keys, func(key keyring.Key) bool { return key.ID() == authority.Status.Keys[index].ID })]
 	// A replica signs a CRL only after it has loaded all revocations.
-	if usage := key.Certificate().KeyUsage; usage == 0 || usage&x509.KeyUsageCRLSign != 0 {
+	if usage := key.Certificate().KeyUsage; key.External() == nil && (usage == 0 || usage&x509.KeyUsageCRLSign != 0) {
 		crls, err := readRaw(ctx, pki.RESTClient().Get().Resource("certificateauthorities").Name(name).SubResource("crl"))
 		if err != nil {
 			return fmt.Errorf("reading its CRL: %w", err)

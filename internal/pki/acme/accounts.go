@@ -77,7 +77,7 @@ func (s *Server) findAccount(r *signedRequest, key *jose.JSONWebKey) (*pkiv1alph
 	accounts, err := s.accounts.list(r.Context(), "spec.thumbprint", thumbprintOf(key))
 	for _, account := range accounts {
 		var credential *pkiv1alpha1.ACMECredential
-		if credential, err = s.credentialOf(r.Context(), account); err == nil {
+		if credential, err = s.credentialOf(r.Context(), account, fromEtcd); err == nil {
 			return account, credential, nil
 		} else if problemOf(err).Status != http.StatusForbidden {
 			break

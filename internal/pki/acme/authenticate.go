@@ -76,8 +76,13 @@ func (s *Server) authenticate(r *http.Request, by signedBy) (*signedRequest, err
 	if err := s.limits.requests.take(verified.Name); err != nil {
 		return signed, err
 	}
-	if signed.credential, err = s.confirmAccount(ctx, verified); err != nil {
-		return signed, err
+	if by&ofAnOrder != 0 {
+		signed.credential, _ = s.checkAccount(ctx, verified, fromCache)
+	}
+	if signed.credential == nil {
+		if signed.credential, err = s.confirmAccount(ctx, verified); err != nil {
+			return signed, err
+		}
 	}
 	return signed, s.nonces.use(ctx, m.nonce)
 }
@@ -102,13 +107,13 @@ func (s *Server) identifyAccount(r *http.Request, signed *signedRequest) error {
 		}
 		return err
 	}
-	if verify("0") == nil {
+	if verify(fromCache) == nil {
 		return nil
 	}
 	if err := s.limits.anonymous.take(sourceOf(r)); err != nil {
 		return err
 	}
-	return verify("") // the cache may lag
+	return verify(fromEtcd) // the cache may lag
 }
 
 // confirmAccount reads an account and its credential from etcd, and fails if either has ended or the key has changed.
@@ -122,10 +127,17 @@ func (s *Server) confirmAccount(ctx context.Context, known *pkiv1alpha1.ACMEAcco
 	case !bytes.Equal(account.Spec.PublicKey, known.Spec.PublicKey):
 		return nil, forbidden("the account has another key now")
 	}
-	credential, err := s.credentialOf(ctx, account)
-	if err == nil && !credential.Spec.Reusable && credential.Status.Account != account.Name {
+	*known = *account
+	return s.checkAccount(ctx, account, fromEtcd)
+}
+
+// checkAccount returns an account's credential, unless either has ended.
+func (s *Server) checkAccount(ctx context.Context, account *pkiv1alpha1.ACMEAccount, source string) (*pkiv1alpha1.ACMECredential, error) {
+	credential, err := s.credentialOf(ctx, account, source)
+	if err != nil {
+		return nil, err
+	} else if !credential.Spec.Reusable && credential.Status.Account != account.Name {
 		return nil, forbidden("credential %s belongs to another account", credential.Name)
 	}
-	*known = *account
-	return credential, err
+	return credential, nil
 }

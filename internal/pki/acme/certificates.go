@@ -48,16 +48,18 @@ func errNoCertificate() error {
 	return newProblem(http.StatusNotFound, malformed, "no ACME account of this server has ordered that certificate")
 }
 
-// issuerOf returns the CA key that signed a certificate, unless that was retired or replaced.
-func (s *Server) issuerOf(certificate *x509.Certificate) (keyring.Key, bool) {
+// issuerOfOwn returns the CA key of a certificate that this server has issued, which needs no check of its signature.
+func (s *Server) issuerOfOwn(certificate *x509.Certificate) (keyring.Key, bool) {
 	for _, authority := range s.Catalog.All() {
 		for _, key := range authority.Ring.Keys {
-			if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
+			if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) &&
+				len(ca.SubjectKeyId) > 0 && bytes.Equal(certificate.AuthorityKeyId, ca.SubjectKeyId) {
 				return key, true
 			}
 		}
 	}
-	return keyring.Key{}, false
+	_, key, found := s.Catalog.Issuer(certificate)
+	return key, found
 }
 
 func (s *Server) certificate(w http.ResponseWriter, r *signedRequest) error {
@@ -67,7 +69,7 @@ func (s *Server) certificate(w http.ResponseWriter, r *signedRequest) error {
 	} else if found.record.Spec.Request.ACMEAccount != r.account.Name {
 		return forbidden("this certificate belongs to another account")
 	}
-	key, trusted := s.issuerOf(found.Certificate)
+	key, trusted := s.issuerOfOwn(found.Certificate)
 	if !trusted {
 		return unavailable("this replica does not have the CA key of the certificate")
 	}
@@ -194,7 +196,7 @@ func (s *Server) renewalInfo(w http.ResponseWriter, r *http.Request) error {
 	// This is when "certificate renew" would renew.
 	lifetime := found.NotAfter.Sub(found.NotBefore)
 	suggested := window{found.NotAfter.Add(-lifetime / 5 * 2), found.NotAfter.Add(-lifetime / 3)}
-	if key, trusted := s.issuerOf(found.Certificate); !trusted || key.Phase == keyring.Retiring ||
+	if key, trusted := s.issuerOfOwn(found.Certificate); !trusted || key.Phase == keyring.Retiring ||
 		s.Revocations.Lookup(found.Certificate) != nil {
 		suggested = window{found.NotBefore, found.NotBefore.Add(time.Second)} // a window in the past means now
 	}

@@ -123,12 +123,12 @@ func (s *Server) lackedPermission(ctx context.Context, creator user.Info, signer
 	return issuance.Denial(ctx, a, creator, s.CSRGroup, s.Group)
 }
 
-// credentialOf reads an account's credential from etcd, and fails if the account or the credential has ended.
-func (s *Server) credentialOf(ctx context.Context, account *pkiv1alpha1.ACMEAccount) (*pkiv1alpha1.ACMECredential, error) {
+// credentialOf reads an account's credential, and fails if the account or the credential has ended.
+func (s *Server) credentialOf(ctx context.Context, account *pkiv1alpha1.ACMEAccount, source string) (*pkiv1alpha1.ACMECredential, error) {
 	if account.Spec.Deactivated || account.DeletionTimestamp != nil {
 		return nil, forbidden("account %s is deactivated", account.Name)
 	}
-	credential, err := s.credentials.get(ctx, account.Spec.CredentialName)
+	credential, err := s.credentials.getAt(ctx, account.Spec.CredentialName, source)
 	if apierrors.IsNotFound(err) || err == nil && credential.UID != account.Spec.CredentialUID {
 		return nil, forbidden("credential %s was withdrawn", account.Spec.CredentialName)
 	} else if err != nil {

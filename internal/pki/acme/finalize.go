@@ -82,10 +82,11 @@ func (s *Server) finalize(w http.ResponseWriter, r *signedRequest) error {
 		},
 	}
 	g := &grant{server: s, account: r.account, credential: r.credential, order: order}
-	// Check does this again after admission. Doing it now gives a wrong CSR its own problem type.
+	// Check does this again if admission changes the CSR. Doing it now gives a wrong CSR its own problem type.
 	if err := g.checkRequest(requested.Spec.Request); err != nil {
 		return err
 	}
+	g.checked = bytes.Clone(requested.Spec.Request)
 	ctx := issuance.WithGrant(request.WithNamespace(r.Context(), metav1.NamespaceNone), g)
 	if _, err := s.backend.Issuances.Create(ctx, requested, nil, &metav1.CreateOptions{}); err != nil {
 		return g.explain(err)
@@ -101,6 +102,8 @@ type grant struct {
 	order      *pkiv1alpha1.ACMEOrder
 	// failure is the grant's own error, which the issuance endpoint would turn into an API error.
 	failure error
+	// checked is the CSR that checkRequest has accepted.
+	checked []byte
 }
 
 func (g *grant) fail(err error) error {
@@ -148,7 +151,7 @@ func (g *grant) Check(ctx context.Context, spec certificatesv1.CertificateSignin
 	if err == nil && lacks != "" {
 		err = forbidden("the creator of credential %s has lost a permission: %s", g.credential.Name, lacks)
 	}
-	if err == nil {
+	if err == nil && !bytes.Equal(spec.Request, g.checked) {
 		err = g.checkRequest(spec.Request)
 	}
 	return g.fail(err)

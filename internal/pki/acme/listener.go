@@ -115,7 +115,7 @@ func (s *Server) keepCertificateCurrent(ctx context.Context, serving *atomic.Poi
 }
 
 func (s *Server) isDue(certificate *x509.Certificate) bool {
-	_, trusted := s.issuerOf(certificate)
+	_, _, trusted := s.Catalog.Issuer(certificate)
 	return !trusted || s.Revocations.Lookup(certificate) != nil ||
 		certificate.NotAfter.Sub(s.Clock.Now()) < certificate.NotAfter.Sub(certificate.NotBefore)/3
 }

@@ -118,6 +118,9 @@ type signedBy int
 const (
 	anAccount signedBy = 1 << iota
 	anyKey
+	// ofAnOrder checks the account in the watch cache. The server reads etcd to create an order, and again before it
+	// completes one, so a stale cache yields no certificate.
+	ofAnOrder
 )
 
 // handler responds to a request whose signature is valid. It must write nothing if it returns an error.
@@ -145,10 +148,10 @@ func (s *Server) routes() http.Handler {
 		"/account/{id}/orders":          {anAccount, s.listOrders},
 		"/key-change":                   {anAccount, s.changeKey},
 		"/new-order":                    {anAccount, s.newOrder},
-		"/order/{id}":                   {anAccount, s.getOrder},
-		"/order/{id}/authorization/{n}": {anAccount, s.authorization},
-		"/order/{id}/finalize":          {anAccount, s.finalize},
-		"/certificate/{id}":             {anAccount, s.certificate},
+		"/order/{id}":                   {anAccount | ofAnOrder, s.getOrder},
+		"/order/{id}/authorization/{n}": {anAccount | ofAnOrder, s.authorization},
+		"/order/{id}/finalize":          {anAccount | ofAnOrder, s.finalize},
+		"/certificate/{id}":             {anAccount | ofAnOrder, s.certificate},
 		"/revoke-cert":                  {anAccount | anyKey, s.revoke},
 	} {
 		mux.Handle(path, s.signed(route.signedBy, route.handler))

@@ -28,12 +28,16 @@ type Storage interface {
 	rest.GracefulDeleter
 }
 
+// These resource versions select the source of a read.
+const fromEtcd, fromCache = "", "0"
+
 // store gives typed access to a Storage, as the server's own user.
 type store[T runtime.Object] struct{ storage Storage }
 
-func (s store[T]) get(ctx context.Context, name string) (T, error) { return s.getAt(ctx, name, "") }
+func (s store[T]) get(ctx context.Context, name string) (T, error) {
+	return s.getAt(ctx, name, fromEtcd)
+}
 
-// getAt reads from the watch cache if the resource version is "0".
 func (s store[T]) getAt(ctx context.Context, name, resourceVersion string) (T, error) {
 	return get[T](ctx, s.storage, name, resourceVersion)
 }

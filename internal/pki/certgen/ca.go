@@ -6,6 +6,7 @@
 package certgen
 
 import (
+	"bytes"
 	"crypto"
 	"crypto/rand"
 	"crypto/x509"
@@ -40,6 +41,18 @@ func (ca CA) Certificate() *x509.Certificate { return ca.Chain[0] }
 
 // Root returns the certificate that clients must trust.
 func (ca CA) Root() *x509.Certificate { return ca.Chain[len(ca.Chain)-1] }
+
+// IsIntermediate reports whether another CA has issued the CA's certificate.
+func (ca CA) IsIntermediate() bool {
+	return len(ca.Chain) > 1 || !bytes.Equal(ca.Certificate().RawSubject, ca.Certificate().RawIssuer)
+}
+
+// Equal reports whether two CAs have the same chain, and keep the key in the same place.
+func (ca CA) Equal(other CA) bool {
+	a, b := ca.External(), other.External()
+	return slices.EqualFunc(ca.Chain, other.Chain, (*x509.Certificate).Equal) &&
+		(a == b || a != nil && b != nil && a.Program == b.Program && a.Name == b.Name)
+}
 
 // ID identifies the CA's key.
 func (ca CA) ID() string { return certid.Key(ca.Certificate()) }

@@ -13,6 +13,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
+	"slices"
 )
 
 // KeyType is an algorithm and a key size. The size is ignored when an Ed25519 key is generated.
@@ -32,6 +33,22 @@ func KeyTypeOf(public crypto.PublicKey) KeyType {
 		return KeyType{x509.Ed25519, 8 * ed25519.PublicKeySize}
 	}
 	return KeyType{}
+}
+
+// KeyTypeNames returns the names that ParseKeyType accepts.
+func KeyTypeNames() []string {
+	return []string{"ecdsa-p256", "ecdsa-p384", "ecdsa-p521", "rsa-2048", "rsa-3072", "rsa-4096", "ed25519"}
+}
+
+// ParseKeyType returns the type with one of the KeyTypeNames, or an RSA type of any size.
+func ParseKeyType(name string) (t KeyType, ok bool) {
+	if _, err := fmt.Sscanf(name, "rsa-%d", &t.Bits); err == nil {
+		return KeyType{x509.RSA, t.Bits}, true
+	}
+	if _, err := fmt.Sscanf(name, "ecdsa-p%d", &t.Bits); err == nil {
+		return KeyType{x509.ECDSA, t.Bits}, slices.Contains(KeyTypeNames(), name)
+	}
+	return KeyType{x509.Ed25519, 8 * ed25519.PublicKeySize}, name == "ed25519"
 }
 
 // String describes the type in an error message.
@@ -77,6 +94,10 @@ const (
 
 // MarshalKey returns the PEM type and the DER encoding of a private key.
 func MarshalKey(key crypto.Signer, format KeyFormat) (pem.Block, error) {
+	if key, ok := key.(*ExternalKey); ok {
+		reference, err := key.marshal()
+		return pem.Block{Type: ExternalKeyLabel, Bytes: reference}, err
+	}
 	if key, ok := key.(*ecdsa.PrivateKey); ok && format != PKCS8 {
 		der, err := x509.MarshalECPrivateKey(key)
 		return pem.Block{Type: "EC PRIVATE KEY", Bytes: der}, err

@@ -10,12 +10,12 @@ import (
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/record"
-	"k8s.io/utils/clock"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -32,6 +32,10 @@ type CAStore interface {
 	// Prepare is called before the signers load the named CA. Ring is called after the load, and returns the CA's key ring.
 	Prepare(ctx context.Context, authority string) error
 	Ring(ctx context.Context, authority string) (keyring.Ring, error)
+	// Find is like Ring for a CA from files, of which the store may have a copy. Create stores the first copy, unless
+	// another replica has done that.
+	Find(ctx context.Context, authority string) (_ keyring.Ring, found bool, _ error)
+	Create(ctx context.Context, authority string, ring keyring.Ring) error
 	// Commit marks the key rings of the named CAs as being in use. It applies to the key rings that the Ring method last
 	// returned.
 	Commit(ctx context.Context, authorities []string)
@@ -62,6 +66,10 @@ type AuthoritiesConfig struct {
 	Recorder certrecords.Recorder
 	// Serve, if set, receives the signers for CertificateIssuances, which every replica signs.
 	Serve func(*issuance.Signers)
+	// Programs signs with external keys. If it is nil, there are none.
+	Programs *keyprogram.Programs
+	// Manage, if set, receives the store through which any replica can change a CA.
+	Manage func(cacontroller.Store)
 }
 
 // addAuthorities adds the controller that publishes and rotates the CAs, and lets this replica sign CertificateIssuances. In the
@@ -69,6 +77,9 @@ type AuthoritiesConfig struct {
 func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
 	if config.Serve != nil {
 		config.Serve(&issuance.Signers{Current: c.signers.current.Load, Refresh: c.signers.Refresh, AutoApprove: c.approves})
+	}
+	if config.Manage != nil {
+		config.Manage(c.signers)
 	}
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err
@@ -79,9 +90,7 @@ func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(st
 	}
 	controller.TrustBundles = certificatesclient.New(certificates).ClusterTrustBundles()
 	controller.Catalog, controller.Store, controller.Changed = config.Catalog, c.signers, c.signers.subscribe()
-	if controller.Clock = c.signers.options.Clock; controller.Clock == nil {
-		controller.Clock = clock.RealClock{}
-	}
+	controller.Clock = c.signers.clock()
 	c.controllers = append(c.controllers, func(ctx context.Context, _ record.EventBroadcaster) { controller.Run(ctx) })
 	return nil
 }

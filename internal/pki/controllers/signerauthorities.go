@@ -4,16 +4,21 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
 
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -35,46 +40,162 @@ func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 	return names
 }
 
-// open loads the signers of a configuration and then the key ring of each CA. It returns keyring.ErrConflict if a CA
-// changed between those two steps.
-func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, existingSigners *signing.Signers) (*signing.Signers, map[string]keyring.Ring, error) {
+// opened is a configuration with its CAs.
+type opened struct {
+	signers *signing.Signers
+	rings   map[string]keyring.Ring
+	// stored names the CAs whose key rings are in the store.
+	stored []string
+	// fileCAs holds what the files of each CA contain. That can differ from its Active key.
+	fileCAs map[string]certgen.CA
+}
+
+// open loads the signers of a configuration and the key ring of each CA. Unless readFiles is set, it reuses what the CA files
+// contained before. It returns keyring.ErrConflict if a CA has changed meanwhile, which includes that it has stored a change.
+func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, readFiles bool) (o opened, err error) {
 	// Prepare the CAs only if the configuration is valid, because CA names become part of file paths. If it is invalid,
 	// signing.New below reports the validation errors.
 	if len(apissigners.Validate(apissigners.WithDefaults(config))) == 0 {
 		for _, name := range generatedAuthorities(config) {
 			if err := s.store.Prepare(ctx, name); err != nil {
-				return nil, nil, fmt.Errorf("authority %q: %w", name, err)
+				return o, fmt.Errorf("authority %q: %w", name, err)
 			}
 		}
 	}
-	options := s.options
-	options.Loaded = existingSigners
-	if local, ok := s.store.(LocalCAs); ok {
-		options.Own = local.Own()
+	options := s.signingOptions(nil)
+	if !readFiles {
+		options = s.signingOptions(s.fileCAs)
 	}
-	signers, err := signing.New(ctx, config, options)
-	if err != nil {
+	if o.signers, err = signing.New(ctx, config, options); err != nil {
 		if len(signing.Validate(config)) > 0 {
 			err = invalidConfigError{err}
 		}
-		return nil, nil, err
+		return o, err
 	}
+	writes, err := s.loadRings(ctx, config, &o)
+	if err != nil {
+		return o, err
+	}
+	active, differs := map[string]certgen.CA{}, false
+	for name, ring := range o.rings {
+		ring.Keys = slices.Clone(ring.Keys)
+		for i := range ring.Keys {
+			ring.Keys[i].CA = s.programs.Bind(ctx, ring.Keys[i].CA)
+		}
+		chain, key := o.signers.AuthorityKey(name)
+		o.rings[name], active[name] = ring, ring.Active().CA
+		differs = differs || active[name].External() != nil || !active[name].Equal(certgen.CA{Chain: chain, Signer: key})
+	}
+	if differs {
+		options.Given = s.signingOptions(active).Given
+		if o.signers, err = signing.New(klog.NewContext(ctx, logr.Discard()), config, options); err != nil {
+			return o, err
+		}
+	}
+	// Store a change only now that the configuration is known to be valid with it.
+	for _, write := range writes {
+		if err := write(); err != nil {
+			return o, err
+		}
+	}
+	if len(writes) > 0 {
+		return o, keyring.ErrConflict
+	}
+	return o, nil
+}
 
-	rings := map[string]keyring.Ring{}
-	for _, authority := range config.Authorities {
-		chain, key := signers.AuthorityKey(authority.Name)
-		var ring keyring.Ring
-		if authority.CertificateFile != "" {
-			ring, err = keyring.New(chain, key)
-		} else if ring, err = s.store.Ring(ctx, authority.Name); err == nil && ring.Active().ID() != certid.Key(chain[0]) {
-			err = keyring.ErrConflict
+func (s *signerLoader) signingOptions(given map[string]certgen.CA) signing.Options {
+	options := s.options
+	options.Given = map[string]signing.CA{}
+	for name, ca := range given {
+		options.Given[name] = signing.CA{Chain: ca.Chain, Key: ca.Signer}
+	}
+	if local, ok := s.store.(LocalCAs); ok {
+		options.Own = local.Own()
+	}
+	return options
+}
+
+// loadRings completes o. It returns the writes that bring the store up to date with the configuration.
+func (s *signerLoader) loadRings(ctx context.Context, config *apissigners.Configuration, o *opened) (writes []func() error, _ error) {
+	o.rings, o.fileCAs = map[string]keyring.Ring{}, map[string]certgen.CA{}
+	for _, authority := range cacontroller.Describe(config, nil)[1:] {
+		var loaded certgen.CA
+		loaded.Chain, loaded.Signer = o.signers.AuthorityKey(authority.Name)
+		load := s.generatedRing
+		if authority.FromFiles() {
+			load, o.fileCAs[authority.Name] = s.providedRing, loaded
+		}
+		result, err := load(ctx, authority, loaded)
+		if authority.Config.ExternalKey != nil && !s.programs.Enabled() {
+			err = errors.New("externalKey needs the server's --key-program-dir")
 		}
 		if err != nil {
-			return nil, nil, fmt.Errorf("authority %q: %w", authority.Name, err)
+			return nil, fmt.Errorf("authority %q: %w", authority.Name, err)
 		}
-		rings[authority.Name] = ring
+		if o.rings[authority.Name] = result.Ring; result.stored {
+			o.stored = append(o.stored, authority.Name)
+		}
+		if result.write != nil {
+			writes = append(writes, result.write)
+		}
 	}
-	return signers, rings, nil
+	return writes, nil
+}
+
+// loadedRing is the key ring that a CA should have. If write is set, the store does not have it yet.
+type loadedRing struct {
+	keyring.Ring
+	stored bool
+	write  func() error
+}
+
+func (s *signerLoader) generatedRing(ctx context.Context, authority cacontroller.Authority, loaded certgen.CA) (_ loadedRing, err error) {
+	if authority.Ring, err = s.store.Ring(ctx, authority.Name); err != nil {
+		return loadedRing{}, err
+	} else if authority.Ring.Active().ID() != loaded.ID() {
+		return loadedRing{}, keyring.ErrConflict
+	} else if authority.Ring.Active().Source != keyring.Files {
+		return loadedRing{Ring: authority.Ring, stored: true}, nil
+	}
+	next, err := authority.WithoutFiles(s.clock().Now())
+	return loadedRing{next, true, func() error { return s.store.Update(ctx, authority.Name, next) }}, err
+}
+
+// checkUsable fails if the configuration would be invalid once a ring's keys sign. The caller holds mu.
+func (s *signerLoader) checkUsable(ctx context.Context, name string, ring keyring.Ring) error {
+	given := map[string]certgen.CA{}
+	for _, authority := range s.catalog.All() {
+		given[authority.Name] = authority.Ring.Active().CA
+	}
+	current, _ := s.catalog.Get(name)
+	for _, key := range ring.Keys {
+		old, known := current.Ring.Key(key.ID())
+		isNew := !known || old.Phase != key.Phase || !old.Equal(key.CA)
+		if given[name] = key.CA; isNew && key.Source == keyring.Imported && key.Phase != keyring.Retiring {
+			if _, err := signing.New(klog.NewContext(ctx, logr.Discard()), s.config, s.signingOptions(given)); err != nil {
+				return fmt.Errorf("%w: %w", cacontroller.ErrUnusable, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (s *signerLoader) clock() clock.PassiveClock {
+	return cmp.Or[clock.PassiveClock](s.options.Clock, clock.RealClock{})
+}
+
+// externalKeys returns the keys in devices, by CA.
+func (s *signerLoader) externalKeys() map[string][]certgen.CA {
+	keys := map[string][]certgen.CA{}
+	for _, authority := range s.catalog.All() {
+		for _, key := range authority.Ring.Keys {
+			if key.External() != nil && key.External().Device != nil {
+				keys[authority.Name] = append(keys[authority.Name], key.CA)
+			}
+		}
+	}
+	return keys
 }
 
 // Refresh implements cacontroller.Store. It reloads changed CAs with the current configuration, and does not reread the
@@ -95,6 +216,12 @@ func (s *signerLoader) Refresh(ctx context.Context) error {
 func (s *signerLoader) Update(ctx context.Context, authority string, ring keyring.Ring) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if current, _ := s.catalog.Get(authority); current.Ring.Revision != ring.Revision-1 {
+		return keyring.ErrConflict
+	}
+	if err := s.checkUsable(ctx, authority, ring); err != nil {
+		return err
+	}
 	if err := s.store.Update(ctx, authority, ring); err != nil {
 		s.stale = true // the write may have succeeded despite the error
 		return err
@@ -102,10 +229,10 @@ func (s *signerLoader) Update(ctx context.Context, authority string, ring keyrin
 	return s.reloadCAs(ctx)
 }
 
-// reloadCAs reloads only the generated CAs, so that an invalid file of another CA cannot block a rotation. The caller
+// reloadCAs reloads only the stored CAs, so that an invalid file of another CA cannot block a rotation. The caller
 // holds mu.
 func (s *signerLoader) reloadCAs(ctx context.Context) error {
-	err := s.apply(ctx, s.config, s.files, s.current.Load())
+	err := s.apply(ctx, s.config, s.files, false)
 	s.stale = err != nil
 	return err
 }

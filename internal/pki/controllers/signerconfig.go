@@ -16,6 +16,8 @@ import (
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -23,7 +25,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-const expiryCheckPeriod = 12 * time.Hour
+const (
+	expiryCheckPeriod = 12 * time.Hour
+	// maxOpenAttempts allows for a change that is stored and read back, and for a replica that does the same.
+	maxOpenAttempts = 4
+)
 
 // signerLoader loads the --signers-config file and the CA files that it names, and reloads them when they change.
 type signerLoader struct {
@@ -38,6 +44,7 @@ type signerLoader struct {
 	// catalog is updated with the CAs after each load.
 	catalog     *cacontroller.Catalog
 	subscribers []chan struct{}
+	programs    *keyprogram.Programs
 
 	current atomic.Pointer[signing.Signers]
 	// mu serializes reloads and guards the fields below.
@@ -46,6 +53,8 @@ type signerLoader struct {
 	config *apissigners.Configuration
 	files  map[string][]byte
 	stale  bool
+	// fileCAs holds what the files of each CA contained.
+	fileCAs map[string]certgen.CA
 }
 
 // subscribe returns a channel that is signaled after each reload. Call it before Run.
@@ -63,7 +72,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.file == "" {
-		return s.apply(ctx, apissigners.Standalone(), nil, nil)
+		return s.apply(ctx, apissigners.Standalone(), nil, true)
 	}
 	content, err := userfile.Read(s.file)
 	if err != nil {
@@ -97,33 +106,39 @@ func (s *signerLoader) load(ctx context.Context) error {
 			}
 		}
 	}
-	return s.apply(ctx, config, files, nil)
+	return s.apply(ctx, config, files, true)
 }
 
-// apply loads the CAs of a configuration and activates its signers. If existingSigners is not nil, its file-based CAs are reused
-// instead of being read again. The caller holds mu.
-func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, files map[string][]byte, existingSigners *signing.Signers) error {
-	signers, rings, err := s.open(ctx, config, existingSigners)
-	if errors.Is(err, keyring.ErrConflict) {
-		signers, rings, err = s.open(ctx, config, existingSigners)
+// apply loads the CAs of a configuration and activates its signers. The caller holds mu.
+func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, files map[string][]byte, readFiles bool) error {
+	if s.programs == nil {
+		s.programs = keyprogram.New("")
+	}
+	o, err := s.open(ctx, config, readFiles)
+	for attempt := 1; attempt < maxOpenAttempts && errors.Is(err, keyring.ErrConflict); attempt++ {
+		o, err = s.open(ctx, config, readFiles)
 	}
 	if err != nil {
 		return err
 	}
-	s.store.Commit(ctx, generatedAuthorities(config))
+	s.store.Commit(ctx, o.stored)
 	// Update the catalog before the signers. Revocation uses the catalog, so it must list a CA before that CA issues
 	// certificates.
-	s.catalog.Set(config, rings)
-	s.current.Store(signers)
-	certificaterequests.GlobalMetrics().InitSigners(signers)
-	s.config, s.files = config, files
+	s.catalog.Set(config, o.rings)
+	s.current.Store(o.signers)
+	certificaterequests.GlobalMetrics().InitSigners(o.signers)
+	s.config, s.files, s.fileCAs = config, files, o.fileCAs
+	s.notify()
+	return nil
+}
+
+func (s *signerLoader) notify() {
 	for _, subscriber := range s.subscribers {
 		select {
 		case subscriber <- struct{}{}:
 		default: // already signaled
 		}
 	}
-	return nil
 }
 
 // Run reloads changed files and reports expiring CAs until ctx is done.
@@ -135,6 +150,8 @@ func (s *signerLoader) Run(ctx context.Context) {
 		}
 	})
 	wg.Go(func() { s.pollCAs(ctx) })
+	// A signal updates the CA's status, and retries the CSRs that have waited for a device.
+	wg.Go(func() { s.programs.Monitor(ctx, s.externalKeys, s.notify) })
 	defer wg.Wait()
 	ticker := time.NewTicker(expiryCheckPeriod)
 	defer ticker.Stop()

@@ -110,7 +110,7 @@ func (s *Service) authenticateProof(r *http.Request, bearer string) (*holder, er
 	var issuer keyring.Key
 	var undecided error
 	proof, err := enrollauth.VerifyProof(bearer, r, func(certificate *x509.Certificate) (found bool) {
-		if _, issuer, found = s.issuerOf(certificate); !found {
+		if _, issuer, found = s.Catalog.Issuer(certificate); !found {
 			undecided = s.explainUnknownIssuer(r.Context(), certificate)
 		}
 		return found

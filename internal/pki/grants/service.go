@@ -6,7 +6,6 @@
 package grants
 
 import (
-	"bytes"
 	"context"
 	"crypto"
 	"crypto/x509"
@@ -28,7 +27,6 @@ import (
 	"k8s.io/utils/lru"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
-	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
@@ -161,18 +159,6 @@ func (s *Service) WithRoots(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// issuerOf returns the CA and the key that signed a certificate. Keys that were retired or replaced are not found.
-func (s *Service) issuerOf(certificate *x509.Certificate) (authority string, _ keyring.Key, found bool) {
-	for _, authority := range s.Catalog.All() {
-		for _, key := range authority.Ring.Keys {
-			if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
-				return authority.Name, key, true
-			}
-		}
-	}
-	return "", keyring.Key{}, false
 }
 
 // forbidden refuses an issuance that goes beyond its grant.

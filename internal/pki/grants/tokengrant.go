@@ -54,7 +54,7 @@ func (g *tokenGrant) Previous(ctx context.Context, repeated *pkiv1alpha1.Certifi
 		return nil, nil, err
 	}
 	request, err := certificates.ParseRequest(repeated.Spec.Request)
-	_, key, trusted := g.issuerOf(certificate)
+	_, key, trusted := g.Catalog.Issuer(certificate)
 	if err != nil || !trusted || repeated.Spec.SignerName != g.token.Spec.SignerName || g.checkTokenNames(request, g.token) != nil ||
 		!bytes.Equal(certificate.RawSubjectPublicKeyInfo, request.RawSubjectPublicKeyInfo) {
 		return nil, nil, errUsed(g.token)

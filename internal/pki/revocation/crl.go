@@ -16,10 +16,12 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -41,13 +43,18 @@ type CRLs struct {
 	// Lifetime is how long a client may use a CRL.
 	Lifetime time.Duration
 
+	// keys maps a CA certificate to its *keyCRL.
+	keys sync.Map
+}
+
+// keyCRL has a lock of its own, so that a slow device delays no other key.
+type keyCRL struct {
 	mu sync.Mutex
-	// cached holds the signed CRLs, keyed by CA certificate. They become invalid when the changed channel is closed, which
-	// happens whenever the revocations change.
-	cached  map[string]signedCRL
+	// latest needs a check once the changed channel is closed, which happens whenever the revocations change.
+	latest  signedCRL
 	changed <-chan struct{}
-	// lastNumber is the last CRL number. It keeps numbers increasing if the clock stands still or goes back.
-	lastNumber int64
+	// number is the last CRL number. It keeps numbers increasing if the clock stands still or goes back.
+	number int64
 }
 
 type signedCRL struct {
@@ -56,6 +63,9 @@ type signedCRL struct {
 	period time.Time
 	// version is the same on each replica for the same key, period and entries, although the CRL number differs.
 	version string
+	// serials are the entries, and nextUpdate is when the CRL expires.
+	serials    sets.Set[string]
+	nextUpdate time.Time
 }
 
 // confirm returns a time at which the cached revocations were known to match etcd. CRL numbers are derived from that time. This
@@ -78,15 +88,15 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) (signedCRL, error) {
 	if err != nil {
 		return signedCRL{}, err
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if changed := c.Mirror.Changed(); changed != c.changed {
-		c.cached, c.changed = map[string]signedCRL{}, changed
-	}
-	now, cacheKey := c.Clock.Now(), string(key.Certificate().Raw)
+	cacheKey := string(key.Certificate().Raw)
+	stored, _ := c.keys.LoadOrStore(cacheKey, &keyCRL{})
+	state := stored.(*keyCRL)
+	state.mu.Lock()
+	defer state.mu.Unlock()
+	changed, now := c.Mirror.Changed(), c.Clock.Now()
 	period := now.Truncate(c.Lifetime / periodsPerLifetime)
-	if crl, ok := c.cached[cacheKey]; ok && crl.period.Equal(period) {
-		return crl, nil
+	if changed == state.changed && state.latest.period.Equal(period) {
+		return state.latest, nil
 	}
 	// RFC 5280 requires an entry to appear on a CRL after its certificate has expired. Clients fetch one per lifetime.
 	cutoff := period.Add(-c.Lifetime)
@@ -94,17 +104,26 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) (signedCRL, error) {
 		return e.unreadable == nil && e.Status.NotAfter.Time.Before(cutoff) && e.CreationTimestamp.Time.Before(cutoff)
 	}), key.Certificate().RawSubject)
 	content := fmt.Appendln([]byte(cacheKey), period.Unix(), c.Lifetime)
+	serials := sets.New[string]()
 	for _, e := range entries {
 		content = fmt.Appendln(content, e.SerialNumber, e.ReasonCode)
+		serials.Insert(e.SerialNumber.String())
 	}
-	// Derive the CRL number from the time, so that it also increases across replicas and after a backup is restored.
-	c.lastNumber = max(c.lastNumber+1, confirmedAt.UnixMicro())
-	der, err := key.SignCRL(entries, c.lastNumber, now, now.Add(c.Lifetime))
-	if err != nil {
-		return signedCRL{}, err
+	version := certid.Hash(content)
+	if version != state.latest.version {
+		// Derive the CRL number from the time, so that it also increases across replicas and after a backup is restored.
+		state.number = max(state.number+1, confirmedAt.UnixMicro())
+		nextUpdate := now.Add(c.Lifetime)
+		der, err := key.SignCRL(entries, state.number, now, nextUpdate)
+		if errors.Is(err, certgen.ErrKeyUnavailable) && now.Before(state.latest.nextUpdate) && state.latest.serials.IsSuperset(serials) {
+			return state.latest, nil // it still lists every revocation
+		} else if err != nil {
+			return signedCRL{}, err
+		}
+		state.latest = signedCRL{der: der, period: period, version: version, serials: serials, nextUpdate: nextUpdate}
 	}
-	c.cached[cacheKey] = signedCRL{der: der, period: period, version: certid.Hash(content)}
-	return c.cached[cacheKey], nil
+	state.changed = changed
+	return state.latest, nil
 }
 
 // serveCRL responds with 304 if the client already has this version.

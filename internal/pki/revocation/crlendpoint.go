@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -54,7 +55,7 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 	for _, key := range authority.Ring.Keys {
 		crl, err := e.crls.get(ctx, key)
 		switch {
-		case errors.Is(err, errNotCurrent):
+		case errors.Is(err, errNotCurrent), errors.Is(err, certgen.ErrKeyUnavailable):
 			return nil, apierrors.NewServiceUnavailable(err.Error())
 		case errors.Is(err, keyring.ErrNoCRLSign):
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("CA %q has no CRL: %v", name, err))

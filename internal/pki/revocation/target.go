@@ -238,10 +238,8 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 
 // issuerIn returns the CA certificate in the authority's key ring that signed the given certificate, or nil if there is none.
 func issuerIn(authority cacontroller.Authority, certificate *x509.Certificate) *x509.Certificate {
-	for _, key := range authority.Ring.Keys {
-		if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
-			return ca
-		}
+	if key, found := authority.Ring.Issuer(certificate); found {
+		return key.Certificate()
 	}
 	return nil
 }

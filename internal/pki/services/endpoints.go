@@ -70,6 +70,9 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 	}
 	s.checker.Authorities, _ = authorities.(rest.Lister)
 	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)
+	for name, subresource := range s.intermediates.Subresources() {
+		storage[etcdkeys.Authorities+"/"+name] = subresource
+	}
 
 	issuances := issuance.Config{
 		Group: c.Group, CSRGroup: c.CSRGroup, Authorizer: config.Authorization.Authorizer,

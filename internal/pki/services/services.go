@@ -26,6 +26,7 @@ import (
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -49,22 +50,25 @@ type Config struct {
 	// ACMEURL is nil if ACME is off. ACMEServingSigner issues the certificate of its listener.
 	ACMEURL           *url.URL
 	ACMEServingSigner string
-	EtcdPrefix        string
-	Clock             clock.PassiveClock
-	Scheme            *scheme.Scheme
+	// KeyProgramDir holds the programs that sign with external keys. It may be empty.
+	KeyProgramDir string
+	EtcdPrefix    string
+	Clock         clock.PassiveClock
+	Scheme        *scheme.Scheme
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
 type Services struct {
-	config      Config
-	catalog     *cacontroller.Catalog
-	records     certrecords.Client
-	revocations *revocation.Mirror
-	index       *revocation.Index
-	crls        *revocation.CRLs
-	cleaner     certrecords.Cleaner
-	checker     *grants.Checker
-	acme        *acme.Server
+	config        Config
+	catalog       *cacontroller.Catalog
+	records       certrecords.Client
+	revocations   *revocation.Mirror
+	index         *revocation.Index
+	crls          *revocation.CRLs
+	cleaner       certrecords.Cleaner
+	checker       *grants.Checker
+	acme          *acme.Server
+	intermediates cacontroller.Intermediates
 	// enforcer and clientCA are set by the Enforce method, in standalone mode only. In aggregated mode, kube-apiserver
 	// authenticates clients.
 	enforcer *revocation.Enforcer
@@ -90,6 +94,9 @@ func New(c Config) (*Services, error) {
 		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Scan: s.index.Scan,
 		Retention: c.Retention, ShortenRenewed: c.ShortenRenewed, GracePeriod: s.gracePeriod, Clock: c.Clock,
 	}
+	s.intermediates = cacontroller.Intermediates{
+		Group: c.Group, Catalog: s.catalog, Programs: keyprogram.New(c.KeyProgramDir), Clock: c.Clock,
+	}
 	s.acme, err = s.newACME()
 	return s, err
 }
@@ -102,6 +109,7 @@ func (s *Services) client(userAgent string) (pkiclient.Interface, error) {
 func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
 	return pkicontrollers.AuthoritiesConfig{
 		Catalog: s.catalog, Client: s.client, Recorder: s.recorder(), Serve: func(signers *issuance.Signers) { s.signers = signers },
+		Programs: s.intermediates.Programs, Manage: func(store cacontroller.Store) { s.intermediates.Store = store },
 	}
 }
 

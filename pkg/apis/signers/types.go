@@ -42,11 +42,22 @@ type Authority struct {
 	CertificateFile string `json:"certificateFile,omitempty"`
 	// KeyFile is the path of the CA's unencrypted PEM private key, in PKCS #8, PKCS #1 or SEC 1 form.
 	KeyFile string `json:"keyFile,omitempty"`
+	// ExternalKey names a key that stays in a device. With CertificateFile, it takes the place of KeyFile. Without, it is
+	// the key for which "pinnace ca csr" requests a certificate.
+	ExternalKey *ExternalKey `json:"externalKey,omitempty"`
 
 	// KeyAlgorithm and KeySize select the key of a generated CA, and do not affect an existing key. Default: ECDSA
 	// with 256 bits. The default size for RSA is 3072.
 	KeyAlgorithm KeyAlgorithm `json:"keyAlgorithm,omitempty"`
 	KeySize      int          `json:"keySize,omitempty"`
+}
+
+// ExternalKey is a private key that a program signs with.
+type ExternalKey struct {
+	// Program is the name of a file in the server's --key-program-dir. Required.
+	Program string `json:"program"`
+	// Name is passed to the program, to select the key. Required.
+	Name string `json:"name"`
 }
 
 // KeyAlgorithm is a public key algorithm.

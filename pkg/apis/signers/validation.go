@@ -6,9 +6,11 @@ package signers
 import (
 	"crypto/x509"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -75,22 +77,45 @@ func validateName(name string, usedNames sets.Set[string], path *field.Path) fie
 }
 
 func (a Authority) validate(path *field.Path) field.ErrorList {
+	errs := a.ExternalKey.validate(path.Child("externalKey"))
 	if a.CertificateFile == "" && a.KeyFile == "" {
-		return a.validateKey(path)
+		return append(errs, a.validateKey(path)...)
 	}
-	var errs field.ErrorList
 	if a.CertificateFile == "" {
 		errs = append(errs, field.Required(path.Child("certificateFile"), "must be set together with keyFile"))
 	}
-	if a.KeyFile == "" {
+	if a.KeyFile == "" && a.ExternalKey == nil {
 		errs = append(errs, field.Required(path.Child("keyFile"), "must be set together with certificateFile"))
 	}
-	const conflictsWithKeyFile = "may not be set together with keyFile"
+	conflictsWithKeyFile := "may not be set together with keyFile"
+	if a.ExternalKey != nil && a.KeyFile != "" {
+		errs = append(errs, field.Forbidden(path.Child("externalKey"), conflictsWithKeyFile))
+	} else if a.ExternalKey != nil {
+		conflictsWithKeyFile = "may not be set together with certificateFile"
+	}
 	if a.KeyAlgorithm != "" {
 		errs = append(errs, field.Forbidden(path.Child("keyAlgorithm"), conflictsWithKeyFile))
 	}
 	if a.KeySize != 0 {
 		errs = append(errs, field.Forbidden(path.Child("keySize"), conflictsWithKeyFile))
+	}
+	return errs
+}
+
+var programName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
+
+func (k *ExternalKey) validate(path *field.Path) (errs field.ErrorList) {
+	if k == nil {
+		return nil
+	}
+	if !programName.MatchString(k.Program) {
+		errs = append(errs, field.Invalid(path.Child("program"), k.Program,
+			"must be the name of a file in --key-program-dir, with only letters, digits, '.', '_' and '-'"))
+	}
+	if k.Name == "" {
+		errs = append(errs, field.Required(path.Child("name"), ""))
+	} else if k.Name[0] == '-' || strings.ContainsFunc(k.Name, unicode.IsControl) {
+		errs = append(errs, field.Invalid(path.Child("name"), k.Name, "must not start with '-' or have control characters"))
 	}
 	return errs
 }

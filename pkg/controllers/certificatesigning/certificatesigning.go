@@ -10,11 +10,14 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
@@ -29,6 +32,10 @@ const Name = "certificatesigningrequest-signing-controller"
 // workers is the number of CSRs that are signed concurrently. Each CSR needs two writes, and concurrent writes share one fsync.
 const workers = 8
 
+// A CA whose key is in a device gets at most workersPerDevice workers, so that a slow one cannot hold up the other CAs. Its
+// other CSRs come back after about deviceWait.
+const workersPerDevice, deviceWait = 2, 100 * time.Millisecond
+
 // maxRecentUpdates covers several seconds of informer lag at the highest signing rate.
 const maxRecentUpdates = 1000
 
@@ -37,6 +44,8 @@ type Controller struct {
 	config certificaterequests.Config
 	// latest overlays the informer's cache with the CSRs that this controller has just updated.
 	latest cache.MutationCache
+	// deviceWorkers maps the name of a CA to a *semaphore.Weighted.
+	deviceWorkers sync.Map
 }
 
 // New returns a controller. Call Run to start it.
@@ -69,6 +78,14 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	if signer == nil {
 		c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForSigner", "Signer %s is not configured; waiting for an external signer", csr.Spec.SignerName)
 		return 0, nil
+	}
+	if signer.HasExternalKey() {
+		stored, _ := c.deviceWorkers.LoadOrStore(signer.Authority(), semaphore.NewWeighted(workersPerDevice))
+		slots := stored.(*semaphore.Weighted)
+		if !slots.TryAcquire(1) {
+			return wait.Jitter(deviceWait, 1), nil
+		}
+		defer slots.Release(1)
 	}
 	result, err := signer.Issue(csr)
 	var refusal *signing.Refusal

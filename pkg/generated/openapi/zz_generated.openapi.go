@@ -8,7 +8,6 @@
 package openapi
 
 import (
-	v1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	v1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -24,6 +23,8 @@ import (
 	version "k8s.io/apimachinery/pkg/version"
 	common "k8s.io/kube-openapi/pkg/common"
 	spec "k8s.io/kube-openapi/pkg/validation/spec"
+
+	v1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
@@ -879,6 +880,34 @@ func schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref common.ReferenceCallback) com
 							Format:      "",
 						},
 					},
+					"intermediates": {
+						SchemaProps: spec.SchemaProps{
+							Description: "intermediates are the certificates of the key's chain below the root, in PEM form, starting with its own.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"imported": {
+						SchemaProps: spec.SchemaProps{
+							Description: "imported is true if the key's certificate came from the subresource \"import\".",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"program": {
+						SchemaProps: spec.SchemaProps{
+							Description: "program is the key program, if the key is in a device.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"unavailable": {
+						SchemaProps: spec.SchemaProps{
+							Description: "unavailable is true while the leader cannot sign with that program.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
 					"nextPhaseTime": {
 						SchemaProps: spec.SchemaProps{
 							Description: "nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.",
@@ -898,7 +927,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthority(ref common.ReferenceCallb
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
 			SchemaProps: spec.SchemaProps{
-				Description: "CertificateAuthority represents one of the server's CAs. The server creates one for each entry of \"authorities\" in its signers configuration and, in standalone mode, for its own CA, \"pinnace\". Deleting the object does not affect the CA.\n\nA GET of the subresource \"crl\" returns a PEM-encoded CRL for each of the CA's keys.",
+				Description: "CertificateAuthority represents one of the server's CAs. The server creates one for each entry of \"authorities\" in its signers configuration and, in standalone mode, for its own CA, \"pinnace\". Deleting the object does not affect the CA.\n\nA GET of the subresource \"crl\" returns a PEM-encoded CRL for each of the CA's keys. A POST to \"csr\" returns a CSR for its next key, and a POST to \"import\" adds the PEM certificate chain that another CA has issued for that.",
 				Type:        []string{"object"},
 				Properties: map[string]spec.Schema{
 					"kind": {
@@ -1040,7 +1069,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthoritySpec(ref common.ReferenceC
 							},
 						},
 						SchemaProps: spec.SchemaProps{
-							Description: "replaceKeyIDs are leaked keys. A CA that has one of them, in any phase, discards all its keys for a new one at once. The list of the server's own CA applies to the other CAs too, once its own keys are replaced.",
+							Description: "replaceKeyIDs are leaked keys. A CA that has one of them, in any phase, discards all its keys for a new one at once. If that is not the Active key, a CA that the server did not generate keeps the Active key. The list of the server's own CA applies to the other CAs too, once its own keys are replaced.",
 							Type:        []string{"array"},
 							Items: &spec.SchemaOrArray{
 								Schema: &spec.Schema{
@@ -1076,8 +1105,22 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 					},
 					"generated": {
 						SchemaProps: spec.SchemaProps{
-							Description: "generated is true if the server generated the CA. Only such a CA can be rotated.",
+							Description: "generated is true if the server generated the CA's root. Only such a CA can be rotated with rotateKeyID.",
 							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"fromFiles": {
+						SchemaProps: spec.SchemaProps{
+							Description: "fromFiles is true if the signers configuration names the CA's certificate file.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"requestedKeyID": {
+						SchemaProps: spec.SchemaProps{
+							Description: "requestedKeyID is the key whose CSR waits for a certificate.",
+							Type:        []string{"string"},
 							Format:      "",
 						},
 					},
@@ -1142,7 +1185,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 					},
 					"message": {
 						SchemaProps: spec.SchemaProps{
-							Description: "message explains why the server cannot act on the spec or publish the CA, if that is the case.",
+							Description: "message explains why the server cannot act on the spec or publish the CA, or what the CA needs soon.",
 							Type:        []string{"string"},
 							Format:      "",
 						},

@@ -150,12 +150,13 @@ func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 	}
 }
 
-// issue signs a template for a public key. Every error is a *Refusal: the CA's key is in memory and
-// already validated, so only the request can cause an error. If the strict argument is true, the certificate must also pass
-// verifyStrictly.
+// issue signs a template for a public key. Unless an external key is unavailable, every error is a *Refusal: the CA is already
+// validated, so only the request can cause one. If the strict argument is true, the certificate must also pass verifyStrictly.
 func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) (Result, error) {
 	certificate, err := a.Sign(template, public)
-	if err != nil {
+	if errors.Is(err, certgen.ErrKeyUnavailable) {
+		return Result{}, fmt.Errorf("CA %q cannot sign: %w", a.name, err)
+	} else if err != nil {
 		return Result{}, refuse("the request cannot be encoded as a certificate: %v", err)
 	}
 	if err = a.verify(certificate, now); err == nil && strict {

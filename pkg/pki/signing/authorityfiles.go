@@ -5,6 +5,7 @@ package signing
 
 import (
 	"context"
+	"crypto"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -22,7 +23,13 @@ import (
 
 func readAuthority(ctx context.Context, config signers.Authority, path *field.Path) (*authority, field.ErrorList) {
 	certificates, certificateErrs := readPEM(ctx, config.CertificateFile, userfile.Certificates, path.Child("certificateFile"))
-	key, keyErrs := readPEM(ctx, config.KeyFile, userfile.PrivateKey, path.Child("keyFile"))
+	var key crypto.Signer
+	var keyErrs field.ErrorList
+	if external := config.ExternalKey; external == nil {
+		key, keyErrs = readPEM(ctx, config.KeyFile, userfile.PrivateKey, path.Child("keyFile"))
+	} else if len(certificateErrs) == 0 {
+		key = certgen.NewExternalKey(external.Program, external.Name, userfile.Lowest(certificates).PublicKey)
+	}
 	if errs := slices.Concat(certificateErrs, keyErrs); len(errs) > 0 {
 		return nil, errs
 	}
@@ -75,7 +82,7 @@ func ensureAuthority(ctx context.Context, config signers.Authority, o Options, p
 	if err != nil {
 		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
 	}
-	if found := certgen.KeyTypeOf(pair.Certificate.PublicKey); found != wanted {
+	if found := certgen.KeyTypeOf(pair.Certificate.PublicKey); found != wanted && isRoot(pair.Certificate) {
 		return nil, field.ErrorList{field.Invalid(path.Child("keyAlgorithm"), config.KeyAlgorithm, fmt.Sprintf(
 			"the key in %s is %s, not %s: set keyAlgorithm and keySize to match, or remove ca.crt and ca.key to generate a new CA, which clients must then trust",
 			filepath.Join(o.Dir, config.Name), found, wanted))}

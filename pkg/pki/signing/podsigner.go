@@ -193,7 +193,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 // classifyFailure returns a *Refusal if only the pod's DNS names violate the CA's constraints. Retrying would let any pod's author
 // raise the signer's alert. Every other failure is a problem with the CA, and so is temporary.
 func (s *PodSigner) classifyFailure(failure error, template x509.Certificate, public crypto.PublicKey, now time.Time) error {
-	if len(template.DNSNames) > 0 {
+	if len(template.DNSNames) > 0 && !errors.Is(failure, certgen.ErrKeyUnavailable) {
 		template.DNSNames = nil
 		if _, err := s.authority.issue(&template, public, now, true); err == nil {
 			return refuse("dnsNames: %v", failure)

@@ -57,6 +57,9 @@ func (s *Signer) Authority() string { return s.config.Authority }
 // KeyID identifies the CA key that signs.
 func (s *Signer) KeyID() string { return s.authority.ID() }
 
+// HasExternalKey reports whether the CA's key is in a device. Issue can then take seconds.
+func (s *Signer) HasExternalKey() bool { return s.authority.External() != nil }
+
 // SelfRenewal reports whether the signer's certificates may renew themselves.
 func (s *Signer) SelfRenewal() bool { return s.config.SelfRenewal }
 

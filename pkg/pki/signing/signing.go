@@ -45,8 +45,16 @@ type Options struct {
 	// Loaded, if set, is the result of an earlier call to New with the same configuration. New reuses its CAs instead of reading
 	// their files again.
 	Loaded *Signers
+	// Given holds CAs by name. New uses them in place of those that the configuration describes.
+	Given map[string]CA
 	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
+}
+
+// CA is a certificate chain that starts with the CA's own certificate, and its key.
+type CA struct {
+	Chain []*x509.Certificate
+	Key   crypto.Signer
 }
 
 // Signers holds the signers of one configuration. It is immutable and safe for concurrent use; call New again to
@@ -162,7 +170,12 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 	}
 	for i, configured := range config.Authorities {
 		path := field.NewPath("authorities").Index(i)
-		if configured.CertificateFile != "" && configured.KeyFile != "" {
+		if ca, given := o.Given[configured.Name]; given {
+			var err error
+			if all[configured.Name], err = newAuthority(configured.Name, ca.Chain, ca.Key); err != nil {
+				errs = append(errs, field.Invalid(path.Child("name"), configured.Name, err.Error()))
+			}
+		} else if configured.CertificateFile != "" && (configured.KeyFile != "" || configured.ExternalKey != nil) {
 			if all[configured.Name] = o.Loaded.authority(configured.Name); all[configured.Name] != nil {
 				continue
 			}
@@ -171,7 +184,7 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 		}
 	}
 	for i, configured := range config.Authorities {
-		if configValid && len(errs) == 0 && configured.CertificateFile == "" {
+		if configValid && len(errs) == 0 && configured.CertificateFile == "" && all[configured.Name] == nil {
 			all[configured.Name], problems = ensureAuthority(ctx, configured, o, field.NewPath("authorities").Index(i))
 			errs = append(errs, problems...)
 		}

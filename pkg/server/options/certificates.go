@@ -6,6 +6,7 @@ package options
 import (
 	"fmt"
 	"net"
+	"os"
 	"strconv"
 	"time"
 
@@ -22,6 +23,8 @@ type Certificates struct {
 	CRLLifetime time.Duration
 	// ACME configures the listener for ACME clients.
 	ACME ACME
+	// KeyProgramDir holds the only programs that the signers configuration can name for external keys.
+	KeyProgramDir string
 
 	flags *pflag.FlagSet
 }
@@ -51,6 +54,8 @@ func (c *Certificates) addFlags(flags *pflag.FlagSet) {
 			"Unless you set this flag, a certificate that has renewed itself keeps its record only for one more lifetime.")
 	flags.DurationVar(&c.CRLLifetime, "crl-lifetime", c.CRLLifetime,
 		"How long a CRL is valid, from 1h to 8760h. Clients that check CRLs tolerate an outage of two thirds of that.")
+	flags.StringVar(&c.KeyProgramDir, "key-program-dir", c.KeyProgramDir,
+		"Directory with the programs that sign with CA keys in a device. The externalKey of an authority can name no other program.")
 	flags.StringVar(&c.CRLAddress, "crl-address", c.CRLAddress,
 		"Address on which to serve CRLs over plain HTTP and without authentication, such as :8080. A signer's crlBaseURL should lead there.")
 }
@@ -59,6 +64,11 @@ func (c *Certificates) validate() []error {
 	var errs []error
 	if _, _, err := c.ACME.Parse(net.IPv4zero); err != nil {
 		errs = append(errs, err)
+	}
+	if c.KeyProgramDir != "" {
+		if _, err := os.ReadDir(c.KeyProgramDir); err != nil {
+			errs = append(errs, fmt.Errorf("--key-program-dir: %w", err))
+		}
 	}
 	if c.RecordRetention < 0 {
 		errs = append(errs, fmt.Errorf("--certificate-record-retention must not be negative: %s", c.RecordRetention))

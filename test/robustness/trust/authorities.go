@@ -171,7 +171,7 @@ func provideCA(r *run) error {
 		r.check(os.WriteFile(path, content, 0o600))
 	}
 	p := r.anyReplica()
-	r.writeSigners(name)
+	r.writeSigners("{name: "+name+"}", "")
 	errs := []error{r.must(p, "ca", "bundle", name)}
 	if r.try(p, "ca", "rotate", name, "--publish-for=0s") == nil {
 		errs = append(errs, errors.New("the server has rotated a provided CA"))
@@ -181,7 +181,13 @@ func provideCA(r *run) error {
 			errs = append(errs, fmt.Errorf("the server has changed %s", path))
 		}
 	}
-	r.writeSigners("")
+	r.removeCA(name)
+	return errors.Join(errs...)
+}
+
+// removeCA restores the model's signers configuration, and waits until no replica has an additional CA.
+func (r *run) removeCA(name string) {
+	r.writeSigners("", "")
 	for _, p := range r.replicas {
 		r.cluster.Await(p.name+" to unload "+name, func(context.Context) error {
 			if _, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+name+"/crl", ""); statusOf(err) != http.StatusNotFound {
@@ -190,17 +196,14 @@ func provideCA(r *run) error {
 			return nil
 		})
 	}
-	return errors.Join(errs...)
 }
 
-// writeSigners writes a signers configuration with the model's CAs. A non-empty argument is the name of one additional CA.
-func (r *run) writeSigners(extra string) {
-	if extra != "" {
-		extra = "{name: " + extra + "}"
-	}
+// writeSigners writes a signers configuration with the model's CAs, and any additional CA and signer in YAML.
+func (r *run) writeSigners(extra, extraSigner string) {
 	var renewing string
 	if r.enrolls {
 		renewing = fmt.Sprintf("{authority: %s, signerName: %s, selfRenewal: true}", servingCA().name, renewingSigner)
+		renewing += ", " + extraSigner
 	}
 	r.write(signersFile, fmt.Appendf(nil, `
 apiVersion: pinnace.dev/v1alpha1

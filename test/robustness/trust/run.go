@@ -22,6 +22,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
 	"github.com/pinnace-io/pinnace/test/robustness/cluster"
 )
 
@@ -59,6 +60,8 @@ type run struct {
 	// enrolls is false for a release without CertificateIssuances, enrollment tokens and self-renewal.
 	enrolls    bool
 	servesACME bool
+	// device is nil for a release without external keys.
+	device *offlineroot.Device
 	// trace has the steps and commands so far.
 	trace    []string
 	reported map[string]bool
@@ -113,7 +116,7 @@ func (r *run) start() {
 	r.Cluster.Binary, err = filepath.Abs(r.Cluster.Binary)
 	r.check(err)
 	r.enrolls = r.helpMentions("  enroll ", "certificate")
-	r.writeSigners("")
+	r.writeSigners("", "")
 	config := r.Cluster
 	config.QuotaBytes = quotaBytes
 	config.Flags = []string{
@@ -128,6 +131,10 @@ func (r *run) start() {
 	}
 	if r.servesACME = r.helpMentions("--acme-url", "standalone", "--help-all"); r.servesACME {
 		config.ACMEURL = acmeURL
+	}
+	if r.helpMentions("--key-program-dir", "standalone", "--help-all") {
+		r.device = new(offlineroot.NewDevice(r.t, "first", "second"))
+		config.Flags = append(config.Flags, "--key-program-dir="+r.device.Dir)
 	}
 	r.cluster = r.Start(r.t, config)
 	for i, server := range r.cluster.Servers {

@@ -46,6 +46,8 @@ func steps() []step {
 		{name: "replace one CA", run: replaceOne},
 		{name: "replace all CAs", run: replaceAll},
 		{name: "provide a CA", run: provideCA},
+		// Steps defined in intermediates.go.
+		{name: "rotate an intermediate in a device", run: rotateIntermediate},
 		// Steps defined in backups.go and snapshots.go.
 		{name: "back up", run: backUp},
 		{name: "restore and rotate", run: restoreAndRotate},

@@ -62,13 +62,11 @@ if signersConfig defines it completely, or uses its CA for another signer.
 {{- with $config }}{{ toYaml . }}{{ end }}
 {{- end }}
 
-{{/* The names of the Secrets that hold the generated CAs, as a JSON list. */}}
+{{/* The names of the Secrets that hold the generated CAs and the copies of provided intermediates, as a JSON list. */}}
 {{- define "pinnace.caSecrets" -}}
 {{- $secrets := list }}
 {{- range (include "pinnace.signersConfig" . | fromYaml).authorities }}
-{{- if not .certificateFile }}
 {{- $secrets = append $secrets (print "pinnace-ca-" .name) }}
-{{- end }}
 {{- end }}
 {{- toJson $secrets }}
 {{- end }}

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -21,6 +23,8 @@ type Authority struct {
 	Ring keyring.Ring
 	// Generated is true if the server generated the CA and can rotate it.
 	Generated bool
+	// Config is the CA's entry in the signers configuration. It is empty for the server's own CA.
+	Config signers.Authority
 	// Signers and PodSigners are the CSR and PodCertificateRequest signers that use this CA.
 	Signers, PodSigners []Signer
 	// NativeSigners are the names of the Signers that also serve the host cluster's CSRs.
@@ -39,36 +43,23 @@ type Catalog struct {
 	// aggregated mode, this field is nil.
 	Own func() keyring.Ring
 
-	state atomic.Pointer[signerState]
+	described atomic.Pointer[[]Authority]
 }
 
-type signerState struct {
-	config *signers.Configuration
-	rings  map[string]keyring.Ring
-}
+// FromFiles reports whether the signers configuration names the CA's certificate file.
+func (a Authority) FromFiles() bool { return a.Config.CertificateFile != "" }
 
-// Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
-func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
-	c.state.Store(&signerState{config: signers.WithDefaults(config), rings: rings})
-}
-
-// All returns the CAs, starting with the server's own.
-func (c *Catalog) All() []Authority {
-	var all []Authority
-	if c.Own != nil {
-		ring := c.Own()
-		all = append(all, Authority{Name: signers.OwnAuthority, Ring: ring, Generated: ring.IsGenerated(signers.OwnAuthority)})
-	}
-	current := c.state.Load()
-	if current == nil {
-		return all
-	}
-	for _, authority := range current.config.Authorities {
-		ring := current.rings[authority.Name]
-		all = append(all, Authority{Name: authority.Name, Ring: ring, Generated: authority.CertificateFile == "" && ring.IsGenerated(authority.Name)})
+// Describe returns the CAs of a configuration, starting with the server's own. rings holds their key rings, by name.
+func Describe(config *signers.Configuration, rings map[string]keyring.Ring) []Authority {
+	config = signers.WithDefaults(config)
+	all := []Authority{{Name: signers.OwnAuthority}}
+	for _, entry := range config.Authorities {
+		authority := Authority{Name: entry.Name, Ring: rings[entry.Name], Config: entry}
+		authority.Generated = !authority.FromFiles() && len(authority.Ring.Keys) > 0 && authority.Ring.IsGenerated(entry.Name)
+		all = append(all, authority)
 	}
 	for i := range all {
-		for _, signer := range current.config.Signers {
+		for _, signer := range config.Signers {
 			if signer.Authority == all[i].Name {
 				all[i].Signers = append(all[i].Signers, Signer{signer.SignerName, signer.MaxDuration.Duration})
 				if signer.NativeRequests {
@@ -76,7 +67,7 @@ func (c *Catalog) All() []Authority {
 				}
 			}
 		}
-		for _, signer := range current.config.PodSigners {
+		for _, signer := range config.PodSigners {
 			if signer.Authority == all[i].Name {
 				all[i].PodSigners = append(all[i].PodSigners, Signer{signer.SignerName, signer.MaxDuration.Duration})
 			}
@@ -85,9 +76,32 @@ func (c *Catalog) All() []Authority {
 	return all
 }
 
+// Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
+func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
+	c.described.Store(new(Describe(config, rings)))
+}
+
+func (c *Catalog) configured() []Authority {
+	return ptr.Deref(c.described.Load(), []Authority{{Name: signers.OwnAuthority}})
+}
+
+// All returns the CAs, starting with the server's own.
+func (c *Catalog) All() []Authority {
+	all := slices.Clone(c.configured())
+	if c.Own == nil {
+		return all[1:]
+	}
+	all[0].Ring = c.Own()
+	all[0].Generated = all[0].Ring.IsGenerated(signers.OwnAuthority)
+	return all
+}
+
 // Get returns a CA by name.
 func (c *Catalog) Get(name string) (Authority, bool) {
-	all := c.All()
+	all := c.configured()
+	if name == signers.OwnAuthority {
+		all = c.All()
+	}
 	if i := slices.IndexFunc(all, func(a Authority) bool { return a.Name == name }); i >= 0 {
 		return all[i], true
 	}
@@ -98,4 +112,14 @@ func (c *Catalog) Get(name string) (Authority, bool) {
 func (c *Catalog) Roots(name string) []*x509.Certificate {
 	authority, _ := c.Get(name)
 	return authority.Ring.Roots()
+}
+
+// Issuer returns the CA and the key that signed a certificate. Keys that were retired or replaced are not found.
+func (c *Catalog) Issuer(certificate *x509.Certificate) (authority string, _ keyring.Key, found bool) {
+	for _, authority := range c.All() {
+		if key, found := authority.Ring.Issuer(certificate); found {
+			return authority.Name, key, true
+		}
+	}
+	return "", keyring.Key{}, false
 }

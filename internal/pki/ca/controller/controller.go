@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -24,7 +23,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
@@ -39,11 +37,15 @@ const (
 	initialRetryDelay = 200 * time.Millisecond
 )
 
-// Store holds the key rings of the CAs that the server generated.
+// ErrUnusable means that the signers configuration would be invalid with a key.
+var ErrUnusable = errors.New("the signers cannot use this certificate")
+
+// Store holds the key rings of the CAs.
 type Store interface {
 	// Refresh loads the changes of other replicas into the Catalog.
 	Refresh(ctx context.Context) error
 	// Update stores the next revision of a key ring. It blocks until the Catalog and this replica's signers use it.
+	// It fails with ErrUnusable if the signers could not use a key that is new in the ring, or that starts to sign.
 	Update(ctx context.Context, authority string, ring keyring.Ring) error
 }
 
@@ -246,29 +248,4 @@ func (c Controller) publish(ctx context.Context, authority Authority) error {
 		errs = append(errs, c.PublishNativeSigners(ctx, authority.Name))
 	}
 	return errors.Join(errs...)
-}
-
-func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.CertificateAuthorityStatus {
-	problems := []string{r.problem()}
-	for _, key := range missing {
-		problems = append(problems, describeMissing(key))
-	}
-	status := pkiv1alpha1.CertificateAuthorityStatus{
-		ObservedGeneration: r.object.Generation, Generated: r.Generated, Progressing: !r.removalEffectiveAt().IsZero(), MissingKeys: missing,
-		Message: strings.TrimPrefix(strings.Join(problems, "; "), "; "), NativeSignerNames: r.NativeSigners,
-	}
-	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
-		status.SignerNames = append(status.SignerNames, signer.Name)
-	}
-	for _, key := range r.Ring.Keys {
-		entry := pkiv1alpha1.AuthorityKey{
-			ID: key.ID(), Phase: pkiv1alpha1.KeyPhase(key.Phase), Subject: certrecords.Name(key.Certificate().RawSubject),
-			NotAfter: metav1.NewTime(key.NotAfter()), Root: string(userfile.EncodeCertificates(key.Root())),
-		}
-		if next := r.nextPhaseTime(key); !next.IsZero() {
-			entry.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
-		}
-		status.Keys = append(status.Keys, entry)
-	}
-	return status
 }

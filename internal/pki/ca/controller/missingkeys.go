@@ -29,7 +29,8 @@ func (r rotation) missingKeys(ctx context.Context, allCAs []Authority) []pkiv1al
 		return resolved(key) || key.NextPhaseTime == nil || !r.now.Before(key.NextPhaseTime.Time)
 	})
 	for _, key := range r.object.Status.Keys {
-		if resolved(key) || isRootKey(key) {
+		removedByServer := r.Ring.HasOrHad(key.ID) && !r.Ring.RemovedAt.IsZero()
+		if resolved(key) || isRootKey(key) || removedByServer {
 			continue
 		}
 		key.NextPhaseTime = &metav1.Time{Time: earliest(r.latestPossibleExpiry(), key.NotAfter.Time).Truncate(time.Second)}

@@ -6,7 +6,6 @@ package controller
 import (
 	"cmp"
 	"crypto/x509"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,7 +13,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 const (
@@ -45,14 +46,13 @@ type rotation struct {
 func (r rotation) step() (next keyring.Ring, change string, err error) {
 	active := r.Ring.Active()
 	pending, staged := r.Ring.Pending()
+	imported := pending.Source == keyring.Imported
 	switch {
 	case r.mustReplace():
-		next, err = r.Ring.Replaced(r.Name, r.now)
-		next.RemovedAt = r.now
-		return next, "Replaced all keys of a CA on request", err
-	case !r.Generated && staged:
+		return r.discardLeaked()
+	case !r.Generated && staged && !imported:
 		return r.without(pending), "Discarded the new key of a CA that the server did not generate", nil
-	case !r.Generated, r.expired():
+	case !imported && (!r.Generated || r.expired()):
 	case !staged && (r.requested() || !r.now.Before(automaticStart(active))):
 		next, err = r.Ring.Staged(r.Name, r.now)
 		return next, "Generated a new CA key", err
@@ -100,7 +100,38 @@ func (r rotation) without(key keyring.Key) keyring.Ring {
 	return next
 }
 
-func (r rotation) mustReplace() bool { return r.Generated && r.Ring.Has(r.leakedKeyIDs...) }
+// canReplaceActive is false for a key that only the user can replace, because it is in the user's own files.
+func (r rotation) canReplaceActive() bool {
+	return r.Generated || !r.FromFiles() && r.Ring.Active().Source == keyring.Imported
+}
+
+func (r rotation) mustReplace() bool {
+	return slices.ContainsFunc(r.Ring.Keys, func(key keyring.Key) bool {
+		return slices.Contains(r.leakedKeyIDs, key.ID()) && (key.Phase != keyring.Active || r.canReplaceActive())
+	})
+}
+
+// discardLeaked keeps an Active key that another CA has certified if it can, because a new one needs that CA.
+func (r rotation) discardLeaked() (next keyring.Ring, change string, err error) {
+	next, change = r.Ring.Purged(), "Discarded the other keys of a CA on request"
+	if active := r.Ring.Active(); r.Generated || r.canReplaceActive() && slices.Contains(r.leakedKeyIDs, active.ID()) {
+		next, err = r.Ring.ReplacedWith(r.Name, r.keyType(), r.now)
+		change = "Replaced all keys of a CA on request"
+	}
+	next.RemovedAt = r.now
+	return next, change, err
+}
+
+// keyType returns the type for a key that the server generates.
+func (a Authority) keyType() certgen.KeyType {
+	if a.Config.KeyAlgorithm == "" {
+		return certgen.KeyTypeOf(a.Ring.Active().Certificate().PublicKey)
+	}
+	algorithms := map[signers.KeyAlgorithm]x509.PublicKeyAlgorithm{
+		signers.RSA: x509.RSA, signers.ECDSA: x509.ECDSA, signers.Ed25519: x509.Ed25519,
+	}
+	return certgen.KeyType{Algorithm: algorithms[a.Config.KeyAlgorithm], Bits: a.Config.KeySize}
+}
 
 // removalEffectiveAt returns when the last replica stops trusting a removed key, or the zero time if that has passed.
 func (r rotation) removalEffectiveAt() time.Time {
@@ -120,7 +151,7 @@ func (r rotation) expired() bool { return !r.requested() && !r.now.Before(r.Ring
 // publishFor returns how long the Pending key must be published before it starts signing. The value is stored with the key, so
 // that it survives if the CertificateAuthority object is deleted or restored.
 func (r rotation) publishFor(pending keyring.Key) *time.Duration {
-	if !r.requested() {
+	if !r.requested() || pending.Source == keyring.Imported {
 		return pending.PublishFor
 	}
 	return new(ptr.Deref(r.object.Spec.PublishFor, metav1.Duration{Duration: defaultPublishFor}).Duration)
@@ -137,7 +168,7 @@ func automaticStart(key keyring.Key) time.Time {
 func (r rotation) switchTime(pending keyring.Key) time.Time {
 	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
 	wait := ptr.Deref(pending.PublishFor, remaining/2)
-	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
+	return latest(pending.PublishedAt.Add(max(min(wait, remaining), r.propagation)), notBefore(pending.Chain))
 }
 
 // latestPossibleExpiry returns the latest time at which a certificate can expire if the Active key signs it now. It does not rely
@@ -154,27 +185,19 @@ func (r rotation) latestPossibleExpiry() time.Time {
 }
 
 func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
-	if r.Generated && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() && !r.expired() {
+	willSign := r.Generated && !r.expired() || key.Source == keyring.Imported
+	if willSign && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() {
 		return r.switchTime(key)
 	}
 	return key.RetireAt
 }
 
-// problem returns a status message if the spec cannot be applied or the CA has expired. Otherwise it returns "".
-func (r rotation) problem() string {
-	spec := r.object.Spec
-	if !r.Generated && (r.requested() || r.Ring.Has(r.leakedKeyIDs...)) {
-		return "the server did not generate this CA, so it cannot rotate it; add another authority and move the signers to it"
+// notBefore returns when the whole chain is valid. A generated root is valid at once, even if the clock has gone back.
+func notBefore(chain []*x509.Certificate) (t time.Time) {
+	for i := 0; i < len(chain) && len(chain) > 1; i++ {
+		t = latest(t, chain[i].NotBefore)
 	}
-	if r.Generated && r.expired() {
-		return "the CA has expired; check the clock, and then rotate it"
-	}
-	for _, key := range r.Ring.Keys {
-		if key.Phase != keyring.Retiring && slices.Contains(spec.RetireKeyIDs, key.ID()) {
-			return fmt.Sprintf("key %s is %s; it will be retired as soon as another key replaces it", key.ID(), key.Phase)
-		}
-	}
-	return ""
+	return t
 }
 
 func latest(a, b time.Time) time.Time {

@@ -125,8 +125,8 @@ func TestExpiredCAWaitsForARequest(t *testing.T) {
 	request := r.object.Spec
 	r.object.Spec = pkiv1alpha1.CertificateAuthoritySpec{}
 	r.wantPhasesAt(t, 1001*day, "Active")
-	if !strings.Contains(r.problem(), "check the clock") {
-		t.Errorf("message = %q, want it to mention the clock", r.problem())
+	if !strings.Contains(r.status(nil).Message, "check the clock") {
+		t.Errorf("message = %q, want it to mention the clock", r.status(nil).Message)
 	}
 	r.object.Spec = request
 	r.wantPhasesAt(t, 1001*day, "Active Pending")

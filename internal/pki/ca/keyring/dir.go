@@ -161,7 +161,7 @@ func (d Dir) install(ring Ring) error {
 func (d Dir) writeCertificates(ring Ring) error {
 	certificates := slices.Clone(ring.Active().Chain)
 	for _, key := range ring.Keys {
-		if key.Phase != Active {
+		if !slices.ContainsFunc(certificates, key.Root().Equal) {
 			certificates = append(certificates, key.Root())
 		}
 	}

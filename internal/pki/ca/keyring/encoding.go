@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
@@ -23,7 +24,13 @@ const formatVersion = 1
 type storedRing struct {
 	FormatVersion int `json:"formatVersion"`
 	Ring
-	StoredKeys []storedKey `json:"keys"`
+	StoredKeys    []storedKey    `json:"keys"`
+	StoredRequest *storedRequest `json:"request,omitempty"`
+}
+
+type storedRequest struct {
+	PrivateKeyPEM string `json:"privateKey"`
+	CSR           []byte `json:"csr"`
 }
 
 type storedKey struct {
@@ -51,6 +58,13 @@ func (r Ring) marshal(withActiveKey bool) ([]byte, error) {
 		}
 		stored.StoredKeys = append(stored.StoredKeys, entry)
 	}
+	if r.Request != nil {
+		private, err := certgen.EncodeKey(r.Request.Signer, certgen.PKCS8)
+		if err != nil {
+			return nil, err
+		}
+		stored.StoredRequest = &storedRequest{PrivateKeyPEM: string(private), CSR: r.Request.CSR}
+	}
 	return json.MarshalIndent(stored, "", "  ")
 }
 
@@ -71,6 +85,13 @@ func Unmarshal(content []byte) (Ring, error) {
 		}
 		ring.Keys = append(ring.Keys, key)
 		phases[key.Phase]++
+	}
+	if request := stored.StoredRequest; request != nil {
+		signer, _, err := userfile.PrivateKey([]byte(request.PrivateKeyPEM))
+		if err != nil {
+			return Ring{}, fmt.Errorf("request.privateKey: %w", err)
+		}
+		ring.Request = &Request{Signer: signer, CSR: request.CSR}
 	}
 	pending := phases[Pending]
 	if phases[Active] != 1 || pending > 1 || 1+pending+phases[Retiring] != len(ring.Keys) {

@@ -4,7 +4,6 @@
 package keyring
 
 import (
-	"bytes"
 	"crypto/rand"
 	"crypto/x509/pkix"
 	"fmt"
@@ -28,47 +27,73 @@ func IsGeneratedName(name pkix.Name, authority string) bool {
 	return suffix == "" || err == nil && number < 0
 }
 
-// IsGenerated reports whether the server generated the Active key, as opposed to a user supplying it. Earlier releases did not
-// record this, so it is inferred from the certificate, which must look exactly like a generated one. A matching name is not
-// enough.
+// IsGenerated reports whether the server generated the Active key, as opposed to a user supplying it. A user can put a CA in
+// the data directory or the Secret, which leaves no Source. So the certificate must also look exactly like a generated one.
 func (r Ring) IsGenerated(authority string) bool {
 	certificate := r.Active().Certificate()
 	const extensions = 3 // key usage, basic constraints and subject key identifier
-	return len(r.Active().Chain) == 1 && bytes.Equal(certificate.RawSubject, certificate.RawIssuer) &&
+	return r.Active().Source == "" && !r.Active().IsIntermediate() &&
 		IsGeneratedName(certificate.Subject, authority) &&
 		certificate.NotAfter.Sub(certificate.NotBefore) == certgen.RootLifetime+certgen.Backdate &&
 		certificate.KeyUsage == certgen.RootKeyUsage && certificate.IsCA && len(certificate.SubjectKeyId) > 0 && len(certificate.Extensions) == extensions
 }
 
-// Replaced returns the next revision of the ring, in which a new Active key replaces all existing keys. The result shares no
+// NextName returns the common name for the CA's next key.
+func (r Ring) NextName(authority string) string {
+	return fmt.Sprintf("%s-ca-%d", authority, len(r.Former)+len(r.Keys)+1)
+}
+
+// Replaced returns the next revision of the ring, in which a new root replaces all existing keys. The result shares no
 // secret with r.
 func (r Ring) Replaced(authority string, now time.Time) (Ring, error) {
-	next, err := r.Staged(authority, now)
+	return r.ReplacedWith(authority, certgen.KeyTypeOf(r.Active().Certificate().PublicKey), now)
+}
+
+// ReplacedWith is like Replaced, for a new key of any type.
+func (r Ring) ReplacedWith(authority string, keyType certgen.KeyType, now time.Time) (Ring, error) {
+	key, err := r.newRoot(authority, keyType, now)
 	if err != nil {
 		return Ring{}, err
 	}
-	key := next.Keys[len(next.Keys)-1]
+	next := r.keepingOnly(key)
+	next.Replacement = key.ID()
+	return next, nil
+}
+
+// Purged is like Replaced, but keeps the Active key.
+func (r Ring) Purged() Ring { return r.keepingOnly(r.Active()) }
+
+func (r Ring) keepingOnly(key Key) Ring {
+	next := r.With()
 	key.Phase = Active
-	next.Keys, next.Former, next.Replacement = []Key{key}, slices.Clone(r.Former), key.ID()
+	next.Keys, next.Request, next.Former = []Key{key}, nil, slices.Clone(r.Former)
 	for _, old := range r.Keys {
-		next.Former = append(next.Former, old.ID())
+		if old.ID() != key.ID() {
+			next.Former = append(next.Former, old.ID())
+		}
 	}
 	next.SharingEpoch, next.SharingKey = r.SharingEpoch+1, make([]byte, len(r.SharingKey))
-	_, err = rand.Read(next.SharingKey)
-	return next, err
+	_, _ = rand.Read(next.SharingKey) // never fails
+	return next
 }
 
 // Staged returns the next revision of the ring, with a new Pending key that has the type and constraints of the Active key.
 func (r Ring) Staged(authority string, now time.Time) (Ring, error) {
-	current := r.Active().Certificate()
-	signer, err := certgen.KeyTypeOf(current.PublicKey).Generate()
+	key, err := r.newRoot(authority, certgen.KeyTypeOf(r.Active().Certificate().PublicKey), now)
 	if err != nil {
-		return Ring{}, fmt.Errorf("generating a CA key: %w", err)
+		return Ring{}, err
 	}
-	name := fmt.Sprintf("%s-ca-%d", authority, len(r.Former)+len(r.Keys)+1)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot(name, now, current.MaxPathLen), signer)
+	return r.With(key), nil
+}
+
+func (r Ring) newRoot(authority string, keyType certgen.KeyType, now time.Time) (Key, error) {
+	signer, err := keyType.Generate()
 	if err != nil {
-		return Ring{}, fmt.Errorf("creating a CA certificate: %w", err)
+		return Key{}, fmt.Errorf("generating a CA key: %w", err)
 	}
-	return r.With(Key{CA: ca, Phase: Pending}), nil
+	ca, err := certgen.NewRoot(certgen.DefaultRoot(r.NextName(authority), now, r.Active().Certificate().MaxPathLen), signer)
+	if err != nil {
+		return Key{}, fmt.Errorf("creating a CA certificate: %w", err)
+	}
+	return Key{CA: ca, Phase: Pending}, nil
 }

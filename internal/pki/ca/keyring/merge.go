@@ -22,19 +22,12 @@ func (d Dir) Salvage(ctx context.Context, spare Ring) (Ring, error) {
 		return Ring{}, err
 	}
 	for i, key := range ring.Keys {
-		if other, ok := spare.key(key.ID()); ok && key.Phase == Active {
+		if other, ok := spare.Key(key.ID()); ok && key.Phase == Active {
 			ring.Keys[i].Signer = other.Signer
 			return ring, nil
 		}
 	}
 	return Ring{}, fmt.Errorf("%s has no usable %s and %s", d, certificateName, keyName)
-}
-
-func (r Ring) key(id string) (Key, bool) {
-	if i := slices.IndexFunc(r.Keys, func(key Key) bool { return key.ID() == id }); i >= 0 {
-		return r.Keys[i], true
-	}
-	return Key{}, false
 }
 
 // KeysNotIn returns the comma-separated IDs of the keys that r has and the other ring lacks.
@@ -66,7 +59,7 @@ func (r Ring) IsAhead(peer Ring) bool {
 	if r.SharingEpoch != peer.SharingEpoch { // one ring has been replaced after a leak
 		return r.SharingEpoch > peer.SharingEpoch
 	}
-	if key, ok := peer.key(r.Active().ID()); ok && key.Phase == Retiring {
+	if key, ok := peer.Key(r.Active().ID()); ok && key.Phase == Retiring {
 		return false
 	}
 	return r.Supersedes(peer)
@@ -97,6 +90,10 @@ func (r Ring) Merged(peer Ring) (Ring, error) {
 			key.Phase, key.RetireAt = Retiring, key.NotAfter()
 		}
 		merged = merged.With(key)
+	}
+	if request := peer.Request; merged.Request == nil && request != nil && !outdated && !merged.HasOrHad(request.ID()) {
+		merged = merged.With()
+		merged.Request = request // its certificate may be on the way
 	}
 	if merged.Revision != r.Revision || r.Revision < peer.Revision {
 		merged.Revision = max(merged.Revision, peer.Revision+1)

@@ -49,6 +49,20 @@ func (a *Authorities) Ring(ctx context.Context, authority string) (keyring.Ring,
 	return ring, err
 }
 
+// Find loads the key ring of a CA if this replica or etcd has one.
+func (a *Authorities) Find(ctx context.Context, authority string) (_ keyring.Ring, found bool, _ error) {
+	if err := a.Prepare(ctx, authority); err != nil || !a.manager.rings.dir(authority).HasKey() {
+		return keyring.Ring{}, false, err
+	}
+	ring, err := a.Ring(ctx, authority)
+	return ring, err == nil, err
+}
+
+// Create stores the key ring of a CA that Find has not found. The next Find shares it, or prefers another replica's.
+func (a *Authorities) Create(ctx context.Context, authority string, ring keyring.Ring) error {
+	return a.manager.rings.dir(authority).Save(ctx, ring)
+}
+
 // Commit records the staged key rings of the named CAs and of the server's own CA as the ones in use.
 func (a *Authorities) Commit(_ context.Context, authorities []string) {
 	a.loaded = map[string]keyring.Ring{signers.OwnAuthority: a.staged[signers.OwnAuthority]}

@@ -123,9 +123,9 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 			continue
 		case remote.Supersedes(local):
 			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
-		case remote.Active().ID() == local.Active().ID():
 		case s.generating[authority]: // the new local key has signed nothing, so use the key from etcd instead
 			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
+		case remote.Active().ID() == local.Active().ID():
 		case !s.unrelated[authority]:
 			s.unrelated[authority] = true
 			klog.FromContext(ctx).Error(nil, "etcd has a different key for this CA. To use that one, move the directory away and restart. "+

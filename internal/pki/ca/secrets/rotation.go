@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -103,6 +104,33 @@ func (s *Store) Ring(_ context.Context, authority string) (keyring.Ring, error) 
 	return ring, nil
 }
 
+// Find returns the key ring of a CA if it has a Secret.
+func (s *Store) Find(ctx context.Context, authority string) (_ keyring.Ring, found bool, _ error) {
+	errAbsent := errors.New("absent")
+	create := func() (secretContent, error) { return secretContent{}, errAbsent }
+	if _, inUse := s.activeCAs[authority]; inUse {
+		create = s.restore(ctx, authority)
+	}
+	content, err := s.getOrCreate(ctx, authority, create)
+	if errors.Is(err, errAbsent) {
+		return keyring.Ring{}, false, nil
+	} else if err != nil {
+		return keyring.Ring{}, false, err
+	}
+	s.stagedCAs[authority] = content
+	ring, err := s.Ring(ctx, authority)
+	return ring, err == nil, err
+}
+
+// Create stores the first key ring of a CA, unless it has a Secret by now.
+func (s *Store) Create(ctx context.Context, authority string, ring keyring.Ring) error {
+	_, err := s.getOrCreate(ctx, authority, func() (secretContent, error) {
+		data, err := Encode(ring)
+		return contentOf(&corev1.Secret{Data: data}), err
+	})
+	return err
+}
+
 // Update stores the next revision of a ring, unless the Secret has changed since it was loaded.
 func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -111,6 +139,9 @@ func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring)
 	secret, err := s.secrets.Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return fmt.Errorf("reading Secret %s/%s: %w", s.namespace, name, err)
+	}
+	if staged, found := s.stagedCAs[authority]; found && contentOf(secret).equal(staged) {
+		loaded = staged
 	}
 	if previous, err := loaded.ring(); err != nil || !contentOf(secret).equal(loaded) || previous.Revision != ring.Revision-1 || !ring.Supersedes(previous) {
 		return keyring.ErrConflict

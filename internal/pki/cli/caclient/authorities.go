@@ -4,6 +4,7 @@
 package caclient
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -65,7 +66,9 @@ func (c *Client) Roots(ctx context.Context, name string) ([]*x509.Certificate, e
 func rootsOf(authority *pkiv1alpha1.CertificateAuthority) ([]*x509.Certificate, error) {
 	var content []byte
 	for _, key := range authority.Status.Keys {
-		content = append(content, key.Root+"\n"...)
+		if !bytes.Contains(content, []byte(key.Root)) { // intermediates can share a root
+			content = append(content, key.Root+"\n"...)
+		}
 	}
 	roots, _, err := userfile.Certificates(content)
 	if err != nil {
@@ -123,4 +126,10 @@ func KeyIDs(authority *pkiv1alpha1.CertificateAuthority, phase pkiv1alpha1.KeyPh
 		}
 	}
 	return ids
+}
+
+// UsesSigner reports whether a CA signs for a signer name.
+func UsesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {
+	domain, _, _ := strings.Cut(signer, "/")
+	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
 }

@@ -32,15 +32,7 @@ var errRejected = errors.New("the server no longer accepts your credentials, or 
 // stored status can list keys that the CA no longer has, for example after an etcd restore. A request to rotate such a key would
 // do nothing, but would appear to have succeeded.
 func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
-	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
-		// Add or remove the dummy ID noKeyID. This change increments metadata.generation and has no other effect.
-		if ids := &authority.Spec.RetireKeyIDs; slices.Contains(*ids, noKeyID) {
-			*ids = slices.DeleteFunc(*ids, func(id string) bool { return id == noKeyID })
-		} else {
-			*ids = append(*ids, noKeyID)
-		}
-		return nil
-	})
+	authority, err := a.touch(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +41,18 @@ func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.Ce
 		return nil, fmt.Errorf("%w; no key was changed", err)
 	}
 	return authority, nil
+}
+
+// touch adds or removes the dummy ID noKeyID. This increments metadata.generation, and has no other effect.
+func (a *Authorities) touch(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
+	return a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
+		if ids := &authority.Spec.RetireKeyIDs; slices.Contains(*ids, noKeyID) {
+			*ids = slices.DeleteFunc(*ids, func(id string) bool { return id == noKeyID })
+		} else {
+			*ids = append(*ids, noKeyID)
+		}
+		return nil
+	})
 }
 
 func (a *Authorities) update(ctx context.Context, name string, change func(*pkiv1alpha1.CertificateAuthority) error) (authority *pkiv1alpha1.CertificateAuthority, err error) {

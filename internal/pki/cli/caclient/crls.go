@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -52,18 +52,14 @@ func (a Authorities) KeyCRLs(ctx context.Context, name string) ([]KeyCRL, error)
 		if err != nil {
 			return nil, fmt.Errorf("a CRL of CA %s is invalid: %w", name, err)
 		}
-		crls = append(crls, describeCRL(crl, authority.Status.Keys))
+		crls = append(crls, describeCRL(crl, issuersOf(*authority)))
 	}
 	return crls, nil
 }
 
-func describeCRL(crl *x509.RevocationList, keys []pkiv1alpha1.AuthorityKey) KeyCRL {
+func describeCRL(crl *x509.RevocationList, issuers IssuerSet) KeyCRL {
 	result := KeyCRL{KeyID: certid.Hash(fmt.Append(nil, crl.RawIssuer, crl.AuthorityKeyId)), DER: crl.Raw}
-	issuer, err := x509name.ParseDN(crl.RawIssuer)
-	for _, key := range keys {
-		if err != nil || key.Subject != issuer.String() {
-			continue
-		}
+	for _, key := range issuers.find(certrecords.Name(crl.RawIssuer), func() []byte { return crl.AuthorityKeyId }) {
 		result.KeyID = key.ID
 		if roots, _, err := userfile.Certificates([]byte(key.Root)); err == nil && certid.Key(roots[0]) != key.ID {
 			result.Root = roots[0].Subject.String()

@@ -9,7 +9,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,6 +17,7 @@ import (
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -90,15 +90,10 @@ func (g *Group) WatchKeys(ctx context.Context, keys Keys) (watch.Interface, erro
 	return changes, nil
 }
 
-// IsRetiring reports whether the key with the given subject no longer signs, so that it can be retired at any time.
-func (k Keys) IsRetiring(issuer string) bool {
-	var phases []pkiv1alpha1.KeyPhase
-	for _, authority := range k.list.Items {
-		for _, key := range authority.Status.Keys {
-			if key.Subject == issuer {
-				phases = append(phases, key.Phase)
-			}
-		}
-	}
-	return slices.Contains(phases, pkiv1alpha1.KeyRetiring) && !slices.Contains(phases, pkiv1alpha1.KeyActive)
+// Issuers returns the keys of all CAs.
+func (k Keys) Issuers() IssuerSet { return issuersOf(k.list.Items...) }
+
+// IsRetiring reports whether the key that signed a certificate no longer signs.
+func (k Keys) IsRetiring(certificate *x509.Certificate) bool {
+	return k.Issuers().find(certrecords.Name(certificate.RawIssuer), func() []byte { return certificate.AuthorityKeyId }).IsRetiring()
 }

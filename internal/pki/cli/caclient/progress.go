@@ -26,10 +26,7 @@ type Progress struct {
 // Progress reads all records to count the machines of a CA.
 func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority) (p Progress, _ error) {
 	newest := slices.Concat(KeyIDs(authority, pkiv1alpha1.KeyPending), KeyIDs(authority, pkiv1alpha1.KeyActive))
-	isNew := map[string]bool{}
-	for _, key := range authority.Status.Keys {
-		isNew[key.Subject] = key.ID == cmp.Or(newest...)
-	}
+	issuers := issuersOf(*authority)
 	type certificate struct {
 		key          string
 		issued       time.Time
@@ -37,7 +34,8 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 	}
 	now, latest := time.Now(), map[string]certificate{}
 	err := EachRecord(ctx, a.pki, Filter{}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-		moved, fromCA := isNew[record.Spec.Issuer]
+		keys := issuers.OfRecord(record)
+		moved, fromCA := keys.has(cmp.Or(newest...)), len(keys) > 0
 		series, state := record.Name, record.State(now)
 		if record.Spec.SelfRenewal != nil {
 			series = record.Spec.SelfRenewal.Origin

@@ -16,7 +16,6 @@ import (
 
 	"golang.org/x/net/idna"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apiserver/pkg/authentication/user"
 
@@ -41,33 +40,26 @@ type Filter struct {
 	Since time.Duration
 	// ExpiresWithin is the maximum remaining lifetime of a certificate. Expired certificates do not match.
 	ExpiresWithin time.Duration
-	// Issuers are the subjects of the server's CA keys. If the list is empty, no certificate is reported as StateRetired.
-	Issuers []string
+	// Issuers are the server's CA keys. If the list is empty, no certificate is reported as StateRetired.
+	Issuers IssuerSet
 }
 
 // StateRetired is the state of an otherwise valid certificate whose issuing CA key has been removed from the server.
 const StateRetired pkiv1alpha1.CertificateState = "Retired"
 
-// Issuers returns the subjects of the server's CA keys, or none if the user may not list them.
-func Issuers(ctx context.Context, pki pkiclient.Interface) (subjects []string, _ error) {
-	list, err := pki.CertificateAuthorities().List(ctx, metav1.ListOptions{})
+// Issuers returns the server's CA keys, or none if the user may not list them.
+func Issuers(ctx context.Context, pki pkiclient.Interface) (IssuerSet, error) {
+	keys, err := ReadKeys(ctx, pki)
 	if apierrors.IsForbidden(err) {
 		return nil, nil
-	} else if err != nil {
-		return nil, err
 	}
-	for _, authority := range list.Items {
-		for _, key := range authority.Status.Keys {
-			subjects = append(subjects, key.Subject)
-		}
-	}
-	return subjects, nil
+	return keys.Issuers(), err
 }
 
 // StateOf returns the state of an IssuedCertificate at the given time. The result can be StateRetired.
 func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
 	state := record.State(now)
-	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(f.Issuers) > 0 && !slices.Contains(f.Issuers, record.Spec.Issuer) {
+	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(f.Issuers) > 0 && len(f.Issuers.OfRecord(record)) == 0 {
 		return StateRetired
 	}
 	return state

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -127,11 +126,14 @@ func (a *Authorities) ACMECredentialsWithoutNewRoot(ctx context.Context, authori
 			generated = t
 		}
 	}
+	if keys := authority.Status.Keys; len(keys) > 0 && IsIntermediate(keys[len(keys)-1]) {
+		if len(roots) == 1 {
+			return nil, nil
+		}
+		generated = time.Now() // nothing says when that root was published
+	}
 	for _, credential := range credentials.Items {
-		signer := credential.Status.ServingSignerName
-		domain, _, _ := strings.Cut(signer, "/")
-		serves := slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
-		if serves && !credential.CreationTimestamp.After(generated) {
+		if UsesSigner(authority, credential.Status.ServingSignerName) && !credential.CreationTimestamp.After(generated) {
 			names = append(names, credential.Name)
 		}
 	}
@@ -150,13 +152,11 @@ func (a *Authorities) certificatesCutOff(ctx context.Context, plan Removal) (_ [
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	now, machines := time.Now(), map[string]string{}
+	now, machines, issuers := time.Now(), map[string]string{}, issuersOf(*plan.CertificateAuthority)
 	err = EachRecord(ctx, a.pki, filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
 		name, renews := cmp.Or(append(spec.SubjectAltNames, spec.Subject)...), spec.SelfRenewal != nil
-		removed := slices.ContainsFunc(plan.Removed, func(key pkiv1alpha1.AuthorityKey) bool {
-			return key.Subject == spec.Issuer
-		})
+		removed := issuers.OfRecord(record).has(plan.RemovedIDs()...)
 		switch {
 		case removed && (renews || plan.Name == signers.OwnAuthority):
 			machines[record.Name] = name + ": its certificate is from the previous key"

@@ -29,8 +29,18 @@ func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav
 		switch {
 		case len(active) == 0:
 			return fmt.Errorf("CA %s has no active key. %s", name, authority.Status.Message)
+		case authority.Status.FromFiles:
+			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: replace the files of an intermediate, "+
+				"or add another authority and move the signers to it", name)
+		case !authority.Status.Generated && name == signers.OwnAuthority:
+			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it", name)
 		case !authority.Status.Generated:
-			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: add another authority and move the signers to it", name)
+			return fmt.Errorf(`the server did not generate CA %s, so it cannot rotate it alone: run "pinnace ca csr %[1]s", `+
+				"and import the certificate for that CSR", name)
+		case slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool {
+			return key.Imported && key.Phase == pkiv1alpha1.KeyPending
+		}):
+			return fmt.Errorf("CA %s is about to switch to an imported key; to change the time, import it again with --publish-for", name)
 		}
 		replaced, pending = active[0], KeyIDs(authority, pkiv1alpha1.KeyPending)
 		if inProgress := authority.Spec.RotateKeyID == replaced || len(pending) > 0; publishFor != nil || !inProgress {
@@ -68,19 +78,28 @@ func (r Removal) RemovedIDs() (ids []string) {
 	return ids
 }
 
-// Replace asks the server to discard all keys of the given generated CAs. The CA objects must come from Refresh, so that their
-// key lists are current. This guarantees that only newly generated keys remain after AwaitRemoval.
-func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.CertificateAuthority) (removals []Removal, _ error) {
-	withOwn := slices.ContainsFunc(authorities, func(authority *pkiv1alpha1.CertificateAuthority) bool { return authority.Name == signers.OwnAuthority })
+// PlanReplacement returns the removal of the keys that the server can discard after a leak. The CA must come from Refresh, so
+// that its key list is current. An Active key stays if the user provided it, or with keepExternal if it is in a device.
+func PlanReplacement(authority *pkiv1alpha1.CertificateAuthority, keepExternal bool) Removal {
+	status := authority.Status
+	return Removal{authority, slices.DeleteFunc(slices.Clone(status.Keys), func(key pkiv1alpha1.AuthorityKey) bool {
+		replaceable := status.Generated || key.Imported && !status.FromFiles && (key.Program == "" || !keepExternal)
+		return key.Phase == pkiv1alpha1.KeyActive && !replaceable
+	})}
+}
+
+// Replace asks the server to carry out the results of PlanReplacement.
+func (a *Authorities) Replace(ctx context.Context, removals []Removal) error {
+	withOwn := slices.ContainsFunc(removals, func(removal Removal) bool { return removal.Name == signers.OwnAuthority })
 	requests := map[string][]string{}
-	for _, authority := range authorities {
-		removal, target := Removal{authority, authority.Status.Keys}, authority.Name
+	for _, removal := range removals {
+		target := removal.Name
 		if withOwn {
 			// Send all key IDs in one request. Replacing the server's own CA invalidates the user's credentials, so a later
 			// request would fail.
 			target = signers.OwnAuthority
 		}
-		removals, requests[target] = append(removals, removal), append(requests[target], removal.RemovedIDs()...)
+		requests[target] = append(requests[target], removal.RemovedIDs()...)
 	}
 	for name, ids := range requests {
 		updated, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
@@ -90,14 +109,14 @@ func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.Ce
 			return nil
 		})
 		if err != nil {
-			return nil, fmt.Errorf("requesting the replacement of CA %s: %w", name, err)
+			return fmt.Errorf("requesting the replacement of CA %s: %w", name, err)
 		}
 		if slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(updated.Spec.ReplaceKeyIDs, id) }) {
-			return nil, errors.New("the server did not store the request: an admission webhook changed it, " +
+			return errors.New("the server did not store the request: an admission webhook changed it, " +
 				"or this version of the server cannot replace a CA; delete that webhook, or upgrade the server")
 		}
 	}
-	return removals, nil
+	return nil
 }
 
 // AwaitRemoval waits until no replica trusts the removed keys. It returns a Removal that has the CA's new status.

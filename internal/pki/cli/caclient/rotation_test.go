@@ -81,8 +81,8 @@ func TestKeyChanges(t *testing.T) {
 	a = fakeAuthority(t, true)
 	ca, err = a.Refresh(t.Context(), "web")
 	check("Refresh", ca, err, "old Retiring", "current Active")
-	removals, err := a.Replace(t.Context(), []*pkiv1alpha1.CertificateAuthority{ca})
-	require.NoError(t, err)
+	removals := []Removal{PlanReplacement(ca, false)}
+	require.NoError(t, a.Replace(t.Context(), removals))
 	removal, err = a.AwaitRemoval(t.Context(), removals[0])
 	check("Replace", removal.CertificateAuthority, err, "new Active")
 

@@ -14,37 +14,47 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// SignerCRLs returns the roots of a signer, and the CRL of each key of its CA. The caller must verify the CRLs.
+// SignerTrust holds the roots of a signer, and the CRL of each key of its CA. The caller must verify the CRLs.
+type SignerTrust struct {
+	Roots, Intermediates []*x509.Certificate
+	CRLs                 []*x509.RevocationList
+}
+
+// SignerCRLs returns what the server publishes for a signer.
 //
 // A rotation changes the trust bundle, the CA's status and its CRLs one after the other, so SignerCRLs waits briefly for them to agree.
-func (c *Client) SignerCRLs(ctx context.Context, signer string) ([]*x509.Certificate, []*x509.RevocationList, error) {
+func (c *Client) SignerCRLs(ctx context.Context, signer string) (trust SignerTrust, _ error) {
 	group, err := c.GroupFor(signer)
 	if err != nil {
-		return nil, nil, err
+		return trust, err
 	}
 	if group.pki == nil {
-		return nil, nil, fmt.Errorf("signer %s has no CRL, because Pinnace does not serve %s", signer, group.Name)
+		return trust, fmt.Errorf("signer %s has no CRL, because Pinnace does not serve %s", signer, group.Name)
 	}
 	authorities := Authorities{pki: group.pki}
 	for deadline := time.Now().Add(publishingDelay); ; time.Sleep(publishingDelay / 10) {
 		bundles, err := group.AwaitBundle(ctx, signer)
 		if err != nil {
-			return nil, nil, err
+			return trust, err
 		}
 		roots := bundles.Roots(signer)
 		if len(roots) == 0 {
-			return nil, nil, bundles.Missing(signer)
+			return trust, bundles.Missing(signer)
 		}
 		authority, err := authorities.forSigner(ctx, signer)
 		if err != nil {
-			return nil, nil, err
+			return trust, err
 		}
 		crls, err := authorities.parsedCRLs(ctx, authority.Name)
 		if err != nil {
-			return nil, nil, fmt.Errorf("reading the CRLs of CA %s: %w", authority.Name, err)
+			return trust, fmt.Errorf("reading the CRLs of CA %s: %w", authority.Name, err)
 		}
 		if isSettled(authority, roots, crls) || time.Now().After(deadline) {
-			return roots, crls, nil
+			for _, key := range authority.Status.Keys {
+				trust.Intermediates = append(trust.Intermediates, ChainOf(key)...)
+			}
+			trust.Roots, trust.CRLs = roots, crls
+			return trust, nil
 		}
 	}
 }
@@ -87,7 +97,7 @@ func isSettled(authority *pkiv1alpha1.CertificateAuthority, roots []*x509.Certif
 	return len(crls) == len(authority.Status.Keys) &&
 		!slices.ContainsFunc(own, func(root *x509.Certificate) bool { return !slices.ContainsFunc(roots, root.Equal) }) &&
 		!slices.ContainsFunc(crls, func(crl *x509.RevocationList) bool {
-			id := describeCRL(crl, authority.Status.Keys).KeyID
+			id := describeCRL(crl, issuersOf(*authority)).KeyID
 			isKey := slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.ID == id })
 			return !isKey || time.Now().Before(crl.ThisUpdate)
 		})

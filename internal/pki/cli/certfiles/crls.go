@@ -24,7 +24,9 @@ type CRLUpdate struct {
 	// CRLs has an entry for each key of the CAs.
 	CRLs  []*x509.RevocationList
 	Roots []*x509.Certificate
-	Warn  Warn
+	// Intermediates verify CRLs if they chain to a root. They are written to no file.
+	Intermediates []*x509.Certificate
+	Warn          Warn
 }
 
 // UpdateCRL brings NAME-ca.crl up to date, and returns its path if it has changed. The roots that the user has added to NAME-ca.crt
@@ -114,6 +116,7 @@ var errUnknownIssuer = errors.New("no trusted certificate verifies the CRL")
 // before, it is an error to drop anything else.
 func (u CRLUpdate) merge(path string, issuers []*x509.Certificate, selected bool) ([]byte, error) {
 	now := time.Now()
+	issuers = slices.Concat(issuers, intermediatesUnder(u.Roots, u.Intermediates))
 	var merged []*x509.RevocationList
 	// position maps an issuer to its CRL in merged.
 	position := map[*x509.Certificate]int{}

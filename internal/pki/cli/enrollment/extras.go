@@ -240,12 +240,13 @@ func (w extrasWriter) updatePeers(ctx context.Context, client *caclient.Client, 
 func (w extrasWriter) fetchCRLs(ctx context.Context, client *caclient.Client, signers ...string) (certfiles.CRLUpdate, error) {
 	update := certfiles.CRLUpdate{Warn: w.warn}
 	for _, signer := range signers {
-		roots, crls, err := client.SignerCRLs(ctx, signer)
+		trust, err := client.SignerCRLs(ctx, signer)
 		if err != nil {
 			return update, err
 		}
 		isKnown := func(root *x509.Certificate) bool { return slices.ContainsFunc(update.Roots, root.Equal) }
-		update.Roots, update.CRLs = append(update.Roots, slices.DeleteFunc(roots, isKnown)...), append(update.CRLs, crls...)
+		update.Roots, update.CRLs = append(update.Roots, slices.DeleteFunc(trust.Roots, isKnown)...), append(update.CRLs, trust.CRLs...)
+		update.Intermediates = append(update.Intermediates, trust.Intermediates...)
 	}
 	return update, nil
 }

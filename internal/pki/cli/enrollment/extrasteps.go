@@ -22,7 +22,7 @@ func (r *Request) checkExtras(ctx context.Context, client *caclient.Client) erro
 	if _, err := writer.updatePeers(ctx, client, extras.PeerSigners); err != nil || !extras.CRL {
 		return err
 	}
-	_, _, err = client.SignerCRLs(ctx, r.Signer)
+	_, err = client.SignerCRLs(ctx, r.Signer)
 	return err
 }
 

@@ -17,9 +17,7 @@ import (
 type KeyType string
 
 // KeyTypes returns the types that a user can choose.
-func KeyTypes() []string {
-	return []string{"ecdsa-p256", "ecdsa-p384", "ecdsa-p521", "rsa-2048", "rsa-3072", "rsa-4096", "ed25519"}
-}
+func KeyTypes() []string { return certgen.KeyTypeNames() }
 
 // Set implements pflag.Value.
 func (t *KeyType) Set(text string) error {
@@ -37,19 +35,14 @@ func (t *KeyType) String() string { return string(*t) }
 func (*KeyType) Type() string { return "string" }
 
 func generateKey(keyType KeyType) (crypto.Signer, error) {
-	var bits int
-	switch _, err := fmt.Sscanf(string(keyType), "rsa-%d", &bits); {
-	case err == nil:
-		return certgen.KeyType{Algorithm: x509.RSA, Bits: bits}.Generate()
-	case keyType == "":
+	if keyType == "" {
 		return certgen.GenerateKey()
-	case keyType == "ed25519":
-		return certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
 	}
-	if _, err := fmt.Sscanf(string(keyType), "ecdsa-p%d", &bits); err != nil || !slices.Contains(KeyTypes(), string(keyType)) {
+	parsed, ok := certgen.ParseKeyType(string(keyType))
+	if !ok {
 		return nil, fmt.Errorf("cannot generate a key of type %s: set --key-type", keyType)
 	}
-	return certgen.KeyType{Algorithm: x509.ECDSA, Bits: bits}.Generate()
+	return parsed.Generate()
 }
 
 func keyTypeOf(key crypto.PublicKey) KeyType {

@@ -12,13 +12,11 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
-
-	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 )
 
 func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
 	chain := state.chain
-	retiring := state.keys.IsRetiring(certrecords.Name(chain[0].RawIssuer))
+	retiring := state.keys.IsRetiring(chain[0])
 	if !retiring {
 		r.moveAt = time.Time{}
 	}

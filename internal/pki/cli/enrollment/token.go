@@ -109,7 +109,7 @@ func (t TokenRequest) extraArguments(ctx context.Context, client *caclient.Clien
 		return nil, fmt.Errorf("%s applies to certificate files, so it cannot be combined with --login", words[0])
 	}
 	for _, signer := range t.Extras.values.PeerSigners {
-		if _, _, err := client.SignerCRLs(ctx, signer); err != nil {
+		if _, err := client.SignerCRLs(ctx, signer); err != nil {
 			return nil, fmt.Errorf("--peer-signer: %w\nno token was created", err)
 		}
 	}

@@ -13,7 +13,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // CertificateAuthority represents one of the server's CAs. The server creates one for each entry of "authorities" in its
 // signers configuration and, in standalone mode, for its own CA, "pinnace". Deleting the object does not affect the CA.
 //
-// A GET of the subresource "crl" returns a PEM-encoded CRL for each of the CA's keys.
+// A GET of the subresource "crl" returns a PEM-encoded CRL for each of the CA's keys. A POST to "csr" returns a CSR for its
+// next key, and a POST to "import" adds the PEM certificate chain that another CA has issued for that.
 type CertificateAuthority struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.
@@ -43,6 +44,7 @@ type CertificateAuthoritySpec struct {
 	// +listType=set
 	RetireKeyIDs []string `json:"retireKeyIDs,omitempty"`
 	// replaceKeyIDs are leaked keys. A CA that has one of them, in any phase, discards all its keys for a new one at once.
+	// If that is not the Active key, a CA that the server did not generate keeps the Active key.
 	// The list of the server's own CA applies to the other CAs too, once its own keys are replaced.
 	// +optional
 	// +listType=set
@@ -54,9 +56,15 @@ type CertificateAuthorityStatus struct {
 	// observedGeneration is the metadata.generation that the server has acted on.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// generated is true if the server generated the CA. Only such a CA can be rotated.
+	// generated is true if the server generated the CA's root. Only such a CA can be rotated with rotateKeyID.
 	// +optional
 	Generated bool `json:"generated,omitempty"`
+	// fromFiles is true if the signers configuration names the CA's certificate file.
+	// +optional
+	FromFiles bool `json:"fromFiles,omitempty"`
+	// requestedKeyID is the key whose CSR waits for a certificate.
+	// +optional
+	RequestedKeyID string `json:"requestedKeyID,omitempty"`
 	// signerNames are the signers that use the CA, as configured. A name such as "example.com/*" covers a domain.
 	// +optional
 	// +listType=set
@@ -70,7 +78,7 @@ type CertificateAuthorityStatus struct {
 	// +listType=map
 	// +listMapKey=id
 	Keys []AuthorityKey `json:"keys,omitempty"`
-	// message explains why the server cannot act on the spec or publish the CA, if that is the case.
+	// message explains why the server cannot act on the spec or publish the CA, or what the CA needs soon.
 	// +optional
 	Message string `json:"message,omitempty"`
 	// progressing is true while the keys may not be in effect in every trust bundle and on every replica.
@@ -101,6 +109,18 @@ type AuthorityKey struct {
 	NotAfter metav1.Time `json:"notAfter"`
 	// root is the certificate that clients must trust, in PEM form: the top of the key's chain.
 	Root string `json:"root"`
+	// intermediates are the certificates of the key's chain below the root, in PEM form, starting with its own.
+	// +optional
+	Intermediates string `json:"intermediates,omitempty"`
+	// imported is true if the key's certificate came from the subresource "import".
+	// +optional
+	Imported bool `json:"imported,omitempty"`
+	// program is the key program, if the key is in a device.
+	// +optional
+	Program string `json:"program,omitempty"`
+	// unavailable is true while the leader cannot sign with that program.
+	// +optional
+	Unavailable bool `json:"unavailable,omitempty"`
 	// nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.
 	// +optional
 	NextPhaseTime *metav1.Time `json:"nextPhaseTime,omitempty"`

@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// maxExpiryNotice limits how early the status asks for a new certificate.
+const maxExpiryNotice = 365 * 24 * time.Hour
+
+func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.CertificateAuthorityStatus {
+	status := pkiv1alpha1.CertificateAuthorityStatus{
+		ObservedGeneration: r.object.Generation, Generated: r.Generated, FromFiles: r.FromFiles(),
+		Progressing: !r.removalEffectiveAt().IsZero(), MissingKeys: missing, NativeSignerNames: r.NativeSigners,
+	}
+	if r.Ring.Request != nil {
+		status.RequestedKeyID = r.Ring.Request.ID()
+	}
+	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
+		status.SignerNames = append(status.SignerNames, signer.Name)
+	}
+	problems := []string{r.specProblem(), r.expiryProblem(), r.sourceProblem()}
+	for _, key := range r.Ring.Keys {
+		entry := pkiv1alpha1.AuthorityKey{
+			ID: key.ID(), Phase: pkiv1alpha1.KeyPhase(key.Phase), Subject: certrecords.Name(key.Certificate().RawSubject),
+			NotAfter: metav1.NewTime(key.NotAfter()), Root: string(userfile.EncodeCertificates(key.Root())),
+			Intermediates: string(userfile.EncodeCertificates(key.Chain[:len(key.Chain)-1]...)),
+			Imported:      key.Source == keyring.Imported,
+		}
+		if next := r.nextPhaseTime(key); !next.IsZero() {
+			entry.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
+		}
+		if external := key.External(); external != nil && external.Device != nil {
+			entry.Program = external.Program
+			if err := external.Device.Err(); err != nil {
+				entry.Unavailable = true
+				problems = append(problems, fmt.Sprintf("key %s cannot sign (%v); the server's log has the details", key.ID(), err))
+			}
+		}
+		status.Keys = append(status.Keys, entry)
+	}
+	for _, key := range missing {
+		problems = append(problems, describeMissing(key))
+	}
+	status.Message = strings.Join(slices.DeleteFunc(problems, func(problem string) bool { return problem == "" }), "; ")
+	return status
+}
+
+// renewalAdvice says how a CA that the server did not generate gets a new certificate.
+func (a Authority) renewalAdvice() string {
+	switch {
+	case a.FromFiles():
+		return "replace its files"
+	case a.Name == signers.OwnAuthority:
+		return "replace ca.crt and ca.key in the data directory"
+	}
+	return fmt.Sprintf(`run "pinnace ca csr %s", and import the certificate for that CSR`, a.Name)
+}
+
+// specProblem says why the spec cannot be applied, or returns "".
+func (r rotation) specProblem() string {
+	if !r.Generated && (r.requested() || r.Ring.Has(r.leakedKeyIDs...)) {
+		return "the server did not generate this CA, so it cannot rotate it; " + r.renewalAdvice()
+	}
+	for _, key := range r.Ring.Keys {
+		if key.Phase != keyring.Retiring && slices.Contains(r.object.Spec.RetireKeyIDs, key.ID()) {
+			return fmt.Sprintf("key %s is %s; it will be retired as soon as another key replaces it", key.ID(), key.Phase)
+		}
+	}
+	return ""
+}
+
+// expiryProblem warns in the last fifth of a certificate's lifetime, when a generated CA would start to rotate.
+func (r rotation) expiryProblem() string {
+	if pending, _ := r.Ring.Pending(); pending.Source == keyring.Imported {
+		return ""
+	}
+	first := slices.MinFunc(r.Ring.Active().Chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+	left, when := first.NotAfter.Sub(r.now), first.NotAfter.UTC().Format(time.RFC3339)
+	switch {
+	case r.Generated && r.expired():
+		return "the CA has expired; check the clock, and then rotate it"
+	case r.Generated, left > min(first.NotAfter.Sub(first.NotBefore)/5, maxExpiryNotice):
+		return ""
+	case left <= 0:
+		return fmt.Sprintf("certificate %q expired at %s; %s", certrecords.Name(first.RawSubject), when, r.renewalAdvice())
+	}
+	return fmt.Sprintf("certificate %q expires at %s; %s", certrecords.Name(first.RawSubject), when, r.renewalAdvice())
+}
+
+// sourceProblem says if the Active key is not what the configuration suggests.
+func (r rotation) sourceProblem() string {
+	active := r.Ring.Active()
+	pending, _ := r.Ring.Pending()
+	switch {
+	case r.FromFiles() && active.IsIntermediate() && active.Source != keyring.Files:
+		return "the server cannot keep a copy of this key, so replacing its files would lock out its clients; " +
+			"the server's log has the cause"
+	case !r.FromFiles() && r.Config.ExternalKey != nil && active.External() == nil && pending.External() == nil:
+		return "the key that signs is not in the device yet; " + r.renewalAdvice()
+	}
+	return ""
+}

@@ -1,0 +1,89 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"bytes"
+	"crypto/x509"
+	"slices"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// Issuer is a CA key that can be recognized in certificates and CRLs.
+type Issuer struct {
+	pkiv1alpha1.AuthorityKey
+	// identifier is the subject key identifier of an intermediate, whose successive keys can have the same subject.
+	identifier []byte
+}
+
+// IssuerSet finds the CA key that has signed something.
+type IssuerSet []Issuer
+
+// ChainOf returns the certificates of a key, from its own to the root. It is empty if they are invalid.
+func ChainOf(key pkiv1alpha1.AuthorityKey) []*x509.Certificate {
+	chain, _, _ := userfile.Certificates([]byte(key.Intermediates + key.Root))
+	return chain
+}
+
+// IsIntermediate reports whether another CA has certified a key.
+func IsIntermediate(key pkiv1alpha1.AuthorityKey) bool {
+	chain := ChainOf(key)
+	return len(chain) > 0 && (certid.Key(chain[0]) != key.ID || certgen.CA{Chain: chain}.IsIntermediate())
+}
+
+func issuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) {
+	for _, authority := range authorities {
+		for _, key := range authority.Status.Keys {
+			issuer := Issuer{AuthorityKey: key}
+			// The status of an older server lacks the intermediates.
+			if chain := ChainOf(key); IsIntermediate(key) && certid.Key(chain[0]) == key.ID {
+				issuer.identifier = chain[0].SubjectKeyId
+			}
+			set = append(set, issuer)
+		}
+	}
+	return set
+}
+
+// find returns the keys that match an issuer name and an authority key identifier. Several CAs can share a key.
+func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet) {
+	for _, issuer := range s {
+		if issuer.Subject != name {
+			continue
+		}
+		if issuer.identifier != nil {
+			if id := identifier(); len(id) > 0 && !bytes.Equal(id, issuer.identifier) {
+				continue
+			}
+		}
+		found = append(found, issuer)
+	}
+	return found
+}
+
+// OfRecord returns the keys that may have signed the certificate of a record.
+func (s IssuerSet) OfRecord(record *pkiv1alpha1.IssuedCertificate) IssuerSet {
+	return s.find(record.Spec.Issuer, func() []byte {
+		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil {
+			return certificate.AuthorityKeyId
+		}
+		return nil
+	})
+}
+
+func (s IssuerSet) has(ids ...string) bool {
+	return slices.ContainsFunc(s, func(issuer Issuer) bool { return slices.Contains(ids, issuer.ID) })
+}
+
+// IsRetiring reports whether the keys no longer sign, so that they can be retired at any time.
+func (s IssuerSet) IsRetiring() bool {
+	in := func(phase pkiv1alpha1.KeyPhase) bool {
+		return slices.ContainsFunc(s, func(issuer Issuer) bool { return issuer.Phase == phase })
+	}
+	return in(pkiv1alpha1.KeyRetiring) && !in(pkiv1alpha1.KeyActive)
+}

@@ -1,0 +1,139 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package keyprogram signs with CA keys that stay in a device, by running a program for each signature.
+// docs/operations/intermediates.md specifies the program's arguments and output.
+package keyprogram
+
+import (
+	"bytes"
+	"context"
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/ed25519"
+	"crypto/rsa"
+	"crypto/x509"
+	"encoding/asn1"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/big"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+)
+
+const maxOutputBytes = 16 << 10
+
+// Failure is an error of a key program.
+type Failure struct {
+	message string
+	// Stderr may hold secrets, so it is not part of the message, which reaches clients.
+	Stderr string
+}
+
+func (f *Failure) Error() string { return f.message }
+
+// Describe returns the message of an error, with the program's standard error if there is any.
+func Describe(err error) string {
+	if failure, ok := errors.AsType[*Failure](err); ok && failure.Stderr != "" {
+		return fmt.Sprintf("%v: %q", err, failure.Stderr)
+	}
+	return err.Error()
+}
+
+// boundedBuffer discards what exceeds maxOutputBytes.
+type boundedBuffer struct{ content []byte }
+
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	b.content = append(b.content, p[:min(len(p), maxOutputBytes-len(b.content))]...)
+	return len(p), nil
+}
+
+// run returns the standard output of a program in p.dir.
+func (p *Programs) run(ctx context.Context, program string, input []byte, args ...string) ([]byte, error) {
+	switch {
+	case p.dir == "":
+		return nil, errors.New("the server has no --key-program-dir")
+	case !filepath.IsLocal(program) || strings.Contains(program, "/"): // stored references are not validated elsewhere
+		return nil, fmt.Errorf("key program %q is not a file name", program)
+	}
+	ctx, cancel := context.WithTimeout(ctx, p.timeout)
+	defer cancel()
+	var stdout, stderr boundedBuffer
+	// filepath.Join would reduce "./program" to a name that is searched in $PATH.
+	command := exec.CommandContext(ctx, p.dir+"/"+program, args...)
+	command.Stdin, command.Stdout, command.Stderr = bytes.NewReader(input), &stdout, &stderr
+	// End the children of a script too.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
+	command.WaitDelay = time.Second
+	err := command.Run()
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+		err = pathErr.Err
+	} else if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		err = fmt.Errorf("no result within %s", p.timeout)
+	}
+	if err != nil {
+		return nil, &Failure{fmt.Sprintf("key program %s: %v", program, err), string(bytes.TrimSpace(stderr.content))}
+	}
+	return stdout.content, nil
+}
+
+// Open asks a program for a public key, and returns a key that can sign.
+func (p *Programs) Open(ctx context.Context, program, name string) (*certgen.ExternalKey, error) {
+	output, err := p.run(ctx, program, nil, "public-key", name)
+	if err != nil {
+		return nil, err
+	}
+	if block, _ := pem.Decode(output); block != nil {
+		output = block.Bytes
+	}
+	public, err := x509.ParsePKIXPublicKey(output)
+	if err != nil || certgen.KeyTypeOf(public) == (certgen.KeyType{}) {
+		return nil, fmt.Errorf("key program %s did not print an RSA, ECDSA or Ed25519 public key in PEM or DER form", program)
+	}
+	key := certgen.NewExternalKey(program, name, public)
+	key.Device = p.newDevice(ctx, key)
+	return key, nil
+}
+
+// sign runs a program, and returns its signature only if that is valid.
+func (p *Programs) sign(ctx context.Context, key *certgen.ExternalKey, digest []byte, hash crypto.Hash) ([]byte, error) {
+	algorithm := certgen.KeyTypeOf(key.Public()).Algorithm.String()
+	if hash != 0 {
+		algorithm += "-" + strings.ReplaceAll(hash.String(), "-", "")
+	}
+	signature, err := p.run(ctx, key.Program, digest, "sign", key.Name, algorithm)
+	if err != nil {
+		return nil, err
+	}
+	var valid bool
+	switch public := key.Public().(type) {
+	case *rsa.PublicKey:
+		valid = rsa.VerifyPKCS1v15(public, hash, digest, signature) == nil
+	case ed25519.PublicKey:
+		valid = ed25519.Verify(public, digest, signature)
+	case *ecdsa.PublicKey:
+		if valid = ecdsa.VerifyASN1(public, digest, signature); !valid {
+			signature = fromFixedWidth(signature)
+			valid = ecdsa.VerifyASN1(public, digest, signature)
+		}
+	}
+	if !valid {
+		return nil, fmt.Errorf("key program %s printed no valid %s signature of this key", key.Program, algorithm)
+	}
+	return signature, nil
+}
+
+// fromFixedWidth converts an ECDSA signature from the form that PKCS #11 returns.
+func fromFixedWidth(signature []byte) []byte {
+	half := len(signature) / 2
+	encoded, _ := asn1.Marshal([]*big.Int{new(big.Int).SetBytes(signature[:half]), new(big.Int).SetBytes(signature[half:])})
+	return encoded
+}
