@@ -21,6 +21,38 @@ const (
 	sectionAnnotation = "pinnace.dev/section"
 )
 
+// The titles of the command groups in the root command's help.
+const (
+	serverGroup      = "Server Commands:"
+	credentialGroup  = "Certificate and Credential Commands:"
+	maintenanceGroup = "Maintenance Commands:"
+	testGroup        = "Test Commands:"
+)
+
+// addToGroup adds commands to root under a title. The help lists the groups in the order of their first use.
+func addToGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	if !root.ContainsGroup(title) {
+		root.AddGroup(&cobra.Group{ID: title, Title: title})
+	}
+	for _, cmd := range commands {
+		cmd.GroupID = title
+	}
+	root.AddCommand(commands...)
+}
+
+// rootExample returns the examples of the root command. They use only commands that the server has.
+func rootExample(o Options) string {
+	examples := []string{"  # Run a server\n  pinnace standalone --data-dir=./data"}
+	if !o.OmitBuiltinAPIs {
+		examples = append(examples, "  # Get a certificate from it\n"+
+			"  export KUBECONFIG=$PWD/data/admin.kubeconfig\n"+
+			"  pinnace certificate request web --dns=web.example.test --approve")
+	}
+	examples = append(examples, "  # Run a controller-runtime test suite\n"+
+		`  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test ./...`)
+	return strings.Join(examples, "\n\n")
+}
+
 // printServerHelp prints the help for a server command. It lists only a custom server's own flags and the common flags,
 // unless --help-all is set.
 func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []string) {

@@ -84,10 +84,14 @@ func newRoot(others []registry.Group) *cobra.Command { return newCommands(Option
 func newCommands(o Options) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "pinnace",
-		Short: "An API server for CertificateSigningRequests and DaemonSets",
-		Long: `Pinnace serves certificates.k8s.io/v1 CertificateSigningRequest and apps/v1
-DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
-		Example:                    "  pinnace standalone --data-dir=./data",
+		Short: "A Kubernetes API server and private CA",
+		Long: `Pinnace serves Kubernetes APIs and runs a private certificate authority (CA),
+either standalone with embedded etcd or as an extension API server in a cluster.
+
+It issues, renews and revokes certificates through CertificateSigningRequests,
+enrollment tokens and ACME, and serves DaemonSets. In Go tests, it replaces the
+kube-apiserver and etcd of controller-runtime's envtest.`,
+		Example:                    rootExample(o),
 		Version:                    version.Get().Pinnace,
 		SilenceErrors:              true,
 		SilenceUsage:               true,
@@ -104,13 +108,17 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	// Define --version without a shorthand. cobra's default adds -v, which the server commands use for log verbosity.
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))
-	root.AddCommand(newBackupHelper(o))
-	root.AddCommand(newPrepareEtcdMember())
-	root.AddCommand(newSetupEnvtest(o), newUseEnvtest(o, true), newEnvtestStandIn(o))
+	addToGroup(root, serverGroup, newStandalone(o), newAggregated(o))
+	addToGroup(root, credentialGroup, newKubeconfig(o))
+	addToGroup(root, maintenanceGroup, newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newRenumber())
+	addToGroup(root, testGroup, newSetupEnvtest(o))
 	if !o.OmitBuiltinAPIs {
-		root.AddCommand(newCertificate(o), newCA(o), newToken(o), newACME(o), newWebhook(o))
+		addToGroup(root, credentialGroup, newCertificate(o), newCA(o), newToken(o), newACME(o))
+		addToGroup(root, maintenanceGroup, newWebhook(o))
 	}
+	root.AddCommand(newVersion(o))
+	// Hidden commands, which other programs run.
+	root.AddCommand(newBackupHelper(o), newPrepareEtcdMember(), newUseEnvtest(o, true), newEnvtestStandIn(o))
 	return root
 }
 
