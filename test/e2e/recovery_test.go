@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	backupPage       = "operations/backup-restore.md"
-	scheduleHeading  = "Scheduled backups in a cluster"
+	backupPage       = "operations/backup-cluster.md"
+	scheduleHeading  = "Schedule backups"
 	namespaceHeading = "Recover from a deleted namespace"
 	// backupDir is the directory on the node that receives the scheduled backups.
 	backupDir = "/var/pinnace-backups"
@@ -26,7 +26,7 @@ func recoverySteps() []step {
 		{"revoke", revokeRenamed},
 		{"rotate", rotateCA},
 		{"daemonset", startProjectedPods},
-		{"backup", documented(backupPage, "Aggregated mode", 1)},
+		{"backup", documented(backupPage, "Back up", 1)},
 		{"scheduled-backup", backUpBySchedule},
 		{"restore-in-place", restoreInPlace},
 		{"delete-namespace", restoreAfterNamespaceDeletion},
@@ -70,7 +70,7 @@ func backUpBySchedule(sh *shell) {
 func restoreInPlace(sh *shell) {
 	sh.run(requestDevice + `late --common-name=late; pinnace certificate revoke late.crt`)
 	sh.run(`kubectl apply -n default -f testdata/agent.yaml`)
-	sh.preserves(projectedPods, func() { sh.run(sh.docs(backupPage, "Aggregated mode", 2)) })
+	sh.preserves(projectedPods, func() { sh.run(sh.docs(backupPage, "Restore", 1)) })
 	sh.expect(`kubectl get daemonsets.apps.pinnace.dev -n default -o name`, "")
 	sh.expectError(verifyWithCRL("late"), "certificate revoked")
 	sh.run(`pinnace certificate list --state=revoked | grep CN=late`)

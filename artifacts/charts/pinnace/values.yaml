@@ -38,7 +38,7 @@ acme:
   # Where clients reach that port. "" means https://pinnace.NAMESPACE.svc:8443.
   url: ""
   nodePort: 0
-# Scheduled backups in aggregated mode. See docs/operations/backup-restore.md.
+# Scheduled backups in aggregated mode. See docs/operations/backup-cluster.md.
 backup:
   # A cron expression, such as "0 3 * * *". "" disables backups.
   schedule: ""

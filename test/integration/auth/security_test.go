@@ -30,7 +30,7 @@ func defaults() map[string]func(*testing.T, *ts.Process) string {
 	return map[string]func(*testing.T, *ts.Process) string{
 		"Listens on the loopback interface only": listensOnLoopback,
 		"Requires TLS 1.2 and prefers TLS 1.3":   checkTLSVersions,
-		"Anonymous users can read only health and version": func(t *testing.T, p *ts.Process) string {
+		"Anonymous users can read only health, version, roots and renewal checks": func(t *testing.T, p *ts.Process) string {
 			return checkCodes(t, rest.AnonymousClientConfig(p.Config), map[string]int{"/readyz": 200, "/version": 200, "/apis": 403, "/metrics": 403, "/api/v1/namespaces": 403})
 		},
 		"Unknown tokens are rejected": func(t *testing.T, p *ts.Process) string {
