@@ -181,6 +181,7 @@ bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the pe
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (15 minutes)
 	bin/bench issuance --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 	bin/bench acme --write=docs/reference/performance.md
+	bin/bench device --write=docs/reference/performance.md
 
 .PHONY: bench-memory
 bench-memory: bench-tool ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, and update that page (5 minutes)

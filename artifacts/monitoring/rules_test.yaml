@@ -87,6 +87,17 @@ tests:
     exp_samples: [{labels: '{alertname="PinnaceRequestsFail", signer="example.com/web", reason="Error"}', value: 1}]
   - {eval_time: 60m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
 
+- name: a device is unplugged twice
+  interval: 1m
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x10'}
+  - {series: 'pinnace_external_key_available{job="pinnace", instance="a", authority="web", key="01"}', values: '1 0 1 1 0x6'}
+  promql_expr_test:
+  - {eval_time: 3m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 7m
+    expr: count by (alertname, authority) (ALERTS{alertstate="firing"})
+    exp_samples: [{labels: '{alertname="PinnaceKeyUnavailable", authority="web"}', value: 1}]
+
 # Test time starts at 0, so an expiry of 89 * 86400 is 89 days away.
 - name: certificates expire
   interval: 1m

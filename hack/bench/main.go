@@ -62,6 +62,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"acme":        measureACME,
 		"allocs":      verifyAllocs,
 		"crd":         compareWithCRD,
+		"device":      measureDevice,
 		"envtest":     measureEnvtest,
 		"fleet":       measureFleet,
 		"flowcontrol": measureFlowControl,

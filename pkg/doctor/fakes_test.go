@@ -168,8 +168,13 @@ func TestExamine(t *testing.T) {
 			want:    []string{`^problem  cluster  cannot reach kube-apiserver: dial tcp: connection refused → check the kubeconfig and its current context\n$`},
 		},
 		"a standalone Pinnace": {
-			cluster: newFakeCluster(nil, map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.3.1"}}),
-			want:    []string{`^problem  cluster  this is a standalone Pinnace \(v1\.37\.2\+pinnace-v0\.3\.1\), not a cluster .* → .*\n$`},
+			cluster: newFakeCluster(nil, map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.3.1"},
+				"/apis/pki.pinnace.dev/v1alpha1/certificateauthorities": json.RawMessage(`{"items": [{"metadata": {"name": "healthy"}},
+					{"metadata": {"name": "aging"}, "status": {"message": "expires", "keys": [{"phase": "Active", "notAfter": "2999-01-01T00:00:00Z"}]}},
+					{"metadata": {"name": "old"}, "status": {"message": "expired", "keys": [{"phase": "Active", "notAfter": "2001-01-01T00:00:00Z"}]}}]}`),
+			}),
+			want: []string{`^skipped +cluster +this is a standalone Pinnace \(v1\.37\.2\+pinnace-v0\.3\.1\), so only its CAs .* → .*\n` +
+				`warning +authorities +CA aging: expires\nproblem +authorities +CA old: expired\n$`},
 		},
 		"default cluster without Pinnace": {
 			cluster: newFakeCluster([]any{localAPIService("apps"), localAPIService("certificates.k8s.io")}, nil, authenticationConfigMap(`["front"]`)),

@@ -104,7 +104,11 @@ While the key is pending, running the command again changes that wait.`,
 			certrecords.Name(chain[0].RawSubject), authority.Name, certrecords.Name(chain[len(chain)-1].RawSubject))
 		printSchedule(c, authority)
 		if slices.Contains(caclient.KeyIDs(authority, pkiv1alpha1.KeyPending), certid.Key(chain[0])) {
-			c.printLine("To switch now, repeat the command with --publish-for=0s")
+			if time.Now().Before(chain[0].NotBefore) {
+				c.report("Warning: the certificate is not valid before %s", formatTime(chain[0].NotBefore))
+			} else {
+				c.printLine("To switch now, repeat the command with --publish-for=0s")
+			}
 		}
 		warnAboutACMERoots(ctx, c, authorities, authority)
 		return nil

@@ -197,7 +197,7 @@ A suspended webhook is not called. If its failure policy is Fail, the requests t
 // keptKey returns the Active key unless the plan removes it.
 func keptKey(plan caclient.Removal) *pkiv1alpha1.AuthorityKey {
 	for _, key := range plan.Status.Keys {
-		if !slices.Contains(plan.RemovedIDs(), key.ID) {
+		if key.Phase == pkiv1alpha1.KeyActive && !slices.Contains(plan.RemovedIDs(), key.ID) {
 			return &key
 		}
 	}

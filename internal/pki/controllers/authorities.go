@@ -90,7 +90,7 @@ func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(st
 	}
 	controller.TrustBundles = certificatesclient.New(certificates).ClusterTrustBundles()
 	controller.Catalog, controller.Store, controller.Changed = config.Catalog, c.signers, c.signers.subscribe()
-	controller.Clock = c.signers.clock()
+	controller.Clock, controller.FileKeyID = c.signers.clock(), c.signers.fileKeyID
 	c.controllers = append(c.controllers, func(ctx context.Context, _ record.EventBroadcaster) { controller.Run(ctx) })
 	return nil
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
+var errOtherCA = errors.New("the data directory or a Secret holds another CA of this name; remove that, or rename the authority")
+
 // providedRing returns the key ring of a CA from files. The store keeps a copy of an intermediate, so that its key still
 // signs CRLs and accepts renewals after the files have changed, even while no server runs. It starts none for a local root.
 func (s *signerLoader) providedRing(ctx context.Context, authority cacontroller.Authority, files certgen.CA) (loadedRing, error) {
@@ -25,39 +27,50 @@ func (s *signerLoader) providedRing(ctx context.Context, authority cacontroller.
 	}
 	needsCopy := files.IsIntermediate() || files.External() != nil
 	previous, running := s.fileCAs[authority.Name]
-	// Only a change counts, and not a file that this replica has yet to receive. The last change wins.
+	// Only a change counts, and not a file that this replica has yet to receive.
 	changed := !running || !previous.Equal(files)
-	var found bool
-	authority.Ring, found, err = s.store.Find(ctx, authority.Name)
-	unusable := apierrors.IsForbidden(err)
-	if found && authority.Ring.Active().Source != keyring.Files {
-		unusable, err = true, errors.New("the data directory or a Secret holds another CA of this name; remove that, or rename the authority")
+	stored, found, err := s.store.Find(ctx, authority.Name)
+	if err == nil && !found && needsCopy {
+		first := fresh.With(keyring.Key{CA: files, Phase: keyring.Active, Source: keyring.Files})
+		if err = s.store.Create(ctx, authority.Name, first); err == nil {
+			stored, found, err = s.store.Find(ctx, authority.Name)
+		}
 	}
+	if found && stored.Active().Source != keyring.Files {
+		err = errOtherCA
+	}
+	inUse, _ := s.catalog.Get(authority.Name)
+	// Earlier releases kept no copy, so being unable to start one must not stop the server.
+	optional := files.External() == nil && inUse.Ring.Active().Source != keyring.Files
 	switch {
-	case unusable && files.External() == nil: // earlier releases kept no copy, so this must not stop the server
+	case optional && (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || errors.Is(err, errOtherCA)):
 		if needsCopy && changed {
 			klog.FromContext(ctx).Error(err, "Cannot keep a copy of an intermediate CA", "authority", authority.Name)
 		}
 		return loadedRing{Ring: fresh}, nil
 	case err != nil:
-		return loadedRing{}, fmt.Errorf("reading its stored copy: %w", err)
-	case !found && !needsCopy:
-		return loadedRing{Ring: fresh}, nil
+		return loadedRing{}, fmt.Errorf("keeping a copy of it: %w", err)
 	case !found:
-		fresh.Keys[0].Source = keyring.Files
-		return loadedRing{fresh, true, func() error { return s.store.Create(ctx, authority.Name, fresh) }}, nil
-	case !changed:
-		return loadedRing{Ring: authority.Ring, stored: true}, nil
+		return loadedRing{Ring: fresh}, nil
 	}
-	next, err := authority.WithFiles(files, s.clock().Now())
-	if err != nil {
-		klog.FromContext(ctx).Error(err, "Ignoring the files of a CA", "authority", authority.Name)
+	result := loadedRing{Ring: stored, stored: true}
+	if authority.Ring = stored; changed {
+		result.Ring = authority.WithFiles(files, !running, s.clock().Now())
 	}
-	if next.Revision == authority.Ring.Revision {
-		return loadedRing{Ring: next, stored: true}, nil
+	if result.Revision != stored.Revision {
+		result.write = func() error {
+			klog.FromContext(ctx).Info("The files of a CA have changed", "authority", authority.Name, "activeKey", files.ID())
+			return s.store.Update(ctx, authority.Name, result.Ring)
+		}
 	}
-	return loadedRing{next, true, func() error {
-		klog.FromContext(ctx).Info("The files of a CA have changed", "authority", authority.Name, "activeKey", files.ID())
-		return s.store.Update(ctx, authority.Name, next)
-	}}, nil
+	return result, nil
+}
+
+func (s *signerLoader) fileKeyID(authority string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if ca, found := s.fileCAs[authority]; found {
+		return ca.ID()
+	}
+	return ""
 }

@@ -150,35 +150,12 @@ type loadedRing struct {
 	write  func() error
 }
 
-func (s *signerLoader) generatedRing(ctx context.Context, authority cacontroller.Authority, loaded certgen.CA) (_ loadedRing, err error) {
-	if authority.Ring, err = s.store.Ring(ctx, authority.Name); err != nil {
-		return loadedRing{}, err
-	} else if authority.Ring.Active().ID() != loaded.ID() {
-		return loadedRing{}, keyring.ErrConflict
-	} else if authority.Ring.Active().Source != keyring.Files {
-		return loadedRing{Ring: authority.Ring, stored: true}, nil
+func (s *signerLoader) generatedRing(ctx context.Context, authority cacontroller.Authority, loaded certgen.CA) (loadedRing, error) {
+	ring, err := s.store.Ring(ctx, authority.Name)
+	if err == nil && ring.Active().ID() != loaded.ID() {
+		err = keyring.ErrConflict
 	}
-	next, err := authority.WithoutFiles(s.clock().Now())
-	return loadedRing{next, true, func() error { return s.store.Update(ctx, authority.Name, next) }}, err
-}
-
-// checkUsable fails if the configuration would be invalid once a ring's keys sign. The caller holds mu.
-func (s *signerLoader) checkUsable(ctx context.Context, name string, ring keyring.Ring) error {
-	given := map[string]certgen.CA{}
-	for _, authority := range s.catalog.All() {
-		given[authority.Name] = authority.Ring.Active().CA
-	}
-	current, _ := s.catalog.Get(name)
-	for _, key := range ring.Keys {
-		old, known := current.Ring.Key(key.ID())
-		isNew := !known || old.Phase != key.Phase || !old.Equal(key.CA)
-		if given[name] = key.CA; isNew && key.Source == keyring.Imported && key.Phase != keyring.Retiring {
-			if _, err := signing.New(klog.NewContext(ctx, logr.Discard()), s.config, s.signingOptions(given)); err != nil {
-				return fmt.Errorf("%w: %w", cacontroller.ErrUnusable, err)
-			}
-		}
-	}
-	return nil
+	return loadedRing{Ring: ring, stored: true}, err
 }
 
 func (s *signerLoader) clock() clock.PassiveClock {

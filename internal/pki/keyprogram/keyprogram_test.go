@@ -79,10 +79,11 @@ func TestSoftHSM(t *testing.T) {
 	if output, err := exec.CommandContext(t.Context(), "sh", "-ec", `
 		softhsm2-util --init-token --free --label test --so-pin 5678 --pin 1234
 		pkcs11-tool --module $PKCS11_MODULE --login --pin 1234 --keypairgen --key-type EC:prime256v1 --id 01
-		pkcs11-tool --module $PKCS11_MODULE --login --pin 1234 --keypairgen --key-type rsa:2048 --id 02`).CombinedOutput(); err != nil {
+		pkcs11-tool --module $PKCS11_MODULE --login --pin 1234 --keypairgen --key-type rsa:2048 --id 02
+		pkcs11-tool --module $PKCS11_MODULE --login --pin 1234 --keypairgen --key-type EC:secp384r1 --id 03`).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
-	for _, name := range []string{"test/01", "test/02"} {
+	for _, name := range []string{"test/01", "test/02", "test/03"} {
 		require.NoError(t, sign(selfSign(t, New("../../../artifacts/examples"), "pkcs11", name)))
 	}
 }

@@ -55,8 +55,11 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 	for _, key := range authority.Ring.Keys {
 		crl, err := e.crls.get(ctx, key)
 		switch {
+		case errors.Is(err, keyring.ErrNoCRLSign) && key.Phase != keyring.Active,
+			errors.Is(err, certgen.ErrKeyUnavailable) && key.Phase == keyring.Pending:
+			continue // no client can depend on that CRL
 		case errors.Is(err, errNotCurrent), errors.Is(err, certgen.ErrKeyUnavailable):
-			return nil, apierrors.NewServiceUnavailable(err.Error())
+			return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("key %s: %v", key.ID(), err))
 		case errors.Is(err, keyring.ErrNoCRLSign):
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("CA %q has no CRL: %v", name, err))
 		case err != nil:

@@ -8,6 +8,7 @@
 package openapi
 
 import (
+	v1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	v1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -23,8 +24,6 @@ import (
 	version "k8s.io/apimachinery/pkg/version"
 	common "k8s.io/kube-openapi/pkg/common"
 	spec "k8s.io/kube-openapi/pkg/validation/spec"
-
-	v1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
@@ -889,7 +888,7 @@ func schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref common.ReferenceCallback) com
 					},
 					"imported": {
 						SchemaProps: spec.SchemaProps{
-							Description: "imported is true if the key's certificate came from the subresource \"import\".",
+							Description: "imported is true if the key's certificate came from the subresource \"import\", or from files that are no longer configured.",
 							Type:        []string{"boolean"},
 							Format:      "",
 						},

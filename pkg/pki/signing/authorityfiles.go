@@ -82,7 +82,7 @@ func ensureAuthority(ctx context.Context, config signers.Authority, o Options, p
 	if err != nil {
 		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
 	}
-	if found := certgen.KeyTypeOf(pair.Certificate.PublicKey); found != wanted && isRoot(pair.Certificate) {
+	if found := certgen.KeyTypeOf(pair.Certificate.PublicKey); found != wanted && mayBeGenerated(pair.Certificate, pair.Key) {
 		return nil, field.ErrorList{field.Invalid(path.Child("keyAlgorithm"), config.KeyAlgorithm, fmt.Sprintf(
 			"the key in %s is %s, not %s: set keyAlgorithm and keySize to match, or remove ca.crt and ca.key to generate a new CA, which clients must then trust",
 			filepath.Join(o.Dir, config.Name), found, wanted))}
@@ -92,4 +92,9 @@ func ensureAuthority(ctx context.Context, config signers.Authority, o Options, p
 		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
 	}
 	return a, nil
+}
+
+// mayBeGenerated reports whether keyAlgorithm and keySize apply to a stored CA.
+func mayBeGenerated(certificate *x509.Certificate, key crypto.Signer) bool {
+	return isRoot(certificate) && certgen.CA{Signer: key}.External() == nil
 }

@@ -50,7 +50,7 @@ func parseStoredCA(name string, stored StoredCA, wanted certgen.KeyType) (*autho
 	if err != nil {
 		return nil, err
 	}
-	if found := certgen.KeyTypeOf(private.Public()); found != wanted && isRoot(chain[0]) {
+	if found := certgen.KeyTypeOf(private.Public()); found != wanted && mayBeGenerated(chain[0], private) {
 		return nil, fmt.Errorf("the key is %s, but keyAlgorithm and keySize ask for %s", found, wanted)
 	}
 	return newAuthority(name, slices.Concat(chain, others), private)

@@ -70,7 +70,7 @@ signers: [{signerName: example.com/corp, authority: corp}, {signerName: example.
 	await("ca crl provided", "BEGIN X509 CRL.*BEGIN X509 CRL")
 
 	device.Unplug()
-	await("certificate request @late --approve --dns=web.test --signer=example.com/corp --timeout=2s", "external key is unavailable")
+	await("certificate request @late --approve --dns=web.test --signer=example.com/corp --timeout=3s", "cannot sign")
 	await("doctor", `problem +authorities +CA corp: key \w+ cannot sign`)
-	request("provided")
+	await("certificate request @other --approve --dns=web.test --signer=example.com/provided", "Issued certificate")
 }

@@ -4,6 +4,7 @@
 package cli
 
 import (
+	"bytes"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -150,15 +151,16 @@ func TestImportRefusals(t *testing.T) {
 	}
 	good, root := s.root.Sign(csr, 30, offlineroot.CA), s.root.PEM()
 	for want, files := range map[string][2][]byte{
-		"wrong key.*but the CSR of CA corp":            {[]byte(s.read("foreign.pem")), root},
-		"is a leaf":                                    {s.root.Sign(csr, 30, "basicConstraints=CA:FALSE"), root},
-		"needs the key usages keyCertSign and cRLSign": {s.root.Sign(csr, 30, "basicConstraints=CA:TRUE\nkeyUsage=keyCertSign"), root},
-		"expired at":                                   {s.root.Sign(csr, -1, offlineroot.CA), root},
-		"before it would start to sign":                {s.root.Sign(csr, 1, offlineroot.CA), root},
-		"broken chain.*Offline Root.* is missing":      {good, good},
-		"broken chain.*not signed by the key":          {good, offlineroot.New(t, "Offline Root").PEM()},
-		"cannot use this.*critical extensions":         {s.root.Sign(csr, 30, offlineroot.CA+"1.2.3.4=critical,DER:0500"), root},
-		"b.pem: no PEM certificate found":              {good, csr},
+		"wrong key.*but the CSR of CA corp":                    {[]byte(s.read("foreign.pem")), root},
+		"is a leaf":                                            {s.root.Sign(csr, 30, "basicConstraints=CA:FALSE"), root},
+		"needs the key usages keyCertSign and cRLSign":         {s.root.Sign(csr, 30, "basicConstraints=CA:TRUE\nkeyUsage=keyCertSign"), root},
+		"expired at":                                           {s.root.Sign(csr, -1, offlineroot.CA), root},
+		"before it would start to sign":                        {s.root.Sign(csr, 1, offlineroot.CA), root},
+		"broken chain.*Offline Root.* is missing":              {good, good},
+		"broken chain.*not signed by the key":                  {good, offlineroot.New(t, "Offline Root").PEM()},
+		"cannot use this.*critical extensions":                 {s.root.Sign(csr, 30, offlineroot.CA+"1.2.3.4=critical,DER:0500"), root},
+		"allow none of the purposes of signer example.com/web": {s.root.Sign(csr, 30, offlineroot.CA+"extendedKeyUsage=codeSigning"), root},
+		"b.pem: no PEM certificate found":                      {good, csr},
 	} {
 		s.write("a.pem", files[0])
 		s.write("b.pem", files[1])
@@ -225,7 +227,8 @@ func TestProvidedIntermediateIsReplaced(t *testing.T) {
 	}
 	s.fails("ca csr corp", "comes from files")
 
-	replaceFiles()
+	// Like cert-manager's tls.crt, the second file lacks the root.
+	s.write("ca.pem", bytes.TrimSuffix(s.root.Intermediate("Issuing", 30), s.root.PEM()))
 	s.eventually("ca list", `^NAME.*corp +\w+ +Retiring`)
 	s.moves("moved")
 	s.restart(replaceFiles)
@@ -233,30 +236,34 @@ func TestProvidedIntermediateIsReplaced(t *testing.T) {
 	s.moves("moved")
 	s.revoke("revoked")
 
+	// A replica can start with outdated files.
+	active := s.chain("moved")[1]
+	s.restart(func() { s.write("ca.pem", []byte(first)) })
+	s.eventually("ca list", "its files on the leader have the earlier key")
 	s.ok("ca retire corp --force", `1 machine:\n  DNS:idle.*still valid under its root.*no longer trusts`)
 	s.machine().fails("certificate renew @idle --force", "")
 	s.ok("certificate list --state=retired --name=idle", "idle.corp.test")
 	s.machine().ok("certificate renew @moved --force", "Renewed")
 
 	// Outdated files do not bring a retired key back.
-	active := s.chain("moved")[1]
-	s.restart(func() { s.write("ca.pem", []byte(first)) })
+	s.restart(func() {})
 	s.machine().fails("certificate renew @idle --force", "")
 	s.machine().ok("certificate renew @moved --force", "Renewed")
 	if !s.chain("moved")[1].Equal(active) {
 		t.Error("the issuer has changed")
 	}
 
-	// Without files, the CA gets a generated root instead of the copy.
+	// Without files, the CA keeps its keys, and rotates by import.
 	s.configure("")
-	s.eventually("ca rotate corp", "Published the new root")
-	s.machine().fails("certificate renew @moved --force", "")
+	s.eventually("ca csr corp", "BEGIN CERTIFICATE REQUEST")
+	s.rotate("", "")
+	s.moves("moved")
 }
 
 func TestKeyInADevice(t *testing.T) {
 	s := newSubordinate(t)
 	s.restart(func() { s.configure("externalKey: {program: device, name: first}") })
-	s.ok("doctor", "warning.*not in the device yet")
+	s.ok("doctor", "warning.*outside the device")
 	s.rotate("", "")
 	s.ok("ca retire corp", "no longer trusts")
 	s.enroll("moved")
@@ -283,22 +290,23 @@ func TestKeyInADevice(t *testing.T) {
 	s.ok("ca crl corp", "X509 CRL") // the last ones are still complete
 	s.restart(func() {})
 	s.eventually("doctor", `1 problem.*cannot sign \(key program device: exit status 3\)`)
-	metrics := ts.MustSend(t, ts.Request{Config: s.restConfig(), Path: "/metrics"})
-	if !regexp.MustCompile(`pinnace_external_key_available{authority="corp",key="\w+"} 0`).Match(metrics.Raw) {
-		t.Error("the metric does not show the key as unavailable")
-	}
+	require.Until(t, "the metric to show the key as unavailable", func() bool {
+		metrics := ts.MustSend(t, ts.Request{Config: s.restConfig(), Path: "/metrics"})
+		return regexp.MustCompile(`pinnace_external_key_available{authority="corp",key="\w+"} 0`).Match(metrics.Raw)
+	})
 	s.fails("ca crl corp", "no current CRL")
 	waiting := s.start("certificate request @csr --approve --via-csr --signer=example.com/web --dns=csr.corp.test")
 	s.ok("certificate request @other --approve --via-csr --signer=example.com/other --dns=other.test", "Issued")
 	s.ok("ca crl other", "X509 CRL")
+	require.Until(t, "the command to name the cause", func() bool { return strings.Contains(waiting.stderr.String(), "cannot sign") })
 	plugIn()
 	waiting.exits(0, "Issued")
 	s.machine().ok(enroll, "Issued")
 	s.eventually("doctor", "no CA reports a problem")
 
 	// A leaked data directory has no key of the device.
-	s.ok("ca retire corp --force", "no longer trusts")
 	s.ok("ca replace --all", "CA corp keeps key")
+	s.ok("ca list", `corp +\w+ +Retiring`)
 	s.ok("certificate request @after --approve --signer=example.com/web --dns=after.corp.test", "Issued")
 	s.chain("after")
 }
@@ -313,4 +321,22 @@ func TestProvidedCertificateWithKeyInADevice(t *testing.T) {
 	s.eventually("ca list", "^NAME")
 	s.enroll("web")
 	s.revoke("web")
+}
+
+func TestSelfSignedKeyInADevice(t *testing.T) {
+	s := newSubordinate(t)
+	s.device.Generate("first", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-384")
+	s.restart(func() { s.configure("externalKey: {program: device, name: first}") })
+	s.ok("ca csr corp", "")
+	s.write("ca.crt", offlineroot.OpenSSL(t, nil, "req", "-x509", "-subj", "/CN=Root", "-key", s.device.Dir+"/first.key"))
+	s.ok("ca import corp @ca.crt", "signs from")
+
+	// A key that has signed nothing does not hold up the CRL of the one that signs.
+	plugIn := s.device.Unplug()
+	s.ok("ca crl corp", "X509 CRL")
+	plugIn()
+	s.ok("ca import corp @ca.crt --publish-for=0s", "signs now")
+	s.restart(func() {})
+	s.enroll("web")
+	s.verify("web")
 }

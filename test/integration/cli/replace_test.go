@@ -171,13 +171,6 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 	first, second := newIntermediate("first"), newIntermediate("second")
 	configure("{name: unused}, {name: corp, "+first+"}", "{signerName: example.com/unused, authority: unused}")
 	config := ts.StartProcess(t, s.dir, "--signers-config="+filepath.Join(files, "signers")).Config
-	awaitMessage := func(t *testing.T, want bool) {
-		t.Helper()
-		require.Eventually(t, func() error {
-			status := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"})
-			return ts.DiffError(want, strings.Contains(status.Text("items.0.status.message"), "cannot be revoked"))
-		})
-	}
 	s.ok("ca bundle example.com/unused", "BEGIN")
 
 	t.Run("a user-provided root that is named like a generated one is not replaced", func(t *testing.T) {
@@ -188,12 +181,13 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 			t.Error("the provided CA was overwritten")
 		}
 	})
-	t.Run("a replaced intermediate is reported", func(t *testing.T) {
+	t.Run("the previous key of an intermediate can be discarded", func(t *testing.T) {
 		configure("{name: corp, "+second+"}", "")
-		awaitMessage(t, true)
-		adminOf(t, s.dir).ok("ca list", `Warning: CA corp: key \w+ of "CN=intermediate" was replaced`)
-		configure("{name: corp, "+second+"}, {name: corp-old, "+first+"}", "")
-		awaitMessage(t, false)
+		require.Eventually(t, func() error {
+			status := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities/corp"})
+			return ts.DiffError("Retiring", status.Text("status.keys.0.phase"))
+		})
+		adminOf(t, s.dir).fails("ca replace corp", `corp was not replaced.*is still valid under its root.*CA corp: key \w+ still signs; discarded`)
 	})
 	t.Run("the old root stays trusted for certificates that have no IssuedCertificate", func(t *testing.T) {
 		s := adminOf(t, s.dir)

@@ -66,6 +66,8 @@ type Controller struct {
 	AdminExpiry func() time.Time
 	// Stored returns the names of the CAs in the data directory. It is required only if the server has its own CA.
 	Stored func() ([]string, error)
+	// FileKeyID, if set, returns the key in the files of a CA, or "" if it has none.
+	FileKeyID func(authority string) string
 	// Propagation is the maximum time that a replica takes to apply a changed key ring. OwnStaleness is how long a replica keeps
 	// trusting its cached copy of the server's own CA while it cannot reach etcd.
 	Propagation, OwnStaleness time.Duration
@@ -171,6 +173,9 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	r := rotation{
 		Authority: authority, object: object, propagation: c.Propagation, revocationDelay: c.Propagation, leakedKeyIDs: leakedKeyIDs,
 		lastRecordedExpiry: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
+	}
+	if c.FileKeyID != nil {
+		r.fileKeyID = c.FileKeyID(authority.Name)
 	}
 	var unused []string
 	var unusedErr error

@@ -41,9 +41,9 @@ func (f *fixture) Refresh(context.Context) error {
 	return nil
 }
 
-func (f *fixture) Update(_ context.Context, authority string, ring keyring.Ring) error {
+func (f *fixture) Update(ctx context.Context, authority string, ring keyring.Ring) error {
 	f.rings[authority] = ring
-	return nil
+	return f.Refresh(ctx)
 }
 
 func newRing(t *testing.T, name string, issuer *certgen.CA) keyring.Ring {

@@ -101,7 +101,7 @@ func (i Intermediates) csr(ctx context.Context, name string, query url.Values, _
 			options.Subject, err = subject.Marshal()
 		}
 		if err != nil {
-			return nil, apierrors.NewBadRequest("invalid subject: " + err.Error())
+			return nil, apierrors.NewBadRequest(fmt.Sprintf("invalid subject: %v; the form is CN=Issuing CA,O=Example", err))
 		}
 	}
 	ring, err := i.change(ctx, name, func(authority Authority) (_ keyring.Ring, err error) {

@@ -4,33 +4,42 @@
 package controller
 
 import (
-	"fmt"
+	"crypto/x509"
 	"slices"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // WithFiles returns the key ring in which the CA from the configured files signs. The previous key becomes Retiring.
-// The revision is unchanged if that CA signs already.
-func (a Authority) WithFiles(ca certgen.CA, now time.Time) (keyring.Ring, error) {
+// The revision is unchanged if that CA signs already, or if its files may just be outdated: a retired key never comes
+// back, and a Retiring one does not at startup.
+func (a Authority) WithFiles(ca certgen.CA, atStartup bool, now time.Time) keyring.Ring {
+	// Complete the chain as loading ca.crt would. That also keeps the root in the trust bundle.
+	chain, _, err := userfile.OrderChain(slices.Concat(ca.Chain, a.knownIssuers()), ca.Signer)
+	if err == nil && len(chain) > len(ca.Chain) {
+		ca.Chain = chain
+	}
 	next, previous := keyring.Key{CA: ca, Phase: keyring.Active, Source: keyring.Files}, a.Ring.Active()
 	switch {
-	case slices.Contains(a.Ring.Former, ca.ID()):
-		// A replica with outdated files must not bring back a key that has leaked.
-		return a.Ring, fmt.Errorf("key %s in its files was retired, so key %s still signs", ca.ID(), previous.ID())
-	case previous.ID() != ca.ID():
-		previous.Phase = keyring.Retiring
-		previous.RetireAt = earliest(rotation{Authority: a, now: now}.latestPossibleExpiry(), previous.NotAfter())
-		return a.Ring.With(previous, next), nil
-	case previous.Equal(ca):
-		return a.Ring, nil
+	case previous.Equal(ca), slices.Contains(a.Ring.Former, ca.ID()):
+		return a.Ring
+	case previous.ID() == ca.ID():
+		return a.Ring.With(next)
+	case atStartup && a.Ring.Has(ca.ID()):
+		return a.Ring
 	}
-	return a.Ring.With(next), nil
+	previous.Phase = keyring.Retiring
+	previous.RetireAt = earliest(rotation{Authority: a, now: now}.latestPossibleExpiry(), previous.NotAfter())
+	return a.Ring.With(previous, next)
 }
 
-// WithoutFiles returns the key ring of a CA whose files are no longer configured: a generated root replaces their keys.
-func (a Authority) WithoutFiles(now time.Time) (keyring.Ring, error) {
-	return a.Ring.ReplacedWith(a.Name, a.keyType(), now)
+// knownIssuers returns the certificates in the ring that can continue a chain.
+func (a Authority) knownIssuers() (issuers []*x509.Certificate) {
+	for _, key := range a.Ring.Keys {
+		issuers = append(issuers, key.Chain[min(1, len(key.Chain)-1):]...)
+	}
+	return issuers
 }

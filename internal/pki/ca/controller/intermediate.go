@@ -99,7 +99,7 @@ func (a Authority) nextKey(o CSROptions) (crypto.Signer, error) {
 		return nil, inTheWay()
 	case last != nil:
 		return last.Signer, nil
-	case !hasType && a.Ring.Active().Source == keyring.Imported:
+	case !hasType && a.Ring.Active().IsIntermediate():
 		return certgen.KeyTypeOf(a.Ring.Active().Certificate().PublicKey).Generate()
 	}
 	return cmp.Or(o.KeyType, a.keyType()).Generate()
@@ -169,7 +169,7 @@ func (a Authority) keyFor(certificates []*x509.Certificate) (keyring.Key, error)
 		return key, nil
 	}
 	lowest := userfile.Lowest(certificates)
-	if key, known := a.Ring.Key(certid.Key(lowest)); known && key.Source == keyring.Imported && key.Phase != keyring.Retiring {
+	if key, known := a.Ring.Key(certid.Key(lowest)); known && key.Source != "" && key.Phase != keyring.Retiring {
 		return key, nil
 	}
 	what := fmt.Sprintf("certificate %q is for key %s", certrecords.Name(lowest.RawSubject), certid.Key(lowest))
@@ -193,10 +193,7 @@ func (a Authority) buildChain(certificates []*x509.Certificate, key crypto.Signe
 		return n
 	}
 	slices.SortStableFunc(candidates, func(a, b *x509.Certificate) int { return cmp.Compare(rank(a), rank(b)) })
-	for _, known := range a.Ring.Keys {
-		candidates = append(candidates, known.Chain[1:]...)
-	}
-	chain, others, err := userfile.OrderChain(candidates, key)
+	chain, others, err := userfile.OrderChain(append(candidates, a.knownIssuers()...), key)
 	if err != nil {
 		return nil, err
 	}
@@ -217,6 +214,9 @@ func (a Authority) buildChain(certificates []*x509.Certificate, key crypto.Signe
 	for _, certificate := range chain {
 		if !now.Before(certificate.NotAfter) {
 			return nil, fmt.Errorf("certificate %q expired at %s", certrecords.Name(certificate.RawSubject), formatTime(certificate.NotAfter))
+		}
+		if algorithm := certificate.SignatureAlgorithm; certificate != top && (algorithm == x509.SHA1WithRSA || algorithm == x509.ECDSAWithSHA1) {
+			return nil, fmt.Errorf("certificate %q is signed with SHA-1, which clients reject", certrecords.Name(certificate.RawSubject))
 		}
 	}
 	return chain, nil

@@ -30,6 +30,8 @@ type rotation struct {
 	now    time.Time
 	// propagation is how long other replicas may take to load a change.
 	propagation time.Duration
+	// fileKeyID is the key in this replica's files, if the CA has any.
+	fileKeyID string
 	// revocationDelay is how long other replicas may keep trusting a removed key.
 	revocationDelay time.Duration
 	// leakedKeyIDs lists the keys that have leaked. A CA that contains one of these keys must be replaced.
@@ -102,7 +104,7 @@ func (r rotation) without(key keyring.Key) keyring.Ring {
 
 // canReplaceActive is false for a key that only the user can replace, because it is in the user's own files.
 func (r rotation) canReplaceActive() bool {
-	return r.Generated || !r.FromFiles() && r.Ring.Active().Source == keyring.Imported
+	return r.Generated || !r.FromFiles() && r.Ring.Active().Source != ""
 }
 
 func (r rotation) mustReplace() bool {
@@ -113,7 +115,7 @@ func (r rotation) mustReplace() bool {
 
 // discardLeaked keeps an Active key that another CA has certified if it can, because a new one needs that CA.
 func (r rotation) discardLeaked() (next keyring.Ring, change string, err error) {
-	next, change = r.Ring.Purged(), "Discarded the other keys of a CA on request"
+	next, change = r.Ring.Purged(r.leakedKeyIDs), "Discarded the leaked keys of a CA on request"
 	if active := r.Ring.Active(); r.Generated || r.canReplaceActive() && slices.Contains(r.leakedKeyIDs, active.ID()) {
 		next, err = r.Ring.ReplacedWith(r.Name, r.keyType(), r.now)
 		change = "Replaced all keys of a CA on request"

@@ -39,7 +39,7 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 			ID: key.ID(), Phase: pkiv1alpha1.KeyPhase(key.Phase), Subject: certrecords.Name(key.Certificate().RawSubject),
 			NotAfter: metav1.NewTime(key.NotAfter()), Root: string(userfile.EncodeCertificates(key.Root())),
 			Intermediates: string(userfile.EncodeCertificates(key.Chain[:len(key.Chain)-1]...)),
-			Imported:      key.Source == keyring.Imported,
+			Imported:      key.Source != "" && !r.FromFiles(),
 		}
 		if next := r.nextPhaseTime(key); !next.IsZero() {
 			entry.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
@@ -110,8 +110,11 @@ func (r rotation) sourceProblem() string {
 	case r.FromFiles() && active.IsIntermediate() && active.Source != keyring.Files:
 		return "the server cannot keep a copy of this key, so replacing its files would lock out its clients; " +
 			"the server's log has the cause"
+	case r.fileKeyID != "" && r.fileKeyID != active.ID():
+		return fmt.Sprintf("its files on the leader have the earlier key %s, which does not sign; "+
+			"update them, or give them a new key", r.fileKeyID)
 	case !r.FromFiles() && r.Config.ExternalKey != nil && active.External() == nil && pending.External() == nil:
-		return "the key that signs is not in the device yet; " + r.renewalAdvice()
+		return "it still signs with a key outside the device; " + r.renewalAdvice()
 	}
 	return ""
 }

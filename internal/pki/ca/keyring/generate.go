@@ -55,20 +55,28 @@ func (r Ring) ReplacedWith(authority string, keyType certgen.KeyType, now time.T
 	if err != nil {
 		return Ring{}, err
 	}
-	next := r.keepingOnly(key)
-	next.Replacement = key.ID()
+	key.Phase = Active
+	next := r.keepingOnly([]Key{key})
+	next.Replacement, next.Request = key.ID(), nil
 	return next, nil
 }
 
-// Purged is like Replaced, but keeps the Active key.
-func (r Ring) Purged() Ring { return r.keepingOnly(r.Active()) }
+// Purged returns the next revision of the ring without the leaked keys, and with a new SharingKey. The Active key stays.
+func (r Ring) Purged(leaked []string) Ring {
+	next := r.keepingOnly(slices.DeleteFunc(slices.Clone(r.Keys), func(key Key) bool {
+		return key.Phase != Active && slices.Contains(leaked, key.ID())
+	}))
+	if r.Request != nil && (certgen.CA{Signer: r.Request.Signer}).External() == nil {
+		next.Request = nil
+	}
+	return next
+}
 
-func (r Ring) keepingOnly(key Key) Ring {
+func (r Ring) keepingOnly(keys []Key) Ring {
 	next := r.With()
-	key.Phase = Active
-	next.Keys, next.Request, next.Former = []Key{key}, nil, slices.Clone(r.Former)
+	next.Keys, next.Former = keys, slices.Clone(r.Former)
 	for _, old := range r.Keys {
-		if old.ID() != key.ID() {
+		if !next.Has(old.ID()) {
 			next.Former = append(next.Former, old.ID())
 		}
 	}

@@ -79,12 +79,12 @@ func (r Removal) RemovedIDs() (ids []string) {
 }
 
 // PlanReplacement returns the removal of the keys that the server can discard after a leak. The CA must come from Refresh, so
-// that its key list is current. An Active key stays if the user provided it, or with keepExternal if it is in a device.
+// that its key list is current. An Active key that the user provided stays. With keepExternal, so do keys in a device.
 func PlanReplacement(authority *pkiv1alpha1.CertificateAuthority, keepExternal bool) Removal {
 	status := authority.Status
 	return Removal{authority, slices.DeleteFunc(slices.Clone(status.Keys), func(key pkiv1alpha1.AuthorityKey) bool {
-		replaceable := status.Generated || key.Imported && !status.FromFiles && (key.Program == "" || !keepExternal)
-		return key.Phase == pkiv1alpha1.KeyActive && !replaceable
+		inFiles := !status.Generated && !key.Imported && key.Phase == pkiv1alpha1.KeyActive
+		return inFiles || keepExternal && key.Program != ""
 	})}
 }
 

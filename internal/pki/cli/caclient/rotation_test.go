@@ -86,8 +86,8 @@ func TestKeyChanges(t *testing.T) {
 	removal, err = a.AwaitRemoval(t.Context(), removals[0])
 	check("Replace", removal.CertificateAuthority, err, "new Active")
 
-	if _, err := fakeAuthority(t, false).Rotate(t.Context(), "web", nil); err == nil || !strings.Contains(err.Error(), "comes from files") {
-		t.Errorf("Rotate returned %v, want an error that the CA comes from files", err)
+	if _, err := fakeAuthority(t, false).Rotate(t.Context(), "web", nil); err == nil || !strings.Contains(err.Error(), "pinnace ca csr web") {
+		t.Errorf("Rotate returned %v, want the advice to request a certificate", err)
 	}
 }
 

@@ -95,7 +95,7 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		case err != nil:
 			status = fmt.Sprintf("Waiting for the server: %v", err)
 		default:
-			csr, status = current, g.progress(current, program)
+			csr, status = current, g.progress(ctx, current, program)
 		}
 		if status != "" && status != reported {
 			g.report("%s", status)
@@ -104,11 +104,17 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 	}
 }
 
-func (g *Group) progress(csr *certificatesv1.CertificateSigningRequest, program string) string {
+func (g *Group) progress(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, program string) string {
 	switch state, _ := certificaterequests.StateOf(csr); state {
 	case certificaterequests.Pending:
 		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(csr), program, g.ApproveArguments(csr.Name))
 	case certificaterequests.Unissued:
+		if g.pki != nil {
+			authority, err := Authorities{pki: g.pki}.forSigner(ctx, csr.Spec.SignerName)
+			if err == nil && authority.Status.Message != "" {
+				return fmt.Sprintf("Waiting for %s. CA %s reports: %s", awaited(csr), authority.Name, authority.Status.Message)
+			}
+		}
 		return "Waiting for " + awaited(csr)
 	}
 	return ""

@@ -112,7 +112,7 @@ type AuthorityKey struct {
 	// intermediates are the certificates of the key's chain below the root, in PEM form, starting with its own.
 	// +optional
 	Intermediates string `json:"intermediates,omitempty"`
-	// imported is true if the key's certificate came from the subresource "import".
+	// imported is true if the key's certificate came from the subresource "import", or from files that are no longer configured.
 	// +optional
 	Imported bool `json:"imported,omitempty"`
 	// program is the key program, if the key is in a device.
