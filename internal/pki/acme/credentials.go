@@ -134,17 +134,34 @@ func (s *Server) credentialOf(ctx context.Context, account *pkiv1alpha1.ACMEAcco
 	} else if err != nil {
 		return nil, err
 	}
+	if source == fromCache { // the rest reads etcd
+		return credential, s.checkNotEnded(credential)
+	}
 	return credential, s.checkCredential(ctx, credential)
 }
 
 // checkCredential fails if a leaked key or a revoked login may have created a credential, or a restore revived it.
 func (s *Server) checkCredential(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {
+	if err := s.Revocations.Confirm(ctx); err != nil {
+		return err
+	}
+	if err := s.checkNotEnded(credential); err != nil || s.backend.CheckHold == nil {
+		return err
+	}
+	if err := s.backend.CheckHold(ctx, credential); err != nil {
+		return unavailable(`the account may be on hold after a restore; if so, an administrator ends the hold with "certificate resume-renewals"`)
+	}
+	return nil
+}
+
+// checkNotEnded uses only what this replica has in memory.
+func (s *Server) checkNotEnded(credential *pkiv1alpha1.ACMECredential) error {
 	authority, found := s.authorityOf(credential.Spec.SignerName)
 	if !found {
 		return unavailable("the server does not run signer %q now", credential.Spec.SignerName)
 	}
 	key, err := s.serverKey(authority)
-	if err := cmp.Or(err, s.Revocations.Confirm(ctx), s.backend.CheckKeys()); err != nil {
+	if err := cmp.Or(err, s.backend.CheckKeys()); err != nil {
 		return err
 	}
 	switch own := s.Catalog.Own; {
@@ -154,11 +171,6 @@ func (s *Server) checkCredential(ctx context.Context, credential *pkiv1alpha1.AC
 		return forbidden("credential %s is from before the server's CA was replaced", credential.Name)
 	case s.Revocations.LoginRevoked(issuance.UserOf(credential.Status.Creator)):
 		return forbidden("credential %s was created with a login that is now revoked", credential.Name)
-	case s.backend.CheckHold == nil:
-		return nil
-	}
-	if err := s.backend.CheckHold(ctx, credential); err != nil {
-		return unavailable(`the account may be on hold after a restore; if so, an administrator ends the hold with "certificate resume-renewals"`)
 	}
 	return nil
 }

@@ -37,6 +37,8 @@ type authority struct {
 	// constrained is true if a CA in the chain has name, policy or extended key usage constraints (RFC 5280, 4.2.1.10 to
 	// 4.2.1.12).
 	constrained bool
+	// complete is true if the chain ends in a root. Finding that out costs as much as checking a CSR.
+	complete bool
 }
 
 // newAuthority validates a generated or user-provided CA. The first certificate is the CA's own.
@@ -99,7 +101,7 @@ func (a *authority) add(i int, certificate *x509.Certificate) error {
 		a.constrained = a.constrained || findExtension(certificate.Extensions, oid) != nil
 	}
 	// Omit the root: clients must already have it, and must not trust one that a peer sends.
-	if !isRoot(certificate) {
+	if a.complete = isRoot(certificate); !a.complete {
 		a.intermediatesPEM = append(a.intermediatesPEM, userfile.EncodeCertificates(certificate)...)
 	}
 	return nil

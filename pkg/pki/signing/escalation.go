@@ -65,7 +65,7 @@ func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
 // know. A client can present such intermediates.
 func (a *authority) mayChainTo(roots []*x509.Certificate) bool {
 	between := len(a.Chain) + 1
-	return !isRoot(a.Root()) &&
+	return !a.complete &&
 		slices.ContainsFunc(roots, func(root *x509.Certificate) bool {
 			// Go does not limit the path length below a root that has no basic constraints.
 			return !root.BasicConstraintsValid || root.MaxPathLen < 0 || root.MaxPathLen >= between

@@ -44,7 +44,7 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	// root, clients treat the top certificate as an intermediate and do enforce those constraints.
 	top := a.Chain[last]
 	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.Chain)
-	if requiresPolicy && len(certificate.Policies) == 0 && !isRoot(top) {
+	if requiresPolicy && len(certificate.Policies) == 0 && !a.complete {
 		return fmt.Errorf("%s requires a certificate policy", subjectOf(top))
 	}
 	return nil
