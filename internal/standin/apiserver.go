@@ -55,6 +55,7 @@ func (s *APIServer) Check() error {
 
 // complete adds the validation errors to those found earlier.
 func (s *APIServer) complete(earlier error) (options.CompletedOptions, error) {
+	s.options.LoopbackHTTP2 = !s.stopsGracefully()
 	completed, err := s.options.Complete()
 	if err == nil {
 		err = completed.Validate()
@@ -131,8 +132,7 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 		return err
 	}
 
-	// A graceful shutdown waits for the test's connections, and only an audit log needs it: etcd has synced every write.
-	graceful := o.Audit.LogOptions.Path != "" || o.Audit.WebhookOptions.ConfigFile != ""
+	graceful := s.stopsGracefully()
 	running := ctx
 	if !graceful {
 		running = context.WithoutCancel(ctx)
@@ -153,6 +153,12 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 		return <-exited
 	}
 	return nil
+}
+
+// stopsGracefully reports whether there is an audit log. Nothing else needs a graceful shutdown, which waits for the
+// test's connections: etcd has synced every write.
+func (s *APIServer) stopsGracefully() bool {
+	return s.options.Audit.LogOptions.Path != "" || s.options.Audit.WebhookOptions.ConfigFile != ""
 }
 
 // answerHealthCheck responds to envtest's poll of /healthz once the server is ready. The real endpoint passes earlier than

@@ -224,6 +224,9 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	}
 	config.PublicAddress = serving.PublicAddress(secureServing.BindAddress)
 	config.LoopbackClientConfig.DisableCompression = true
+	if c.options.LoopbackHTTP2 {
+		config.LoopbackClientConfig.Wrap(loopback.DialOnce())
+	}
 
 	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")

@@ -33,8 +33,10 @@ func (c *Config) extensionClientConfig() *rest.Config {
 // types do not support protobuf.
 func (c *Config) loopbackConfig() *rest.Config {
 	config := rest.CopyConfig(c.Generic.LoopbackClientConfig)
-	// Use HTTP/1.1. An idle HTTP/2 client does not close its connection on GOAWAY, which would delay shutdown by a second.
-	config.NextProtos = []string{"http/1.1"}
+	if !c.options.LoopbackHTTP2 {
+		// An idle HTTP/2 client does not close its connection on GOAWAY, which would delay shutdown by a second.
+		config.NextProtos = []string{"http/1.1"}
+	}
 	return config
 }
 

@@ -88,6 +88,10 @@ type Options struct {
 	// ignored in aggregated mode.
 	AuthorizationConfigFile string
 
+	// LoopbackHTTP2 makes the watches of the server's own clients share a connection, which saves memory and TLS
+	// handshakes if there are many kinds. It can delay a graceful shutdown by a second.
+	LoopbackHTTP2 bool
+
 	// Cluster configures aggregated mode. It is nil in standalone mode.
 	Cluster *Cluster
 	// Authentication configures authentication in standalone mode. It is nil in aggregated mode.
