@@ -12,6 +12,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 	"github.com/pinnace-io/pinnace/internal/kubekinds"
+	_ "github.com/pinnace-io/pinnace/internal/standin/etcdrole/early" // runs envtest's etcd without the rest
 )
 
 func main() {

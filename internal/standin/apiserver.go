@@ -20,6 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 	"github.com/pinnace-io/pinnace/internal/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -90,8 +91,8 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 		err = errors.Join(err, os.RemoveAll(s.tempDir))
 	}
 	// After a failed start, envtest tries again with the same directory.
-	if s.started.Load() || errors.Is(context.Cause(ctx), errTestExited) {
-		err = errors.Join(err, removeIfTemporary(s.flags.certDir))
+	if s.started.Load() || errors.Is(context.Cause(ctx), etcdrole.ErrTestExited) {
+		err = errors.Join(err, etcdrole.RemoveIfTemporary(s.flags.certDir))
 	}
 	return err
 }
@@ -99,7 +100,7 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 // selectStorage uses embedded etcd in the directory of the stand-in for etcd, unless --etcd-servers names a real etcd.
 func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) {
 	transport := &s.options.Etcd.StorageConfig.Transport
-	dataDir, err := attach(ctx, distinct(transport.ServerList), stop)
+	dataDir, err := etcdrole.Attach(ctx, distinct(transport.ServerList), stop)
 	if dataDir != "" {
 		s.options.DataDir, transport.ServerList = dataDir, nil
 	}
@@ -181,4 +182,15 @@ func (s *APIServer) answerHealthCheck(config *genericapiserver.Config, ready <-c
 			next.ServeHTTP(w, r)
 		})
 	}
+}
+
+// isDiscarded reports whether output goes to /dev/null.
+func isDiscarded(output io.Writer) bool {
+	file, ok := output.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	null, nullErr := os.Stat(os.DevNull)
+	return err == nil && nullErr == nil && os.SameFile(info, null)
 }

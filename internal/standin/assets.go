@@ -15,14 +15,15 @@ import (
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
 )
 
 // Command is the subcommand that the scripts run. Its arguments are the role, the ID of the test process, and the role's flags.
-const Command = "envtest-stand-in"
+const Command = etcdrole.Command
 
 // The roles are also the names of the scripts.
 const (
-	RoleEtcd      = "etcd"
+	RoleEtcd      = etcdrole.Role
 	RoleAPIServer = "kube-apiserver"
 )
 

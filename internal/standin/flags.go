@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
 	"k8s.io/apiserver/pkg/server/options"
 	cliflag "k8s.io/component-base/cli/flag"
 
+	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/internal/testkinds"
 )
 
@@ -42,7 +42,7 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
 	// These flags concern kubelets, the aggregator, or test kinds that this server lacks. Using those is an error of its own.
-	ignore(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port service-cluster-ip-range service-node-port-range
+	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port service-cluster-ip-range service-node-port-range
 		default-not-ready-toleration-seconds default-unreachable-toleration-seconds
 		kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-preferred-address-types kubelet-timeout
 		proxy-client-cert-file proxy-client-key-file
@@ -50,22 +50,10 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 		service-account-signing-key-file`,
 		"aggregator-reject-forwarding-redirect enable-aggregator-routing service-account-extend-token-expiration service-account-lookup")
 	// These flags only tune the server.
-	ignore(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval etcd-healthcheck-timeout
+	etcdrole.IgnoreFlags(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval etcd-healthcheck-timeout
 		etcd-readycheck-timeout insecure-bind-address lease-reuse-duration-seconds storage-backend watch-cache-sizes`,
 		"alsologtostderr logtostderr permit-address-sharing permit-port-sharing watch-cache")
 	return sets
-}
-
-// ignore defines flags without effect, unless they exist. The names are separated by white space, and the second list names the boolean flags.
-func ignore(flags *pflag.FlagSet, names, booleans string) {
-	ignored := pflag.NewFlagSet("", pflag.ContinueOnError)
-	for name := range strings.FieldsSeq(names) {
-		ignored.String(name, "", "")
-	}
-	for name := range strings.FieldsSeq(booleans) {
-		ignored.Bool(name, false, "")
-	}
-	flags.AddFlagSet(ignored)
 }
 
 // translate applies kube-apiserver's flags to the options, and rejects those whose effect Pinnace cannot provide.

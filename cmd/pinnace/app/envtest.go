@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/standin"
+	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
@@ -212,10 +213,10 @@ exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
 				cmd.Println(map[string]string{standin.RoleEtcd: "etcd Version: " + strings.TrimPrefix(info.Etcd, "v"), standin.RoleAPIServer: "Kubernetes " + info.Kubernetes}[role])
 				return nil
 			}
-			ctx := standin.WithParent(cmd.Context(), parent)
+			ctx := etcdrole.WithParent(cmd.Context(), parent)
 			configureProcess(ctx) // the output is a pipe that closes with the test, and must not end the process before it has cleaned up
 			if role == standin.RoleEtcd {
-				return standin.RunEtcd(ctx, args)
+				return etcdrole.Run(ctx, args)
 			}
 			defaults, err := customDefaults(options.NewStandalone, o)
 			if err != nil {

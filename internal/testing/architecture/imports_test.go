@@ -122,6 +122,22 @@ func TestServerLinksNoTestingCode(t *testing.T) {
 	}
 }
 
+// The stand-in for etcd would have to wait for the initialization of any Kubernetes package that it imports.
+func TestEtcdStandInImportsNoKubernetes(t *testing.T) {
+	t.Parallel()
+	dependOnSources(t)
+	const early = modulePath + "/internal/standin/etcdrole/early"
+	output, err := exec.CommandContext(t.Context(), "go", "list", "-deps", early).Output()
+	if err != nil {
+		t.Fatalf("could not list the dependencies of %s: %v", early, err)
+	}
+	for path := range strings.FieldsSeq(string(output)) {
+		if strings.Contains(path, "k8s.io/") {
+			t.Errorf("%s depends on %s", early, path)
+		}
+	}
+}
+
 func TestCheckImport(t *testing.T) {
 	t.Parallel()
 	const onlyAdapters = "which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and " +

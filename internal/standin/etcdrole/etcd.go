@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package standin
+// Package etcdrole is the stand-in for envtest's etcd, and the part of the stand-in for kube-apiserver that talks to
+// it. It must import no Kubernetes package; see package early.
+package etcdrole
 
 import (
 	"context"
@@ -33,8 +35,8 @@ type attachment struct {
 // detachTimeout limits how long the stand-in for etcd waits for the server to exit, before it removes the server's data.
 const detachTimeout = 10 * time.Second
 
-// RunEtcd acts as envtest's etcd until ctx is done.
-func RunEtcd(ctx context.Context, args []string) error {
+// Run acts as envtest's etcd until ctx is done.
+func Run(ctx context.Context, args []string) error {
 	dataDir, address, flagErr := parseEtcdFlags(args)
 	if dataDir == "" || address == "" {
 		return errors.Join(flagErr, errors.New("the stand-in for etcd needs --data-dir, and an http URL in --listen-client-urls"))
@@ -49,7 +51,7 @@ func RunEtcd(ctx context.Context, args []string) error {
 	}
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
-		return errors.Join(err, removeIfTemporary(dataDir))
+		return errors.Join(err, RemoveIfTemporary(dataDir))
 	}
 	server := &http.Server{Handler: etcdHandler(ctx, offer), Protocols: &http.Protocols{}}
 	server.Protocols.SetHTTP1(true)
@@ -63,7 +65,7 @@ func RunEtcd(ctx context.Context, args []string) error {
 	}
 	wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), detachTimeout)
 	defer cancel()
-	return errors.Join(err, server.Shutdown(wait), removeIfTemporary(dataDir))
+	return errors.Join(err, server.Shutdown(wait), RemoveIfTemporary(dataDir))
 }
 
 func etcdHandler(running context.Context, offer attachment) http.Handler {
@@ -95,12 +97,12 @@ func etcdHandler(running context.Context, offer attachment) http.Handler {
 
 // parseEtcdFlags returns the values that it could parse, even on error.
 func parseEtcdFlags(args []string) (dataDir, address string, err error) {
-	flags := pflag.NewFlagSet(RoleEtcd, pflag.ContinueOnError)
+	flags := pflag.NewFlagSet(Role, pflag.ContinueOnError)
 	flags.ParseErrorsAllowlist.UnknownFlags = true
 	flags.StringVar(&dataDir, "data-dir", "", "")
 	urls := flags.StringSlice("listen-client-urls", nil, "")
 	// These flags concern peers, logs and tuning, which a test cannot observe through the Kubernetes API.
-	ignore(flags, `advertise-client-urls auto-compaction-mode auto-compaction-retention backend-batch-interval backend-batch-limit
+	IgnoreFlags(flags, `advertise-client-urls auto-compaction-mode auto-compaction-retention backend-batch-interval backend-batch-limit
 		election-timeout heartbeat-interval initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
 		listen-peer-urls log-format log-level log-outputs logger max-snapshots max-txn-ops max-wals name quota-backend-bytes
 		snapshot-count watch-progress-notify-interval experimental-watch-progress-notify-interval`, "debug enable-v2 unsafe-no-fsync")
@@ -118,9 +120,9 @@ func parseEtcdFlags(args []string) (dataDir, address string, err error) {
 	return dataDir, address, errors.Join(errs...)
 }
 
-// attach asks the stand-in for etcd for the data directory, and calls stop when that stand-in stops. It returns "" if the
+// Attach asks the stand-in for etcd for the data directory, and calls stop when that stand-in stops. It returns "" if the
 // endpoints belong to a real etcd.
-func attach(ctx context.Context, endpoints []string, stop func()) (dataDir string, err error) {
+func Attach(ctx context.Context, endpoints []string, stop func()) (dataDir string, err error) {
 	if len(endpoints) != 1 || !strings.HasPrefix(endpoints[0], "http://") {
 		return "", nil
 	}
