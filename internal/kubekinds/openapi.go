@@ -4,7 +4,6 @@
 package kubekinds
 
 import (
-	"fmt"
 	"strings"
 	"sync"
 
@@ -12,8 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	openapinamer "k8s.io/apiserver/pkg/endpoints/openapi"
 	aggregatorscheme "k8s.io/kube-aggregator/pkg/apiserver/scheme"
-	"k8s.io/kube-openapi/pkg/builder3"
-	"k8s.io/kube-openapi/pkg/common"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/generated/openapi"
@@ -36,20 +33,37 @@ func newOpenAPI() *testkinds.OpenAPI {
 //
 //nolint:gochecknoglobals // it depends only on global schemes, so the servers of a process share it
 var sharedConverter = sync.OnceValues(func() (managedfields.TypeConverter, error) {
-	config := &common.OpenAPIV3Config{GetDefinitionName: newOpenAPI().Name}
-	config.Definitions = openapi.GetOpenAPIDefinitions(func(name string) spec.Ref { return spec.MustCreateRef("#/components/schemas/" + name) })
-	var names []string
-	for name := range config.Definitions {
-		if _, kinds := config.GetDefinitionName(name); kinds != nil && !strings.HasSuffix(name, "List") {
-			names = append(names, name)
+	return managedfields.NewTypeConverter(newModels(), false)
+})
+
+// newModels returns the schemas of all kinds except lists, and those that they refer to. It replaces package builder3,
+// which copies every schema to wrap its references. The type converter does not need that.
+func newModels() map[string]*spec.Schema {
+	describe := newOpenAPI().Name
+	definitions := openapi.GetOpenAPIDefinitions(func(name string) spec.Ref { return spec.MustCreateRef(name) })
+	models := map[string]*spec.Schema{}
+	var add func(name string)
+	add = func(name string) {
+		definition, defined := definitions[name]
+		if !defined || models[name] != nil {
+			return
+		}
+		_, kinds := describe(name)
+		for key, value := range kinds {
+			definition.Schema.AddExtension(key, value)
+		}
+		models[name] = &definition.Schema
+		for _, dependency := range definition.Dependencies {
+			add(dependency)
 		}
 	}
-	models, err := builder3.BuildOpenAPIDefinitionsForResources(config, names...)
-	if err != nil {
-		return nil, fmt.Errorf("building the OpenAPI models: %w", err)
+	for name := range definitions {
+		if _, kinds := describe(name); kinds != nil && !strings.HasSuffix(name, "List") {
+			add(name)
+		}
 	}
-	return managedfields.NewTypeConverter(models, false)
-})
+	return models
+}
 
 // typeConverter waits for sharedConverter.
 type typeConverter struct{}
