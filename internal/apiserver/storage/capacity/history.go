@@ -4,16 +4,55 @@
 package capacity
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
+	"runtime/debug"
+	"slices"
 	"sync"
 
 	"k8s.io/apiserver/pkg/storage/cacher"
 	"k8s.io/apiserver/pkg/storage/cacher/store"
+	"k8s.io/klog/v2"
 )
 
 // minCapacity is the smallest number of events that k8s.io/apiserver allocates for a watch cache's history.
 const minCapacity = 100
+
+const apiserverModule = "k8s.io/apiserver"
+
+// testedVersions returns the versions of k8s.io/apiserver on which TestTrimHistory has passed. In another one, a field
+// could keep its name and type but change its meaning, and writing it could make watches miss events.
+func testedVersions() []string { return []string{"v0.37.2"} }
+
+// untestedVersion describes the version of k8s.io/apiserver in a build, or returns "" if it is a tested one. A custom
+// server can select another. A build that lists no modules, such as a test binary, counts as tested.
+func untestedVersion(modules []*debug.Module) string {
+	for _, module := range modules {
+		if module.Path != apiserverModule {
+			continue
+		}
+		used := cmp.Or(module.Replace, module)
+		if used.Path != apiserverModule || !slices.Contains(testedVersions(), used.Version) {
+			return used.Path + " " + used.Version
+		}
+	}
+	return ""
+}
+
+// mayTrimHistory reports whether this program has a tested version of k8s.io/apiserver, and warns if it does not.
+func mayTrimHistory() bool {
+	build, ok := debug.ReadBuildInfo()
+	if !ok {
+		return true
+	}
+	untested := untestedVersion(build.Deps)
+	if untested != "" {
+		klog.Background().Error(nil, "Past watch events will not be dropped to stay within the memory limit, "+
+			"because this version of k8s.io/apiserver is untested", "module", untested, "tested", testedVersions())
+	}
+	return untested == ""
+}
 
 // history gives access to a watch cache's ring buffer of past events, so that the buffer can be shortened. k8s.io/apiserver keeps
 // between 100 and 102,400 events regardless of their size, and evicts old events only when new ones arrive. Each deletion adds an

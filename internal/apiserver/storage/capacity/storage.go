@@ -49,6 +49,8 @@ type Guard struct {
 	// If the process has no memory limit, g.memory is nil and the remaining fields are unused.
 	memory *meter
 	heap   memorySource
+	// trimsHistory is false with an untested version of k8s.io/apiserver.
+	trimsHistory bool
 	// requests is the memory budget for in-flight requests.
 	requests *semaphore.Weighted
 	accounts accounts
@@ -66,6 +68,7 @@ func New(config Config) *Guard {
 	}
 	if gctuner.EnforcesLimit() {
 		g.memory = &meter{source: &g.heap, retryPeriod: readPeriod / 4}
+		g.trimsHistory = mayTrimHistory()
 		g.requests, g.accounts.byUser = semaphore.NewWeighted(requestsShare), map[string]*account{}
 	}
 	return g
@@ -89,7 +92,7 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 			return nil, nil, err
 		}
 		delegator, cached := inner.(*cacher.CacheDelegator)
-		if cached && g.memory != nil {
+		if cached && g.trimsHistory {
 			h, err := historyOf(delegator)
 			if err != nil {
 				destroy()
@@ -113,7 +116,8 @@ type guardedStorage struct {
 	guard       *Guard
 	transformer value.Transformer
 	cached      bool
-	// The remaining fields are used only if there is a memory limit. The history field is nil if there is no watch cache.
+	// The remaining fields are used only if there is a memory limit. The history field is nil if there is no
+	// watch cache, or if it must not be trimmed.
 	history *history
 	// largestSize is an upper bound on the size of this resource's objects. recentMaxSize is the largest size that was seen since
 	// the last call to remeasure.
