@@ -10,6 +10,8 @@
 //	config, err := env.Start(ctx)
 //	…
 //	defer env.Stop(ctx)
+//
+// This package is meant for import by other modules.
 package envtest
 
 import (

@@ -4,6 +4,8 @@
 // Package server builds and runs a Pinnace API server inside a Go program. For a test, package envtest is simpler. For a
 // custom server with a complete command line, use package cmd/pinnace/app.
 //
+// This package is meant for import by other modules.
+//
 // A server is built in these steps:
 //
 //  1. Create options with [options.NewStandalone] or [options.NewAggregated], and then complete and validate them.

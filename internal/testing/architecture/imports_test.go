@@ -89,7 +89,9 @@ func TestEveryPackageHasALayer(t *testing.T) {
 	t.Parallel()
 	rows := readLayers(t)
 	for _, p := range listPackages(t) {
-		if path := strings.TrimPrefix(p.ImportPath, modulePath+"/"); p.ours() && !isTestSupport(path) && rows.component(path) == "" {
+		path := strings.TrimPrefix(p.ImportPath, modulePath+"/")
+		// Package pkg has only a comment. A row for it would cover every package below it.
+		if p.ours() && path != "pkg" && !isTestSupport(path) && rows.component(path) == "" {
 			t.Errorf("%s is missing from the package table in %s", path, layersPage)
 		}
 	}

@@ -4,6 +4,8 @@
 // Package scheme builds a runtime.Scheme and codecs from the declared API groups. There is no global scheme, because
 // one process can run several servers and each can rename its groups.
 //
+// This package is meant for import by other modules.
+//
 // Call [New] with the groups that registry-gen generated. Use [Native] to keep their names, or [Served] to rename them. Each kind
 // has one Go type, called the hub, which also acts as its internal version. The codecs and convertors of a [Scheme] normalize an
 // object whenever they decode or convert it to the hub; see [resource.Resource].

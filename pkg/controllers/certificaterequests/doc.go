@@ -4,6 +4,8 @@
 // Package certificaterequests provides the building blocks of a CSR controller. The approving, signing and cleaning
 // controllers share them, and a custom approver or signer can use them too.
 //
+// This package is meant for import by other modules.
+//
 // [StateOf] reduces a CSR's conditions and certificate to one [State]. [Queue] calls a handler for each CSR that
 // passes a filter, and retries failures with backoff. [Events] and [Metrics] report the results.
 package certificaterequests

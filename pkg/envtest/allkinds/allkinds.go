@@ -5,6 +5,8 @@
 // as Pods, Deployments and Services. It is a package of its own because it compiles much of k8s.io/kubernetes.
 //
 //	env := &envtest.Environment{Kinds: allkinds.Kinds{}}
+//
+// This package is meant for import by other modules.
 package allkinds
 
 import (

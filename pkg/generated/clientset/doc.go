@@ -5,6 +5,8 @@
 // CertificateAuthorities. docs/reference/pki-api.md describes their fields. For CSRs, DaemonSets and the other Kubernetes
 // kinds, use k8s.io/client-go/kubernetes.
 //
+// This package is meant for import by other modules.
+//
 // Create a client with [NewForConfig]. Code that accepts an [Interface] can be tested with the in-memory client in package
 // fake, or against a real server from package envtest.
 //

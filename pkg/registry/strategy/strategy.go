@@ -3,6 +3,8 @@
 
 // Package strategy provides the building blocks of hand-written REST strategies.
 //
+// This package is meant for import by other modules.
+//
 // A strategy holds the create and update rules of one resource: it prepares an object, validates it, and returns
 // warnings. Embed [Default] or [Base] and override the methods that the resource needs. registry-gen finds the
 // strategy through its NewStrategy function and generates the storage that calls it.

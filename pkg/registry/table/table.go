@@ -3,6 +3,8 @@
 
 // Package table converts objects and lists to the meta.k8s.io Tables that kubectl get prints.
 //
+// This package is meant for import by other modules.
+//
 // A resource implements [Columns], or builds them from field accessors with [FieldColumns]. [NewConvertor] adds the
 // row objects, list metadata and the noHeaders option, as pkg/printers in k8s.io/kubernetes does.
 package table

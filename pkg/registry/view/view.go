@@ -3,6 +3,8 @@
 
 // Package view hides objects and fields from some users. registry-gen generates the calls for a resource whose Handlers type has
 // a View method.
+//
+// This package is meant for import by other modules.
 package view
 
 import (

@@ -3,6 +3,8 @@
 
 // Package options defines the settings and flags of a Pinnace server.
 //
+// This package is meant for import by other modules.
+//
 // Start with the defaults of a mode, from [NewStandalone] or [NewAggregated]. A custom server adds its API groups,
 // admission plugins and controllers with [Options.Extend]. Then set fields directly, or through [Options.AddFlags] or
 // [Options.Parse]. Finally, call [Options.Complete] and [CompletedOptions.Validate], which also reads the files that the
