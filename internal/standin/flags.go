@@ -42,7 +42,8 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
 	// These flags concern kubelets, the aggregator, or test kinds that this server lacks. Using those is an error of its own.
-	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port service-cluster-ip-range service-node-port-range
+	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port
+		service-cluster-ip-range service-node-port-range
 		default-not-ready-toleration-seconds default-unreachable-toleration-seconds
 		kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-preferred-address-types kubelet-timeout
 		proxy-client-cert-file proxy-client-key-file
@@ -50,8 +51,9 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 		service-account-signing-key-file`,
 		"aggregator-reject-forwarding-redirect enable-aggregator-routing service-account-extend-token-expiration service-account-lookup")
 	// These flags only tune the server.
-	etcdrole.IgnoreFlags(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval etcd-healthcheck-timeout
-		etcd-readycheck-timeout insecure-bind-address lease-reuse-duration-seconds storage-backend watch-cache-sizes`,
+	etcdrole.IgnoreFlags(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval
+		etcd-healthcheck-timeout etcd-readycheck-timeout insecure-bind-address
+		lease-reuse-duration-seconds storage-backend watch-cache-sizes`,
 		"alsologtostderr logtostderr permit-address-sharing permit-port-sharing watch-cache")
 	return sets
 }

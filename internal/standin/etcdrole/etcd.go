@@ -102,7 +102,8 @@ func parseEtcdFlags(args []string) (dataDir, address string, err error) {
 	flags.StringVar(&dataDir, "data-dir", "", "")
 	urls := flags.StringSlice("listen-client-urls", nil, "")
 	// These flags concern peers, logs and tuning, which a test cannot observe through the Kubernetes API.
-	IgnoreFlags(flags, `advertise-client-urls auto-compaction-mode auto-compaction-retention backend-batch-interval backend-batch-limit
+	IgnoreFlags(flags, `advertise-client-urls auto-compaction-mode auto-compaction-retention
+		backend-batch-interval backend-batch-limit
 		election-timeout heartbeat-interval initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
 		listen-peer-urls log-format log-level log-outputs logger max-snapshots max-txn-ops max-wals name quota-backend-bytes
 		snapshot-count watch-progress-notify-interval experimental-watch-progress-notify-interval`, "debug enable-v2 unsafe-no-fsync")
@@ -120,8 +121,8 @@ func parseEtcdFlags(args []string) (dataDir, address string, err error) {
 	return dataDir, address, errors.Join(errs...)
 }
 
-// Attach asks the stand-in for etcd for the data directory, and calls stop when that stand-in stops. It returns "" if the
-// endpoints belong to a real etcd.
+// Attach asks the stand-in for etcd for the data directory, and calls stop when that stand-in stops. It returns ""
+// if the endpoints belong to a real etcd.
 func Attach(ctx context.Context, endpoints []string, stop func()) (dataDir string, err error) {
 	if len(endpoints) != 1 || !strings.HasPrefix(endpoints[0], "http://") {
 		return "", nil

@@ -22,7 +22,8 @@ var ErrTestExited = errors.New("the test process has exited")
 
 // WithParent returns a context that is canceled once this process is no longer a child of the given one.
 //
-// It polls, because Linux's parent-death signal is sent when the parent's thread exits, which in a Go program can happen at any time.
+// It polls, because Linux's parent-death signal is sent when the parent's thread exits, which in a Go program can
+// happen at any time.
 func WithParent(ctx context.Context, parent int) context.Context {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
@@ -34,7 +35,8 @@ func WithParent(ctx context.Context, parent int) context.Context {
 	return ctx
 }
 
-// RemoveIfTemporary removes a directory that envtest created and would remove in Stop. It keeps one that the suite chose.
+// RemoveIfTemporary removes a directory that envtest created and would remove in Stop. It keeps one that the
+// suite chose.
 func RemoveIfTemporary(dir string) error {
 	if !strings.HasPrefix(filepath.Base(dir), "k8s_test_framework_") {
 		return nil
