@@ -89,23 +89,22 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 	return func(yield func(object, error) bool) {
 		for _, prefix := range ranges {
 			end := clientv3.WithRange(clientv3.GetPrefixRangeEnd(d.key(prefix)))
-			for from, pager, more := d.key(prefix), (etcdkeys.Pager{}), true; more; {
-				page, err := d.KV.Get(ctx, from, end, clientv3.WithLimit(pager.Limit()), clientv3.WithRev(revision))
+			var pager etcdkeys.Pager
+			for kv, err := range etcdkeys.Scan(d.key(prefix), func(from string) (*clientv3.GetResponse, error) {
+				return d.KV.Get(ctx, from, end, clientv3.WithLimit(pager.Limit()), clientv3.WithRev(revision))
+			}) {
 				if errors.Is(err, rpctypes.ErrCompacted) {
-					err = fmt.Errorf("the backup took longer than etcd keeps old revisions; try again, or increase the server's --etcd-compaction-interval: %w", err)
+					err = fmt.Errorf("the backup took longer than etcd keeps old revisions; "+
+						"try again, or increase the server's --etcd-compaction-interval: %w", err)
 				}
 				if err != nil {
 					yield(object{}, fmt.Errorf("reading etcd: %w", err))
 					return
 				}
-				for _, kv := range page.Kvs {
-					if kv.Lease == 0 && !yield(object{Key: kv.Key[len(d.key("")):], Value: kv.Value}, nil) {
-						return
-					}
-					from = string(kv.Key) + "\x00"
-					pager.Add(len(kv.Value))
+				if kv.Lease == 0 && !yield(object{Key: kv.Key[len(d.key("")):], Value: kv.Value}, nil) {
+					return
 				}
-				more = page.More
+				pager.Add(len(kv.Value))
 			}
 		}
 	}

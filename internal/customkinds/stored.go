@@ -22,6 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apiserver/pkg/storage/value"
+
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 )
 
 const (
@@ -100,25 +102,22 @@ func (c *Catalog) Contains(ctx context.Context, resource schema.GroupResource, n
 func (c *Catalog) Dependents(ctx context.Context, resource schema.GroupResource, namespace string, owner types.UID) ([]*metav1.PartialObjectMetadata, error) {
 	prefix := c.prefix(resource, namespace)
 	var dependents []*metav1.PartialObjectMetadata
-	for from := prefix; ; {
-		page, err := c.get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(prefix)), clientv3.WithLimit(pageSize))
+	for entry, err := range etcdkeys.Scan(prefix, func(from string) (*clientv3.GetResponse, error) {
+		return c.get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(prefix)), clientv3.WithLimit(pageSize))
+	}) {
 		if err != nil {
 			return nil, err
 		}
-		for _, entry := range page.Kvs {
-			object, err := c.decodeIfMentions(ctx, resource, entry.Key, entry.Value, owner)
-			if err != nil {
-				return nil, fmt.Errorf("decoding %q: %w", entry.Key, err)
-			}
-			if object != nil && slices.ContainsFunc(object.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == owner }) {
-				dependents = append(dependents, object)
-			}
-			from = string(entry.Key) + "\x00"
+		object, err := c.decodeIfMentions(ctx, resource, entry.Key, entry.Value, owner)
+		if err != nil {
+			return nil, fmt.Errorf("decoding %q: %w", entry.Key, err)
 		}
-		if !page.More {
-			return dependents, nil
+		isOwner := func(r metav1.OwnerReference) bool { return r.UID == owner }
+		if object != nil && slices.ContainsFunc(object.OwnerReferences, isOwner) {
+			dependents = append(dependents, object)
 		}
 	}
+	return dependents, nil
 }
 
 // decodeIfMentions decodes a stored object. To save time, it returns nil if the UID does not occur anywhere in the object.

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package etcdkeys locates pki.pinnace.dev objects in etcd, for the code that reads them without a registry: the
-// revocation mirror and restore. A key has the form <etcd prefix>/<group>/<resource>/<name>. It also sizes the pages of long lists.
+// revocation mirror and restore. A key has the form <etcd prefix>/<group>/<resource>/<name>. It also reads
+// any key range in pages.
 package etcdkeys
 
 import (

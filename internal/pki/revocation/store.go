@@ -73,21 +73,26 @@ func (s store) list(ctx context.Context, from string, consistent bool, visit fun
 func (s store) listRanges(
 	ctx context.Context, from, to string, consistent bool, visit func(*mvccpb.KeyValue),
 ) (revision int64, _ error) {
-	for end := clientv3.GetPrefixRangeEnd(s.prefix); from < end; to = s.rangeEnd(from) {
-		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
-		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
-		cancel()
-		if err != nil {
-			return 0, err
+	requests := 0
+	getPage := func(from string) (*clientv3.GetResponse, error) {
+		if requests++; requests > 1 {
+			to = s.rangeEnd(from)
 		}
-		if consistent {
+		ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+		defer cancel()
+		page, err := s.KV().Get(ctx, from,
+			clientv3.WithRange(to), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
+		if err == nil && consistent {
 			revision = cmp.Or(revision, page.Header.Revision)
 		}
-		for _, kv := range page.Kvs {
+		return page, err
+	}
+	for end := clientv3.GetPrefixRangeEnd(s.prefix); from < end; from = to {
+		for kv, err := range etcdkeys.Scan(from, getPage) {
+			if err != nil {
+				return 0, err
+			}
 			visit(kv)
-		}
-		if from = to; page.More {
-			from = string(page.Kvs[len(page.Kvs)-1].Key) + "\x00"
 		}
 	}
 	return revision, nil
