@@ -33,21 +33,30 @@ func ParseDuration(text string) (time.Duration, error) {
 	return d, nil
 }
 
+// Sign says whether a duration flag accepts negative values.
+type Sign bool
+
+// The values of Sign.
+const AllowNegative, RejectNegative Sign = true, false
+
 // ExtendDurationFlags makes the duration flags in a set accept the syntax of ParseDuration.
-func ExtendDurationFlags(flags *pflag.FlagSet) {
+func ExtendDurationFlags(flags *pflag.FlagSet, sign Sign) {
 	flags.VisitAll(func(flag *pflag.Flag) {
 		if flag.Value.Type() == "duration" {
-			flag.Value = durationValue{flag.Value}
+			flag.Value = durationValue{flag.Value, sign}
 		}
 	})
 }
 
-type durationValue struct{ pflag.Value }
+type durationValue struct {
+	pflag.Value
+	sign Sign
+}
 
 func (v durationValue) Set(text string) error {
 	d, err := ParseDuration(text)
-	if err != nil {
-		return err
+	if err != nil || d < 0 && v.sign == RejectNegative {
+		return ErrDuration
 	}
 	return v.Value.Set(d.String())
 }

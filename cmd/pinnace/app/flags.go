@@ -8,10 +8,32 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 	cliflag "k8s.io/component-base/cli/flag"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
+
+const day = 24 * time.Hour
+
+// durationFlag defines a flag for a non-negative duration in the syntax of userfile.ParseDuration.
+func durationFlag(flags *pflag.FlagSet, target *time.Duration, name string, value time.Duration, usage string) {
+	one := pflag.NewFlagSet(name, pflag.ContinueOnError)
+	one.DurationVar(target, name, value, usage)
+	userfile.ExtendDurationFlags(one, userfile.RejectNegative)
+	// pflag omits a default of "0" from the help, but not one of "0s".
+	if one.Lookup(name).DefValue = formatDuration(value); value == 0 {
+		one.Lookup(name).DefValue = "0"
+	}
+	flags.AddFlagSet(one)
+}
+
+// formatDuration formats d without trailing zero units, for example "1h" instead of "1h0m0s".
+func formatDuration(d time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
+}
 
 // parseFlags sets the flags from args and returns all errors, not only the first. The help result is true if --help was given.
 func parseFlags(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {

@@ -135,7 +135,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	logsapi.AddFlags(o.Logs, sets.FlagSet("Logs"))
 	overrideUsage(sets)
 	for _, flags := range sets.FlagSets {
-		userfile.ExtendDurationFlags(flags)
+		userfile.ExtendDurationFlags(flags, userfile.AllowNegative)
 	}
 }
 
