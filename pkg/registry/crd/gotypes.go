@@ -17,8 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-
-	"github.com/pinnace-io/pinnace/internal/document"
 )
 
 // goTypes translates between documents and the Go objects of one kind. A "body" is a document without apiVersion, kind and
@@ -29,8 +27,6 @@ type goTypes struct {
 	// types has an entry for every version. A version whose type has the same fields as the hub's gets the hub's type.
 	types map[string]reflect.Type
 	seed  maphash.Seed
-	// sums is for the hub's type.
-	sums document.Checksummer
 }
 
 func newGoTypes(install func(*runtime.Scheme, schema.GroupVersion) error, hub schema.GroupVersionKind) (goTypes, error) {
@@ -42,7 +38,6 @@ func newGoTypes(install func(*runtime.Scheme, schema.GroupVersion) error, hub sc
 	if !ok {
 		return t, fmt.Errorf("no Go type is registered for %s", hub)
 	}
-	t.sums = document.NewChecksummer(hubType)
 	for kind, goType := range t.scheme.AllKnownTypes() {
 		if kind.GroupKind() != hub.GroupKind() || kind.Version == runtime.APIVersionInternal {
 			continue
@@ -107,7 +102,10 @@ func (t goTypes) decode(body []byte, metadata *metav1.ObjectMeta, version string
 
 // checksum covers everything in an object but its metadata.
 func (t goTypes) checksum(object runtime.Object) (uint64, error) {
-	return t.sums.Sum(withoutMetadata(object))
+	var hash maphash.Hash
+	hash.SetSeed(t.seed)
+	err := json.NewEncoder(&hash).Encode(withoutMetadata(object))
+	return hash.Sum64(), err
 }
 
 // unchanged reports whether an object still is what its origin, which may be nil, was decoded to.
