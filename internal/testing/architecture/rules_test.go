@@ -69,7 +69,7 @@ func (l layers) checkImport(from, to string) string {
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
 	adapters := []string{
 		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/optionalapis/apis/admissionregistration",
-		"internal/kubekinds", "internal/kubekinds/simulation",
+		"internal/kubekinds", "internal/kubekinds/simulation", "internal/kubevalidation",
 	}
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	internal "k8s.io/kubernetes/pkg/apis/authorization"
 	conversion "k8s.io/kubernetes/pkg/apis/authorization/v1"
@@ -74,5 +75,24 @@ func TestValidationMatchesUpstream(t *testing.T) {
 	}
 	if refused == 0 || refused == 3000 {
 		t.Errorf("%d of 3000 reviews were rejected, want a mix of accepted and rejected", refused)
+	}
+}
+
+func TestSelectorErrorsAreBounded(t *testing.T) {
+	t.Parallel()
+	const requirements = 50_000
+	fields := &authorizationv1.FieldSelectorAttributes{
+		Requirements: make([]metav1.FieldSelectorRequirement, requirements),
+	}
+	labels := &authorizationv1.LabelSelectorAttributes{
+		Requirements: make([]metav1.LabelSelectorRequirement, requirements),
+	}
+	review := &authorizationv1.SelfSubjectAccessReview{}
+	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{FieldSelector: fields, LabelSelector: labels}
+	if got := len(authorization.ValidateSelfSubjectAccessReview(review)); got < 6000 || got > 6010 {
+		t.Errorf("got %d errors, want about 3,000 for each selector", got)
+	}
+	if len(fields.Requirements) != requirements || len(labels.Requirements) != requirements {
+		t.Error("validation modified the review")
 	}
 }
