@@ -10,7 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/healthz"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -36,5 +39,41 @@ func TestLoopbackIsLiveWhileItsCertificateIsValid(t *testing.T) {
 		if live := config.LivezChecks[0].Check(nil); (err == nil) != valid || (live == nil) != valid {
 			t.Errorf("after %s: verification returned %v and the liveness check %v, want valid=%t", age, err, live, valid)
 		}
+	}
+}
+
+// applyLoopback replaces upstream's code, and may differ from it only in the keys.
+func TestLoopbackMatchesUpstream(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer listener.Close()
+	options := &genericoptions.SecureServingOptions{Listener: listener}
+	upstream, ours := &genericapiserver.Config{}, &genericapiserver.Config{}
+	require.NoError(t, options.WithLoopback().ApplyToConfig(upstream))
+	require.NoError(t, options.ApplyTo(&ours.SecureServing))
+	require.NoError(t, applyLoopback(ours, time.Now))
+
+	describe := func(config *genericapiserver.Config) []any {
+		client := *config.LoopbackClientConfig
+		client.BearerToken, client.CAData = "", nil // both are random
+		facts := []any{client}
+		for _, provider := range config.SecureServing.SNICerts {
+			pair, err := tls.X509KeyPair(provider.CurrentCertKeyContent())
+			require.NoError(t, err)
+			lifetime := pair.Leaf.NotAfter.Sub(pair.Leaf.NotBefore)
+			facts = append(facts, provider.Name(), provider.SNINames(), pair.Leaf.DNSNames, lifetime)
+		}
+		probes := [][]healthz.HealthChecker{config.HealthzChecks, config.LivezChecks, config.ReadyzChecks}
+		for _, checks := range probes {
+			facts = append(facts, len(checks))
+			for _, check := range checks {
+				facts = append(facts, check.Name())
+			}
+		}
+		return facts
+	}
+	if diff := cmp.Diff(describe(upstream), describe(ours)); diff != "" {
+		t.Errorf("configuration (-upstream +ours):\n%s", diff)
 	}
 }

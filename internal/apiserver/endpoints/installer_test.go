@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	genericapi "k8s.io/apiserver/pkg/endpoints"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
@@ -65,6 +66,20 @@ func TestListCacheSkipsResourcesWithoutWatchCache(t *testing.T) {
 	for kind, want := range map[string]bool{"CertificateSigningRequest": true, "Event": false, "IssuedCertificate": false, "CertificateRevocation": false} {
 		if cached[kind] != want {
 			t.Errorf("%s is cached: got %t, want %t", kind, cached[kind], want)
+		}
+	}
+}
+
+// The installer builds APIGroupVersion itself, so it would leave a new field unset.
+func TestInstallerKnowsEveryUpstreamField(t *testing.T) {
+	t.Parallel()
+	known := strings.Fields(`Storage Root GroupVersion AllServedVersionsByResource OptionsExternalVersion
+		MetaGroupVersion Serializer ParameterCodec Typer Creater Convertor ConvertabilityChecker Defaulter Namer
+		UnsafeConvertor TypeConverter EquivalentResourceRegistry Authorizer Admit MinRequestTimeout
+		MaxRequestBodyBytes`)
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[genericapi.APIGroupVersion]()) {
+		if !slices.Contains(known, field.Name) {
+			t.Errorf("APIGroupVersion.%s is new: set it as upstream's server/genericapiserver.go does", field.Name)
 		}
 	}
 }

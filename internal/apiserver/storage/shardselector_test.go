@@ -12,12 +12,18 @@ import (
 
 	"github.com/emicklei/go-restful/v3"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
+	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/storage"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -121,5 +127,27 @@ func TestShardSelector(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestUpstreamReturns500ForMalformedShardSelector(t *testing.T) {
+	t.Parallel()
+	_, err := options.NewStandalone() // enables the ShardedListAndWatch feature gate
+	require.NoError(t, err)
+	const selector = "shardRange("
+	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/?shardSelector="+selector, nil)
+	ours := ShardSelectorError(checkShardSelector(request, "list").Context())
+
+	store := &genericregistry.Store{PredicateFunc: func(labels.Selector, fields.Selector) storage.SelectionPredicate {
+		return storage.Everything
+	}}
+	_, listErr := store.List(t.Context(), &internalversion.ListOptions{ShardSelector: selector})
+	_, watchErr := store.Watch(t.Context(), &internalversion.ListOptions{ShardSelector: selector})
+	for _, err := range []error{listErr, watchErr} {
+		status := responsewriters.ErrorToAPIStatus(err)
+		if status.Code != http.StatusInternalServerError || status.Message != ours.Error() {
+			t.Errorf("upstream returns %d %q, want 500 %q; if it returns 400, delete shardselector.go",
+				status.Code, status.Message, ours)
+		}
 	}
 }
