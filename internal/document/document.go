@@ -45,7 +45,7 @@ func Attach(object apiruntime.Object, kind string, origin Origin) {
 	address, pointer := addressOf(kind), weak.Make(l)
 	links.Store(address, pointer)
 	runtime.AddCleanup(l, func(address uintptr) { links.CompareAndDelete(address, pointer) }, address)
-	*object.GetObjectKind().(*metav1.TypeMeta) = metav1.TypeMeta{Kind: kind}
+	*TypeMeta(object) = metav1.TypeMeta{Kind: kind}
 }
 
 // addressOf returns 0 for an empty string, whose address is unspecified.
@@ -58,8 +58,8 @@ func addressOf(s string) uintptr {
 
 // OriginOf returns the origin of an object, or nil.
 func OriginOf(object apiruntime.Object) Origin {
-	typeMeta, ok := object.GetObjectKind().(*metav1.TypeMeta)
-	if !ok || typeMeta.Kind == "" {
+	typeMeta := TypeMeta(object)
+	if typeMeta == nil || typeMeta.Kind == "" {
 		return nil
 	}
 	defer runtime.KeepAlive(typeMeta.Kind)
@@ -79,7 +79,7 @@ func Keep(object apiruntime.Object) (restore func()) {
 	if object == nil || OriginOf(object) == nil {
 		return func() {}
 	}
-	typeMeta := object.GetObjectKind().(*metav1.TypeMeta)
+	typeMeta := TypeMeta(object)
 	saved := *typeMeta
 	return func() {
 		if OriginOf(object) == nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/optionalapis"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -26,6 +27,9 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		served, builtin, restOptions := c.Served[i], hasBuiltinStorage(group), c.Generic.RESTOptionsGetter
 		if !builtin {
 			restOptions = pinnacestorage.WithCopies(restOptions)
+			if !kubegroups.Contains(group.Name) {
+				restOptions = pinnacestorage.WithSizeErrors(restOptions)
+			}
 		}
 		restOptions, err := c.withImporter(group, restOptions)
 		if err != nil {

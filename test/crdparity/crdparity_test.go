@@ -243,6 +243,8 @@ func (s *servers) testScale(t *testing.T, example object) {
 		{http.StatusConflict, request{method: http.MethodPatch, query: "fieldManager=b", contentType: applyPatch, body: scale(4)}},
 		{http.StatusOK, request{method: http.MethodPut, body: scale(0)}},
 		{http.StatusUnprocessableEntity, request{method: http.MethodPut, body: scale(11)}},
+		{http.StatusUnprocessableEntity, request{method: http.MethodPut, body: scale(-1)}},
+		{http.StatusBadRequest, request{method: http.MethodPut, body: scale(-1 << 31)}},
 		{http.StatusOK, request{method: http.MethodPatch, contentType: mergePatch, body: `{"spec":{"replicas":2}}`}},
 	} {
 		step.path = item + "/scale"

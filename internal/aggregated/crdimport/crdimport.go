@@ -74,11 +74,10 @@ func (i *Importer) Run(ctx context.Context) error {
 }
 
 func (i *Importer) copy(ctx context.Context, sources []source) error {
-	// Progress is logged as errors, because the default verbosity omits other entries.
 	logger := klog.FromContext(ctx)
 	for n := range sources {
 		s := &sources[n]
-		logger.Error(nil, "Reading custom resources", "resource", s.name())
+		logger.Info("Reading custom resources", "resource", s.name())
 		if err := i.read(ctx, s); err != nil {
 			return fmt.Errorf("%s: %w", s.name(), err)
 		}
@@ -93,7 +92,7 @@ func (i *Importer) copy(ctx context.Context, sources []source) error {
 		if err := s.store.replace(ctx, s.objects); err != nil {
 			return fmt.Errorf("storing %s: %w", s.name(), err)
 		}
-		logger.Error(nil, "Imported custom resources", "resource", s.name(), "count", len(s.objects))
+		logger.Info("Imported custom resources", "resource", s.name(), "count", len(s.objects))
 	}
 	digest, _, err := digestOf(ctx, sources)
 	if err != nil {

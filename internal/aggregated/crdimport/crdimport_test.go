@@ -21,6 +21,8 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/client-go/dynamic/fake"
 	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/klog/v2"
+	"k8s.io/klog/v2/ktesting"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -89,8 +91,13 @@ func (f *fixture) run(t *testing.T, wantError string, manifests ...string) {
 		return f.patchError != nil, nil, f.patchError
 	})
 	f.Host = host
-	if err := f.Run(t.Context()); (err == nil) != (wantError == "") || !strings.Contains(fmt.Sprint(err), wantError) {
+	logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true)))
+	if err := f.Run(klog.NewContext(t.Context(), logger)); (err == nil) != (wantError == "") || !strings.Contains(fmt.Sprint(err), wantError) {
 		t.Errorf("got error %v, want %q", err, wantError)
+	}
+	log := logger.GetSink().(ktesting.Underlier).GetBuffer().String()
+	if strings.Contains(log, "ERROR Imported") || strings.Contains(log, "ERROR Reading") {
+		t.Errorf("progress is logged as an error:\n%s", log)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"errors"
 	"io"
+	"net/http"
 	"reflect"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/registryctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
@@ -76,6 +78,9 @@ func (c requestConverter) ObjectToTyped(obj runtime.Object, options ...typed.Val
 func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) error {
 	gv, service := group.GroupVersion, i.serviceOf(group)
 	var errs []error
+	if !a.ServedAsStored {
+		provideSchemas(service, group.TypeConverter)
+	}
 	for _, r := range a.Resources {
 		if _, ok := group.Storage[r.Plural].(ownReview); ok {
 			i.addPatchRoute(service, r, gv)
@@ -96,6 +101,19 @@ func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) 
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// provideSchemas lets views match the list items of an update by their keys.
+func provideSchemas(service *restful.WebService, converter managedfields.TypeConverter) {
+	for _, route := range routesEndingIn(service, "") {
+		if next := route.Function; route.Method == http.MethodPut || route.Method == http.MethodPatch {
+			route.Function = func(r *restful.Request, w *restful.Response) {
+				ctx := registryctx.With(r.Request.Context(), registryctx.Schemas{TypeConverter: converter})
+				r.Request = r.Request.WithContext(ctx)
+				next(r, w)
+			}
+		}
+	}
 }
 
 // routesEndingIn returns pointers into the service's routes. They are valid until a route is added.

@@ -6,20 +6,20 @@ package fieldmanager
 import (
 	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
+	"github.com/pinnace-io/pinnace/internal/document"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // dropOversizedManagedFields clears client-supplied managedFields that are too expensive to decode, so that the field manager
 // uses the stored managedFields. This cannot be an admission plugin, because the field manager runs before admission.
 func dropOversizedManagedFields(object runtime.Object) {
-	if o, ok := object.(metav1.ObjectMetaAccessor); ok && patchcost.TooManyOwned(o.GetObjectMeta().GetManagedFields()) {
-		o.GetObjectMeta().SetManagedFields(nil)
+	if metadata := document.ObjectMeta(object); metadata != nil && patchcost.TooManyOwned(metadata.ManagedFields) {
+		metadata.ManagedFields = nil
 	}
 }
 

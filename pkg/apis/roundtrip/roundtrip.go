@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"math/rand"
 	"reflect"
+	"runtime/debug"
 
 	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -60,10 +61,18 @@ func Check(group resource.Group, seed int64, funcs ...any) error {
 			}
 		}
 	}
+	if len(errs) > 0 {
+		errs = append(errs, errors.New("if a conversion accepts only valid objects, define roundTripFuncs and regenerate"))
+	}
 	return errors.Join(errs...)
 }
 
-func check(scheme *runtime.Scheme, filler *randfill.Filler, from, via schema.GroupVersionKind) error {
+func check(scheme *runtime.Scheme, filler *randfill.Filler, from, via schema.GroupVersionKind) (err error) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("panic: %v\n%s", reason, debug.Stack())
+		}
+	}()
 	random, err := scheme.New(from)
 	if err != nil {
 		return err

@@ -90,7 +90,7 @@ func (c client) do(t *testing.T, name string, s step) {
 	content, err := io.ReadAll(response.Body)
 	require.NoError(t, err)
 	if response.StatusCode != s.code {
-		t.Fatalf("%s {%s}: want status %d, got %d: %s", s.request, s.body, s.code, response.StatusCode, content)
+		t.Fatalf("%s {%.200s}: want status %d, got %d: %s", s.request, s.body, s.code, response.StatusCode, content)
 	}
 	if s.want == "" {
 		return
@@ -178,6 +178,8 @@ func TestServer(t *testing.T) {
 			{"APPLY v1beta1/lamps/NAME", "spec: {room: attic}", 200, "spec: {room: attic, lit: true, bulbs: 1, dimmed: true, label: dusty}"},
 			{"MERGE v1/lamps/NAME/status", "status: {bulbs: 2, selector: a=b}", 200, ""},
 			{"PUT v1/lamps/NAME/scale", scale + "spec: {replicas: 0}", 200, "spec: {}, status: {replicas: 2, selector: a=b}"},
+			{"PUT v1/lamps/NAME/scale", scale + "spec: {replicas: -1}", 422, "causes: Invalid .spec.bulbs"},
+			{"PUT v1/lamps/NAME/scale", scale + "spec: {replicas: -2147483648}", 400, ""},
 			{"PUT v1/lamps/NAME/scale", scale + "spec: {replicas: 11}", 422, "causes: Invalid spec.bulbs"},
 			{"GET v1/lamps/NAME", "", 200, "spec.bulbs: 0"},
 			{"GET v1beta1/lamps/NAME/scale", "", 404, ""},
@@ -225,6 +227,19 @@ func TestServer(t *testing.T) {
 			{"guest MERGE v1/lamps/NAME", "spec: {bulbs: 0, timer: 90s, extra: z}", 200, "spec: {room: a, lit: false, bulbs: 0, dimmed: true, timer: 90s}"},
 			{"guest APPLY v1/lamps/NAME", "spec: {dimmed: false, timer: 2m}", 200, "spec.label: null"},
 			{"GET v1/lamps/NAME", "", 200, "spec: {room: a, lit: false, bulbs: 0, dimmed: false, timer: 2m, label: secret, extra: x}"},
+		},
+		"list-keys": {
+			{"POST v1/lamps", "spec: {room: a, plugs: [{id: n1, key: private}]}", 201, ""},
+			{"guest MERGE v1/lamps/NAME", "spec: {plugs: [{id: n9}]}", 403, ""},
+			{"guest MERGE v1/lamps/NAME", "spec: {plugs: [{id: n0}, {id: n1}]}", 200, "spec.plugs: [{id: n0}, {id: n1}]"},
+			{"GET v1/lamps/NAME", "", 200, "spec.plugs: [{id: n0}, {id: n1, key: private}]"},
+		},
+		"large": {
+			{"POST v1/desks", "spec: {legs: 1, owner: " + strings.Repeat("x", 1_600_000) + "}", 413,
+				"message: 'Request entity too large: the object exceeds the size limit of etcd, which is 1.5 MiB by default'"},
+			{"POST v1/lamps", "spec: {room: a}", 201, ""},
+			{"guest MERGE v1/lamps/NAME", "spec: {timer: 1m, extra: " + strings.Repeat("x", 2_500_000) + "}", 413, ""},
+			{"APPLY v1/lamps/NAME", "spec: {label: " + strings.Repeat("x", 2_000_000) + "}", 413, ""},
 		},
 		"versions": {
 			{"POST v1alpha1/lamps", "spec: {place: much too long}", 422, "causes: TooLong spec.place"},

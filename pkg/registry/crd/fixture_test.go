@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -51,6 +52,12 @@ type LampSpec struct {
 	Dimmed *bool           `json:"dimmed,omitempty"`
 	Timer  metav1.Duration `json:"timer,omitempty"`
 	Label  string          `json:"label,omitempty"`
+	Plugs  []Plug          `json:"plugs,omitempty"`
+}
+
+type Plug struct {
+	ID  string `json:"id"`
+	Key string `json:"key,omitempty"`
 }
 
 type OldLamp struct {
@@ -91,9 +98,16 @@ type (
 	DeskList    list[Desk]
 )
 
+// The kinds redefine their accessors, as cert-manager's Issuer does.
+func (l *Lamp) GetObjectMeta() *metav1.ObjectMeta   { return &l.ObjectMeta }
+func (l *OldLamp) GetObjectMeta() metav1.Object     { return l }
+func (l *OldLamp) GetObjectKind() schema.ObjectKind { return l }
+func (d *Desk) GetObjectMeta() metav1.ObjectMeta    { return d.ObjectMeta }
+
 func (l *Lamp) DeepCopyObject() runtime.Object {
 	out := *l
 	l.ObjectMeta.DeepCopyInto(&out.ObjectMeta)
+	out.Spec.Plugs = slices.Clone(l.Spec.Plugs)
 	if l.Spec.Dimmed != nil {
 		out.Spec.Dimmed = ptr.To(*l.Spec.Dimmed)
 	}
@@ -132,6 +146,11 @@ const (
               dimmed: {type: boolean, default: true}
               timer: {type: string}
               label: {type: string}
+              plugs:
+                type: array
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys: [id]
+                items: {type: object, required: [id], properties: {id: {type: string}, key: {type: string}}}
               %s
           status:
             type: object
@@ -304,6 +323,9 @@ func (plugin) Admit(_ context.Context, a admission.Attributes, o admission.Objec
 func hideLabel(_ context.Context, u user.Info, lamp *Lamp) *Lamp {
 	if u.GetName() == "guest" {
 		lamp.Spec.Label = ""
+		for i := range lamp.Spec.Plugs {
+			lamp.Spec.Plugs[i].Key = ""
+		}
 	}
 	if u.GetName() == "stranger" {
 		return &Lamp{ObjectMeta: lamp.ObjectMeta, Spec: LampSpec{Room: lamp.Spec.Room}}

@@ -43,8 +43,7 @@ func newGoTypes(install func(*runtime.Scheme, schema.GroupVersion) error, hub sc
 			continue
 		}
 		object := reflect.New(goType).Interface().(runtime.Object)
-		_, hasTypeMeta := object.GetObjectKind().(*metav1.TypeMeta)
-		if _, hasObjectMeta := object.(metav1.ObjectMetaAccessor); !hasTypeMeta || !hasObjectMeta {
+		if typeMeta(object) == nil || objectMeta(object) == nil {
 			return t, fmt.Errorf("%s must embed metav1.TypeMeta and metav1.ObjectMeta", goType)
 		}
 		if goType.ConvertibleTo(hubType) {

@@ -87,10 +87,6 @@ func (o *origin) FromTree(tree map[string]any, out runtime.Object) error {
 	return err
 }
 
-func typeMeta(object runtime.Object) *metav1.TypeMeta {
-	return object.GetObjectKind().(*metav1.TypeMeta)
-}
+func typeMeta(object runtime.Object) *metav1.TypeMeta { return document.TypeMeta(object) }
 
-func objectMeta(object runtime.Object) *metav1.ObjectMeta {
-	return object.(metav1.ObjectMetaAccessor).GetObjectMeta().(*metav1.ObjectMeta)
-}
+func objectMeta(object runtime.Object) *metav1.ObjectMeta { return document.ObjectMeta(object) }

@@ -4,8 +4,11 @@
 package crd
 
 import (
+	"fmt"
+	"math"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -54,6 +57,14 @@ func Scale[T strategy.Object](k *Kind, parent rest.Patcher) scale.Config[T] {
 			c.edit(object, v, nil, func(document *unstructured.Unstructured) error {
 				return unstructured.SetNestedField(document.Object, int64(replicas), splitPath(v.Subresources.Scale.SpecReplicasPath)...)
 			})
+		},
+		// The parent's validation rejects a negative count. kube-apiserver takes the lowest one for a missing field.
+		CheckReplicas: func(object T, replicas int32) error {
+			if replicas != math.MinInt32 {
+				return nil
+			}
+			path := versionOf(object).Subresources.Scale.SpecReplicasPath
+			return apierrors.NewBadRequest(fmt.Sprintf("the spec replicas field %q cannot be empty", path))
 		},
 		Selector: func(object T) (string, error) {
 			v := versionOf(object)

@@ -37,6 +37,8 @@ type Config[T strategy.Object] struct {
 	SetReplicas func(obj T, replicas int32)
 	// Selector returns the label selector of the replicas. This field is optional.
 	Selector func(obj T) (string, error)
+	// CheckReplicas is optional. It replaces the check that the desired replica count is not negative.
+	CheckReplicas func(obj T, replicas int32) error
 }
 
 // FormatSelector returns a label selector in the syntax of Scale's status.selector.
@@ -142,8 +144,8 @@ func (u parentUpdate[T]) UpdatedObject(ctx context.Context, oldParent runtime.Ob
 	if !ok {
 		return nil, apierrors.NewBadRequest(fmt.Sprintf("expected a Scale, got %T", obj))
 	}
-	if errs := validation.ValidateNonnegativeField(int64(updated.Spec.Replicas), field.NewPath("spec", "replicas")); len(errs) > 0 {
-		return nil, apierrors.NewInvalid(schema.GroupKind{Group: autoscalingv1.GroupName, Kind: "Scale"}, parent.GetName(), errs)
+	if err := c.checkReplicas(parent, updated.Spec.Replicas); err != nil {
+		return nil, err
 	}
 	// Check the UID here, because the store checks it only for a PUT. A patch has no UID precondition.
 	if updated.UID != "" && updated.UID != parent.GetUID() {
@@ -158,4 +160,14 @@ func (u parentUpdate[T]) UpdatedObject(ctx context.Context, oldParent runtime.Ob
 	parent.SetResourceVersion(updated.ResourceVersion)
 	parent.SetManagedFields(managedFields)
 	return parent, nil
+}
+
+func (c Config[T]) checkReplicas(parent T, replicas int32) error {
+	if c.CheckReplicas != nil {
+		return c.CheckReplicas(parent, replicas)
+	}
+	if errs := validation.ValidateNonnegativeField(int64(replicas), field.NewPath("spec", "replicas")); len(errs) > 0 {
+		return apierrors.NewInvalid(schema.GroupKind{Group: autoscalingv1.GroupName, Kind: "Scale"}, parent.GetName(), errs)
+	}
+	return nil
 }

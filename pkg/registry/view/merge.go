@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // The functions in this file work on JSON trees, in which nil is an absent value. A value is hidden where an object and its view
@@ -19,7 +20,8 @@ var errListChange = errors.New("the update would remove or move list items that 
 
 func equal(a, b any) bool { return reflect.DeepEqual(a, b) }
 
-// branches are the children of several versions of one map or list, by key. An item of a list has its name or position as the key.
+// branches are the children of several versions of one map or list, by key. An item of a list has its key fields,
+// name or position as the key.
 type branches struct {
 	children []map[string]any
 	// order holds the keys of each list. It is nil for maps.
@@ -29,7 +31,7 @@ type branches struct {
 
 // split matches the children of a value, its view, and other versions of it. It fails for scalars, and for lists in which
 // it cannot tell which item the view omits.
-func split(value, view any, others ...any) (branches, bool) {
+func (s shape) split(value, view any, others ...any) (branches, bool) {
 	var b branches
 	var lists [][]any
 	var hasMap, hasList bool
@@ -43,6 +45,13 @@ func split(value, view any, others ...any) (branches, bool) {
 	}
 	if !hasList || hasMap {
 		return b, hasMap != hasList
+	}
+	if keys := s.listKeys(); len(keys) > 0 {
+		keyOf := func(_ int, item any) string { return itemKeys(item, keys) }
+		// Use other keys only if the view hides these. The request must not be able to choose how items are matched.
+		if _, ok := splitLists(lists[:2], keyOf); ok {
+			return splitLists(lists, keyOf)
+		}
 	}
 	for _, field := range []string{"name", "type"} {
 		if b, ok := splitLists(lists, func(_ int, item any) string { return itemKey(item, field) }); ok {
@@ -64,6 +73,15 @@ func itemKey(item any, field string) string {
 		return ""
 	}
 	return fmt.Sprintf("%#v", item)
+}
+
+// itemKeys identifies an object by several fields, of which some may be absent.
+func itemKeys(item any, fields []string) string {
+	var keys []string
+	for _, field := range fields {
+		keys = append(keys, itemKey(item, field))
+	}
+	return strings.Join(keys, ",")
 }
 
 // splitLists reports whether the keys are unique, and whether the first list has all keys of the second one, its view.
@@ -101,7 +119,7 @@ type merger struct {
 }
 
 // restore returns wanted, with the stored value wherever view hides one.
-func (m *merger) restore(stored, wanted, view any) any {
+func (m *merger) restore(at shape, stored, wanted, view any) any {
 	// viewed is the value that view belongs to, and unchanged is what wanted equals if the user has not changed it.
 	viewed, other, unchanged := stored, wanted, view
 	if m.viewIsOfWanted {
@@ -113,7 +131,7 @@ func (m *merger) restore(stored, wanted, view any) any {
 	if equal(wanted, unchanged) {
 		return stored
 	}
-	b, ok := split(viewed, view, other)
+	b, ok := at.split(viewed, view, other)
 	if _, isList := stored.([]any); isList && !m.viewIsOfWanted && (!ok && view != nil || ok && b.positional && !keepsPositions(view, wanted)) {
 		m.err = errListChange
 	}
@@ -132,7 +150,8 @@ func (m *merger) restore(stored, wanted, view any) any {
 			m.err = errListChange
 		}
 		_, present := b.children[w][key]
-		if child := m.restore(storedChild, wantedChild, viewChild); child != nil || present && wantedChild == nil {
+		child := m.restore(at.child(key), storedChild, wantedChild, viewChild)
+		if child != nil || present && wantedChild == nil {
 			result[key] = child
 		}
 	}
@@ -179,17 +198,17 @@ func joinList(items map[string]any, wantedOrder, storedOrder []string, wanted ma
 }
 
 // reveals reports whether the view after an update shows a stored value that the view before it hid.
-func reveals(stored, before, after any) bool {
+func (s shape) reveals(stored, before, after any) bool {
 	if stored == nil || after == nil || equal(stored, before) || equal(before, after) {
 		return false
 	}
-	b, ok := split(stored, before, after)
+	b, ok := s.split(stored, before, after)
 	if !ok {
 		_, isList := stored.([]any)
 		return isList || equal(stored, after)
 	}
 	for key, child := range b.children[0] {
-		if reveals(child, b.children[1][key], b.children[2][key]) {
+		if s.child(key).reveals(child, b.children[1][key], b.children[2][key]) {
 			return true
 		}
 	}
@@ -197,16 +216,16 @@ func reveals(stored, before, after any) bool {
 }
 
 // erases reports whether result lacks a stored value that view hides.
-func erases(stored, view, result any) bool {
+func (s shape) erases(stored, view, result any) bool {
 	if stored == nil || equal(stored, view) {
 		return false
 	}
-	b, ok := split(stored, view, result)
+	b, ok := s.split(stored, view, result)
 	if !ok {
 		return result == nil
 	}
 	for key, child := range b.children[0] {
-		if erases(child, b.children[1][key], b.children[2][key]) {
+		if s.child(key).erases(child, b.children[1][key], b.children[2][key]) {
 			return true
 		}
 	}
@@ -215,16 +234,16 @@ func erases(stored, view, result any) bool {
 
 // changesHidden reports whether the request changed a value that is hidden in the view of the result. The strategy, which turns
 // the requested object into the result, may change hidden values.
-func changesHidden(stored, requested, result, view any) bool {
+func (s shape) changesHidden(stored, requested, result, view any) bool {
 	if equal(result, view) || equal(requested, stored) || equal(result, stored) {
 		return false
 	}
-	b, ok := split(result, view, stored, requested)
+	b, ok := s.split(result, view, stored, requested)
 	if !ok {
 		return true
 	}
 	for key := range b.keys() {
-		if changesHidden(b.children[2][key], b.children[3][key], b.children[0][key], b.children[1][key]) {
+		if s.child(key).changesHidden(b.children[2][key], b.children[3][key], b.children[0][key], b.children[1][key]) {
 			return true
 		}
 	}

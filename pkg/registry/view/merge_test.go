@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -51,7 +52,7 @@ func TestRestore(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var m merger
-			got := m.restore(parse(t, test.stored), parse(t, test.sent), parse(t, test.view))
+			got := m.restore(shape{}, parse(t, test.stored), parse(t, test.sent), parse(t, test.view))
 			if test.want == refused {
 				if !errors.Is(m.err, errListChange) {
 					t.Errorf("got %v, %v, want a refusal", got, m.err)
@@ -80,8 +81,29 @@ func TestRevealsAndErases(t *testing.T) {
 		{"a: 2, m: {s: masked}, l: [b]", false, true},
 	} {
 		s, v, other := parse(t, stored), parse(t, view), parse(t, test.other)
-		if r, e := reveals(s, v, other), erases(s, v, other); r != test.reveals || e != test.erases {
+		if r, e := (shape{}).reveals(s, v, other), (shape{}).erases(s, v, other); r != test.reveals || e != test.erases {
 			t.Errorf("%s: reveals is %t and erases is %t, want %t and %t", test.other, r, e, test.reveals, test.erases)
+		}
+	}
+}
+
+func TestRestoreMatchesItemsByTheSchemasKeys(t *testing.T) {
+	parser, err := typed.NewParser(`types:
+- name: root
+  map: {elementType: {list: {elementRelationship: associative, keys: [id, port], elementType: {map: {}}}}}`)
+	require.NoError(t, err)
+	root := shape{schema: &parser.Schema}.resolve(parser.Type("root").TypeRef)
+	const stored, view = "l: [{id: n1, name: a, s: 1}, {id: n2, name: b}]", "l: [{id: n1, name: a}, {id: n2, name: b}]"
+	for sent, want := range map[string]string{
+		"l: [{id: n9, name: a}, {id: n2, name: b}]":          "",
+		"l: [{id: n1, port: 1, name: a}, {id: n2, name: b}]": "",
+		"l: [{id: n2, name: a}, {id: n2, name: b}]":          "",
+		"l: [{id: n0}, {id: n1, name: c}]":                   "l: [{id: n0}, {id: n1, name: c, s: 1}]",
+	} {
+		var m merger
+		got := m.restore(root, parse(t, stored), parse(t, sent), parse(t, view))
+		if refused := m.err != nil; refused != (want == "") || !refused && !cmp.Equal(parse(t, want), got) {
+			t.Errorf("%s: got %v, %v, want %q", sent, got, m.err, want)
 		}
 	}
 }

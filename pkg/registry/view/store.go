@@ -76,7 +76,7 @@ func (s *Store[T]) Update(
 	if seesEverything(ctx) {
 		return s.Store.Update(ctx, name, info, validateCreate, validateUpdate, forceAllowCreate, options)
 	}
-	u := &update[T]{UpdatedObjectInfo: info, store: s, name: name, admit: validateUpdate}
+	u := &update[T]{UpdatedObjectInfo: info, store: s, shape: s.view.shape(ctx), name: name, admit: validateUpdate}
 	updated, created, err := s.Store.Update(warning.WithWarningRecorder(ctx, &u.warnings), name, u, validateCreate, u.validate, forceAllowCreate, options)
 	if err := u.finish(ctx, err); err != nil {
 		return nil, false, err

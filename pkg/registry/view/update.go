@@ -29,6 +29,7 @@ var (
 type update[T strategy.Object] struct {
 	rest.UpdatedObjectInfo
 	store    *Store[T]
+	shape    shape
 	name     string
 	admit    rest.ValidateObjectUpdateFunc
 	warnings heldWarnings
@@ -89,7 +90,7 @@ func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 	merged := sent
 	if u.old.partial {
 		var m merger
-		tree := m.restore(c.tree(u.old.whole), c.tree(sent), c.tree(u.old.seen))
+		tree := m.restore(u.shape, c.tree(u.old.whole), c.tree(sent), c.tree(u.old.seen))
 		if m.err != nil {
 			return none, u.forbidden(m.err)
 		}
@@ -107,7 +108,7 @@ func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 	if after.visible && after.partial {
 		m := merger{viewIsOfWanted: true}
 		wanted := c.tree(merged)
-		if tree := m.restore(c.tree(u.old.whole), wanted, c.tree(after.seen)); !reflect.DeepEqual(tree, wanted) {
+		if tree := m.restore(u.shape, c.tree(u.old.whole), wanted, c.tree(after.seen)); !reflect.DeepEqual(tree, wanted) {
 			merged, u.ignored = c.object(tree), true
 		}
 	}
@@ -148,11 +149,11 @@ func (u *update[T]) checkResult(ctx context.Context, after projection[T]) error 
 	}
 	c := converter[T]{like: after.whole}
 	stored, before := c.tree(u.old.whole), c.tree(u.old.seen)
-	if after.visible && reveals(stored, before, c.tree(after.seen)) {
+	if after.visible && u.shape.reveals(stored, before, c.tree(after.seen)) {
 		return u.forbidden(errReveals)
 	}
 	// A kind with a CRD schema is pruned to the version of the request after the merge.
-	if document.OriginOf(u.old.whole) != nil && erases(stored, before, c.tree(after.whole)) {
+	if document.OriginOf(u.old.whole) != nil && u.shape.erases(stored, before, c.tree(after.whole)) {
 		return u.forbidden(errErases)
 	}
 	if !after.visible {
@@ -169,7 +170,7 @@ func (u *update[T]) checkResult(ctx context.Context, after projection[T]) error 
 			return u.forbidden(errHidesAndAdds)
 		}
 	}
-	if after.visible && changesHidden(stored, c.tree(u.merged), c.tree(after.whole), c.tree(after.seen)) {
+	if after.visible && u.shape.changesHidden(stored, c.tree(u.merged), c.tree(after.whole), c.tree(after.seen)) {
 		return u.forbidden(errChanges)
 	}
 	return c.err

@@ -40,4 +40,12 @@ func TestExistingTypesAreServed(t *testing.T) {
 	if out, err := goCommand(t, dir, "test", "-vet=off", "-ldflags=-s -w", "./..."); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
+	file := filepath.Join(dir, "api/v2/lamp_types.go")
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), ", Status: l.State", "", 1)), 0o600))
+	if out, _ := goCommand(t, dir, "test", "-vet=off", "./pkg/apis/lamps"); !strings.Contains(out, "the object changed") {
+		t.Errorf("the round-trip test missed a ConvertTo that loses the status:\n%s", out)
+	}
 }

@@ -36,11 +36,8 @@ func (g Group) HasSchemas() bool {
 	return slices.ContainsFunc(g.Resources, func(r Resource) bool { return r.Enforcer() != "" })
 }
 
-// TestsRoundTrips reports whether the group gets a fuzz test of its conversions. Those written for a CustomResourceDefinition may
-// rely on valid objects, so they are tested only once the author has said how to make some.
-func (g Group) TestsRoundTrips() bool {
-	return len(g.Spokes()) > 0 && (g.RoundTripFuncs || !slices.ContainsFunc(g.Resources, func(r Resource) bool { return len(r.Conversions) > 0 }))
-}
+// TestsRoundTrips reports whether the group gets a fuzz test of its conversions.
+func (g Group) TestsRoundTrips() bool { return len(g.Spokes()) > 0 }
 
 // Schemas renders the schemas that the server enforces for a group.
 func (r Renderer) Schemas(g Group) ([]byte, error) {

@@ -12,7 +12,6 @@ import (
 	"reflect"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -20,6 +19,8 @@ import (
 	smdschema "sigs.k8s.io/structured-merge-diff/v6/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/pinnace-io/pinnace/internal/document"
 )
 
 // Converter is a managedfields.TypeConverter that does not validate typed objects. Create it with New.
@@ -54,7 +55,7 @@ func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.Valida
 		return c.TypeConverter.ObjectToTyped(documentWithoutManagedFields(document), options...)
 	}
 	empty, known := c.types[object.GetObjectKind().GroupVersionKind()]
-	_, isTyped := object.(metav1.ObjectMetaAccessor)
+	isTyped := document.ObjectMeta(object) != nil
 	// Validate if the caller did not pass AllowDuplicates, because it then relies on validation to detect duplicate keys.
 	if !known || !isTyped || !slices.Contains(options, typed.AllowDuplicates) {
 		return c.TypeConverter.ObjectToTyped(object, options...)
@@ -117,7 +118,7 @@ func isPlainStruct(t reflect.Type) bool {
 func withoutManagedFields(object runtime.Object) runtime.Object {
 	out := reflect.New(reflect.TypeOf(object).Elem())
 	out.Elem().Set(reflect.ValueOf(object).Elem())
-	out.Interface().(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(nil)
+	document.ObjectMeta(out.Interface().(runtime.Object)).ManagedFields = nil
 	return out.Interface().(runtime.Object)
 }
 

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
 
+	"github.com/pinnace-io/pinnace/internal/document"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
@@ -80,8 +81,8 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	}
 	var size int64
 	err := meta.EachListItem(list, func(item runtime.Object) error {
-		if object, ok := item.(metav1.ObjectMetaAccessor); ok && state.format == bufferedMetadata {
-			size += bufferCopies * heapSize(object.GetObjectMeta())
+		if metadata := document.ObjectMeta(item); metadata != nil && state.format == bufferedMetadata {
+			size += bufferCopies * heapSize(metadata)
 		} else {
 			size += bufferCopies * heapSize(item)
 		}

@@ -1,0 +1,43 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package registryctx holds the values that the server and the registries pass down in a request's context, because the
+// interfaces of k8s.io/apiserver have no parameters for them.
+package registryctx
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+)
+
+// Schemas has the schemas of the served kinds. It is set for updates of out-of-tree resources.
+type Schemas struct{ managedfields.TypeConverter }
+
+// ListOptions holds the typed query options of a computed resource, in the hub version.
+type ListOptions struct{ runtime.Object }
+
+// Selection returns an object as a watch sends it, and false if the watch does not select it.
+type Selection func(runtime.Object) (runtime.Object, bool, error)
+
+// SelectedWatch is implemented by a watch that has applied the Selection of its context.
+type SelectedWatch interface{ AppliesSelection() }
+
+// Value is one of the values that this package defines.
+type Value interface {
+	Schemas | ListOptions | Selection
+}
+
+type key[T Value] struct{}
+
+// With returns a context that has value.
+func With[T Value](ctx context.Context, value T) context.Context {
+	return context.WithValue(ctx, key[T]{}, value)
+}
+
+// From returns the value of type T, and false if ctx has none.
+func From[T Value](ctx context.Context) (T, bool) {
+	value, ok := ctx.Value(key[T]{}).(T)
+	return value, ok
+}
