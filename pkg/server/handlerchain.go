@@ -21,12 +21,13 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Delegated: &c.delegation.groups, Proxied: c.proxied}
 
 	// The following filters run after authorization, so they see only authorized requests.
-	handler = c.writes.Track(handler)
+	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, config.LongRunningFunc)
 	handler = watchhandler.WithRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
-	handler = c.capacity.Filter(handler, config.Serializer)
+	limitMemory := func(next http.Handler) http.Handler { return c.capacity.Filter(next, config.Serializer) }
+	handler = filters.ExceptStreamedWrites(handler, limitMemory, config.LongRunningFunc)
 	if c.enrollment != nil {
 		handler = c.enrollment.Hold.WithEndpoint(handler, config.Serializer)
 	}

@@ -21,6 +21,7 @@ import (
 
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)
+	c.capacity.MaxBodyBytes = c.Generic.MaxRequestBodyBytes
 	if c.backend == nil {
 		c.Generic.RESTOptionsGetter = noStorage{}
 		return nil

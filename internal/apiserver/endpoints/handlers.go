@@ -28,9 +28,9 @@ import (
 
 // k8s.io/apiserver installs the routes of actions, streams and computed resources. This file adapts them.
 
-// payloadKinds returns the kinds that the actions and streams of r read and write.
+// payloadKinds returns the kinds that the handlers of r read and write.
 func payloadKinds(r resource.Resource) []string {
-	var kinds []string
+	kinds := []string{r.ListOptions}
 	for _, sub := range r.Subresources {
 		kinds = append(kinds, sub.Request, sub.Response, sub.Options)
 	}
@@ -90,12 +90,16 @@ func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) 
 				route.Function = i.withShardSelectorError(gv, route.Function)
 			}
 		}
+		if r.ListOptions != "" {
+			errs = append(errs, i.adaptListOptions(service, r.Plural, gv.WithKind(r.ListOptions)))
+		}
 		for _, sub := range r.Subresources {
-			for _, route := range routesEndingIn(service, "/"+r.Plural+"/{name}/"+sub.Name) {
-				if sub.Response != "" {
+			suffix := "/" + r.Plural + "/{name}/" + sub.Name
+			if sub.Options != "" {
+				errs = append(errs, i.adaptStream(service, suffix, sub, gv.WithKind(sub.Options)))
+			} else if sub.Response != "" {
+				for _, route := range routesEndingIn(service, suffix) {
 					errs = append(errs, i.adaptAction(route, gv.WithKind(sub.Response)))
-				} else if sub.Options != "" {
-					errs = append(errs, i.adaptStream(service, route, sub.Name, gv.WithKind(sub.Options)))
 				}
 			}
 		}

@@ -65,8 +65,10 @@ type Resource struct {
 	Transient bool
 	// TTL is how long a transient object is kept after its last change. If it is zero, --event-ttl applies.
 	TTL time.Duration
-	// Computed is true for a read-only resource whose objects are computed for each request.
+	// Computed is true for a resource whose objects come from its handlers, and not from etcd.
 	Computed bool
+	// ListOptions is the kind of a computed resource's query parameters, if it has any.
+	ListOptions string
 	// New and NewList return empty objects of the hub version. NewList is nil for a review.
 	New, NewList func() runtime.Object
 	// Normalize, if set, converts a decoded or patched object to its canonical form. It may assign new maps, slices and pointers
@@ -88,6 +90,8 @@ type Subresource struct {
 	// Request and Response are the kinds that an action reads and returns. Options is the kind of a stream's query parameters. They
 	// are empty for other subresources.
 	Request, Response, Options string
+	// Subpath is true for a stream that also serves the paths below it.
+	Subpath bool
 }
 
 // Stored reports whether the resource is stored in etcd. It is false for computed resources and for reviews, such as TokenReview.

@@ -38,6 +38,16 @@ type Query struct {
 	// Labels and Fields are never nil. They match everything if the resource has a View method, which changes what they match.
 	Labels labels.Selector
 	Fields fields.Selector
+
+	// The remaining fields are set only for a resource with a Create, Update, Delete or Watch method.
+
+	// After is the last object of the previous page, or empty. A List that uses Limit must return only later objects.
+	After Key
+	// Limit, unless it is 0, lets List return only the first Limit objects in the order of their keys.
+	Limit int
+	// Revision is 0, or a result of the Revision method. List should return the objects as they were at that revision, and
+	// must not return an older state. Watch sends the changes after it.
+	Revision int64
 }
 
 // ComputedConfig configures a computed resource. T is a pointer to the kind's Go type, which is Item.
@@ -149,7 +159,7 @@ func (c *Computed[Item, T]) List(ctx context.Context, options *metainternalversi
 
 	list := c.NewList()
 	var page []runtime.Object
-	var last key
+	var last Key
 	for _, obj := range objects {
 		current := keyOf(obj)
 		if current.compare(after) <= 0 {
@@ -262,30 +272,30 @@ func (c *Computed[Item, T]) checkKeys(objects []T) error {
 	return nil
 }
 
-// key is the position of an object in a list, and the content of a continue token.
-type key struct {
+// Key is the position of an object in a list. Keys are ordered by the bytes of the namespace, and then of the name.
+type Key struct {
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`
 }
 
-func keyOf(obj metav1.Object) key { return key{obj.GetNamespace(), obj.GetName()} }
+func keyOf(obj metav1.Object) Key { return Key{obj.GetNamespace(), obj.GetName()} }
 
-func (k key) compare(other key) int {
+func (k Key) compare(other Key) int {
 	return cmp.Or(cmp.Compare(k.Namespace, other.Namespace), cmp.Compare(k.Name, other.Name))
 }
 
-func (k key) token() string {
+func (k Key) token() string {
 	text, _ := json.Marshal(k) // strings always encode
 	return base64.RawURLEncoding.EncodeToString(text)
 }
 
-func parseContinue(token string) (after key, err error) {
+func parseContinue(token string) (after Key, err error) {
 	if token == "" {
-		return key{}, nil
+		return Key{}, nil
 	}
 	text, err := base64.RawURLEncoding.DecodeString(token)
 	if err != nil || json.Unmarshal(text, &after) != nil || after.Name == "" {
-		return key{}, apierrors.NewBadRequest("invalid continue token; pass metadata.continue of the previous page unchanged")
+		return Key{}, apierrors.NewBadRequest("invalid continue token; pass metadata.continue of the previous page unchanged")
 	}
 	return after, nil
 }

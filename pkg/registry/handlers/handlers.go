@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package handlers serves the methods of a resource's Handlers type as actions, streams and computed resources. Authors use
-// [Query] and [IsDryRun]; generated code calls the constructors.
+// [Query], [Change], [Store] and [IsDryRun]; generated code calls the constructors.
 package handlers
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"reflect"
 	"runtime/debug"
 
@@ -100,6 +101,10 @@ func call[R any](ctx context.Context, method func() (R, error)) (result R, err e
 	switch {
 	case err == nil:
 		return result, nil
+	case errors.Is(err, ErrConflict):
+		return result, failure(http.StatusConflict, metav1.StatusReasonConflict, err.Error())
+	case errors.Is(err, ErrExpired):
+		return result, apierrors.NewResourceExpired(err.Error())
 	case errors.As(err, &status): // k8s.io/apiserver does not unwrap errors
 		return result, &apierrors.StatusError{ErrStatus: status.Status()}
 	case errors.Is(err, context.DeadlineExceeded), ctx.Err() != nil:
@@ -107,6 +112,11 @@ func call[R any](ctx context.Context, method func() (R, error)) (result R, err e
 	}
 	klog.FromContext(ctx).Error(err, "Handler failed", "path", requestPath(ctx))
 	return result, apierrors.NewInternalError(err)
+}
+
+func failure(code int32, reason metav1.StatusReason, message string) error {
+	status := metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}
+	return &apierrors.StatusError{ErrStatus: status}
 }
 
 func requestPath(ctx context.Context) string {

@@ -9,9 +9,12 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 )
 
@@ -20,12 +23,31 @@ const lastWriteTimeout = time.Second
 
 // NewStream returns a subresource that calls method for each GET request, and lets the returned handler write the response.
 func NewStream[T Object, Options runtime.Object](parent Parent[T], method func(context.Context, T, Options) (http.Handler, error)) rest.Storage {
-	return &stream[T, Options]{parent: parent, method: method}
+	return NewStreamWith(parent, method, StreamOptions{})
+}
+
+// StreamOptions holds the options of a +pinnace:stream marker.
+type StreamOptions struct {
+	// Methods are the HTTP methods to serve. The default is GET.
+	Methods []string
+	// Subpath, if set, is the JSON name of the option that gets the rest of the URL's path.
+	Subpath string
+}
+
+// NewStreamWith is like NewStream, for a stream with other methods or a subpath.
+func NewStreamWith[T Object, Options runtime.Object](
+	parent Parent[T], method func(context.Context, T, Options) (http.Handler, error), options StreamOptions,
+) rest.Storage {
+	if len(options.Methods) == 0 {
+		options.Methods = []string{http.MethodGet}
+	}
+	return &stream[T, Options]{parent: parent, method: method, options: options}
 }
 
 type stream[T Object, Options runtime.Object] struct {
-	parent Parent[T]
-	method func(context.Context, T, Options) (http.Handler, error)
+	parent  Parent[T]
+	method  func(context.Context, T, Options) (http.Handler, error)
+	options StreamOptions
 }
 
 // New implements rest.Storage.
@@ -35,15 +57,19 @@ func (*stream[T, Options]) New() runtime.Object { return newObject[Options]() }
 func (*stream[T, Options]) Destroy() {}
 
 // ConnectMethods implements rest.Connecter.
-func (*stream[T, Options]) ConnectMethods() []string { return []string{http.MethodGet} }
+func (s *stream[T, Options]) ConnectMethods() []string { return s.options.Methods }
 
 // NewConnectOptions implements rest.Connecter.
 func (s *stream[T, Options]) NewConnectOptions() (runtime.Object, bool, string) {
-	return s.New(), false, ""
+	return s.New(), s.options.Subpath != "", s.options.Subpath
 }
 
 // Connect implements rest.Connecter. Admission has already run.
 func (s *stream[T, Options]) Connect(ctx context.Context, name string, options runtime.Object, _ rest.Responder) (http.Handler, error) {
+	// A proxy that joins the subpath to a URL would leave that URL's directory.
+	if info, ok := request.RequestInfoFrom(ctx); ok && slices.Contains(info.Parts, "..") {
+		return nil, apierrors.NewBadRequest(`the path must not contain ".."`)
+	}
 	obj, err := s.parent.get(ctx, name)
 	if err != nil {
 		return nil, err
@@ -69,10 +95,16 @@ func serveStream(handler http.Handler, w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	controller := http.NewResponseController(w)
+	if r.ContentLength != 0 {
+		_ = controller.EnableFullDuplex() // HTTP/1 would otherwise discard the body at the first write
+	}
 	interrupted := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		defer close(interrupted)
 		_ = controller.SetWriteDeadline(time.Now().Add(lastWriteTimeout)) // fails only if the connection is gone
+		if r.ContentLength != 0 {
+			_ = controller.SetReadDeadline(time.Now()) // ends a read of the body
+		}
 	})
 	defer func() {
 		if !stop() {

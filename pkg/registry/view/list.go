@@ -4,6 +4,7 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -110,5 +111,6 @@ func (s visibleStorage[T]) continueAfter(ctx context.Context, prefix string, las
 	if err != nil {
 		return "", err
 	}
-	return storage.EncodeContinue(key+"\x00", strings.TrimSuffix(prefix, "/")+"/", int64(revision))
+	// A store without Watch has no revision, and a token cannot have 0.
+	return storage.EncodeContinue(key+"\x00", strings.TrimSuffix(prefix, "/")+"/", cmp.Or(int64(revision), -1))
 }

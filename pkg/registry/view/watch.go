@@ -17,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/registryctx"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
@@ -25,13 +26,17 @@ func (s visibleStorage[T]) Watch(ctx context.Context, key string, opts storage.L
 	if seesEverything(ctx) {
 		return s.Interface.Watch(ctx, key, opts)
 	}
-	incoming, err := s.Interface.Watch(ctx, key, withoutSelectors(opts))
-	if err != nil {
-		return nil, err
+	// An author's store has both states of each change, but cannot read the revision that previous needs.
+	selection := registryctx.Selection(func(obj runtime.Object) (runtime.Object, bool, error) {
+		return s.selected(ctx, obj.(T), opts.Predicate)
+	})
+	incoming, err := s.Interface.Watch(registryctx.With(ctx, selection), key, withoutSelectors(opts))
+	if _, selected := incoming.(registryctx.SelectedWatch); selected || err != nil {
+		return incoming, err
 	}
-	ctx, stop := context.WithCancel(ctx)
+	running, stop := context.WithCancel(ctx)
 	w := &visibleWatch[T]{storage: s, predicate: opts.Predicate, known: map[types.UID]bool{}, result: make(chan watch.Event), stop: stop}
-	go w.run(ctx, incoming)
+	go w.run(running, incoming)
 	return w, nil
 }
 

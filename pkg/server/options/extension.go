@@ -4,6 +4,7 @@
 package options
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,6 +50,9 @@ type Extension struct {
 	// Setup defines the server's own flags, and returns the function that opens its dependencies. Either part is optional. Setup
 	// is called for each Options, also when the command only prints help, so it must do nothing else.
 	Setup func(flags *pflag.FlagSet) OpenFunc
+	// MaxRequestBytes, if set, replaces the limit of 3 MiB for request bodies and for the objects in an author's store.
+	// It does not raise the limit of etcd.
+	MaxRequestBytes int64
 	// TestKinds, if set, are served by the stand-ins of the setup-envtest command. Other commands never serve them.
 	TestKinds TestKinds
 }
@@ -111,6 +115,7 @@ func (o *Options) Extend(e Extension) error {
 		return err
 	}
 	o.extension, o.setup = e, &setup{}
+	o.ServerRun.MaxRequestBodyBytes = cmp.Or(e.MaxRequestBytes, o.ServerRun.MaxRequestBodyBytes)
 	if e.Name != "" {
 		o.DataDir = defaultDataDir(e.Name)
 		if o.Cluster != nil {
@@ -131,6 +136,9 @@ func (e Extension) validate() error {
 	var errs []error
 	if e.Name != "" && (len(e.Name) > maxNameLength || len(validation.IsDNS1035Label(e.Name)) > 0) {
 		errs = append(errs, fmt.Errorf("server name %q must be a lowercase DNS label of at most %d characters, such as fleet", e.Name, maxNameLength))
+	}
+	if e.MaxRequestBytes < 0 {
+		errs = append(errs, errors.New("MaxRequestBytes must not be negative"))
 	}
 	if e.OmitBuiltinAPIs && len(e.Groups) == 0 {
 		errs = append(errs, errors.New("OmitBuiltinAPIs requires at least one group in Groups"))

@@ -26,6 +26,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
@@ -51,7 +52,9 @@ type guard struct{ *admission.Handler }
 func (guard) Validate(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	request, _ := a.GetObject().(*v1.RestartRequest)
 	options, _ := a.GetObject().(*v1.ConsoleOptions)
-	if request != nil && request.Reason == "deny" || options != nil && slices.Contains(options.Tags, "deny") {
+	proxy, _ := a.GetObject().(*v1.ProxyOptions)
+	if a.GetName() == "deny" || proxy != nil && proxy.Path == "/deny" ||
+		request != nil && request.Reason == "deny" || options != nil && slices.Contains(options.Tags, "deny") {
 		return admission.NewForbidden(a, fmt.Errorf("%s denied", a.GetOperation()))
 	}
 	return nil
@@ -109,6 +112,8 @@ func testServer(t *testing.T, env *envtest.Environment, startControllers func())
 	t.Run("client", s.testClient)
 	t.Run("kubectl", s.testKubectl)
 	t.Run("controllers", s.testControllers)
+	t.Run("own store", s.testOwnStore)
+	t.Run("proxy", s.testProxy)
 	t.Run("OpenAPI", s.testOpenAPI)
 	t.Run("authorization", s.testAuthorization)
 	t.Run("audit", s.testAudit)
@@ -163,7 +168,22 @@ func (s server) testRequests(t *testing.T) {
 		{"GET", robots + "spy/console", ``, 404, `not found`},
 		{"POST", robots + "r2/console", ``, 405, ``},
 
+		{"GET", robots + "r2/proxy", ``, 200, "GET ? "},
+		{"POST", robots + "r2/proxy/a/b/?x=1&path=/c", `body`, 200, "POST /a/b/?"},
+		{"PUT", alpha + "r2/proxy/a", `body`, 200, "PUT /a? body"},
+		{"HEAD", robots + "r2/proxy/a", ``, 200, ""},
+		{"POST", robots + "r2/proxy/deny", ``, 403, `CONNECT denied`},
+		{"GET", robots + "r2/proxy/a/%2e%2e/b", ``, 400, `must not contain`},
+		{"GET", robots + "r2/proxy/" + strings.Repeat("a", 20), ``, 422, `"field":"path"`},
+		{"POST", robots + "spy/proxy/a", ``, 404, `not found`},
+		{"POST", robots + "r2/files/a", ``, 405, ``},
+		{"PUT", "/apis/toys.example.com/v1/watch/namespaces/default/robots/r2/files/a", ``, 405, ``},
+
 		{"GET", usages + "/r3", ``, 200, `"watts":30`},
+		{"GET", usages + "/r3?hours=2", ``, 200, `"watts":60`},
+		{"GET", "/apis/meters.example.com/v1/usages?hours=3", ``, 200, `"watts":150`},
+		{"GET", usages + "?hours=25", ``, 422, `"field":"hours"`},
+		{"GET", usages + "?hours=x", ``, 400, `hours`},
 		{"GET", usages + "/r9", ``, 404, `usages.meters.example.com \"r9\" not found`},
 		{"GET", usages + "?labelSelector=none", ``, 200, `"items":[]`},
 		{"GET", usages + "?fieldSelector=volts%3D1", ``, 400, `volts`},
@@ -210,7 +230,8 @@ func (s server) testKubectl(t *testing.T) {
 	fields := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	check(t, fields(s.kubectl(t, "get", "use", "--selector=odd=true", "--field-selector=watts!=30", "--chunk-size=1", "--all-namespaces")),
 		"NAMESPACE NAME WATTS AGE default r1 10 <unknown> default r5 50 <unknown> doomed r1 10 <unknown> doomed r5 50 <unknown>")
-	check(t, fields(s.kubectl(t, "api-resources", "--api-group=meters.example.com", "--output=wide", "--no-headers")), "usages use meters.example.com/v1 true Usage get,list")
+	check(t, fields(s.kubectl(t, "api-resources", "--api-group=meters.example.com", "--output=wide", "--no-headers")),
+		"meters meters.example.com/v1 true Meter create,delete,deletecollection,get,list,patch,update,watch usages use meters.example.com/v1 true Usage get,list")
 }
 
 // testControllers checks that a resource without watch stalls no controller that discovers resources.
@@ -222,6 +243,59 @@ func (s server) testControllers(t *testing.T) {
 	if s.Cluster != nil {
 		s.kubectl(t, "create", "quota", "robots", "--hard=count/robots.toys.example.com=9")
 		s.kubectl(t, "wait", "quota/robots", `--for=jsonpath={.status.used.count/robots\.toys\.example\.com}=2`, "--timeout=2m")
+	}
+}
+
+// testOwnStore checks what examples/reports does not: strategies, admission, views, scale and the deleting controllers.
+func (s server) testOwnStore(t *testing.T) {
+	const meters = "/apis/meters.example.com/v1/namespaces/default/meters"
+	_, text := s.send(t, s.Config, "POST", meters, `{"metadata":{"name":"m"},"spec":{"nics":[{"id":"n1","key":"s3cret"}]}}`)
+	check(t, strings.Contains(text, "from the strategy") && !strings.Contains(text, "s3cret"), true)
+	code, _ := s.send(t, s.Config, "POST", meters, `{"metadata":{"name":"deny"}}`)
+	check(t, code, http.StatusForbidden)
+
+	ctx, client := t.Context(), s.client.MetersV1().Meters("default")
+	_, err := client.Patch(ctx, "m", types.MergePatchType, []byte(`{"spec":{"nics":[{"id":"n9"}]}}`), metav1.PatchOptions{})
+	check(t, apierrors.IsForbidden(err), true)
+	s.kubectl(t, "patch", "meter/m", "--type=merge", `--patch={"spec":{"nics":[{"id":"n0"},{"id":"n1"}]}}`)
+	s.kubectl(t, "scale", "meter/m", "--replicas=3")
+	check(t, s.kubectl(t, "get", "meter/m", "--as=auditor", "--as-group=system:masters", "--output=jsonpath={.spec}"),
+		`{"nics":[{"id":"n0"},{"id":"n1","key":"s3cret"}],"phases":3}`)
+	_, text = s.send(t, s.Config, "GET", meters+"?watch=true&resourceVersion=1&timeoutSeconds=1", "")
+	check(t, strings.Contains(text, "s3cret"), false)
+
+	s.kubectl(t, "create", "configmap", "meter-owner")
+	uid := types.UID(s.kubectl(t, "get", "configmap/meter-owner", "--output=jsonpath={.metadata.uid}"))
+	owners := []metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "meter-owner", UID: uid}}
+	s.kubectl(t, "create", "namespace", "metered")
+	for _, metadata := range []metav1.ObjectMeta{{Namespace: "default", OwnerReferences: owners}, {Namespace: "metered"}} {
+		metadata.GenerateName = "doomed-"
+		_, err := s.client.MetersV1().Meters(metadata.Namespace).Create(ctx, &metersv1.Meter{ObjectMeta: metadata}, metav1.CreateOptions{})
+		require.NoError(t, err)
+	}
+	s.kubectl(t, "delete", "namespace/metered", "configmap/meter-owner", "--timeout=2m")
+	require.Until(t, "the controllers have deleted two meters", func() bool {
+		return s.kubectl(t, "get", "meters", "--all-namespaces", "--output=jsonpath={.items[*].metadata.name}") == "m"
+	})
+}
+
+func (s server) testProxy(t *testing.T) {
+	check(t, read(s.client.ToysV1().Robots("default").Files(t.Context(), "r2", &v1.ProxyOptions{Path: "/a/b"})), "GET /a/b? ")
+	verbs := map[string]string{"GET": "get", "POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "delete"}
+	for granted, verb := range verbs {
+		s.kubectl(t, "create", "role", verb, "--verb="+verb, "--resource=robots/proxy")
+		s.kubectl(t, "create", "rolebinding", verb, "--role="+verb, "--user="+verb)
+		config := rest.CopyConfig(s.Config)
+		config.Impersonate.UserName = verb
+		require.Until(t, "access with "+verb, func() bool {
+			code, _ := s.send(t, config, granted, robots+"r2/proxy/a", "")
+			return code == http.StatusOK
+		})
+		for method := range verbs {
+			if code, _ := s.send(t, config, method, robots+"r2/proxy/a", ""); method != granted && code != http.StatusForbidden {
+				t.Errorf("%s with the verb %s: got %d, want 403", method, verb, code)
+			}
+		}
 	}
 }
 
@@ -253,8 +327,8 @@ func (s server) testOpenAPI(t *testing.T) {
 		return strings.Contains(text, "follow keeps the stream open.")
 	})
 	require.Until(t, "the schema of usages", func() bool {
-		code, _ := s.send(t, s.Config, "GET", "/openapi/v3/apis/meters.example.com/v1", "")
-		return code == http.StatusOK
+		_, text := s.send(t, s.Config, "GET", "/openapi/v3/apis/meters.example.com/v1", "")
+		return strings.Contains(text, `"name":"hours","in":"query"`)
 	})
 	if text := s.kubectl(t, "explain", "usages.watts"); !strings.Contains(text, "the power that a robot draws") {
 		t.Errorf("kubectl explain printed %s", text)

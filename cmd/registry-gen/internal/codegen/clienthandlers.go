@@ -54,6 +54,10 @@ func (g *Generator) addClientHandlers(versions []apiVersion) error {
 		for _, r := range v.group.Resources {
 			file, fakeFile := path.Join(dir, r.Package()), path.Join(dir, "fake", "fake_"+r.Package())
 			code := g.files[file+".go"]
+			// A client's method can only read a stream.
+			r.Handlers = slices.DeleteFunc(slices.Clone(r.Handlers), func(h declaration.Handler) bool {
+				return h.Methods != nil && !slices.Contains(h.Methods, "GET")
+			})
 			if len(r.Handlers) == 0 || code == nil {
 				continue
 			}

@@ -161,14 +161,14 @@ func (g *Generator) addSchemas(problems *problem.List) {
 			t := g.typeOf(k, version)
 			markReachable(t, users)
 			markReachable(g.lookup(k.Packages[version], k.Kind+"List"), users)
-			if _, computed := k.Given["computed"]; t != nil && !k.enforceable() && !computed {
+			if t != nil && !k.enforceable() && !k.Computed {
 				g.reportUnenforceable(t)
 			}
 		}
 		for _, name := range payloadRoots(k.group, *k.Resource) {
 			if t := g.lookup(name.Package, name.Name); t != nil {
 				markReachable(t, g.withoutDefinition)
-				if slices.ContainsFunc(k.Handlers, func(h declaration.Handler) bool { return h.Input.Name == name.Name }) {
+				if slices.ContainsFunc(k.WithPayloads(), func(h declaration.Handler) bool { return h.Input.Name == name.Name }) {
 					g.reportUnenforceable(t)
 				}
 			}

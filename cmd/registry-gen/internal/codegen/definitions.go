@@ -36,13 +36,13 @@ func (g *Generator) findDefinitions(problems *problem.List) {
 		m, explicit := k.Given["crd"]
 		marked := slices.ContainsFunc(k.versions(), func(v string) bool { return slices.ContainsFunc(g.kindTags(k, k.Packages[v]), describesKind) })
 		switch {
-		case explicit && (g.upstream(k.TypePackage) || !k.enforceable()):
+		case explicit && (g.upstream(k.TypePackage) || !k.definable()):
 			problems.Add(m.Pos, m.String(), "applies only to stored kinds with one Go type per version that are not part of Kubernetes")
 		case m.HasValue:
 			if err := g.readDefinition(k, m.Value); err != nil {
 				problems.Add(m.Pos, m.String(), "%s", oneLine(err))
 			}
-		case explicit || marked && k.enforceable():
+		case explicit || marked && k.definable():
 			g.addSiblings(k, g.sources[k.TypePackage].SiblingVersions())
 			for _, version := range k.versions() {
 				deriver.Packages = append(deriver.Packages, k.Packages[version])

@@ -40,9 +40,11 @@ func (k *kind) versions() []string { return slices.Sorted(maps.Keys(k.Packages))
 
 // enforceable reports whether the server can enforce a schema for the kind.
 func (k *kind) enforceable() bool {
-	_, computed := k.Given["computed"]
-	return !k.Review && !computed && k.ClientPackage == ""
+	return !k.Review && (!k.Computed || k.Writable()) && k.ClientPackage == ""
 }
+
+// definable reports whether the kind can have a CustomResourceDefinition. An author's store keeps no JSON documents.
+func (k *kind) definable() bool { return k.enforceable() && !k.Computed }
 
 func (g *Generator) typeOf(k *kind, version string) *types.Type {
 	return g.lookup(k.Packages[version], k.Kind)

@@ -134,7 +134,7 @@ func (l *linter) checkAttached(at site, t tag, detached bool) string {
 
 func (l *linter) checkKindMarker(at site) string {
 	if _, isObject := findField(at.owner, "apiVersion"); isObject && !isList(at.owner) {
-		declared := slices.ContainsFunc(l.kinds, func(k *kind) bool { return k.Kind == at.owner.Name.Name && !k.enforceable() })
+		declared := slices.ContainsFunc(l.kinds, func(k *kind) bool { return k.Kind == at.owner.Name.Name && !k.definable() })
 		if !declared {
 			return ""
 		}

@@ -91,9 +91,11 @@ type Resource struct {
 	Subresources []Subresource
 	// Handlers are the actions and streams, in the order of their markers.
 	Handlers []Handler
-	// Computed is set for a read-only resource that is not stored.
+	// Computed is set for a resource whose objects come from its Handlers.
 	Computed       bool
 	ComputedMarker marker.Marker
+	// ListOptions is the type of a computed resource's query parameters, or nil.
+	ListOptions *Payload
 
 	// These are the parsed markers of the type. A marker that the declaration omits has the zero value, except for
 	// ResourceMarker, which falls back to the type's first marker. ShortNameMarkers has one entry per short name.

@@ -25,11 +25,34 @@ type Handler struct {
 	Input, Response *Payload
 	// DryRun is set if the method of an action handles dry runs.
 	DryRun bool
-	Marker marker.Marker
+	// Methods are a stream's HTTP methods, or nil for GET. Subpath is the option that gets the rest of the path, if any.
+	Methods []string
+	Subpath string
+	Marker  marker.Marker
 }
 
 // Stream reports whether the handler is a stream.
 func (h Handler) Stream() bool { return h.Response == nil }
+
+// Verbs returns the verbs with which a stream is authorized, in alphabetical order.
+func (h Handler) Verbs() []string {
+	var verbs []string
+	for _, method := range h.Methods {
+		verbs = append(verbs, methodVerbs()[method])
+	}
+	if verbs == nil {
+		return []string{"get"}
+	}
+	slices.Sort(verbs)
+	return slices.Compact(verbs)
+}
+
+// methodVerbs lacks OPTIONS, for which Kubernetes has no verb.
+func methodVerbs() map[string]string {
+	return map[string]string{
+		"GET": "get", "HEAD": "get", "POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "delete",
+	}
+}
 
 // Payload is a type that a handler reads or returns.
 type Payload struct {
@@ -48,10 +71,18 @@ func (p Payload) PackageIn(group *Group, version string) string {
 	return p.Package
 }
 
-// Payloads returns the types of the resource's actions and streams, except the resource's own kind.
+// WithPayloads returns the actions and streams, and a Handler for the list options, which follow a stream's rules.
+func (r Resource) WithPayloads() []Handler {
+	if r.ListOptions == nil {
+		return r.Handlers
+	}
+	return append(slices.Clone(r.Handlers), Handler{Input: r.ListOptions, Marker: r.ListOptions.Marker})
+}
+
+// Payloads returns the types of the resource's handlers, except the resource's own kind.
 func (r Resource) Payloads() []Payload {
 	var payloads []Payload
-	for _, h := range r.Handlers {
+	for _, h := range r.WithPayloads() {
 		payloads = append(payloads, *h.Input)
 		if !h.Stream() && h.Response.Name != r.Kind {
 			payloads = append(payloads, *h.Response)
@@ -80,12 +111,22 @@ func handlerGrammar() []Definition {
 			Help: "A subresource that calls the method NAME of Handlers for each POST. A dry run calls the method only with dryRun=true.",
 		},
 		{
-			Key: "stream", Place: OnType, Form: "+pinnace:stream=NAME,options=TYPE", takesValue: true, repeatable: true, read: (*resourceReader).stream,
-			Help: "A long-running subresource that calls the method NAME of Handlers for each GET. TYPE holds the query parameters.",
+			Key: "stream", Place: OnType, Form: "+pinnace:stream=NAME,options=TYPE[,methods=METHOD;METHOD][,subpath=OPTION]",
+			takesValue: true, repeatable: true, read: (*resourceReader).stream,
+			Help: "A long-running subresource that calls the method NAME of Handlers for each GET, " +
+				"or for the given HTTP methods. TYPE holds the query parameters, and OPTION gets the rest of the path.",
 		},
 		{
 			Key: "computed", Place: OnType, Form: "+pinnace:computed", read: func(r *resourceReader, m marker.Marker) { r.resource.Computed, r.resource.ComputedMarker = true, m },
-			Help: "Declares a read-only resource that is not stored. The method List of Handlers computes its objects for each request.",
+			Help: "Declares a resource that is not in etcd. The method List of Handlers returns its objects. " +
+				"The methods Create, Update, Delete and Watch add verbs.",
+		},
+		{
+			Key: "listOptions", Place: OnType, Form: "+pinnace:listOptions=TYPE", takesValue: true,
+			read: func(r *resourceReader, m marker.Marker) {
+				r.resource.ListOptions = r.payload(m, map[string]string{"options": m.Value}, "options")
+			},
+			Help: "The query parameters of a computed resource. List gets them as a third parameter.",
 		},
 	}
 }
@@ -102,8 +143,19 @@ func (r *resourceReader) action(m marker.Marker) {
 
 func (r *resourceReader) stream(m marker.Marker) {
 	known := len(*r.problems)
-	name, options := r.options(m, "options")
-	r.addHandler(Handler{Name: name, Input: r.payload(m, options, "options"), Marker: m}, known)
+	name, options := r.options(m, "options", "methods", "subpath")
+	h := Handler{Name: name, Input: r.payload(m, options, "options"), Subpath: options["subpath"], Marker: m}
+	if _, given := options["subpath"]; given && h.Subpath == "" {
+		r.problems.Add(m.Pos, m.String(), "subpath requires the JSON name of a string field of the options")
+	}
+	if methods, given := options["methods"]; given {
+		for method := range strings.SplitSeq(methods, ";") {
+			if r.oneOf(m, method, "method", slices.Sorted(maps.Keys(methodVerbs()))) && r.checkUnique(m, h.Methods, method) {
+				h.Methods = append(h.Methods, method)
+			}
+		}
+	}
+	r.addHandler(h, known)
 }
 
 func (r *resourceReader) payload(m marker.Marker, options map[string]string, key string) *Payload {
@@ -140,11 +192,15 @@ func (r *resourceReader) checkHandlers(given map[string]marker.Marker) {
 		r.checkUnique(h.Marker, names, h.Name)
 		names = append(names, h.Name)
 	}
+	if m, ok := given["listOptions"]; ok && !r.resource.Computed {
+		r.problems.Add(m.Pos, m.String(), "requires %scomputed", marker.Prefix)
+	}
 	if !r.resource.Computed || r.resource.Review {
 		return
 	}
 	r.resource.Verbs = []string{"get", "list"}
 	allowed := []string{"resource", "scope", "computed", "shortName", "category", "printColumn", "columns", "selectableField", "fieldLabel", "action", "stream"}
+	allowed = append(append(allowed, "listOptions"), slices.Collect(maps.Keys(markerMethods()))...)
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		if !slices.Contains(allowed, key) {
 			r.problems.Add(given[key].Pos, given[key].String(), "applies only to stored resources and cannot be combined with %scomputed", marker.Prefix)
@@ -161,7 +217,7 @@ func (g *Group) ResolvePayloads(tree *source.Tree, declarations *source.Package,
 	}
 	packages := map[string]string{}
 	for _, r := range g.Resources {
-		for _, h := range r.Handlers {
+		for _, h := range r.WithPayloads() {
 			for _, p := range []*Payload{h.Input, h.Response} {
 				if p == nil {
 					continue

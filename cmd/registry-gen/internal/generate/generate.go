@@ -132,10 +132,18 @@ func (g *generator) readGroup(dir string, problems *problem.List) (*source.Packa
 	if err != nil {
 		return nil, nil, err
 	}
+	read := declaration.Read
 	if g.All != nil {
-		return pkg, declaration.ReadIncomplete(pkg, problems), nil
+		read = declaration.ReadIncomplete
 	}
-	return pkg, declaration.Read(pkg, problems), nil
+	group := read(pkg, problems)
+	if group != nil {
+		for i := range group.Resources {
+			r := &group.Resources[i]
+			handwritten.AdoptMethods(g.Tree, registryDir(group.Dir, r.Package()), r, problems)
+		}
+	}
+	return pkg, group, nil
 }
 
 // loadAndCheck loads the Go types and checks the declarations against them. The types' generated code must already exist.

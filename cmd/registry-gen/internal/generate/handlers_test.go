@@ -16,6 +16,9 @@ const (
 	spinMethod   = "func (Handlers) SpinUp(context.Context, *v1.Widget, *v1.Spin) (*v1.Widget, error)"
 	tailMethod   = "func (*Handlers) Tail(context.Context, *v1.Widget, *v1.Spin) (http.Handler, error)"
 	listMethod   = "func (Handlers) List(context.Context, handlers.Query) ([]v1.Widget, error)"
+
+	watchMethod    = "func (Handlers) Watch(context.Context, handlers.Query, func(handlers.Change[v1.Widget]) error) error"
+	revisionMethod = "func (Handlers) Revision(context.Context) (int64, error)"
 )
 
 // withHandlers returns the files of a Widget with markers and methods. The markers start on line 11, and the methods on line 8.
@@ -55,6 +58,27 @@ func TestHandlersAreWired(t *testing.T) {
 	}
 }
 
+func TestMethodsDetermineVerbs(t *testing.T) {
+	t.Parallel()
+	const write = "(context.Context, *v1.Widget) (*v1.Widget, error)"
+	for methods, verbs := range map[string]string{
+		"":                               `"get", "list"`,
+		"func (Handlers) Create" + write: `"create", "get", "list"`,
+		"func (Handlers) Update" + write: `"get", "list", "patch", "update"`,
+		"func (Handlers) Delete(context.Context, *v1.Widget) error": `"delete", "deletecollection", "get", "list"`,
+		watchMethod + "\n" + revisionMethod:                         `"get", "list", "watch"`,
+	} {
+		files := withHandlers([]string{"+pinnace:computed"}, listMethod, methods)
+		files[docFile] = sources()[docFile]
+		delete(files, strategyFile)
+		output, err := run(t, files, "pkg/apis/toys")
+		require.NoError(t, err)
+		if text := string(output.Files["pkg/apis/toys/zz_generated.install.go"]); !strings.Contains(text, "{"+verbs+"}") {
+			t.Errorf("%s: want the verbs %s:\n%s", methods, verbs, text)
+		}
+	}
+}
+
 func TestHandlerProblems(t *testing.T) {
 	t.Parallel()
 	const declared, written = resourceFile + ":11: ", handlersFile + ":8: "
@@ -85,7 +109,23 @@ func TestHandlerProblems(t *testing.T) {
 		},
 		"computed and stored": {
 			files: withHandlers([]string{"+pinnace:generation", "+pinnace:computed"}, listMethod),
-			want:  []string{declared + "+pinnace:generation: applies only to stored resources and cannot be combined with +pinnace:computed"},
+			want:  []string{declared + "+pinnace:generation: on a computed resource requires the method Handlers.Update"},
 		},
+		"computed and transient": {
+			files: withHandlers([]string{"+pinnace:transient", "+pinnace:computed"}, listMethod),
+			want:  []string{declared + "+pinnace:transient: applies only to stored resources and cannot be combined with +pinnace:computed"},
+		},
+		"Watch without Revision": {
+			files: withHandlers([]string{"+pinnace:computed"}, listMethod, watchMethod),
+			want:  []string{declared + "+pinnace:computed: " + noMethod + "Revision; expected " + revisionMethod},
+		},
+		"Watch with a channel": {
+			files: withHandlers([]string{"+pinnace:computed"},
+				"func (Handlers) Watch(context.Context, handlers.Query, chan int) error", listMethod, revisionMethod),
+			want: []string{written + "+pinnace:computed: Watch has the wrong parameters or results; expected " +
+				strings.Replace(watchMethod, "v1.", "", 1)},
+		},
+		"no such subpath": one("+pinnace:stream=tail,options=Spin,subpath=rest", tailMethod, declared,
+			testTypes+`.Spin has no string field with the JSON name "rest" for the subpath`),
 	})
 }

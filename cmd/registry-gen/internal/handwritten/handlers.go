@@ -107,7 +107,9 @@ func (c checker) handlers(r declaration.Resource) *Handlers {
 		check(h.Marker, method{r.Handlers[i].Method, []string{contextType, "*" + item, "*" + h.Input.Package + "." + h.Input.Name}, []string{response, "error"}})
 	}
 	if r.Computed {
-		check(r.ComputedMarker, method{"List", []string{contextType, queryType}, []string{"[]" + item, "error"}})
+		for _, want := range storeMethods(r, item) {
+			check(r.ComputedMarker, want)
+		}
 	}
 	if result.Get {
 		check(r.ComputedMarker, method{"Get", []string{contextType, "string", "string"}, []string{"*" + item, "error"}})
@@ -126,6 +128,9 @@ func (c checker) sameTypes(params []source.Param, want []string, m marker.Marker
 	declarations := path.Dir(m.Pos.Filename)
 	module := strings.TrimSuffix(c.pkg.Path, c.pkg.Dir)
 	return slices.EqualFunc(params, want, func(param source.Param, want string) bool {
+		if strings.HasPrefix(want, "func(") { // the compiler checks the rest
+			return param.Source == "func"
+		}
 		qualified := strings.TrimLeft(want, "[]*")
 		prefix, name := strings.TrimSuffix(want, qualified), path.Ext(qualified)
 		if param.Type == "" { // the import's name cannot be told from its path, so the compiler must check the package
@@ -164,6 +169,6 @@ func (c checker) checkUnusedMethods(r declaration.Resource, methods []source.Fun
 // checkNoStrategy reports a strategy that a computed resource would ignore.
 func (c checker) checkNoStrategy(r declaration.Resource) {
 	if f, ok := c.pkg.Func("NewStrategy"); ok {
-		c.problems.Add(f.Pos, r.ComputedMarker.String(), "a computed resource accepts no writes, so NewStrategy is never called")
+		c.problems.Add(f.Pos, r.ComputedMarker.String(), "Handlers has no method Create or Update, so NewStrategy is never called")
 	}
 }

@@ -104,7 +104,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	// hand-written strategy.
 	resets := slices.ContainsFunc(r.ResetFields, func(p declaration.FieldPath) bool { return !r.Status || p.Elements[0] != "status" })
 	result.DefaultStrategy = !r.Review && !resets && !c.defines("Strategy")
-	if r.Computed {
+	if r.Computed && !r.Writable() {
 		c.checkNoStrategy(r)
 		result.DefaultStrategy = true
 	}

@@ -6,6 +6,7 @@ package hub
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/gengo/v2/types"
 
@@ -15,13 +16,18 @@ import (
 
 // CheckPayloads checks the request, response and option types of a resource's actions and streams, in every version.
 func (t *Types) CheckPayloads(group *declaration.Group, r declaration.Resource, problems *problem.List) {
-	for _, h := range r.Handlers {
+	for _, h := range r.WithPayloads() {
 		for _, p := range []*declaration.Payload{h.Input, h.Response} {
 			if p == nil || p.Name == r.Kind {
 				continue
 			}
 			for _, version := range append([]string{group.Version}, p.Spokes...) {
-				if err := t.checkPayload(p.PackageIn(group, version), p.Name, h.Stream()); err != nil {
+				pkg := p.PackageIn(group, version)
+				err := t.checkPayload(pkg, p.Name, h.Stream())
+				if err == nil {
+					err = checkParameters(t.lookup(pkg, p.Name), h.Subpath, p == r.ListOptions)
+				}
+				if err != nil {
 					problems.Add(h.Marker.Pos, h.Marker.String(), "%s", err)
 				}
 			}
@@ -52,6 +58,26 @@ func (t *Types) checkPayload(pkg, name string, query bool) error {
 			return fmt.Errorf("%s.%s.%s cannot be a query parameter; use a string, boolean, number, metav1.Time, metav1.Duration or Quantity, or a pointer to or a slice of one",
 				pkg, name, member.Name)
 		}
+	}
+	return nil
+}
+
+// checkParameters checks that options have the string field subpath, if that is set, and that those of a list do not
+// repeat a parameter of Kubernetes.
+func checkParameters(options *types.Type, subpath string, ofList bool) error {
+	standard := strings.Fields("labelSelector fieldSelector shardSelector watch allowWatchBookmarks resourceVersion " +
+		"resourceVersionMatch timeoutSeconds limit continue sendInitialEvents pretty includeObject gracePeriodSeconds " +
+		"orphanDependents propagationPolicy name namespace")
+	found := subpath == ""
+	for _, member := range options.Members {
+		parameter := jsonName(member)
+		if ofList && slices.Contains(standard, parameter) {
+			return fmt.Errorf("%s.%s: Kubernetes reserves the query parameter %s", options.Name, member.Name, parameter)
+		}
+		found = found || parameter == subpath && underlying(member.Type) == types.String
+	}
+	if !found {
+		return fmt.Errorf("%s has no string field with the JSON name %q for the subpath", options.Name, subpath)
 	}
 	return nil
 }

@@ -155,8 +155,8 @@ func (r Resource) Labels() []string {
 // Indexed returns the fields that the watch cache indexes.
 func (r Resource) Indexed() []Field {
 	var indexed []Field
-	if r.Transient {
-		return nil // transient resources have no watch cache
+	if r.Transient || r.Computed {
+		return nil // these have no watch cache
 	}
 	for _, f := range r.Fields {
 		if f.Indexed() {

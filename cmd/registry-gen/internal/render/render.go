@@ -132,7 +132,7 @@ func (r Renderer) Storage(resource Resource) ([]byte, error) {
 	if resource.Review {
 		return r.file("review.go.tmpl", resource, imports)
 	}
-	if resource.Computed {
+	if resource.Computed && !resource.OwnStore() {
 		return r.file("computed.go.tmpl", resource, imports)
 	}
 	return r.file("storage.go.tmpl", resource, imports)

@@ -138,7 +138,7 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 	} else if body < 0 {
 		body = maxBodyBytes
 	}
-	size := min(body, maxBodyBytes)
+	size := min(body, max(maxBodyBytes, g.MaxBodyBytes))
 	if largest, ok := g.largestSizes.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {
 		size = max(size, largest.(*atomic.Int64).Load())
 	}

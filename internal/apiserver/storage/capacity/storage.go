@@ -44,6 +44,9 @@ type Config struct {
 
 // Guard enforces the limits of one server.
 type Guard struct {
+	// MaxBodyBytes is the server's limit for request bodies. Set it before Filter serves a request.
+	MaxBodyBytes int64
+
 	disk meter
 
 	// If the process has no memory limit, g.memory is nil and the remaining fields are unused.

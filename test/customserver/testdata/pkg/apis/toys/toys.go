@@ -15,4 +15,6 @@ import v1 "github.com/pinnace-io/pinnace/test/toys/pkg/apis/toys/v1"
 // +pinnace:action=repaint,request=RepaintRequest,response=Robot,dryRun=true
 // +pinnace:stream=console,options=ConsoleOptions
 // +pinnace:stream=log,options=ConsoleOptions
+// +pinnace:stream=proxy,options=ProxyOptions,methods=GET;HEAD;POST;PUT;PATCH;DELETE,subpath=path
+// +pinnace:stream=files,options=ProxyOptions,methods=GET;PUT,subpath=path
 type Robot = v1.Robot

@@ -63,3 +63,10 @@ type ConsoleOptions struct {
 	Interval *metav1.Duration `json:"interval,omitempty"`
 	Tags     []string         `json:"tags,omitempty"`
 }
+
+type ProxyOptions struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// +k8s:maxLength=20
+	Path string `json:"path,omitempty"`
+}

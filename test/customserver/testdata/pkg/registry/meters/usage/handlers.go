@@ -15,12 +15,12 @@ import (
 
 type Handlers struct{}
 
-func (Handlers) List(context.Context, handlers.Query) ([]v1.Usage, error) {
+func (Handlers) List(_ context.Context, _ handlers.Query, o *v1.UsageOptions) ([]v1.Usage, error) {
 	var usages []v1.Usage
 	for i := int32(5); i > 0; i-- {
 		for _, namespace := range []string{"doomed", "default"} {
 			metadata := metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprint("r", i), Labels: map[string]string{"odd": fmt.Sprint(i%2 == 1)}}
-			usages = append(usages, v1.Usage{ObjectMeta: metadata, Watts: 10 * i})
+			usages = append(usages, v1.Usage{ObjectMeta: metadata, Watts: 10 * i * *o.Hours})
 		}
 	}
 	return usages, nil

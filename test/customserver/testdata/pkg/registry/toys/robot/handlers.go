@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
@@ -78,4 +79,16 @@ func (h Handlers) Log(ctx context.Context, robot *v1.Robot, o *v1.ConsoleOptions
 			_, _ = in.WriteTo(conn)
 		}
 	}), err
+}
+
+// Proxy repeats the request.
+func (Handlers) Proxy(_ context.Context, _ *v1.Robot, o *v1.ProxyOptions) (http.Handler, error) {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, "%s %s?%s ", r.Method, o.Path, r.URL.RawQuery)
+		_, _ = io.Copy(w, r.Body)
+	}), nil
+}
+
+func (h Handlers) Files(ctx context.Context, robot *v1.Robot, o *v1.ProxyOptions) (http.Handler, error) {
+	return h.Proxy(ctx, robot, o)
 }

@@ -1,0 +1,48 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package declaration
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
+)
+
+// markerMethods maps the markers that a computed resource can have only with a certain method to that method.
+func markerMethods() map[string]string {
+	return map[string]string{
+		"generation": "Update", "status": "Update", "scale": "Update", "subresource": "Update", "resetFields": "Update",
+		"garbageCollection": "Delete",
+	}
+}
+
+// AdoptMethods gives a computed resource the verbs for the methods that its Handlers type has.
+func (r *Resource) AdoptMethods(has func(method string) bool, problems *problem.List) {
+	for method, verbs := range map[string][]string{
+		"Create": {"create"}, "Update": {"patch", "update"}, "Delete": {"delete", "deletecollection"}, "Watch": {"watch"},
+	} {
+		if has(method) {
+			r.Verbs = append(r.Verbs, verbs...)
+		}
+	}
+	slices.Sort(r.Verbs)
+	for _, key := range slices.Sorted(maps.Keys(markerMethods())) {
+		if m, given := r.Given[key]; given && !has(markerMethods()[key]) {
+			problems.Add(m.Pos, m.String(), "on a computed resource requires the method Handlers.%s", markerMethods()[key])
+		}
+	}
+	if m, given := r.Given["listOptions"]; given && has("Watch") {
+		problems.Add(m.Pos, m.String(), "cannot be combined with the method Handlers.Watch, whose events would not match the list")
+	}
+}
+
+// Writable reports whether clients can create or update objects.
+func (r Resource) Writable() bool { return r.Has("create") || r.Has("update") }
+
+// OwnStore reports whether the resource is computed and has more verbs than get and list. It then has the registry of a
+// stored kind, on top of the methods of its Handlers type.
+func (r Resource) OwnStore() bool {
+	return r.Computed && (r.Writable() || r.Has("delete") || r.Has("watch"))
+}

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package storetest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/diff"
+)
+
+func (c checker[Item, T]) checkPaging(ctx context.Context) error {
+	namespaces := []string{c.sample.GetNamespace()}
+	if namespaces[0] != "" {
+		namespaces = append(namespaces, namespaces[0]+"-2")
+	}
+	// These are in byte order. A collation for natural language ignores the punctuation.
+	names := []string{"a", "a-c", "a-z", "a.b", "a0", "aa", "ab", "b-a", "b10", "b9", "z"}
+	var all []T
+	for _, namespace := range namespaces {
+		for i, name := range names {
+			obj := c.object(name, []string{"blue", "blue", "blue", "red"}[i%4])
+			obj.SetNamespace(namespace)
+			all = append(all, obj)
+		}
+	}
+	for _, obj := range slices.Backward(all) {
+		if _, err := c.create(ctx, obj); err != nil {
+			return fmt.Errorf("calling Create: %w", err)
+		}
+	}
+	for _, namespace := range append(namespaces, "") {
+		for _, selector := range []labels.Selector{labels.Everything(), labels.Set{colorLabel: "red"}.AsSelector()} {
+			want := slices.DeleteFunc(slices.Clone(all), func(obj T) bool {
+				return namespace != "" && obj.GetNamespace() != namespace || !selector.Matches(labels.Set(obj.GetLabels()))
+			})
+			for _, limit := range []int64{0, 1, 2, 5} {
+				options := selecting(selector)
+				options.Predicate.Limit = limit
+				got, err := c.list(ctx, c.root+"/"+namespace, options)
+				if err != nil {
+					return fmt.Errorf("calling List: %w", err)
+				}
+				if !slices.Equal(c.ids(want), c.ids(got)) {
+					return fmt.Errorf("a list with the namespace %q, the selector %q and the limit %d is incomplete. List must "+
+						"return either all objects of the query, or the first Query.Limit after Query.After, in the byte order "+
+						"of namespace and name (-want +got):\n%s", namespace, selector, limit, diff.Diff(c.ids(want), c.ids(got)))
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (checker[Item, T]) ids(objects []T) (all []string) {
+	for _, obj := range objects {
+		all = append(all, id(obj))
+	}
+	return all
+}
