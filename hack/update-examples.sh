@@ -7,3 +7,4 @@
 source "$(dirname "$0")/lib.sh"
 
 run go -C examples/fleet generate .
+run go -C examples/reports generate .

@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+	"testing"
+
+	reportsv1 "example.com/reports/pkg/apis/reports/v1"
+	"example.com/reports/pkg/registry/reports/report"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
+	"github.com/pinnace-io/pinnace/pkg/registry/handlers/storetest"
+)
+
+func TestStore(t *testing.T) {
+	t.Parallel()
+	url := startPostgres(t)
+	for _, history := range []uint32{1000, 10} { // with 10, watches expire
+		db, err := report.Open(t.Context(), url, history)
+		noError(t, err)
+		defer db.Close()
+		h := report.NewHandlers(db)
+		store := handlers.Store[reportsv1.Report]{
+			List: h.List, Get: h.Get, Create: h.Create, Update: h.Update, Delete: h.Delete, Revision: h.Revision, Watch: h.Watch,
+		}
+		sample := &reportsv1.Report{ObjectMeta: metav1.ObjectMeta{Namespace: "default"}}
+		noError(t, storetest.Check(t.Context(), store, sample))
+
+		_, err = h.List(t.Context(), handlers.Query{Revision: 1})
+		if expired := errors.Is(err, handlers.ErrExpired); expired != (history == 10) {
+			t.Errorf("reading the first revision with a history of %d: %v", history, err)
+		}
+	}
+}
