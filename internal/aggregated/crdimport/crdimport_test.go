@@ -92,7 +92,8 @@ func (f *fixture) run(t *testing.T, wantError string, manifests ...string) {
 	})
 	f.Host = host
 	logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true)))
-	if err := f.Run(klog.NewContext(t.Context(), logger)); (err == nil) != (wantError == "") || !strings.Contains(fmt.Sprint(err), wantError) {
+	err := f.Run(klog.NewContext(t.Context(), logger))
+	if (err == nil) != (wantError == "") || !strings.Contains(fmt.Sprint(err), wantError) {
 		t.Errorf("got error %v, want %q", err, wantError)
 	}
 	log := logger.GetSink().(ktesting.Underlier).GetBuffer().String()

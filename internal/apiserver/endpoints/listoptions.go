@@ -29,7 +29,8 @@ func (i installer) adaptListOptions(service *restful.WebService, plural string, 
 		return err
 	}
 	codec := optionsCodec{scheme: i.scheme.Scheme, kinds: map[reflect.Type]string{reflect.TypeOf(hub): kind.Kind}}
-	for _, route := range slices.Concat(routesEndingIn(service, "/"+plural), routesEndingIn(service, "/"+plural+"/{name}")) {
+	routes := slices.Concat(routesEndingIn(service, "/"+plural), routesEndingIn(service, "/"+plural+"/{name}"))
+	for _, route := range routes {
 		if route.Method != http.MethodGet && route.Method != http.MethodDelete {
 			continue
 		}

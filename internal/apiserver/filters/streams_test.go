@@ -19,7 +19,8 @@ func TestExceptStreamedWrites(t *testing.T) {
 		method, subresource string
 		code                int
 	}{{"POST", "proxy", 200}, {"GET", "proxy", 404}, {"POST", "", 404}} {
-		ctx, w := request.WithRequestInfo(t.Context(), &request.RequestInfo{Subresource: c.subresource}), httptest.NewRecorder()
+		ctx := request.WithRequestInfo(t.Context(), &request.RequestInfo{Subresource: c.subresource})
+		w := httptest.NewRecorder()
 		if handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, c.method, "/", nil)); w.Code != c.code {
 			t.Errorf("%+v: got %d", c, w.Code)
 		}

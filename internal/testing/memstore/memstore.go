@@ -16,10 +16,7 @@ import (
 )
 
 // Memory holds the objects of one kind. The zero value is empty. It does not read snapshots.
-type Memory[Item any, T interface {
-	*Item
-	handlers.Object
-}] struct {
+type Memory[Item any, T handlers.Pointer[Item]] struct {
 	mu      sync.Mutex
 	objects map[handlers.Key]T
 	// changes[i] has the revision i+2.

@@ -31,6 +31,12 @@ type Object interface {
 	metav1.Object
 }
 
+// Pointer is an Object that points to Item.
+type Pointer[Item any] interface {
+	*Item
+	Object
+}
+
 // ViewFunc returns obj as the request's user may see it, and false if it is hidden. It does not modify obj.
 type ViewFunc[T Object] func(ctx context.Context, obj T) (T, bool, error)
 

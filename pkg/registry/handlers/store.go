@@ -76,10 +76,7 @@ type serverLimits interface {
 
 // StoreOptions returns the options with which a generic registry uses store in place of etcd. The registry then
 // provides the same behavior as for a stored kind.
-func StoreOptions[Item any, T interface {
-	*Item
-	Object
-}](store Store[Item], config StoreConfig) generic.RESTOptionsGetter {
+func StoreOptions[Item any, T Pointer[Item]](store Store[Item], config StoreConfig) generic.RESTOptionsGetter {
 	return &adapter[Item, T]{store: store, config: config}
 }
 
@@ -87,10 +84,7 @@ func StoreOptions[Item any, T interface {
 const keyPrefix = "/objects"
 
 // adapter implements storage.Interface with a Store.
-type adapter[Item any, T interface {
-	*Item
-	Object
-}] struct {
+type adapter[Item any, T Pointer[Item]] struct {
 	store    Store[Item]
 	config   StoreConfig
 	resource schema.GroupResource

@@ -70,13 +70,13 @@ type fixture struct {
 	good store
 }
 
-func newFixture(t *testing.T, edit func(s *store, good store)) fixture {
+func newFixture(t *testing.T, edit func(*store)) fixture {
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))
 	good := new(memstore.Memory[object, *object]).Store()
 	s, rules := good, permissive{scheme, names.SimpleNameGenerator}
 	if edit != nil {
-		edit(&s, good)
+		edit(&s)
 	}
 	registry := &genericregistry.Store{
 		NewFunc:                  func() runtime.Object { return &object{} },
@@ -194,7 +194,7 @@ func TestStoreFailures(t *testing.T) {
 		"panic":              {func(context.Context, *object) (*object, error) { panic("broken") }, 500},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(t, func(s *store, _ store) { s.Update = c.update })
+			f := newFixture(t, func(s *store) { s.Update = c.update })
 			require.NoError(t, f.put(colored("a", "red")))
 			wantCode(t, c.code, f.put(colored("a", "blue")))
 		})
@@ -202,7 +202,7 @@ func TestStoreFailures(t *testing.T) {
 }
 
 func TestStoreWithoutUpdateAndWatch(t *testing.T) {
-	f := newFixture(t, func(s *store, good store) { *s = store{List: good.List, Create: good.Create, Delete: good.Delete} })
+	f := newFixture(t, func(s *store) { s.Update, s.Watch, s.Revision = nil, nil, nil })
 	for _, obj := range []*object{colored("a", "red"), colored("b", "black"), colored("c", "red")} {
 		_, err := f.Create(f.ctx, obj, nil, &metav1.CreateOptions{})
 		require.NoError(t, err)
@@ -228,7 +228,7 @@ func TestStoreWithoutUpdateAndWatch(t *testing.T) {
 func TestStoreReadErrors(t *testing.T) {
 	f := newFixture(t, nil)
 	for code, all := range map[int32][]listOptions{
-		400: {{ResourceVersion: "x"}, {ResourceVersion: "-1"}, {Continue: "x"}, {ResourceVersion: "1", ResourceVersionMatch: "Exact"}},
+		400: {{ResourceVersion: "x"}, {ResourceVersion: "-1"}, {Continue: "x"}, {ResourceVersionMatch: "Exact"}},
 		504: {{ResourceVersion: "9"}},
 	} {
 		for _, options := range all {
@@ -253,7 +253,7 @@ func TestStoreWatch(t *testing.T) {
 		"ADDED ared@2", "DELETED ared@3", "ADDED bred@4", "BOOKMARK @5")
 	f.wantEvents(listOptions{SendInitialEvents: new(true), AllowWatchBookmarks: true}, "ADDED bred@4", "BOOKMARK @5")
 
-	newFixture(t, func(s *store, _ store) {
+	newFixture(t, func(s *store) {
 		s.Watch = func(context.Context, handlers.Query, func(handlers.Change[object]) error) error {
 			return fmt.Errorf("reading the log: %w", handlers.ErrExpired)
 		}

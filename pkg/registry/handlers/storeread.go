@@ -153,9 +153,11 @@ func (a *adapter[Item, T]) scan(ctx context.Context, q Query) iter.Seq2[T, error
 	}
 }
 
-// GetList implements storage.Interface. All pages have the revision of the first one, so a watch from it misses no change
-// even if the store cannot read a snapshot.
-func (a *adapter[Item, T]) GetList(ctx context.Context, key string, opts storage.ListOptions, list runtime.Object) error {
+// GetList implements storage.Interface. All pages have the revision of the first one, so a watch from it misses no
+// change even if the store cannot read a snapshot.
+func (a *adapter[Item, T]) GetList(
+	ctx context.Context, key string, opts storage.ListOptions, list runtime.Object,
+) error {
 	p, prefix := opts.Predicate, strings.TrimSuffix(key, "/")+"/"
 	q := a.query(key, p)
 	if p.Limit > 0 {

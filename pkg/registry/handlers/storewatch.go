@@ -58,10 +58,7 @@ func (a *adapter[Item, T]) Watch(ctx context.Context, key string, opts storage.L
 }
 
 // storeWatch turns the changes of a Store into the events of one watch.
-type storeWatch[Item any, T interface {
-	*Item
-	Object
-}] struct {
+type storeWatch[Item any, T Pointer[Item]] struct {
 	*adapter[Item, T]
 	query     Query
 	opts      storage.ListOptions

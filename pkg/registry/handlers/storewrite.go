@@ -17,10 +17,7 @@ import (
 )
 
 // encode returns the JSON of an object without its kind.
-func encode[Item any, T interface {
-	*Item
-	Object
-}](obj T) ([]byte, error) {
+func encode[Item any, T Pointer[Item]](obj T) ([]byte, error) {
 	copied := *obj
 	clearKind(T(&copied))
 	return json.Marshal(&copied)

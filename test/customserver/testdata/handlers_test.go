@@ -231,7 +231,8 @@ func (s server) testKubectl(t *testing.T) {
 	check(t, fields(s.kubectl(t, "get", "use", "--selector=odd=true", "--field-selector=watts!=30", "--chunk-size=1", "--all-namespaces")),
 		"NAMESPACE NAME WATTS AGE default r1 10 <unknown> default r5 50 <unknown> doomed r1 10 <unknown> doomed r5 50 <unknown>")
 	check(t, fields(s.kubectl(t, "api-resources", "--api-group=meters.example.com", "--output=wide", "--no-headers")),
-		"meters meters.example.com/v1 true Meter create,delete,deletecollection,get,list,patch,update,watch usages use meters.example.com/v1 true Usage get,list")
+		"meters meters.example.com/v1 true Meter create,delete,deletecollection,get,list,patch,update,watch "+
+			"usages use meters.example.com/v1 true Usage get,list")
 }
 
 // testControllers checks that a resource without watch stalls no controller that discovers resources.
@@ -249,13 +250,15 @@ func (s server) testControllers(t *testing.T) {
 // testOwnStore checks what examples/reports does not: strategies, admission, views, scale and the deleting controllers.
 func (s server) testOwnStore(t *testing.T) {
 	const meters = "/apis/meters.example.com/v1/namespaces/default/meters"
-	_, text := s.send(t, s.Config, "POST", meters, `{"metadata":{"name":"m"},"spec":{"nics":[{"id":"n1","key":"s3cret"}]}}`)
+	_, text := s.send(t, s.Config, "POST", meters,
+		`{"metadata":{"name":"m"},"spec":{"nics":[{"id":"n1","key":"s3cret"}]}}`)
 	check(t, strings.Contains(text, "from the strategy") && !strings.Contains(text, "s3cret"), true)
 	code, _ := s.send(t, s.Config, "POST", meters, `{"metadata":{"name":"deny"}}`)
 	check(t, code, http.StatusForbidden)
 
 	ctx, client := t.Context(), s.client.MetersV1().Meters("default")
-	_, err := client.Patch(ctx, "m", types.MergePatchType, []byte(`{"spec":{"nics":[{"id":"n9"}]}}`), metav1.PatchOptions{})
+	rename := []byte(`{"spec":{"nics":[{"id":"n9"}]}}`)
+	_, err := client.Patch(ctx, "m", types.MergePatchType, rename, metav1.PatchOptions{})
 	check(t, apierrors.IsForbidden(err), true)
 	s.kubectl(t, "patch", "meter/m", "--type=merge", `--patch={"spec":{"nics":[{"id":"n0"},{"id":"n1"}]}}`)
 	s.kubectl(t, "scale", "meter/m", "--replicas=3")
@@ -270,7 +273,8 @@ func (s server) testOwnStore(t *testing.T) {
 	s.kubectl(t, "create", "namespace", "metered")
 	for _, metadata := range []metav1.ObjectMeta{{Namespace: "default", OwnerReferences: owners}, {Namespace: "metered"}} {
 		metadata.GenerateName = "doomed-"
-		_, err := s.client.MetersV1().Meters(metadata.Namespace).Create(ctx, &metersv1.Meter{ObjectMeta: metadata}, metav1.CreateOptions{})
+		client := s.client.MetersV1().Meters(metadata.Namespace)
+		_, err := client.Create(ctx, &metersv1.Meter{ObjectMeta: metadata}, metav1.CreateOptions{})
 		require.NoError(t, err)
 	}
 	s.kubectl(t, "delete", "namespace/metered", "configmap/meter-owner", "--timeout=2m")
@@ -280,7 +284,8 @@ func (s server) testOwnStore(t *testing.T) {
 }
 
 func (s server) testProxy(t *testing.T) {
-	check(t, read(s.client.ToysV1().Robots("default").Files(t.Context(), "r2", &v1.ProxyOptions{Path: "/a/b"})), "GET /a/b? ")
+	client := s.client.ToysV1().Robots("default")
+	check(t, read(client.Files(t.Context(), "r2", &v1.ProxyOptions{Path: "/a/b"})), "GET /a/b? ")
 	verbs := map[string]string{"GET": "get", "POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "delete"}
 	for granted, verb := range verbs {
 		s.kubectl(t, "create", "role", verb, "--verb="+verb, "--resource=robots/proxy")

@@ -34,7 +34,7 @@ func (r *Resource) AdoptMethods(has func(method string) bool, problems *problem.
 		}
 	}
 	if m, given := r.Given["listOptions"]; given && has("Watch") {
-		problems.Add(m.Pos, m.String(), "cannot be combined with the method Handlers.Watch, whose events would not match the list")
+		problems.Add(m.Pos, m.String(), "cannot be combined with Handlers.Watch, whose events would not match the list")
 	}
 }
 

@@ -169,6 +169,7 @@ func (c checker) checkUnusedMethods(r declaration.Resource, methods []source.Fun
 // checkNoStrategy reports a strategy that a computed resource would ignore.
 func (c checker) checkNoStrategy(r declaration.Resource) {
 	if f, ok := c.pkg.Func("NewStrategy"); ok {
-		c.problems.Add(f.Pos, r.ComputedMarker.String(), "Handlers has no method Create or Update, so NewStrategy is never called")
+		c.problems.Add(f.Pos, r.ComputedMarker.String(),
+			"Handlers has no method Create or Update, so NewStrategy is never called")
 	}
 }

@@ -39,10 +39,7 @@ const (
 //
 // The sample needs a namespace if the kind has one; the copies also use that namespace with the suffix "-2". Use a test
 // database, because the copies remain if Delete is nil or fails.
-func Check[Item any, T interface {
-	*Item
-	handlers.Object
-}](ctx context.Context, store handlers.Store[Item], sample T) error {
+func Check[Item any, T handlers.Pointer[Item]](ctx context.Context, store handlers.Store[Item], sample T) error {
 	if store.Create == nil || sample == nil {
 		return errors.New("the checks need a Create function and a sample")
 	}
@@ -78,10 +75,7 @@ func Check[Item any, T interface {
 }
 
 // checker runs one check.
-type checker[Item any, T interface {
-	*Item
-	handlers.Object
-}] struct {
+type checker[Item any, T handlers.Pointer[Item]] struct {
 	store handlers.Store[Item]
 	// served is the store as the server uses it, and root is the key of all its objects.
 	served storage.Interface
@@ -135,7 +129,9 @@ func (c checker[Item, T]) delete(ctx context.Context, obj T) error {
 }
 
 func selecting(selector labels.Selector) storage.ListOptions {
-	p := storage.SelectionPredicate{Label: selector, Field: fields.Everything(), GetAttrs: storage.DefaultClusterScopedAttr}
+	p := storage.SelectionPredicate{
+		Label: selector, Field: fields.Everything(), GetAttrs: storage.DefaultClusterScopedAttr,
+	}
 	return storage.ListOptions{Recursive: true, Predicate: p}
 }
 

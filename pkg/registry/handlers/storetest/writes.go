@@ -25,7 +25,7 @@ func (c checker[Item, T]) checkMetadata(ctx context.Context) error {
 	obj.SetCreationTimestamp(metav1.NewTime(time.Unix(1e9, 0)))
 	obj.SetAnnotations(map[string]string{"note": "kept"})
 	obj.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "owner", UID: "1"}})
-	obj.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: "storetest", Operation: metav1.ManagedFieldsOperationApply}})
+	obj.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: "storetest", Operation: "Apply"}})
 	if c.store.Update != nil {
 		obj.SetFinalizers([]string{"pinnace.dev/storetest"})
 	}
