@@ -35,7 +35,7 @@ func (c *ships) Dock(ctx context.Context, name string, request *api1.DockRequest
 // Log implements ShipHandlers.
 func (c *ships) Log(ctx context.Context, name string, opts *api1.LogOptions) (io.ReadCloser, error) {
 	r := c.GetClient().Get().Namespace(c.GetNamespace()).Resource("ships").Name(name).SubResource("log")
-	if err := addStreamQuery(r, opts); err != nil {
+	if err := addStreamQuery(r, opts, ""); err != nil {
 		return nil, err
 	}
 	return r.Stream(ctx)

@@ -10,8 +10,9 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// addStreamQuery adds a query parameter for each JSON field of opts, and repeats it for each item of a list.
-func addStreamQuery(r *rest.Request, opts any) error {
+// addStreamQuery adds a query parameter for each JSON field of opts, and repeats it for each item of a list. The field
+// named subpath extends the path instead.
+func addStreamQuery(r *rest.Request, opts any, subpath string) error {
 	text, err := json.Marshal(opts)
 	if err != nil {
 		return err
@@ -25,6 +26,9 @@ func addStreamQuery(r *rest.Request, opts any) error {
 	for name, field := range fields {
 		values, isList := field.([]any)
 		if name == "apiVersion" || name == "kind" || field == nil {
+			continue
+		} else if name == subpath {
+			r.Suffix(fmt.Sprint(field))
 			continue
 		} else if !isList {
 			values = []any{field}
