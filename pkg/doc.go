@@ -21,6 +21,7 @@
 //   - [github.com/pinnace-io/pinnace/pkg/registry/strategy] has the create and update rules of a resource.
 //   - [github.com/pinnace-io/pinnace/pkg/registry/table] has the columns of kubectl get.
 //   - [github.com/pinnace-io/pinnace/pkg/registry/handlers] serves actions and computed resources.
+//   - [github.com/pinnace-io/pinnace/pkg/registry/handlers/storetest] checks a store of your own.
 //   - [github.com/pinnace-io/pinnace/pkg/registry/view] hides objects and fields from some users.
 //   - [github.com/pinnace-io/pinnace/pkg/registry/dependency] passes your own values to those parts.
 //   - [github.com/pinnace-io/pinnace/pkg/apis/scheme] encodes and decodes the served groups.

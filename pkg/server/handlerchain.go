@@ -21,13 +21,14 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Delegated: &c.delegation.groups, Proxied: c.proxied}
 
 	// The following filters run after authorization, so they see only authorized requests.
-	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, config.LongRunningFunc)
+	streams := endpoints.Streams(c.Served)
+	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, streams)
 	handler = watchhandler.WithRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	limitMemory := func(next http.Handler) http.Handler { return c.capacity.Filter(next, config.Serializer) }
-	handler = filters.ExceptStreamedWrites(handler, limitMemory, config.LongRunningFunc)
+	handler = filters.ExceptStreamedWrites(handler, limitMemory, streams)
 	if c.enrollment != nil {
 		handler = c.enrollment.Hold.WithEndpoint(handler, config.Serializer)
 	}

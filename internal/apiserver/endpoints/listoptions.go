@@ -17,8 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/registryctx"
 )
 
-// adaptListOptions documents and decodes the query options of a computed resource. They also apply to deletecollection,
-// which would otherwise delete more than a list with the same query returns.
+// adaptListOptions documents and decodes the query options of a computed resource.
 func (i installer) adaptListOptions(service *restful.WebService, plural string, kind schema.GroupVersionKind) error {
 	hub, err := i.scheme.New(kind.GroupKind().WithVersion(runtime.APIVersionInternal))
 	if err != nil {
@@ -31,7 +30,7 @@ func (i installer) adaptListOptions(service *restful.WebService, plural string, 
 	codec := optionsCodec{scheme: i.scheme.Scheme, kinds: map[reflect.Type]string{reflect.TypeOf(hub): kind.Kind}}
 	routes := slices.Concat(routesEndingIn(service, "/"+plural), routesEndingIn(service, "/"+plural+"/{name}"))
 	for _, route := range routes {
-		if route.Method != http.MethodGet && route.Method != http.MethodDelete {
+		if route.Method != http.MethodGet {
 			continue
 		}
 		next := route.Function

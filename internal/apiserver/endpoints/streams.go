@@ -32,6 +32,12 @@ import (
 // exempts, even for subresources that this server does not have, and the streams of the served groups.
 func LongRunning(groups []scheme.Served) request.LongRunningRequestCheck {
 	standard := genericfilters.BasicLongRunningRequestCheck(sets.NewString("watch", "proxy"), sets.NewString(kubegroups.LongRunningSubresources()...))
+	isStream := Streams(groups)
+	return func(r *http.Request, info *request.RequestInfo) bool { return standard(r, info) || isStream(r, info) }
+}
+
+// Streams returns a check that reports whether a request is for a stream of the served groups.
+func Streams(groups []scheme.Served) request.LongRunningRequestCheck {
 	type subresource struct{ group, resource, name, verb string }
 	streams := map[subresource]bool{}
 	for _, group := range groups {
@@ -43,8 +49,8 @@ func LongRunning(groups []scheme.Served) request.LongRunningRequestCheck {
 			}
 		}
 	}
-	return func(r *http.Request, info *request.RequestInfo) bool {
-		return standard(r, info) || streams[subresource{info.APIGroup, info.Resource, info.Subresource, info.Verb}]
+	return func(_ *http.Request, info *request.RequestInfo) bool {
+		return streams[subresource{info.APIGroup, info.Resource, info.Subresource, info.Verb}]
 	}
 }
 

@@ -45,10 +45,6 @@ func TestPackagesForImport(t *testing.T) {
 			marked = append(marked, path.Dir(name))
 		}
 	}
-	// These packages are listed, but still lack the sentence or the example.
-	marked = append(marked, "pkg/pki/signing", "pkg/registry/handlers")
-	exemplified = append(exemplified, "pkg/registry/handlers")
-
 	slices.Sort(listed)
 	slices.Sort(marked)
 	if diff := cmp.Diff(listed, marked); diff != "" {

@@ -4,6 +4,8 @@
 // Package signing issues certificates for CertificateSigningRequests (CSRs) according to a signers configuration. It makes no API calls:
 // the caller checks for approval and stores the result. Start reading at [Signer.Issue].
 //
+// This package is meant for import by other modules.
+//
 // # Custom signers
 //
 // A certificate contains the requested names that the signer allows, and CEL rules see exactly those names. The certificate's

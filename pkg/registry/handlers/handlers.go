@@ -3,6 +3,8 @@
 
 // Package handlers serves the methods of a resource's Handlers type as actions, streams and computed resources. Authors use
 // [Query], [Change], [Store] and [IsDryRun]; generated code calls the constructors.
+//
+// This package is meant for import by other modules.
 package handlers
 
 import (

@@ -33,6 +33,10 @@ func (a *adapter[Item, T]) adopt(obj T) (T, error) {
 		return nil, apierrors.NewInternalError(fmt.Errorf(
 			"the store returned the resourceVersion %q, which is not a positive integer", obj.GetResourceVersion()))
 	}
+	// k8s.io/apiserver takes an object without a UID for a missing one, so an apply would overwrite it.
+	if obj.GetUID() == "" && a.store.Update != nil {
+		return nil, apierrors.NewInternalError(fmt.Errorf("the store returned %q without metadata.uid", obj.GetName()))
+	}
 	obj = obj.DeepCopyObject().(T)
 	clearKind(obj)
 	a.config.Scheme.Default(obj)

@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// initialPageSize bounds the objects that a watch holds while it sends initial events.
-	initialPageSize = 100
+	// These bound the objects that a watch holds while it sends initial events.
+	initialPageSize, initialPageBytes = 100, 128 << 20
 	// bookmarkPeriod is the least time between the bookmarks for changes that a watch does not select.
 	bookmarkPeriod = 10 * time.Second
 )
@@ -111,7 +111,7 @@ func (w *storeWatch[Item, T]) send(ctx context.Context, eventType watch.EventTyp
 
 func (w *storeWatch[Item, T]) sendInitial(ctx context.Context) error {
 	q := w.query
-	q.Limit = initialPageSize
+	q.Limit = int(min(initialPageSize, 1+initialPageBytes/max(w.maxBytes, 1)))
 	for obj, err := range w.scan(ctx, q) {
 		if err != nil {
 			return err

@@ -6,6 +6,7 @@ package declaration
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 )
@@ -33,8 +34,12 @@ func (r *Resource) AdoptMethods(has func(method string) bool, problems *problem.
 			problems.Add(m.Pos, m.String(), "on a computed resource requires the method Handlers.%s", markerMethods()[key])
 		}
 	}
-	if m, given := r.Given["listOptions"]; given && has("Watch") {
-		problems.Add(m.Pos, m.String(), "cannot be combined with Handlers.Watch, whose events would not match the list")
+	if m, given := r.Given["garbageCollection"]; given && strings.Contains(m.String(), "OrphanDependents") && !has("Update") {
+		problems.Add(m.Pos, m.String(), "on a computed resource requires the method Handlers.Update")
+	}
+	// Writes, watches and the namespace controller all need a list of every object.
+	if m, given := r.Given["listOptions"]; given && r.OwnStore() {
+		problems.Add(m.Pos, m.String(), "cannot be combined with Handlers.Create, Update, Delete or Watch")
 	}
 }
 

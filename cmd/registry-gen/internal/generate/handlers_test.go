@@ -87,6 +87,7 @@ func TestHandlerProblems(t *testing.T) {
 		return problemCase{files: withHandlers([]string{marker}, method), want: []string{position + marker + ": " + text}}
 	}
 	const noMethod = "package " + module + "/pkg/registry/toys/widget has no method Handlers."
+	const deleteMethod = "func (Handlers) Delete(context.Context, *v1.Widget) error"
 	checkProblems(t, map[string]problemCase{
 		"no method":     one(spinAction, "", declared, noMethod+"Spinup; "+strings.Replace(wantSpin, "Up", "up", 1)),
 		"no List":       one("+pinnace:computed", "", declared, noMethod+"List; expected "+listMethod),
@@ -110,6 +111,15 @@ func TestHandlerProblems(t *testing.T) {
 		"computed and stored": {
 			files: withHandlers([]string{"+pinnace:generation", "+pinnace:computed"}, listMethod),
 			want:  []string{declared + "+pinnace:generation: on a computed resource requires the method Handlers.Update"},
+		},
+		"list options and Delete": {
+			files: withHandlers([]string{"+pinnace:listOptions=Spin", "+pinnace:computed"},
+				strings.Replace(listMethod, ") ([]", ", _ *v1.Spin) ([]", 1), deleteMethod),
+			want: []string{declared + "+pinnace:listOptions=Spin: cannot be combined with Handlers.Create, Update, Delete or Watch"},
+		},
+		"orphaning without Update": {
+			files: withHandlers([]string{"+pinnace:garbageCollection=OrphanDependents", "+pinnace:computed"}, listMethod, deleteMethod),
+			want:  []string{declared + "+pinnace:garbageCollection=OrphanDependents: on a computed resource requires the method Handlers.Update"},
 		},
 		"computed and transient": {
 			files: withHandlers([]string{"+pinnace:transient", "+pinnace:computed"}, listMethod),

@@ -136,7 +136,7 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 	if r.Method == http.MethodGet {
 		body, copies = 0, readCopies
 	} else if body < 0 {
-		body = maxBodyBytes
+		body = max(maxBodyBytes, g.MaxBodyBytes)
 	}
 	size := min(body, max(maxBodyBytes, g.MaxBodyBytes))
 	if largest, ok := g.largestSizes.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package storetest checks that an author's store follows the conventions of the Kubernetes API.
+//
+// This package is meant for import by other modules.
 package storetest
 
 import (

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"k8s.io/client-go/rest"
 )
@@ -28,6 +29,9 @@ func addStreamQuery(r *rest.Request, opts any, subpath string) error {
 		if name == "apiVersion" || name == "kind" || field == nil {
 			continue
 		} else if name == subpath {
+			if strings.Contains(fmt.Sprint("/", field, "/"), "/../") { // it would address another object
+				return fmt.Errorf("%s must not contain \"..\"", name)
+			}
 			r.Suffix(fmt.Sprint(field))
 			continue
 		} else if !isList {
