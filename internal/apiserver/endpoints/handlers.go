@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
+	"k8s.io/apiserver/pkg/registry/rest"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
@@ -82,7 +83,9 @@ func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) 
 		provideSchemas(service, group.TypeConverter)
 	}
 	for _, r := range a.Resources {
-		if _, ok := group.Storage[r.Plural].(ownReview); ok {
+		_, isReview := group.Storage[r.Plural].(ownReview)
+		_, creates := group.Storage[r.Plural].(rest.Creater)
+		if isReview || r.Computed && creates && !slices.Contains(r.Verbs, "patch") {
 			i.addPatchRoute(service, r, gv)
 		}
 		if r.Computed {

@@ -232,6 +232,7 @@ func (s server) testKubectl(t *testing.T) {
 		"NAMESPACE NAME WATTS AGE default r1 10 <unknown> default r5 50 <unknown> doomed r1 10 <unknown> doomed r5 50 <unknown>")
 	check(t, fields(s.kubectl(t, "api-resources", "--api-group=meters.example.com", "--output=wide", "--no-headers")),
 		"meters meters.example.com/v1 true Meter create,delete,deletecollection,get,list,patch,update,watch "+
+			"readings meters.example.com/v1 true Reading create,get,list "+
 			"usages use meters.example.com/v1 true Usage get,list")
 }
 
@@ -338,6 +339,11 @@ func (s server) testOpenAPI(t *testing.T) {
 	if text := s.kubectl(t, "explain", "usages.watts"); !strings.Contains(text, "the power that a robot draws") {
 		t.Errorf("kubectl explain printed %s", text)
 	}
+	// kubectl reads from OpenAPI that the server validates fields, even for a kind that cannot be patched.
+	manifest := filepath.Join(t.TempDir(), "reading.yaml")
+	const reading = "apiVersion: meters.example.com/v1\nkind: Reading\nmetadata: {name: a}"
+	require.NoError(t, os.WriteFile(manifest, []byte(reading), 0o600))
+	check(t, s.kubectl(t, "create", "--filename="+manifest), "reading.meters.example.com/a created\n")
 }
 
 func (s server) testAuthorization(t *testing.T) {

@@ -23,3 +23,8 @@ type Usage = v1.Usage
 // +pinnace:status
 // +pinnace:scale=spec.phases,status=status.phases
 type Meter = v1.Meter
+
+// +pinnace:resource=readings
+// +pinnace:scope=Namespaced
+// +pinnace:computed
+type Reading = v1.Reading

@@ -65,3 +65,15 @@ type MeterList struct {
 
 	Items []Meter `json:"items"`
 }
+
+type Reading struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+}
+
+type ReadingList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	Items []Reading `json:"items"`
+}
