@@ -13,6 +13,7 @@ import (
 	"reflect"
 	"runtime/debug"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metafuzzer "k8s.io/apimachinery/pkg/apis/meta/fuzzer"
@@ -35,10 +36,12 @@ func Check(group resource.Group, seed int64, funcs ...any) error {
 		return err
 	}
 	filler := fuzzer.FuzzerFor(metafuzzer.Funcs, rand.NewSource(seed), serializer.NewCodecFactory(scheme)).NumElements(0, 2).MaxDepth(20).Funcs(
-		// RawExtension and FieldsV1 must contain valid JSON, so they cannot be filled with random bytes.
+		// These types must contain valid JSON, so they cannot be filled with random bytes.
 		func(raw *runtime.RawExtension, c randfill.Continue) {
 			raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31())
 		},
+		func(raw *json.RawMessage, c randfill.Continue) { *raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31()) },
+		func(raw *apiextensionsv1.JSON, c randfill.Continue) { raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31()) },
 		func(*metav1.FieldsV1, randfill.Continue) {},
 		// Upstream's fuzzer leaves every TypeMeta empty. Fill it, because conversion must preserve a nested TypeMeta.
 		func(meta *metav1.TypeMeta, _ randfill.Continue) {
