@@ -220,7 +220,9 @@ func (c *cluster) kubectl(t *testing.T, stdin string, args ...string) string {
 	t.Helper()
 	cmd := c.command(t, stdin, args...)
 	cmd.Stderr = t.Output()
+	start := time.Now()
 	out, err := cmd.Output()
+	t.Logf("kubectl %s took %s", args[0], time.Since(start).Round(time.Millisecond))
 	noError(t, err)
 	return string(out)
 }

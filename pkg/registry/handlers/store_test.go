@@ -260,6 +260,42 @@ func TestStoreWatch(t *testing.T) {
 	}).wantEvents(listOptions{ResourceVersion: "1"}, "ERROR 410")
 }
 
+func TestBrokenStoresEndAWatch(t *testing.T) {
+	type change = handlers.Change[object]
+	sending := func(c change) func(*store) {
+		return func(s *store) {
+			s.Watch = func(_ context.Context, _ handlers.Query, send func(change) error) error { return send(c) }
+		}
+	}
+	for name, edit := range map[string]func(*store){
+		"no revision":     sending(change{New: colored("a", "red")}),
+		"another version": sending(change{Revision: 5, New: colored("a", "red")}),
+		"no old version":  sending(change{Revision: 5, Old: colored("a", "red")}),
+		"List fails": func(s *store) {
+			s.List = func(context.Context, handlers.Query) ([]object, error) { return nil, errors.New("down") }
+		},
+	} {
+		t.Run(name, func(t *testing.T) { newFixture(t, edit).wantEvents(listOptions{}, "ERROR 500") })
+	}
+}
+
+func TestUnavailableStore(t *testing.T) {
+	down := apierrors.NewServiceUnavailable("down")
+	f := newFixture(t, func(s *store) {
+		s.Get = func(context.Context, string, string) (*object, error) { return nil, down }
+		s.List = func(context.Context, handlers.Query) ([]object, error) { return nil, down }
+	})
+	_, err := f.Get(f.ctx, "a", &metav1.GetOptions{})
+	wantCode(t, 503, err)
+	_, err = f.List(f.ctx, nil)
+	wantCode(t, 503, err)
+	wantCode(t, 503, f.put(colored("a", "red")))
+
+	f = newFixture(t, func(s *store) { s.Revision = func(context.Context) (int64, error) { return 0, nil } })
+	_, err = f.Watch(f.ctx, &listOptions{})
+	wantCode(t, 500, err)
+}
+
 func TestListWithOptions(t *testing.T) {
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))

@@ -100,6 +100,46 @@ func TestStreamErrors(t *testing.T) {
 }
 
 // The handler ignores its context, and the client stops reading after the first line.
+func TestStreamWithABodyAndASubpath(t *testing.T) {
+	ctx, parent := newParent(t)
+	echo := func(context.Context, *corev1.Secret, *corev1.PodLogOptions) (http.Handler, error) {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.Copy(w, r.Body) }), nil
+	}
+	options := StreamOptions{Methods: []string{http.MethodPost}, Subpath: "container"}
+	stream := NewStreamWith(parent, echo, options).(rest.Connecter)
+	_, subpath, key := stream.NewConnectOptions()
+	if !subpath || key != "container" || stream.ConnectMethods()[0] != "POST" {
+		t.Errorf("got the subpath %t, %q and the methods %v", subpath, key, stream.ConnectMethods())
+	}
+	escaping := request.WithRequestInfo(ctx, &request.RequestInfo{Parts: []string{"secrets", "shown", "proxy", ".."}})
+	_, err := stream.Connect(escaping, "shown", &corev1.PodLogOptions{}, nil)
+	if statusCode(err) != http.StatusBadRequest {
+		t.Errorf("got %v, want BadRequest", err)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	handler, err := stream.Connect(ctx, "shown", &corev1.PodLogOptions{}, nil)
+	require.NoError(t, err)
+	ended := make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer close(ended)
+		handler.ServeHTTP(w, r)
+	}))
+	defer server.Close()
+	body, input := io.Pipe()
+	defer input.Close()
+	go func() { fmt.Fprintln(input, "ping") }()
+	response, err := server.Client().Post(server.URL, "text/plain", body)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	if line, err := bufio.NewReader(response.Body).ReadString('\n'); line != "ping\n" {
+		t.Errorf("got %q, %v before the end of the body", line, err)
+	}
+	cancel() // must end the handler's read
+	<-ended
+}
+
 func TestStreamFlushesAndEnds(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
