@@ -41,7 +41,9 @@ func Check(group resource.Group, seed int64, funcs ...any) error {
 			raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31())
 		},
 		func(raw *json.RawMessage, c randfill.Continue) { *raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31()) },
-		func(raw *apiextensionsv1.JSON, c randfill.Continue) { raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31()) },
+		func(raw *apiextensionsv1.JSON, c randfill.Continue) {
+			raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31())
+		},
 		func(*metav1.FieldsV1, randfill.Continue) {},
 		// Upstream's fuzzer leaves every TypeMeta empty. Fill it, because conversion must preserve a nested TypeMeta.
 		func(meta *metav1.TypeMeta, _ randfill.Continue) {

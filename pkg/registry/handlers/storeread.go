@@ -25,17 +25,20 @@ import (
 const maxLimit = 10_000
 
 // adopt returns a copy of an object from the store, with the defaults that a read from etcd would add.
-func (a *adapter[Item, T]) adopt(obj T) (T, error) {
+func (a *adapter[Item, T]) adopt(ctx context.Context, obj T) (T, error) {
+	return call(ctx, func() (T, error) { return a.checkAndCopy(obj) }) // call logs the error
+}
+
+func (a *adapter[Item, T]) checkAndCopy(obj T) (T, error) {
 	if obj == nil {
-		return nil, apierrors.NewInternalError(errors.New("the store returned neither an object nor an error"))
+		return nil, errors.New("the store returned neither an object nor an error")
 	}
 	if version, err := strconv.ParseInt(obj.GetResourceVersion(), 10, 64); err != nil || version <= 0 {
-		return nil, apierrors.NewInternalError(fmt.Errorf(
-			"the store returned the resourceVersion %q, which is not a positive integer", obj.GetResourceVersion()))
+		return nil, fmt.Errorf("the store returned the resourceVersion %q, which is not a positive integer", obj.GetResourceVersion())
 	}
 	// k8s.io/apiserver takes an object without a UID for a missing one, so an apply would overwrite it.
 	if obj.GetUID() == "" && a.store.Update != nil {
-		return nil, apierrors.NewInternalError(fmt.Errorf("the store returned %q without metadata.uid", obj.GetName()))
+		return nil, fmt.Errorf("the store returned %q without metadata.uid", obj.GetName())
 	}
 	obj = obj.DeepCopyObject().(T)
 	clearKind(obj)
@@ -65,7 +68,7 @@ func (a *adapter[Item, T]) current(ctx context.Context, key string) (T, error) {
 	if len(objects) == 0 {
 		return nil, err
 	}
-	return a.adopt(objects[0])
+	return a.adopt(ctx, objects[0])
 }
 
 // revision returns the store's revision, or 0 if it has none. It fails if that is older than the client's minimum.
@@ -145,7 +148,7 @@ func (a *adapter[Item, T]) scan(ctx context.Context, q Query) iter.Seq2[T, error
 				return
 			}
 			for _, obj := range slices.DeleteFunc(objects, func(obj T) bool { return keyOf(obj).compare(q.After) <= 0 }) {
-				if obj, err := a.adopt(obj); !yield(obj, err) || err != nil {
+				if obj, err := a.adopt(ctx, obj); !yield(obj, err) || err != nil {
 					return
 				}
 			}

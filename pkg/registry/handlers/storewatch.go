@@ -146,7 +146,7 @@ func (w *storeWatch[Item, T]) selected(obj T) (T, error) {
 	if obj == nil || q.Namespace != "" && obj.GetNamespace() != q.Namespace || q.Name != "" && obj.GetName() != q.Name {
 		return nil, nil
 	}
-	obj, err := w.adopt(obj)
+	obj, err := w.checkAndCopy(obj)
 	if err != nil {
 		return nil, err
 	}

@@ -34,7 +34,7 @@ func (a *adapter[Item, T]) write(
 	}
 	written, err := call(ctx, func() (T, error) { return method(ctx, obj) })
 	if err == nil {
-		written, err = a.adopt(written)
+		written, err = a.adopt(ctx, written)
 	}
 	if err == nil {
 		*out.(T) = *written
@@ -100,7 +100,7 @@ func (a *adapter[Item, T]) retry(ctx context.Context, key string, attempt func(T
 			version = old.GetResourceVersion()
 		}
 		if conflict != nil && (version == tried || ctx.Err() != nil) {
-			return conflict
+			return a.naming(key, conflict)
 		}
 		raced, err := attempt(old)
 		if !raced {
@@ -108,6 +108,14 @@ func (a *adapter[Item, T]) retry(ctx context.Context, key string, attempt func(T
 		}
 		tried, conflict = version, err
 	}
+}
+
+// naming adds the object's name to a store's conflict.
+func (a *adapter[Item, T]) naming(key string, err error) error {
+	if apierrors.IsConflict(err) {
+		return apierrors.NewConflict(a.resource, a.parse(key).Name, err)
+	}
+	return err
 }
 
 // GuaranteedUpdate implements storage.Interface.

@@ -59,6 +59,7 @@ func Check[Item any, T handlers.Pointer[Item]](ctx context.Context, store handle
 		name string
 		run  func(checker[Item, T], context.Context) error
 	}{
+		{"revision", checker[Item, T].checkRevision},
 		{"metadata", checker[Item, T].checkMetadata},
 		{"conflicts", checker[Item, T].checkConflicts},
 		{"conflicts", checker[Item, T].checkRaces},

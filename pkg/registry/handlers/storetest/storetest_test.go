@@ -84,6 +84,12 @@ func TestCheck(t *testing.T) {
 		"ignores paging": {func(s *store, _ store) { editQuery(s, func(q *query) { *q = query{} }, nil) }, ""},
 		"no Create":      {func(s *store, _ store) { s.Create = nil }, "need a Create function"},
 		"no Revision":    {func(s *store, _ store) { s.Revision = nil }, "both or neither"},
+		"Revision starts at 0": {func(s *store, good store) {
+			s.Revision = func(ctx context.Context) (int64, error) {
+				revision, err := good.Revision(ctx)
+				return revision - 1, err
+			}
+		}, "revision: calling Revision: Internal error occurred: the store returned the revision 0"},
 		"unavailable": {func(s *store, _ store) {
 			s.Create = func(context.Context, *object) (*object, error) { return nil, down }
 		}, "paging: calling Create: Internal error occurred: down"},

@@ -28,6 +28,24 @@ import (
 const watchRules = "Watch must send every change after Query.Revision with its old and new object, or return " +
 	"handlers.ErrExpired, and changes must become visible in the order of their revisions"
 
+// checkRevision must be the first check, so that it can find the store empty.
+func (c checker[Item, T]) checkRevision(ctx context.Context) error {
+	if c.store.Revision == nil {
+		return nil
+	}
+	if _, err := c.served.GetCurrentResourceVersion(ctx); err != nil {
+		return fmt.Errorf("calling Revision: %w", err)
+	}
+	created, err := c.create(ctx, c.object("a", "red"))
+	if err != nil {
+		return fmt.Errorf("calling Create: %w", err)
+	}
+	if revision, err := c.store.Revision(ctx); err == nil && revision < revisionOf(created) {
+		return fmt.Errorf("the result of Revision is %d after the write %d, but must include it", revision, revisionOf(created))
+	}
+	return nil
+}
+
 func (c checker[Item, T]) checkWatch(ctx context.Context) error {
 	if c.store.Watch == nil {
 		return nil
