@@ -114,7 +114,7 @@ func TestHandlerProblems(t *testing.T) {
 		},
 		"list options and Delete": {
 			files: withHandlers([]string{"+pinnace:listOptions=Spin", "+pinnace:computed"},
-				strings.Replace(listMethod, ") ([]", ", _ *v1.Spin) ([]", 1), deleteMethod),
+				strings.Replace(listMethod, ") ([]", ", *v1.Spin) ([]", 1), deleteMethod),
 			want: []string{declared + "+pinnace:listOptions=Spin: cannot be combined with Handlers.Create, Update, Delete or Watch"},
 		},
 		"orphaning without Update": {
