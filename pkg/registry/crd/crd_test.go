@@ -128,6 +128,15 @@ func valueAt(value any, path string) any {
 	return value
 }
 
+// longKeys returns the entries of a YAML map, which take as much space again in managedFields.
+func longKeys(count int) string {
+	var entries []string
+	for i := range count {
+		entries = append(entries, fmt.Sprintf("k%062d: ''", i))
+	}
+	return strings.Join(entries, ", ")
+}
+
 func TestServer(t *testing.T) {
 	environment := &envtest.Environment{Args: []string{"--feature-gates=CBORServingAndStorage=true"}, Extension: options.Extension{
 		Name: "home", Groups: []registry.Group{homeGroup()}, OmitBuiltinAPIs: true,
@@ -237,6 +246,9 @@ func TestServer(t *testing.T) {
 		"large": {
 			{"POST v1/desks", "spec: {legs: 1, owner: " + strings.Repeat("x", 1_600_000) + "}", 413,
 				"message: 'Request entity too large: the object exceeds the size limit of etcd, which is 1.5 MiB by default'"},
+			// k8s.io/apiserver must recognize that error, and try again without managedFields.
+			{"POST v1/desks", "metadata: {labels: {" + longKeys(2000) + "}}, spec: {legs: 1, owner: " + strings.Repeat("x", 1_370_000) + "}", 201,
+				"metadata.managedFields: null"},
 			{"POST v1/lamps", "spec: {room: a}", 201, ""},
 			{"guest MERGE v1/lamps/NAME", "spec: {timer: 1m, extra: " + strings.Repeat("x", 2_500_000) + "}", 413, ""},
 			{"APPLY v1/lamps/NAME", "spec: {label: " + strings.Repeat("x", 2_000_000) + "}", 413, ""},
