@@ -14,7 +14,7 @@ trap 'rm -rf "$scratch"' EXIT
 
 go tool deepcopy-gen "$header" --output-file=zz_generated.deepcopy.go "$types"
 go tool register-gen "$header" --output-file=zz_generated.register.go "$types"
-# Only the model names are kept. hack/closure generates the definitions.
+# Only the model names are kept. registry-gen generates the definitions.
 go tool openapi-gen "$header" --output-model-name-file=zz_generated.model_name.go \
   --output-dir="$scratch" --output-pkg=openapi --report-filename="$scratch/report" "$types"
 go tool client-gen "$header" --clientset-name=clientset --input-base="$module/pkg/apis" --input=pki/v1alpha1 \

@@ -2,5 +2,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package openapi holds the OpenAPI definitions of the served resources, the types they reference, and the common
-// API machinery types. "make update-codegen" generates it with openapi-gen and hack/closure.
+// API machinery types. "make update-codegen" generates it.
 package openapi

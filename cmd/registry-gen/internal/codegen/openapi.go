@@ -35,7 +35,7 @@ func (g *Generator) openAPI() error {
 		c.Inputs = g.localPackages()
 		all := openapi.GetModelNameTargets(c, args, header)
 		for _, target := range openapi.GetOpenAPITargets(c, args, header) {
-			all = append(all, onlyTypes{target, g.reachable})
+			all = append(all, onlyTypes{Target: target, types: g.reachable})
 		}
 		return all
 	}
@@ -46,9 +46,13 @@ func (g *Generator) openAPI() error {
 type onlyTypes struct {
 	generator.Target
 	types map[*types.Type]bool
+	// narrow also applies the target's filter.
+	narrow bool
 }
 
-func (o onlyTypes) Filter(_ *generator.Context, t *types.Type) bool { return o.types[t] }
+func (o onlyTypes) Filter(c *generator.Context, t *types.Type) bool {
+	return o.types[t] && (!o.narrow || o.Target.Filter(c, t))
+}
 
 //go:embed schema.go.tmpl
 var schemaProgram string

@@ -51,6 +51,23 @@ func (g *Generator) defaults(versions []apiVersion) error {
 	return g.execute(tool{"defaulter-gen", defaulter.NameSystems(), defaulter.DefaultNameSystem(), withArgs(defaulter.GetTargets, args)}, packagesOf(versions))
 }
 
+// servedDefaults generates, in each of the packages, the defaults of the reachable types of its +k8s:defaulter-gen-input.
+func (g *Generator) servedDefaults(packages []string) error {
+	args := defaulterargs.New()
+	args.OutputFile = DefaultsFile
+	targets := func(c *generator.Context) (all []generator.Target) {
+		// Load them late, so that the comments of their aliases stay out of OpenAPI, and here, where gengo's warnings are discarded.
+		if _, err := c.LoadPackages(packages...); err != nil {
+			panic(err)
+		}
+		for _, target := range defaulter.GetTargets(c, args) {
+			all = append(all, onlyTypes{Target: target, types: g.reachable, narrow: true})
+		}
+		return all
+	}
+	return g.execute(tool{"defaulter-gen", defaulter.NameSystems(), defaulter.DefaultNameSystem(), targets}, packages)
+}
+
 func (g *Generator) conversions() error {
 	args := conversionargs.New()
 	args.OutputFile = ConversionFile

@@ -92,6 +92,8 @@ func (c command) run(args []string) error {
 	}
 	if o.all {
 		input.All = &codegen.Config{Root: module.Dir, Tree: input.Tree, Header: header, Progress: c.stderr, Strict: o.strict}
+	} else if o.openAPI {
+		input.OpenAPI = &codegen.Config{Root: module.Dir, Tree: input.Tree, Header: header, Progress: c.stderr}
 	}
 	output, err := generate.Run(input)
 	if err != nil {
@@ -112,8 +114,8 @@ func (c command) run(args []string) error {
 }
 
 type options struct {
-	help, all, strict, verify, installOnly bool
-	outputRoot, headerFile                 string
+	help, all, openAPI, strict, verify, installOnly bool
+	outputRoot, headerFile                          string
 }
 
 func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, error) {
@@ -122,6 +124,8 @@ func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, erro
 	flags.Usage = func() { fmt.Fprintln(stderr, "Run 'registry-gen --help' for usage.") }
 	flags.BoolVar(&o.help, "help", false, "print this help")
 	flags.BoolVar(&o.all, "all", false, "also run the Kubernetes generators: deep copy, defaults, conversion, validation, OpenAPI and clients")
+	flags.BoolVar(&o.openAPI, "openapi", false,
+		"instead of --all, for Go types that are complete: generate only OpenAPI, and the defaults of groups with +k8s:defaulter-gen")
 	flags.BoolVar(&o.strict, "strict", false, "treat warnings, such as a marker that has no effect, as errors")
 	flags.BoolVar(&o.verify, "verify", false, "list stale files instead of writing them, and exit with status 1 if there are any")
 	flags.BoolVar(&o.installOnly, "install-only", false, "generate only the install code, which does not require strategies")

@@ -233,3 +233,31 @@ func TestOrphans(t *testing.T) {
 		t.Errorf("got changes %v and error %v after writing, want none", changes, err)
 	}
 }
+
+// TestOpenAPI is not parallel, because the upstream generators have global state.
+func TestOpenAPI(t *testing.T) {
+	require.Long(t)
+	root := t.TempDir()
+	var out bytes.Buffer
+	if code := Main([]string{"--openapi", "--output-root", root, "../../../../pkg/apis/..."}, &out, &out); code != 0 {
+		t.Fatalf("exit code %d\n%s", code, &out)
+	}
+	for file, want := range map[string]map[string]bool{
+		"pkg/generated/openapi/zz_generated.openapi.go": {
+			"apps_v1_DaemonSet(": true, "core_v1_PodSpec(": true, "meta_v1_Status(": true,
+			"apps_v1_Deployment(": false, "core_v1_VolumeSource(": false, "+pinnace:": false, "runs one pod on every": false,
+		},
+		"pkg/apis/apps/zz_generated.defaults.go": {"SetObjectDefaults_DaemonSetList(": true, "SetObjectDefaults_Deployment(": false},
+	} {
+		text, err := os.ReadFile(filepath.Join(root, file))
+		require.NoError(t, err)
+		for part, present := range want {
+			if bytes.Contains(text, []byte(part)) != present {
+				t.Errorf("%s contains %q: %t, want %t", file, part, !present, present)
+			}
+		}
+	}
+	if strings.Contains(out.String(), "Mismatched comments") {
+		t.Errorf("the output has gengo's warnings:\n%s", &out)
+	}
+}

@@ -41,21 +41,44 @@ func (g *generator) checkWithoutAll() {
 	}
 }
 
-func (g *generator) generateAll() error {
+// wholeBase returns the base directory and its groups, all of which must be among the requested ones.
+func (g *generator) wholeBase(reason string) (string, []*declaration.Group, error) {
 	if err := g.problems.Err(); err != nil {
-		return err
+		return "", nil, err
 	}
 	dir := base(g.groups[0].Dir)
 	_, declared, err := g.groupRefs(dir)
 	if err != nil {
-		return err
+		return "", nil, err
 	}
 	var groups []*declaration.Group
 	for _, group := range g.groups {
 		if !declared[group.Dir] || len(declared) != len(g.groups) {
-			return fmt.Errorf("--all generates one clientset for all groups in a directory; use the pattern ./%s", path.Join(dir, "apis/..."))
+			return "", nil, fmt.Errorf("%s for all groups in a directory; use the pattern ./%s", reason, path.Join(dir, "apis/..."))
 		}
 		groups = append(groups, group.Group)
+	}
+	return dir, groups, nil
+}
+
+func (g *generator) generateOpenAPI() error {
+	if err := g.loadAndCheck(); err != nil {
+		return err
+	}
+	dir, groups, err := g.wholeBase("--openapi generates one file")
+	if err != nil {
+		return err
+	}
+	files, orphans, err := codegen.Served(*g.OpenAPI, dir, groups)
+	maps.Copy(g.output.Files, files)
+	g.output.Orphans = orphans
+	return err
+}
+
+func (g *generator) generateAll() error {
+	dir, groups, err := g.wholeBase("--all generates one clientset")
+	if err != nil {
+		return err
 	}
 	kubernetes, err := codegen.Load(*g.All, dir, groups, &g.problems)
 	if err != nil {

@@ -50,6 +50,8 @@ type Input struct {
 	// All, if set, makes Run also run the Kubernetes code generators. In that case, the Types field is not used, because those
 	// generators load the types themselves.
 	All *codegen.Config
+	// OpenAPI, if set without All, adds only OpenAPI definitions and defaults, for Go types that are complete.
+	OpenAPI *codegen.Config
 }
 
 // Output is the desired state of the module's generated files.
@@ -72,6 +74,8 @@ func Run(in Input) (*Output, error) {
 	prepare := g.loadAndCheck
 	if in.All != nil {
 		prepare = g.generateAll
+	} else if in.OpenAPI != nil {
+		prepare = g.generateOpenAPI
 	}
 	if err := prepare(); err != nil {
 		return nil, err
