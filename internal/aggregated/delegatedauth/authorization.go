@@ -24,11 +24,7 @@ func (c Config) newAuthorizer() (authorizer.Authorizer, error) {
 	if err != nil {
 		return nil, err
 	}
-	unlimited := rest.CopyConfig(c.ClientConfig)
-	unlimited.QPS, unlimited.Timeout = -1, o.ClientTimeout
-	// Unlike the generated clients, the authorizer does not prefer protobuf by itself.
-	unlimited.ContentType = cmp.Or(unlimited.ContentType, runtime.ContentTypeProtobuf)
-	client, err := authorizationclient.NewForConfig(unlimited)
+	client, err := c.reviewClient()
 	if err != nil {
 		return nil, err
 	}
@@ -46,4 +42,12 @@ func (c Config) newAuthorizer() (authorizer.Authorizer, error) {
 		union.NamedAuthorizer{AuthorizerName: "kubernetes.io/always-allow-paths", Authorizer: paths},
 		union.NamedAuthorizer{AuthorizerName: "kubernetes.io/webhook", Authorizer: reviews},
 	)
+}
+
+func (c Config) reviewClient() (*authorizationclient.AuthorizationV1Client, error) {
+	unlimited := rest.CopyConfig(c.ClientConfig)
+	unlimited.QPS, unlimited.Timeout = -1, c.Authorization.ClientTimeout
+	// Unlike the generated clients, the authorizer does not prefer protobuf by itself.
+	unlimited.ContentType = cmp.Or(unlimited.ContentType, runtime.ContentTypeProtobuf)
+	return authorizationclient.NewForConfig(unlimited)
 }

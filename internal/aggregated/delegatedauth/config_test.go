@@ -14,10 +14,8 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -178,29 +176,13 @@ func TestAuthorizer(t *testing.T) {
 		t.Errorf("got %d SubjectAccessReviews, want none", n)
 	}
 	check(authorizer.DecisionNoOpinion, authorizer.AttributesRecord{User: &user.DefaultInfo{Name: "bob"}, ResourceRequest: true})
+	check(authorizer.DecisionAllow, authorizer.AttributesRecord{User: &user.DefaultInfo{Name: "ann"}, ResourceRequest: true})
 
-	const workers, each = 20, 100
-	throttled := (workers*each - 400) * time.Second / 200 // upstream allows a burst of 400, then 200 QPS
-	// Retry, because the machine may be busy. A rate-limited client is too slow every time.
-	require.Eventually(t, func() error {
-		reviewer, err = c.newAuthorizer()
-		require.NoError(t, err)
-		begin := time.Now()
-		var done sync.WaitGroup
-		for worker := range workers {
-			done.Go(func() {
-				for n := range each {
-					check(authorizer.DecisionAllow, authorizer.AttributesRecord{
-						User: &user.DefaultInfo{Name: "ann"}, Verb: "get", Name: fmt.Sprint(worker, "-", n), ResourceRequest: true})
-				}
-			})
-		}
-		done.Wait()
-		if took := time.Since(begin); took >= throttled {
-			return fmt.Errorf("%d reviews took %s, want them not to be rate limited", workers*each, took)
-		}
-		return nil
-	})
+	client, err := c.reviewClient()
+	require.NoError(t, err)
+	if limiter := client.RESTClient().GetRateLimiter(); limiter != nil {
+		t.Errorf("reviews are limited to %v a second, want no limit", limiter.QPS())
+	}
 }
 
 // The readiness check must wait for each CA that the cluster publishes, and for no other CA.
