@@ -93,7 +93,7 @@ func (out *result) crdSummary(contenders []contender) string {
 			value := median(samples[c.name])
 			cell := digits(value * row.scale)
 			if i > 0 {
-				cell += " (" + digits(value/median(samples[contenders[0].name])) + ")"
+				cell += " = " + digits(value/median(samples[contenders[0].name])) + "×"
 			}
 			cells = append(cells, cell)
 		}

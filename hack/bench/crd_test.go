@@ -16,7 +16,7 @@ func TestCRDSummaryHasMediansAndRatios(t *testing.T) {
 		}
 	}
 	table := strings.Join(strings.Fields(out.crdSummary([]contender{{name: "CRD"}, {name: "Direct"}})), " ")
-	for _, want := range []string{"| CPU: create (µs) | 4000 | 1000 (0.25) |", "| CPU: list of 10,000 (ms) | 4.00 | 1.00 (0.25) |"} {
+	for _, want := range []string{"| CPU: create (µs) | 4000 | 1000 = 0.25× |", "| CPU: list of 10,000 (ms) | 4.00 | 1.00 = 0.25× |"} {
 		if !strings.Contains(table, want) {
 			t.Errorf("the table lacks %s:\n%s", want, table)
 		}

@@ -65,7 +65,7 @@ func center(values []float64) string {
 	return digits(summary.Center) + " ± " + summary.PctRangeString()
 }
 
-// ratio formats the ratio of two medians. It adds parentheses if the Mann-Whitney U test finds no significant difference.
+// ratio formats the ratio of two medians. Like benchstat, it writes ~ if the Mann-Whitney U test finds no significant difference.
 func ratio(base, values []float64) string {
 	a, b := sample(base), sample(values)
 	from, to := benchmath.AssumeNothing.Summary(a, confidence).Center, benchmath.AssumeNothing.Summary(b, confidence).Center
@@ -74,7 +74,7 @@ func ratio(base, values []float64) string {
 	}
 	text := digits(to / from)
 	if c := benchmath.AssumeNothing.Compare(a, b); c.P > c.Alpha {
-		return "(" + text + ")"
+		return "~" + text
 	}
 	return text
 }

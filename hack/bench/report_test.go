@@ -22,12 +22,12 @@ func TestTable(t *testing.T) {
 	contenders := []contender{{name: "theirs"}, {name: "ours"}, {name: "alike"}}
 	workloads := []workload{{name: "start"}, {name: "GET"}, {name: "nothing was measured"}}
 	const want = `
-|                                |    theirs |     ours |  ratio |     alike |  ratio |
-|--------------------------------|----------:|---------:|-------:|----------:|-------:|
-| **Server CPU per request, µs** |           |          |        |           |        |
-| GET                            | 1025 ± 2% | 512 ± 2% |   0.50 | 1020 ± 2% | (1.00) |
-| **Seconds until ready**        |           |          |        |           |        |
-| start                          |      5.00 |     0.25 | (0.05) |      0.00 |      ? |
+|                                |    theirs |     ours | ratio |     alike | ratio |
+|--------------------------------|----------:|---------:|------:|----------:|------:|
+| **Server CPU per request, µs** |           |          |       |           |       |
+| GET                            | 1025 ± 2% | 512 ± 2% |  0.50 | 1020 ± 2% | ~1.00 |
+| **Seconds until ready**        |           |          |       |           |       |
+| start                          |      5.00 |     0.25 | ~0.05 |      0.00 |     ? |
 `
 	if got := "\n" + out.table(contenders, workloads); got != want {
 		t.Errorf("got table:%s\nwant:%s", got, want)
