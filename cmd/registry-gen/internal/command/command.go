@@ -138,6 +138,11 @@ func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, erro
 		help(stdout, flags)
 		return nil, nil
 	}
+	if o.all && o.openAPI {
+		fmt.Fprintln(stderr, "--all includes what --openapi generates; pass only one of them")
+		flags.Usage()
+		return nil, errUsage
+	}
 	if flags.NArg() == 0 {
 		fmt.Fprintln(stderr, "registry-gen requires at least one package pattern, such as ./pkg/apis/...")
 		flags.Usage()

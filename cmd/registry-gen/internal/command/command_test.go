@@ -77,6 +77,7 @@ func TestUsage(t *testing.T) {
 		want string
 	}{
 		"no packages":        {nil, "registry-gen requires at least one package pattern, such as ./pkg/apis/...\nRun 'registry-gen --help' for usage.\n"},
+		"all and openapi":    {[]string{"--all", "--openapi", toys}, "--all includes what --openapi generates; pass only one of them\nRun 'registry-gen --help' for usage.\n"},
 		"unknown flag":       {[]string{"--verfy", toys}, "flag provided but not defined: -verfy\nRun 'registry-gen --help' for usage.\n"},
 		"invalid flag value": {[]string{"--verify=maybe", toys}, "invalid boolean value \"maybe\" for -verify: parse error\nRun 'registry-gen --help' for usage.\n"},
 	} {

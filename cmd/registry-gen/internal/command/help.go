@@ -47,7 +47,9 @@ Obsolete generated files are removed. If any declaration is invalid, no files ar
 `
 
 func help(out io.Writer, flags *flag.FlagSet) {
-	fmt.Fprint(out, introduction)
+	fmt.Fprint(out, introduction, "\nFlags:\n\n")
+	flags.SetOutput(out)
+	flags.PrintDefaults()
 	for _, place := range []declaration.Place{declaration.OnPackage, declaration.OnType} {
 		fmt.Fprintf(out, "\nMarkers in %s:\n\n", place)
 		for _, d := range declaration.Grammar() {
@@ -56,7 +58,4 @@ func help(out io.Writer, flags *flag.FlagSet) {
 			}
 		}
 	}
-	fmt.Fprint(out, "\nFlags:\n\n")
-	flags.SetOutput(out)
-	flags.PrintDefaults()
 }
