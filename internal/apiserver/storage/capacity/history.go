@@ -48,8 +48,8 @@ func mayTrimHistory() bool {
 	}
 	untested := untestedVersion(build.Deps)
 	if untested != "" {
-		klog.Background().Error(nil, "Past watch events will not be dropped to stay within the memory limit, "+
-			"because this version of k8s.io/apiserver is untested", "module", untested, "tested", testedVersions())
+		klog.Background().Error(nil, "This version of k8s.io/apiserver is untested, so the memory limit will not drop past "+
+			"watch events, and limits that a large object lowered will stay low until a restart", "module", untested, "tested", testedVersions())
 	}
 	return untested == ""
 }
