@@ -117,24 +117,18 @@ func (out *result) issuanceTable(peers, ours []contender, workloads []workload) 
 	return markdown(rows)
 }
 
-// issuanceRatios returns a table with a row for each of ours, and a column for each figure. A cell has one ratio for each peer.
+// issuanceRatios returns a table with a row for each of ours against each peer, and a column for each figure.
 func (out *result) issuanceRatios(peers, ours []contender) string {
-	var names []string
-	for _, peer := range peers {
-		names = append(names, peer.name)
-	}
-	rows := [][]string{{"Ratio to " + strings.Join(names, " / ") + ", " + headlineIssuance, "CPU per certificate", "Median wait", "Anonymous memory"}, nil}
+	rows := [][]string{{"With " + headlineIssuance, "Ratio to", "CPU per certificate", "Median wait", "Anonymous memory"}, nil}
 	for _, c := range ours {
-		row := []string{c.name}
-		for _, f := range []figure{cpuPerRequest, issuanceMedian, anonymousMiB} {
-			var ratios []string
-			samples := out.samples[point{headlineIssuance, f}]
-			for _, peer := range names {
-				ratios = append(ratios, digits(median(samples[c.name])/median(samples[peer])))
+		for _, peer := range peers {
+			row := []string{c.name, peer.name}
+			for _, f := range []figure{cpuPerRequest, issuanceMedian, anonymousMiB} {
+				samples := out.samples[point{headlineIssuance, f}]
+				row = append(row, digits(median(samples[c.name])/median(samples[peer.name])))
 			}
-			row = append(row, strings.Join(ratios, " / "))
+			rows = append(rows, row)
 		}
-		rows = append(rows, row)
 	}
 	return markdown(rows)
 }
