@@ -251,10 +251,11 @@ func versionOf(name string) string {
 	return ""
 }
 
-// subresourcesOf returns the subresources that a resource declares, plus the hand-written /crl of CertificateAuthorities.
+// subresourcesOf returns the subresources that a resource declares, plus the hand-written ones of CertificateAuthorities.
 func subresourcesOf(r resource.Resource) []resource.Subresource {
 	if r.Plural == "certificateauthorities" {
-		return append(slices.Clone(r.Subresources), resource.Subresource{Name: "crl", Verbs: []string{"get"}})
+		return append(slices.Clone(r.Subresources), resource.Subresource{Name: "crl", Verbs: []string{"get"}},
+			resource.Subresource{Name: "csr", Verbs: []string{"create"}}, resource.Subresource{Name: "import", Verbs: []string{"create"}})
 	}
 	return r.Subresources
 }

@@ -48,6 +48,9 @@ func TestMonitoring(t *testing.T) {
 			if u.name == "PinnaceEtcdDegraded" {
 				continue // the metric needs external etcd; internal/apiserver/storage checks this alert
 			}
+			if u.name == "PinnaceKeyUnavailable" {
+				continue // the metric needs a key in a device; internal/pki/keyprogram checks this alert
+			}
 			for _, missing := range q.check(exported) {
 				t.Errorf("%s: %s: the server does not export %s", place, u.name, missing)
 			}

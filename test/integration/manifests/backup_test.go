@@ -30,7 +30,10 @@ func TestChartSchedulesBackups(t *testing.T) {
 			require.NoError(t, runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &role))
 		}
 	}
-	wantRules := []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{"pinnace-projection", "pinnace-ca-web"}, Verbs: []string{"get"}}}
+	wantRules := []rbacv1.PolicyRule{{
+		APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get"},
+		ResourceNames: []string{"pinnace-projection", "pinnace-ca-web", "pinnace-ca-supplied"},
+	}}
 	if diff := cmp.Diff(wantRules, role.Rules); diff != "" {
 		t.Fatalf("rules (-want +got):\n%s", diff)
 	}

@@ -166,12 +166,14 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 	}
 }
 
-func TestChartGrantsNoSecretForCAFiles(t *testing.T) {
+// The key ring of a provided intermediate is in a Secret.
+func TestChartGrantsOneSecretForCAFiles(t *testing.T) {
 	t.Parallel()
 	out := renderChart(t, "--show-only=templates/rbac/signers.yaml", "--set=defaultSigner=false",
 		"--set-json", `signersConfig.authorities=[{"name":"own","certificateFile":"/ca/tls.crt","keyFile":"/ca/tls.key"}]`)
-	if bytes.Contains(out, []byte("secrets")) {
-		t.Errorf("the roles grant access to Secrets:\n%s", out)
+	const rule = "resources: [secrets]\n  resourceNames: [\"pinnace-ca-own\"]\n  verbs: [get, create, patch]\n"
+	if bytes.Count(out, []byte("secrets")) != 1 || !bytes.Contains(out, []byte(rule)) {
+		t.Errorf("want %q as the only access to Secrets:\n%s", rule, out)
 	}
 }
 
