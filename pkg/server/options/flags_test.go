@@ -32,7 +32,7 @@ func wantFlags() map[string][]string {
 			"etcd-compaction-interval=5m0s", "etcd-keyfile=", "etcd-prefix=/registry", "etcd-quota-bytes=8589934592",
 			"etcd-servers=[]",
 		},
-		"APIs":      {"acme-address=", "acme-serving-signer=pinnace.dev/serving", "acme-url=", "allow-privileged=false", "certificate-record-retention=720h0m0s", "controllers=[*]", "crl-address=", "crl-lifetime=24h0m0s", "enable-custom-resources=false", "event-ttl=1h0m0s", "feature-gates=", "signers-config="},
+		"APIs":      {"acme-address=", "acme-serving-signer=pinnace.dev/serving", "acme-url=", "allow-privileged=false", "certificate-record-retention=720h0m0s", "controllers=[*]", "crl-address=", "crl-lifetime=24h0m0s", "enable-custom-resources=false", "event-ttl=1h0m0s", "feature-gates=", "key-program-dir=", "signers-config="},
 		"Admission": {"disable-admission-plugins=[]", "enable-admission-plugins=[]"},
 		"Serving": {
 			"bind-address=127.0.0.1", "cors-allowed-origins=[]", "enable-priority-and-fairness=true", "external-hostname=",
