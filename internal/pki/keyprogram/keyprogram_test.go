@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -86,6 +88,14 @@ func TestSoftHSM(t *testing.T) {
 	for _, name := range []string{"test/01", "test/02", "test/03"} {
 		require.NoError(t, sign(selfSign(t, New("../../../artifacts/examples"), "pkcs11", name)))
 	}
+
+	ca := selfSign(t, New("../../../artifacts/examples"), "pkcs11", "test/01")
+	var clients errgroup.Group
+	clients.SetLimit(maxRunning)
+	for range 100 {
+		clients.Go(func() error { return sign(ca) })
+	}
+	require.NoError(t, clients.Wait())
 }
 
 func TestOnlyProgramsInTheDirectoryRun(t *testing.T) {
