@@ -21,7 +21,7 @@ const keyProgramDir = "artifacts/examples"
 
 // measureDevice compares the rate of CertificateIssuances with a CA key in memory and in SoftHSM.
 func measureDevice(ctx context.Context, args []string) error {
-	set, f := newFlags("bench device", run{rounds: 3, minRounds: 3, limit: 5 * time.Minute, allowNoisy: true})
+	set, f := newFlags("bench device", run{rounds: 3, minRounds: 3, limit: 5 * time.Minute})
 	_ = set.Parse(args) // exits on error
 	nodes := new(nodeRequests)
 	f.parts = [][]workload{{

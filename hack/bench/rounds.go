@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 )
 
@@ -138,7 +139,7 @@ func (r *run) measurePart(ctx context.Context, out *result, part int) (map[strin
 		}
 		next := slices.IndexFunc(places, func(i int) bool { return measured[r.contenders[i].name].points == nil })
 		c, began := r.contenders[places[next]], time.Now()
-		one, err := r.measure(ctx, out, c, r.parts[part])
+		one, err := r.measure(ctx, out.rounds, c, r.parts[part])
 		switch {
 		case ctx.Err() != nil:
 			return nil, context.Cause(ctx)
@@ -173,8 +174,8 @@ func (r *run) remainingTime(longest map[string]time.Duration, measured map[strin
 
 // measure starts a contender, runs the workloads and removes the data. It measures fsync latency before each workload, while the
 // server is idle.
-func (r *run) measure(ctx context.Context, out *result, c contender, part []workload) (_ measurement, err error) {
-	title := fmt.Sprintf("round %d of %d, %s", out.rounds+1, r.rounds, c.name)
+func (r *run) measure(ctx context.Context, round int, c contender, part []workload) (_ measurement, err error) {
+	title := fmt.Sprintf("round %d of %d, %s", round+1, r.rounds, c.name)
 	dir := filepath.Join(r.dir, "data")
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
 		return measurement{}, err
@@ -185,11 +186,7 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 		return measurement{}, err
 	}
 	s.allocsOnly, s.skipLatency = r.allocsOnly, r.skipLatency
-	defer func() {
-		used, usedErr := cpuTime(s.server.processes)
-		out.background.server += used
-		err = errors.Join(err, usedErr, s.close(ctx), os.RemoveAll(dir))
-	}()
+	defer func() { err = errors.Join(err, s.close(ctx), os.RemoveAll(dir)) }()
 	var syncs []time.Duration
 	for _, w := range part {
 		sync, err := r.probe(r.dir)
@@ -213,8 +210,8 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 type backgroundLoad struct {
 	began         time.Time
 	machine, self time.Duration
-	// The server field is the total CPU time of the servers that have exited.
-	server time.Duration
+	// servers is the CPU time of the servers that have exited, with that of their own child processes.
+	servers time.Duration
 }
 
 func newBackgroundLoad() (n *backgroundLoad, err error) {
@@ -222,6 +219,11 @@ func newBackgroundLoad() (n *backgroundLoad, err error) {
 	if n.machine, err = machineTime(); err != nil {
 		return nil, err
 	}
+	var children syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &children); err != nil {
+		return nil, err
+	}
+	n.servers = time.Duration(children.Utime.Nano() + children.Stime.Nano())
 	n.self, err = cpuTime([]int{os.Getpid()})
 	return n, err
 }
@@ -232,7 +234,7 @@ func (n *backgroundLoad) averageCores() (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	others := (now.machine - n.machine) - (now.self - n.self) - n.server
+	others := (now.machine - n.machine) - (now.self - n.self) - (now.servers - n.servers)
 	return max(0, others.Seconds()/now.began.Sub(n.began).Seconds()), nil
 }
 
