@@ -37,7 +37,10 @@ func ParseDuration(text string) (time.Duration, error) {
 type Sign bool
 
 // The values of Sign.
-const AllowNegative, RejectNegative Sign = true, false
+const (
+	AllowNegative  Sign = true
+	RejectNegative Sign = false
+)
 
 // ExtendDurationFlags makes the duration flags in a set accept the syntax of ParseDuration.
 func ExtendDurationFlags(flags *pflag.FlagSet, sign Sign) {

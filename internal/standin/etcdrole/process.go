@@ -15,7 +15,10 @@ import (
 )
 
 // Command and Role are the first two arguments of the stand-in for etcd.
-const Command, Role = "envtest-stand-in", "etcd"
+const (
+	Command = "envtest-stand-in"
+	Role    = "etcd"
+)
 
 // ErrTestExited is the cause of the cancellation by WithParent.
 var ErrTestExited = errors.New("the test process has exited")

@@ -21,6 +21,6 @@ func ExampleCheck() {
 		List: h.List, Create: h.Create, Update: h.Update, Delete: h.Delete, Revision: h.Revision, Watch: h.Watch,
 	}
 	sample := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default"}}
-	fmt.Println(storetest.Check(context.Background(), store, sample)) //nolint:forbidigo // an example has no t.Context
+	fmt.Println(storetest.Check(context.Background(), store, sample))
 	// Output: <nil>
 }
