@@ -24,17 +24,18 @@ import (
 func Retry(ctx context.Context, report caclient.Reporter, run func() (Result, error)) (Result, error) {
 	const maxDelay = 5 * time.Second
 	result, err := run()
+	last := err
 	for delay := time.Second; ctx.Err() == nil && !result.Issued && isTemporary(err); delay = min(2*delay, maxDelay) {
 		// Omit the advice in further lines, which applies only once the command has given up.
 		cause, _, _ := strings.Cut(err.Error(), "\n")
 		report("Retrying in %s: %s", delay, cause)
-		last := err
+		last = err
 		if sleep(ctx, delay); ctx.Err() == nil {
 			result, err = run()
 		}
-		if ctx.Err() != nil && isTemporary(err) {
-			return result, fmt.Errorf("%w while waiting for the server: %w", context.Cause(ctx), last)
-		}
+	}
+	if cause := context.Cause(ctx); cause != nil && !result.Issued && isTemporary(err) && !errors.Is(last, cause) {
+		return result, fmt.Errorf("%w while waiting for the server: %w", cause, last)
 	}
 	return result, err
 }
