@@ -14,6 +14,8 @@ import (
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	logsapi "k8s.io/component-base/logs/api/v1"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
 )
 
 // applyLogs sends the process's logs to stderr. At verbosity 0, Info entries are omitted from text logs, because k8s.io/apiserver
@@ -46,13 +48,14 @@ func ignoreCancellation(handlers []utilruntime.ErrorHandler) utilruntime.ErrorHa
 // unservedVersionWarning is logged at every startup with --enable-custom-resources. The version exists only for storage.
 const unservedVersionWarning = "] Skipping API apiextensions.k8s.io/v1beta1 because it has no resources.\n"
 
-// quietWriter drops entries of severity Info. klog writes an entry in one piece, and its first byte is the severity.
+// quietWriter drops entries of severity Info, except progress. klog writes an entry in one piece, and its first byte is the severity.
 type quietWriter struct {
 	out io.Writer
 }
 
 func (w quietWriter) Write(entry []byte) (int, error) {
-	if len(entry) > 0 && entry[0] == 'I' || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
+	progress := bytes.Contains(entry, []byte(` logger="`+crdimport.ProgressLogger+`"`))
+	if len(entry) > 0 && entry[0] == 'I' && !progress || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
 		return len(entry), nil
 	}
 	return w.out.Write(entry)

@@ -326,6 +326,7 @@ func TestQuietWriter(t *testing.T) {
 		"a warning":                           {entry: "W1130 22:00:00.000000       1 file.go:1] odd\n", want: "W1130 22:00:00.000000       1 file.go:1] odd\n"},
 		"an error":                            {entry: "E1130 22:00:00.000000       1 file.go:1] bad\n", want: "E1130 22:00:00.000000       1 file.go:1] bad\n"},
 		"a fatal error":                       {entry: "F1130 22:00:00.000000       1 file.go:1] end\n", want: "F1130 22:00:00.000000       1 file.go:1] end\n"},
+		"progress":                            {entry: `I1130 file.go:1] "Imported" logger="progress"`, want: `I1130 file.go:1] "Imported" logger="progress"`},
 		"nothing":                             {},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -28,6 +28,9 @@ import (
 // incomplete is the record of an import that has begun to write. A complete import records the digest of what it stored.
 const incomplete = "incomplete"
 
+// ProgressLogger is the name of the logger that reports an import's progress, which users need at any verbosity.
+const ProgressLogger = "progress"
+
 // Importer imports one group. Pass the result of RESTOptions to the group's storage function, and then call Run.
 type Importer struct {
 	Group  resource.Group
@@ -74,7 +77,7 @@ func (i *Importer) Run(ctx context.Context) error {
 }
 
 func (i *Importer) copy(ctx context.Context, sources []source) error {
-	logger := klog.FromContext(ctx)
+	logger := klog.FromContext(ctx).WithName(ProgressLogger)
 	for n := range sources {
 		s := &sources[n]
 		logger.Info("Reading custom resources", "resource", s.name())
