@@ -171,10 +171,14 @@ func (r *run) delete(p *replica, path string) error {
 	})
 }
 
+func (ca authority) bundlePath() string {
+	return bundlesPath + "/" + strings.ReplaceAll(ca.signer, "/", ":") + ":" + ca.name
+}
+
 // bundle returns the published roots of a CA as PEM.
 func (c *client) bundle(ca authority) ([]byte, error) {
 	var bundle certificatesv1.ClusterTrustBundle
-	if err := c.get(bundlesPath+"/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle); err != nil {
+	if err := c.get(ca.bundlePath(), &bundle); err != nil {
 		return nil, err
 	}
 	return []byte(bundle.Spec.TrustBundle), nil

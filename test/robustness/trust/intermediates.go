@@ -35,6 +35,8 @@ func rotateIntermediate(r *run) error {
 	s := subordinate{r, authority{name, "example.test/" + name}, offlineroot.New(r.t, "Offline Root")}
 	defer func() {
 		r.removeCA(name)
+		// The server keeps the bundle of a removed CA, and "ca replace --all" fails while it exists.
+		r.check(r.delete(r.anyReplica(), s.ca.bundlePath()))
 		for _, p := range r.replicas {
 			r.check(os.RemoveAll(filepath.Join(p.DataDir, s.ca.dir())))
 		}
