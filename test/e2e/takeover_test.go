@@ -88,7 +88,7 @@ func checkMoved(sh *shell) {
 	sh.run(`kubectl get podcertificaterequests`)
 
 	report := sh.retry(`pinnace doctor | tee doctor.txt; tail -1 doctor.txt | grep -x 'no problems'`)
-	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`", "pinnace.dev/serving", "pinnace.dev/client" and "pinnace.dev/peer"`) {
+	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`", "pinnace.dev/client", "pinnace.dev/peer" and 1 more`) {
 		sh.Fatalf("want nativeRequests for all signers, got:\n%s", report)
 	}
 }
