@@ -75,6 +75,7 @@ type player struct {
 	dir      string    // working directory for scripts
 	watches  []*stream // open watches, oldest first
 	out      []Exchange
+	updated  map[string]string // the resource version of the last update of each path
 }
 
 // Play runs a scenario and returns its exchanges, not yet normalized. It returns an error if the scenario is invalid or
@@ -82,7 +83,7 @@ type player struct {
 func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exchange, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	p := &player{ctx: ctx, target: target, scenario: s, pace: c.Pace}
+	p := &player{ctx: ctx, target: target, scenario: s, pace: c.Pace, updated: map[string]string{}}
 	scope := newScope(c.files, s)
 	namespace := scope.values["ns"].plain()
 	if err := target.makeNamespace(ctx, namespace); err != nil {
@@ -236,7 +237,7 @@ func (p *player) sendOne(scope *scope, step *Step) error {
 			e.Response = w.open(p.ctx, p.target, r)
 		}
 	case p.target != nil:
-		e.Response = p.target.send(p.ctx, r)
+		e.Response = p.sendInOrder(r)
 	}
 	p.out = append(p.out, e)
 	return p.save(scope, step, e.Response)
