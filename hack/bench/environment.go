@@ -79,6 +79,9 @@ func (out *result) conditions(r run) string {
 	}
 	text += fmt.Sprintf("- fsync of 4 KiB: %v to %v\n", slices.Min(out.syncs), slices.Max(out.syncs))
 	text += fmt.Sprintf("- CPU used by other processes: %.2f cores\n", out.backgroundCores)
+	if out.repeated > 0 {
+		text += fmt.Sprintf("- Measurements repeated because fsync latency changed: %d\n", out.repeated)
+	}
 	for _, note := range out.notes {
 		text += "- " + note + "\n"
 	}

@@ -40,7 +40,7 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 // measureIssuance compares the cost of issuing a certificate in Kubernetes, step-ca and both of Pinnace's paths. It then measures
 // how the cost of a CertificateIssuance changes when the server already stores many records.
 func measureIssuance(ctx context.Context, args []string) (err error) {
-	set, f := newFlags("bench issuance", run{rounds: 5, minRounds: 3, limit: 15 * time.Minute, allowNoisy: true, extraTimeout: 2 * time.Minute})
+	set, f := newFlags("bench issuance", run{rounds: 5, minRounds: 3, limit: 25 * time.Minute, extraTimeout: 2 * time.Minute})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
 	csr := set.Bool("csr", false, "with --before, request the certificates with CSRs instead of CertificateIssuances")

@@ -55,15 +55,13 @@ func TestStoredTable(t *testing.T) {
 		return map[figure][]float64{cpuPerRequest: {cpu}, requestRate: {rate}, anonymousMiB: {memory}}
 	}
 	got := storedTable([]*storedServer{
-		{label: "few", records: 10, live: 5000, database: 30_000, samples: [2]map[figure][]float64{round(1000, 900, 100), round(2000, 450, 100)}},
-		{label: "many", records: 110, live: 25_000, database: 230_000, samples: [2]map[figure][]float64{round(1100, 800, 500), round(3000, 300, 600)}},
+		{label: "few", records: 10, live: 5000, database: 30_000, samples: round(1000, 900, 100)},
+		{label: "many", records: 110, live: 25_000, database: 230_000, samples: round(1100, 800, 500)},
 	})
-	const want = `| Records at the start   | Rounds | CPU per CertificateIssuance (ms) | Ratio | Certificates/s | Memory (MiB) | Live heap per record (bytes) | Database per record (bytes) |
-|------------------------|-------:|---------------------------------:|------:|---------------:|-------------:|-----------------------------:|----------------------------:|
-| few                    |      1 |                             1.00 |  1.00 |            900 |          100 |                              |                             |
-| many                   |      1 |                             1.10 |  1.10 |            800 |          500 |                          200 |                        2000 |
-| few                    |      1 |                             2.00 |  1.00 |            450 |          100 |                              |                             |
-| many, during a cleanup |      1 |                             3.00 |  1.50 |            300 |          600 |                          200 |                        2000 |
+	const want = `| Records at the start | Rounds | CPU per CertificateIssuance (ms) | Ratio | Certificates/s | Memory (MiB) | Live heap per record (bytes) | Database per record (bytes) |
+|----------------------|-------:|---------------------------------:|------:|---------------:|-------------:|-----------------------------:|----------------------------:|
+| few                  |      1 |                             1.00 |  1.00 |            900 |          100 |                              |                             |
+| many                 |      1 |                             1.10 |  1.10 |            800 |          500 |                          200 |                        2000 |
 `
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("table (-want +got):\n%s", diff)

@@ -44,9 +44,11 @@ type result struct {
 	// samples holds one value per round, keyed by measured quantity and then by contender name.
 	samples map[point]map[string][]float64
 	rounds  int
-	// notes explain why measurements were discarded or the run ended early.
+	// notes explain why measurements failed or the run ended early.
 	notes []string
-	syncs []time.Duration
+	// repeated counts the measurements that were discarded because fsync latency changed.
+	repeated int
+	syncs    []time.Duration
 	// The failed field names the server whose last measurement failed. The next successful measurement clears it.
 	failed string
 	// The began field is the start time of the run. The longest field holds the longest measurement time so far, for each workload
@@ -154,7 +156,8 @@ func (r *run) measurePart(ctx context.Context, out *result, part int) (map[strin
 		out.longest[part][c.name] = max(out.longest[part][c.name], time.Since(began))
 		for _, other := range r.contenders {
 			if before, ok := measured[other.name]; ok && !r.allowNoisy && fsyncVaried([]time.Duration{before.sync, one.sync}) {
-				r.note(out, "Discarded, starting at %q: %s, because fsync took %v for it and %v for %s", first, other.name, before.sync, one.sync, c.name)
+				r.log("Discarded, starting at %q: %s, because fsync took %v for it and %v for %s", first, other.name, before.sync, one.sync, c.name)
+				out.repeated++
 				delete(measured, other.name)
 			}
 		}

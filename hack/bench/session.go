@@ -80,6 +80,7 @@ type session struct {
 	server *server
 	// The took field is the wall-clock time of startup, and cpu is its CPU time.
 	took, cpu time.Duration
+	readyAt   time.Time
 	// share is the factor by which each workload's request count is multiplied.
 	share float64
 	// allocsOnly skips latency measurements and sends one request at a time. Allocations depend on how many requests overlap in the
@@ -106,7 +107,9 @@ func newSession(ctx context.Context, c contender, dir string, share float64) (*s
 	if err != nil {
 		return nil, err
 	}
-	s := &session{server: running, took: time.Since(began), share: share, measured: map[point]float64{}, created: map[string]int{}}
+	s := &session{
+		server: running, took: time.Since(began), readyAt: time.Now(), share: share, measured: map[point]float64{}, created: map[string]int{},
+	}
 	if err := s.prepare(ctx); err != nil {
 		return nil, errors.Join(err, s.close(ctx))
 	}

@@ -10,11 +10,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"time"
-
-	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 // storedCount is the number of certificates to issue in each round on a prefilled server. A round must span a garbage collection,
@@ -28,15 +25,12 @@ type storedServer struct {
 	records int
 	// live and database are the sizes of the live heap and of the database before the first round, in bytes.
 	live, database float64
-	// samples has the rounds before and during the large server's first cleanup.
-	samples [2]map[figure][]float64
+	samples        map[figure][]float64
 }
 
-// The indexes of storedServer.samples.
-const beforeCleanup, duringCleanup = 0, 1
-
 // measureStored measures how the cost of a CertificateIssuance, memory and the database grow with the number of records. It
-// returns a Markdown table. The servers take turns, and keep running because the large one takes long to fill and start.
+// returns a Markdown table. The servers take turns, and keep running because the large one takes long to fill and start. The
+// rounds run during its first cleanup, which lasts about ten minutes.
 func measureStored(ctx context.Context, r run, nodes *nodeRequests) (_ string, err error) {
 	seed := filepath.Join(r.dir, "seed")
 	if err := issueSeed(ctx, issuingPinnace("", program, directly), seed, nodes); err != nil {
@@ -54,29 +48,14 @@ func measureStored(ctx context.Context, r run, nodes *nodeRequests) (_ string, e
 			return "", fmt.Errorf("%s stored records: %w", s.label, err)
 		}
 	}
-	large := servers[len(servers)-1]
-	for phase := range large.samples {
-		if phase == duringCleanup {
-			r.log("waiting for the cleanup of expired records to start")
-			if err := large.awaitCleanup(ctx); err != nil {
-				return "", err
-			}
-		}
-		for round := range r.rounds {
-			r.log("round %d of %d with stored records", round+1, r.rounds)
-			if err := measureRound(ctx, servers, round, nodes); err != nil {
-				return "", err
-			}
-			if started, err := large.cleanupStarted(ctx); err != nil {
-				return "", err
-			} else if started && phase == beforeCleanup {
-				break
-			}
-			for _, s := range servers {
-				for p, value := range s.measured {
-					s.samples[phase][p.figure] = append(s.samples[phase][p.figure], value)
-				}
-			}
+	r.log("waiting for the cleanup of expired records to start")
+	if err := servers[len(servers)-1].awaitCleanup(ctx); err != nil {
+		return "", err
+	}
+	for round := range r.rounds {
+		r.log("round %d of %d with stored records", round+1, r.rounds)
+		if err := measureRound(ctx, servers, round, nodes); err != nil {
+			return "", err
 		}
 	}
 	return storedTable(servers), nil
@@ -89,13 +68,16 @@ func measureRound(ctx context.Context, servers []*storedServer, round int, nodes
 		if err := (enrollment{nodes, 16, storedCount}).measure(ctx, s.session); err != nil {
 			return fmt.Errorf("%s stored records: %w", s.label, err)
 		}
+		for p, value := range s.measured {
+			s.samples[p.figure] = append(s.samples[p.figure], value)
+		}
 	}
 	return nil
 }
 
 // prepareRounds warms up the server, and measures its live heap and database.
 func (s *storedServer) prepareRounds(ctx context.Context, nodes *nodeRequests) (err error) {
-	s.samples = [2]map[figure][]float64{{}, {}}
+	s.samples = map[figure][]float64{}
 	if err := s.warmUpPrefilled(ctx, nodes); err != nil {
 		return err
 	}
@@ -117,20 +99,14 @@ func storedTable(servers []*storedServer) string {
 	rows := [][]string{{"Records at the start", "Rounds", "CPU per CertificateIssuance (ms)", "Ratio", "Certificates/s", "Memory (MiB)",
 		"Live heap per record (bytes)", "Database per record (bytes)"}, nil}
 	first := servers[0]
-	for phase, suffix := range [...]string{beforeCleanup: "", duringCleanup: ", during a cleanup"} {
-		for _, s := range servers {
-			samples := s.samples[phase]
-			cpu := samples[cpuPerRequest]
-			if len(cpu) == 0 {
-				continue // on a slow machine, the cleanup starts during the first round
-			}
-			row := []string{s.label, strconv.Itoa(len(cpu)), medianAndRange(cpu, 1e-3), digits(median(cpu) / median(first.samples[phase][cpuPerRequest])),
-				digits(median(samples[requestRate])), digits(median(samples[anonymousMiB])), "", ""}
-			if more := float64(s.records - first.records); more > 0 {
-				row[0], row[6], row[7] = s.label+suffix, digits((s.live-first.live)/more), digits((s.database-first.database)/more)
-			}
-			rows = append(rows, row)
+	for _, s := range servers {
+		cpu := s.samples[cpuPerRequest]
+		row := []string{s.label, strconv.Itoa(len(cpu)), medianAndRange(cpu, 1e-3), digits(median(cpu) / median(first.samples[cpuPerRequest])),
+			digits(median(s.samples[requestRate])), digits(median(s.samples[anonymousMiB])), "", ""}
+		if more := float64(s.records - first.records); more > 0 {
+			row[6], row[7] = digits((s.live-first.live)/more), digits((s.database-first.database)/more)
 		}
+		rows = append(rows, row)
 	}
 	return markdown(rows)
 }
@@ -192,17 +168,13 @@ func (s *session) awaitIdle(ctx context.Context) error {
 	}
 }
 
-var recordPages = regexp.MustCompile(`(?m)^etcd_requests_total\{.*operation="list",resource="issuedcertificates"`)
-
-// cleanupStarted reports whether the server has read a page of records, which it first does to delete the expired ones.
-func (s *session) cleanupStarted(ctx context.Context) (bool, error) {
-	metrics, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/metrics"})
-	return recordPages.Match(metrics), err
-}
-
+// awaitCleanup waits until the server has started to look for expired records. No metric shows that, but it does so a minute after
+// startup, with a jitter of 10%.
 func (s *session) awaitCleanup(ctx context.Context) error {
-	if err := wait.PollUntilContextTimeout(ctx, time.Second, 2*time.Minute, true, s.cleanupStarted); err != nil {
-		return fmt.Errorf("waiting for the cleanup of expired records: %w", err)
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(time.Until(s.readyAt.Add(66 * time.Second))):
+		return nil
 	}
-	return nil
 }
