@@ -75,13 +75,20 @@ func TestRunRounds(t *testing.T) {
 		allowNoisy bool
 		late       bool // the time limit has already passed
 		// The rounds field is how many of the 3 rounds should complete. The notes field lists the expected result.notes.
-		rounds, repeated int
-		notes            []string
-		err              string
+		rounds int
+		notes  []string
+		// The repeated field lists the log lines about changes of fsync latency.
+		repeated []string
+		err      string
 	}{
-		"no failures":                 {rounds: 3},
-		"the disk is slower once":     {syncs: []time.Duration{steady, 150}, rounds: 3, repeated: 2},
-		"the disk stays slower":       {syncs: []time.Duration{steady, 150, 150, 150, 150, 150, 150}, rounds: 3, repeated: 1},
+		"no failures": {rounds: 3},
+		"the disk is slower once": {syncs: []time.Duration{steady, 150}, rounds: 3, repeated: []string{
+			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
+			"Discarded, starting at \"work\": b, because fsync took 150ns for it and 100ns for a",
+		}},
+		"the disk stays slower": {syncs: []time.Duration{steady, 150, 150, 150, 150, 150, 150}, rounds: 3, repeated: []string{
+			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
+		}},
 		"noisy measurements are kept": {syncs: []time.Duration{steady, 150}, allowNoisy: true, rounds: 3},
 		"a request fails":             {fails: 3, rounds: 3, notes: []string{"Discarded, starting at \"work\": b: work: injected error"}},
 		"the first measurement fails": {fails: 1, err: "a: work: injected error"},
@@ -90,9 +97,15 @@ func TestRunRounds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			calls := 0
+			var repeated []string
 			r := &run{
 				contenders: []contender{fakeServer(t, "a"), fakeServer(t, "b")}, rounds: 3, share: 1, limit: time.Minute, allowNoisy: test.allowNoisy,
-				dir: t.TempDir(), log: t.Logf,
+				dir: t.TempDir(),
+				log: func(format string, args ...any) {
+					if strings.Contains(format, "fsync") {
+						repeated = append(repeated, fmt.Sprintf(format, args...))
+					}
+				},
 				probe: func(string) (took time.Duration, _ error) {
 					if len(test.syncs) == 0 {
 						return steady, nil
@@ -124,8 +137,8 @@ func TestRunRounds(t *testing.T) {
 			if !slices.EqualFunc(out.notes, test.notes, strings.Contains) {
 				t.Errorf("got notes %q, want %q", out.notes, test.notes)
 			}
-			if out.repeated != test.repeated {
-				t.Errorf("repeated %d measurements, want %d", out.repeated, test.repeated)
+			if !slices.Equal(repeated, test.repeated) || out.repeated != len(test.repeated) {
+				t.Errorf("repeated %d measurements and logged %q, want %q", out.repeated, repeated, test.repeated)
 			}
 			for _, c := range r.contenders {
 				if got := len(out.samples[point{"work", requestRate}][c.name]); got != test.rounds || out.rounds != test.rounds {
