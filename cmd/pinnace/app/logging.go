@@ -15,11 +15,11 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
+	"github.com/pinnace-io/pinnace/internal/progress"
 )
 
-// applyLogs sends the process's logs to stderr. At verbosity 0, Info entries are omitted from text logs, because k8s.io/apiserver
-// logs a dozen of them at every startup. Warnings must therefore be logged with logger.Error; logr has no warning level.
+// applyLogs sends the process's logs to stderr. At verbosity 0, text logs omit Info entries other than progress, because
+// k8s.io/apiserver logs a dozen of them at every startup. Warnings must therefore be logged with logger.Error; logr has no warning level.
 func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 	stream := stderr
 	if config.Verbosity == 0 && config.Format == logsapi.DefaultLogFormat {
@@ -54,8 +54,7 @@ type quietWriter struct {
 }
 
 func (w quietWriter) Write(entry []byte) (int, error) {
-	progress := bytes.Contains(entry, []byte(` logger="`+crdimport.ProgressLogger+`"`))
-	if len(entry) > 0 && entry[0] == 'I' && !progress || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
+	if len(entry) > 0 && entry[0] == 'I' && !progress.IsEntry(entry) || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
 		return len(entry), nil
 	}
 	return w.out.Write(entry)

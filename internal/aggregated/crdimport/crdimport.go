@@ -19,17 +19,14 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/progress"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
 // incomplete is the record of an import that has begun to write. A complete import records the digest of what it stored.
 const incomplete = "incomplete"
-
-// ProgressLogger is the name of the logger that reports an import's progress, which users need at any verbosity.
-const ProgressLogger = "progress"
 
 // Importer imports one group. Pass the result of RESTOptions to the group's storage function, and then call Run.
 type Importer struct {
@@ -77,7 +74,7 @@ func (i *Importer) Run(ctx context.Context) error {
 }
 
 func (i *Importer) copy(ctx context.Context, sources []source) error {
-	logger := klog.FromContext(ctx).WithName(ProgressLogger)
+	logger := progress.Logger(ctx)
 	for n := range sources {
 		s := &sources[n]
 		logger.Info("Reading custom resources", "resource", s.name())

@@ -150,7 +150,7 @@ func overrideUsage(sets *cliflag.NamedFlagSets) {
 		"max-mutating-requests-inflight": "Maximum number of mutating requests in flight, or 0 for no limit." + inflight,
 		"max-requests-inflight":          "Maximum number of non-mutating requests in flight, or 0 for no limit." + inflight,
 		"tls-private-key-file":           "PEM private key for --tls-cert-file.",
-		"v":                              "Log verbosity. At 0, the text format logs only warnings and errors.",
+		"v":                              "Log verbosity. At 0, the text format logs only warnings, errors and progress.",
 	} {
 		for _, flags := range sets.FlagSets {
 			if flag := flags.Lookup(name); flag != nil {
