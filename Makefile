@@ -22,8 +22,6 @@ SCENARIO ?=
 E2E_FLAGS ?=
 # Flags for the benchmarks, such as --only=PATCH.
 BENCH_FLAGS ?=
-# The release that "make bench-fleet" compares with: the last one without renewal checks.
-FLEET_BASELINE ?= ad434d12
 # Duration of "make parity-fuzz".
 FUZZ_TIME ?= 1m
 # Duration per target, and directories to search, for "make fuzz".
@@ -185,7 +183,7 @@ bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and
 	bin/bench device --write=docs/reference/performance.md
 
 .PHONY: bench-memory
-bench-memory: bench-tool ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, and update that page (5 minutes)
+bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, and update that page (5 minutes)
 	bin/bench memory --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-revocation
@@ -193,10 +191,8 @@ bench-revocation: bench-tool kube-binaries ## Revoke keys and series among 1,000
 	bin/bench revocation --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-fleet
-bench-fleet: bench-tool kube-binaries ## Keep 1,000 and 10,000 machines renewed, beside the last release and step-ca (12 minutes)
-	rm -rf bin/previous && mkdir bin/previous && git archive $(FLEET_BASELINE) | tar -x -C bin/previous
-	go -C bin/previous build -ldflags="$(LDFLAGS)" -o pinnace ./cmd/pinnace
-	bin/bench fleet --before=bin/previous/pinnace --write=docs/reference/performance.md $(BENCH_FLAGS)
+bench-fleet: bench-tool kube-binaries ## Keep 1,000 and 10,000 machines renewed, beside step-ca (8 minutes)
+	bin/bench fleet --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-crd
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)

@@ -45,13 +45,23 @@ func describe(ctx context.Context, assets, program string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	load, err := os.ReadFile("/proc/loadavg")
+	busy, err := busyCores()
 	if err != nil {
 		return "", err
 	}
 	line("Machine", fmt.Sprintf("%d CPUs, %s; %s of memory", runtime.NumCPU(), processor, total))
-	line("Load average at start", strings.Join(strings.Fields(string(load))[:3], " "))
+	line("CPU in use at start", fmt.Sprintf("%.2f cores", busy))
 	return text.String(), nil
+}
+
+// busyCores samples the CPU use of other processes. The load average would still show the build, or the previous benchmark.
+func busyCores() (float64, error) {
+	load, err := newBackgroundLoad()
+	if err != nil {
+		return 0, err
+	}
+	time.Sleep(3 * time.Second)
+	return load.averageCores()
 }
 
 // procValue returns the value of the first "key : value" line in a file under /proc.

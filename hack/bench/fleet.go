@@ -54,7 +54,6 @@ func (c fleetCosts) row() []string {
 // measureFleet measures what it costs a server to keep machines renewed.
 func measureFleet(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench fleet", flag.ExitOnError)
-	before := set.String("before", "", "path of the pinnace binary of a release without renewal checks")
 	sizes := set.String("machines", "1000,10000", "sizes of the fleets")
 	window := set.Duration("window", 20*time.Second, "how long an idle fleet is measured")
 	withCurrent := set.Bool("current", true, "measure bin/pinnace")
@@ -71,10 +70,7 @@ func measureFleet(ctx context.Context, args []string) (err error) {
 	}
 	var measures []fleetMeasure
 	if *withCurrent {
-		measures = append(measures, pinnaceFleet{"Pinnace", program, true, 300, *window}.measure)
-	}
-	if *before != "" {
-		measures = append(measures, pinnaceFleet{"Pinnace without checks", *before, false, 100, *window}.measure)
+		measures = append(measures, pinnaceFleet{*window}.measure)
 	}
 	if *withStepCA {
 		stepProgram, err := buildStepCA(ctx)

@@ -27,12 +27,11 @@ import (
 	machinecli "github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
 
+// checkRate is the number of check intervals that the fleet completes each second.
+const checkRate = 300
+
 // pinnaceFleet runs the code of "certificate renew --watch" for each machine.
 type pinnaceFleet struct {
-	name, program string
-	hasChecks     bool
-	// rate is the number of check intervals that the fleet completes each second.
-	rate   float64
 	window time.Duration
 }
 
@@ -65,11 +64,11 @@ func (m fleetMachine) renewal() *machinecli.Renewal {
 	}
 }
 
-// renew does what Watch does for one renewal. If the server has checks, it then reads everything once more.
-func (m fleetMachine) renew(ctx context.Context, passes int) error {
-	for pass := range passes {
+// renew does what Watch does for one renewal, and then reads everything once more.
+func (m fleetMachine) renew(ctx context.Context) error {
+	for _, force := range []bool{true, false} {
 		renewal := m.renewal()
-		renewal.Force = pass == 0
+		renewal.Force = force
 		passCtx, attempt := caclient.NewAttempt(ctx)
 		_, err := renewal.Run(passCtx, nil)
 		if attempt.End(); err != nil {
@@ -80,9 +79,9 @@ func (m fleetMachine) renew(ctx context.Context, passes int) error {
 }
 
 func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs fleetCosts, err error) {
-	costs = fleetCosts{name: f.name, machines: size}
+	costs = fleetCosts{name: "Pinnace", machines: size}
 	s := &revokingServer{}
-	if err := s.start(ctx, f.program, dir); err != nil {
+	if err := s.start(ctx, program, dir); err != nil {
 		return costs, err
 	}
 	defer func() { err = errors.Join(err, s.close(ctx)) }()
@@ -106,7 +105,7 @@ func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs 
 	machine := func(i int) fleetMachine {
 		return fleetMachine{certfiles.Set(filepath.Join(filesDir, strconv.Itoa(i), "tls")), report}
 	}
-	fmt.Fprintf(os.Stderr, "%s: enrolling %d machines\n", f.name, size)
+	fmt.Fprintf(os.Stderr, "%s: enrolling %d machines\n", costs.name, size)
 	empty, err := s.databaseBytes(ctx)
 	if err == nil {
 		err = forEach(size, func(i int) error { return machine(i).enroll(ctx, admin) })
@@ -114,12 +113,8 @@ func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs 
 	if err != nil {
 		return costs, err
 	}
-	passes := 1
-	if f.hasChecks {
-		passes = 2
-	}
 	cpu, err := cpuDuring(s.server, func() error {
-		return forEach(renewalSample, func(i int) error { return machine(i).renew(ctx, passes) })
+		return forEach(renewalSample, func(i int) error { return machine(i).renew(ctx) })
 	})
 	filled, sizeErr := s.databaseBytes(ctx)
 	if err := errors.Join(err, sizeErr); err != nil {
@@ -129,9 +124,7 @@ func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs 
 	if err := f.measureIdle(ctx, s.server, machine, &costs); err != nil {
 		return costs, err
 	}
-	if passes > 1 {
-		costs.idle += costs.renewal / 2 // the daily read of everything costs less than that
-	}
+	costs.idle += costs.renewal / 2 // the daily read of everything costs less than that
 	if text := problem.Load(); text != nil {
 		return costs, fmt.Errorf("a machine reported: %s", *text)
 	}
@@ -140,16 +133,16 @@ func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs 
 
 // measureIdle starts the machines' watches with a shortened check interval, and scales their cost to the default one.
 func (f pinnaceFleet) measureIdle(ctx context.Context, s *server, machine func(int) fleetMachine, costs *fleetCosts) error {
-	fmt.Fprintf(os.Stderr, "%s: starting %d machines\n", f.name, costs.machines)
+	fmt.Fprintf(os.Stderr, "%s: starting %d machines\n", costs.name, costs.machines)
 	var requests atomic.Int64
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { requests.Add(1) }})
-	interval := time.Duration(float64(costs.machines) / f.rate * float64(time.Second))
-	// A machine that watches keeps the phase of its start, so spread the starts over an interval.
-	starts := rate.NewLimiter(rate.Limit(f.rate), 1)
+	interval := time.Duration(float64(costs.machines) / checkRate * float64(time.Second))
+	// Spread the starts over an interval, so that the checks arrive evenly.
+	starts := rate.NewLimiter(checkRate, 1)
 	err := forEach(costs.machines, func(i int) error {
 		started, renewal := make(chan struct{}), machine(i).renewal()
 		renewal.CheckInterval = interval
@@ -171,8 +164,8 @@ func (f pinnaceFleet) measureIdle(ctx context.Context, s *server, machine func(i
 		}
 		return context.Cause(ctx)
 	}
-	// The first pause of a machine that checks is shorter than the others.
-	if err == nil && f.hasChecks {
+	// The first pause of a machine is shorter than the others.
+	if err == nil {
 		err = pause(interval)
 	}
 	if err != nil {
@@ -183,10 +176,7 @@ func (f pinnaceFleet) measureIdle(ctx context.Context, s *server, machine func(i
 	if err != nil {
 		return err
 	}
-	if interval = machinecli.DefaultCheckInterval; !f.hasChecks {
-		interval = 5 * time.Minute // a machine that watches starts again this often
-	}
-	machineDays := f.window.Seconds() * f.rate * interval.Seconds() / day.Seconds()
+	machineDays := f.window.Seconds() * checkRate * machinecli.DefaultCheckInterval.Seconds() / day.Seconds()
 	costs.idle, costs.requests = time.Duration(float64(cpu)/machineDays), float64(requests.Load())/machineDays
 	costs.memory, err = anonymousMemory(s.processes)
 	return err

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 const (
@@ -47,6 +49,14 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 	if *only != "" && *only != "pending" && *only != "issued" {
 		return fmt.Errorf(`--only: %q is not "pending" or "issued"`, *only)
 	}
+	assets, err := kube.Assets()
+	if err != nil {
+		return err
+	}
+	environment, err := describe(ctx, assets, m.binary)
+	if err != nil {
+		return err
+	}
 	var remove func() error
 	if m.dir, remove, err = dataDir(); err != nil {
 		return err
@@ -68,10 +78,11 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 			return enrollment{nodes, 16, n}.warmUp(ctx, s)
 		}, csrKeys, recordKeys)
 	}
-	if err := errors.Join(err, saveReport(memoryCommand, markdown(m.rows))); err != nil || *document == "" {
+	report := markdown(m.rows) + "\n" + environment
+	if err := errors.Join(err, saveReport(memoryCommand, report)); err != nil || *document == "" {
 		return err
 	}
-	return writeDocument(*document, memoryCommand, markdown(m.rows))
+	return writeDocument(*document, memoryCommand, report)
 }
 
 // largeCSRs returns CSRs that an annotation brings to 2 KB of JSON.
