@@ -21,7 +21,7 @@ const (
 	etcdModule       = "go.etcd.io/etcd/server/v3"
 
 	// These versions are used in test binaries, whose build information lists no modules. A test checks them against go.mod.
-	kubernetesVersion = "v1.37.2"
+	kubernetesVersion = "v1.37.3"
 	etcdVersion       = "v3.7.3"
 )
 
@@ -35,7 +35,7 @@ type Info struct {
 	Pinnace string `json:"pinnace"`
 	// Commit is the source commit of this module, or empty if the build did not record it.
 	Commit string `json:"commit,omitempty"`
-	// Kubernetes is the kube-apiserver version that Pinnace matches, such as "v1.37.2".
+	// Kubernetes is the kube-apiserver version that Pinnace matches, such as "v1.37.3".
 	Kubernetes string `json:"kubernetes"`
 	// Etcd is the version of the embedded etcd, such as "v3.7.3".
 	Etcd string `json:"etcd"`

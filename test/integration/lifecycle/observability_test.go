@@ -279,8 +279,8 @@ func TestVersion(t *testing.T) {
 				t.Errorf("%s: %s is %s, want %s", path, field, got, want)
 			}
 		}
-		if got := a.Text("gitVersion"); !ts.External() && !regexp.MustCompile(`^v1\.37\.2\+pinnace-[0-9A-Za-z.-]+$`).MatchString(got) {
-			t.Errorf("%s: gitVersion is %s, want v1.37.2 followed by Pinnace's version", path, got)
+		if got := a.Text("gitVersion"); !ts.External() && !regexp.MustCompile(`^v1\.37\.3\+pinnace-[0-9A-Za-z.-]+$`).MatchString(got) {
+			t.Errorf("%s: gitVersion is %s, want v1.37.3 followed by Pinnace's version", path, got)
 		}
 	}
 }

@@ -23,7 +23,7 @@ const apiserverModule = "k8s.io/apiserver"
 
 // testedVersions returns the versions of k8s.io/apiserver on which TestTrimHistory has passed. In another one, a field
 // could keep its name and type but change its meaning, and writing it could make watches miss events.
-func testedVersions() []string { return []string{"v0.37.2"} }
+func testedVersions() []string { return []string{"v0.37.2", "v0.37.3"} }
 
 // untestedVersion describes the version of k8s.io/apiserver in a build, or returns "" if it is a tested one. A custom
 // server can select another. A build that lists no modules, such as a test binary, counts as tested.
