@@ -7,7 +7,7 @@
 
 source "$(dirname "$0")/lib.sh"
 
-minimums="pkg/apis,pkg/registry=${MINIMUM:-90} internal/pki/ca=75 internal/pki/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
+minimums="pkg/apis,pkg/registry=${MINIMUM:-90} internal/pki/ca=75 internal/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
 
 # A line of the profile is "file:from,to statements count". Every test binary repeats all of them.
 awk -v minimums="$minimums" -v module="$(go list -m)/" '

@@ -22,9 +22,9 @@ import (
 	"golang.org/x/time/rate"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
-	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
-	machinecli "github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
+	machinecli "github.com/pinnace-io/pinnace/internal/cli/enrollment"
 )
 
 // checkRate is the number of check intervals that the fleet completes each second.

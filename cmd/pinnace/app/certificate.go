@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 )
 
 // approvalTimeout is the default time to wait for a CSR, long enough for a person to approve it.

@@ -21,7 +21,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 )
 
 // reloadTimeout limits how long the reload command may run, so that a hung command cannot block later renewals.

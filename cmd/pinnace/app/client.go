@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 )
 
 // connectionAnnotation marks the flags that configure the server connection. Help and the CLI reference list them separately.

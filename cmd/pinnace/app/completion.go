@@ -8,7 +8,7 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	auditlog "k8s.io/apiserver/plugin/pkg/audit/log"
 
-	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 )
 
 func prepareCompletion(root *cobra.Command) error {

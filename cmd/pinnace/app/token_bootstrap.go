@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
-	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 )
 
 // bootstrapFlags are the flags with which "token create" creates a Kubernetes bootstrap token.

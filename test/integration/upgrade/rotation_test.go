@@ -21,10 +21,10 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
-	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"

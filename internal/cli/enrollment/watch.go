@@ -1,0 +1,216 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+)
+
+const (
+	// DefaultCheckInterval is the default of Renewal.CheckInterval. A rotation publishes its root a day ahead, and a
+	// revocation takes effect without the machine, so nothing needs a shorter one.
+	DefaultCheckInterval = 20 * time.Minute
+	// moveIntervals is the number of check intervals over which machines spread their renewals after a rotation.
+	moveIntervals = 6
+	// recheckPeriod is the pause after a renewal that was of no use, and the longest time for which a watch is open.
+	recheckPeriod = 5 * time.Minute
+	// minPause prevents a busy loop if the trust bundle watch closes immediately.
+	minPause = 200 * time.Millisecond
+	// urgentRetryDelay is the longest backoff for a certificate that is about to expire.
+	urgentRetryDelay = 30 * time.Second
+	// readTimeout and iterationTimeout end an attempt if the server accepts a request but does not respond.
+	readTimeout, iterationTimeout = time.Minute, 3 * recheckPeriod
+)
+
+// Watch runs until ctx is done. It renews the certificate whenever it is due, and refreshes the root certificates whenever the
+// trust bundle changes. It calls onChange with the first result, and with each later result that changed a file.
+//
+// Watch fails only on invalid files or flags at startup, a revoked certificate or key, or an expired certificate that
+// has no login to renew it. It retries all other errors, even 401 and 403, which a fault of the server can cause.
+func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Result)) error {
+	return r.watch(ctx, fileRenewal{r, connect}, onChange)
+}
+
+func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result)) error {
+	if _, err := steps.readFiles(ctx); err != nil {
+		return err
+	}
+	r.watching = true
+	var idle *idleState
+	first, retry, failures := true, time.Second, 0
+	succeeded := func() {
+		// During a hold, an iteration succeeds without trying to renew.
+		if failures > 0 && !time.Now().Before(r.holdUntil) {
+			r.Report("Recovered: attempt %d succeeded", failures+1)
+			failures = 0
+		}
+	}
+	for ctx.Err() == nil {
+		attemptCtx, attempt := caclient.NewAttempt(ctx)
+		wasIdle, err := r.isIdle(attemptCtx, idle)
+		if !wasIdle {
+			idle, err = r.runIteration(attemptCtx, steps, func(result Result, err error) {
+				if err == nil {
+					succeeded()
+				}
+				if first || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
+					onChange(result)
+				}
+				first, r.moveWithin = false, moveIntervals*cmp.Or(r.CheckInterval, DefaultCheckInterval)
+			})
+		} else if err == nil {
+			succeeded()
+		}
+		outcome := attempt.End()
+		if outcome.RootsUnread && idle != nil {
+			idle.tag = ""
+		}
+		isUsageError := errors.Is(err, errUnknownSigner) || errors.Is(err, errNoKey) ||
+			errors.Is(err, caclient.ErrAmbiguous) || errors.Is(err, caclient.ErrNoConfig)
+		switch period := r.checkPeriod(); {
+		case ctx.Err() != nil:
+		case needsNewKey(err), errors.Is(err, errEnded), first && isUsageError:
+			return err
+		case err != nil:
+			failures++
+			delay := r.retryDelay(retry, outcome.RetryAfter)
+			r.reportRetry(delay, err)
+			sleep(ctx, delay)
+			retry = min(2*retry, r.maxRetryDelay())
+		case idle == nil:
+			retry = time.Second
+			sleep(ctx, minPause)
+		default:
+			// The first pause has any length, so that machines do not stay in step after a common start or an outage.
+			pause := between(period*4/5, period)
+			if !wasIdle || retry > time.Second {
+				pause = between(minPause, period)
+			}
+			retry = time.Second
+			r.sleepWhileUnchanged(ctx, max(minPause, min(pause, time.Until(idle.until))))
+		}
+	}
+	return nil
+}
+
+// AwaitNewCertificate waits until NAME.crt is replaced, and returns false if ctx is done first.
+func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
+	for old, _ := os.ReadFile(r.path()); ctx.Err() == nil; sleep(ctx, filePollPeriod) {
+		if current, _ := os.ReadFile(r.path()); !bytes.Equal(old, current) {
+			return true
+		}
+	}
+	return false
+}
+
+// maxRetryDelay returns the longest backoff. It spreads the requests to a server that returns after an outage, except
+// those of machines that are short of time.
+func (r *Renewal) maxRetryDelay() time.Duration {
+	return min(r.checkPeriod(), recheckPeriod, max(urgentRetryDelay, time.Until(r.expiry).Abs()/60))
+}
+
+// retryDelay adds jitter to a backoff and to a Retry-After. It does not let the latter outlast the certificate.
+func (r *Renewal) retryDelay(backoff, retryAfter time.Duration) time.Duration {
+	if left := time.Until(r.expiry); left > 0 {
+		retryAfter = min(retryAfter, max(urgentRetryDelay, left/3))
+	}
+	return max(between(backoff/2, backoff), between(retryAfter, retryAfter*3/2))
+}
+
+func (r *Renewal) reportRetry(delay time.Duration, err error) {
+	for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", delay.Round(time.Second), err), "\n") {
+		r.Report("%s", line)
+	}
+}
+
+// runIteration runs one iteration of Watch: it updates the files, and calls done. Unless it returns an idleState, it then
+// watches for a change until the next check. Each call reconnects, so that changes to the kubeconfig take effect.
+func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result, error)) (*idleState, error) {
+	files := r.fingerprint()
+	ctx, cancelIteration := context.WithTimeout(ctx, iterationTimeout)
+	defer cancelIteration()
+	readCtx, cancelRead := context.WithTimeout(ctx, readTimeout)
+	defer cancelRead()
+	state, err := r.read(readCtx, steps)
+	if err != nil {
+		return nil, err
+	}
+	// A change of a trust bundle or a CA, or the periodic recheck interrupts any wait for approval. The next iteration resumes the CSR.
+	unchanged, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer time.AfterFunc(min(r.checkPeriod(), recheckPeriod), cancel).Stop()
+	var watchErr error
+	if state.idle == nil {
+		watchErr = cancelOnChange(unchanged, state, cancel)
+	}
+	renewalCtx := unchanged
+	if state.group.HasNoLogin() && state.login == nil {
+		renewalCtx = ctx // nothing waits for approval, and canceling would only lose the response
+	}
+	result, err := steps.update(ctx, renewalCtx, state)
+	// Without the watches, the files are still updated, and the backoff takes the place of waiting for a change.
+	if err == nil && unchanged.Err() == nil {
+		err = watchErr
+	}
+	if result.CertificateFile != "" {
+		done(result, err)
+	}
+	// Postpone the next attempt if the CSR was refused or the new certificate is already due. Otherwise Watch would retry in a loop.
+	_, refused := errors.AsType[*caclient.RefusedError](err)
+	switch {
+	case needsNewKey(err):
+		return nil, err
+	case refused:
+		r.Report("Next attempt in %s: %v", recheckPeriod, err)
+		r.holdUntil = time.Now().Add(recheckPeriod)
+	case errors.Is(err, context.Canceled) && unchanged.Err() != nil:
+		return nil, nil
+	case result.Issued && (time.Now().After(result.RenewAfter) || result.untrusted):
+		r.Report("Warning: the new certificate is already due; next renewal in %s", recheckPeriod)
+		r.holdUntil = time.Now().Add(recheckPeriod)
+	}
+	if err != nil && !refused {
+		return nil, err
+	}
+	if r.expiry = result.NotAfter; state.idle != nil {
+		state.idle.files, state.idle.until = files, r.nextRenewal(result)
+	} else {
+		r.sleepWhileUnchanged(unchanged, time.Until(r.nextRenewal(result)))
+	}
+	return state.idle, nil
+}
+
+// cancelOnChange calls cancel when a trust bundle or a CA changes. The watches end with ctx.
+func cancelOnChange(ctx context.Context, state renewalState, cancel func()) error {
+	bundles, bundlesErr := state.group.WatchBundles(ctx, state.bundles)
+	keys, keysErr := state.group.WatchKeys(ctx, state.keys)
+	for _, changes := range []watch.Interface{bundles, keys} {
+		if changes != nil {
+			context.AfterFunc(ctx, changes.Stop)
+			go func() {
+				<-changes.ResultChan()
+				cancel()
+			}()
+		}
+	}
+	return cmp.Or(bundlesErr, keysErr)
+}
+
+func sleep(ctx context.Context, duration time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(duration):
+	}
+}
