@@ -18,8 +18,8 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
-	"github.com/pinnace-io/pinnace/internal/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"

@@ -22,7 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/customkinds"
+	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 

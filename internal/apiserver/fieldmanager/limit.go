@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
-	"github.com/pinnace-io/pinnace/internal/document"
+	"github.com/pinnace-io/pinnace/internal/crd/document"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 

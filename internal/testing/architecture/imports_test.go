@@ -143,7 +143,7 @@ func TestEtcdStandInImportsNoKubernetes(t *testing.T) {
 func TestCheckImport(t *testing.T) {
 	t.Parallel()
 	const onlyAdapters = "which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and " +
-		"internal/optionalapis/apis/admissionregistration and internal/kubekinds and internal/kubekinds/simulation " +
+		"internal/crd/optionalapis/apis/admissionregistration and internal/kubekinds and internal/kubekinds/simulation " +
 		"and internal/kubevalidation may import"
 	tests := map[string]struct {
 		from, to, want string

@@ -68,7 +68,7 @@ func (l layers) checkImport(from, to string) string {
 	}
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
 	adapters := []string{
-		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/optionalapis/apis/admissionregistration",
+		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/crd/optionalapis/apis/admissionregistration",
 		"internal/kubekinds", "internal/kubekinds/simulation", "internal/kubevalidation",
 	}
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {

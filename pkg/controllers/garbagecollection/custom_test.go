@@ -24,7 +24,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/pinnace-io/pinnace/internal/customkinds"
+	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 

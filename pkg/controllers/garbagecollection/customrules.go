@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/pinnace-io/pinnace/internal/customkinds"
+	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 )
 
 // kindOf returns the served kind that an owner reference names, or nil.

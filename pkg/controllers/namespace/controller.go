@@ -27,7 +27,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/customkinds"
+	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/internal/customkinds"
+	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 )
 
 // WithCustomResources makes the controller cover the custom resources in a catalog. Call it before Run.

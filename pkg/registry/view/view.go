@@ -21,7 +21,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/document"
+	"github.com/pinnace-io/pinnace/internal/crd/document"
 	"github.com/pinnace-io/pinnace/internal/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )

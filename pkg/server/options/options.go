@@ -29,7 +29,7 @@ import (
 	"k8s.io/component-base/logs"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/testkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )

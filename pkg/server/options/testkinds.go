@@ -6,7 +6,7 @@ package options
 import (
 	"errors"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/testkinds"
 )
 

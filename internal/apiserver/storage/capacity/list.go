@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/document"
+	"github.com/pinnace-io/pinnace/internal/crd/document"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/diff"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/document"
+	"github.com/pinnace-io/pinnace/internal/crd/document"
 )
 
 func (c checker[Item, T]) checkMetadata(ctx context.Context) error {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package mutatingwebhookconfiguration implements the REST strategy and table columns for MutatingWebhookConfigurations.
-package mutatingwebhookconfiguration
+// Package validatingwebhookconfiguration implements the REST strategy and table columns for ValidatingWebhookConfigurations.
+package validatingwebhookconfiguration
 
 import (
 	"context"
@@ -10,15 +10,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/apis/admissionregistration"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-type configuration = admissionregistration.MutatingWebhookConfiguration
+type configuration = admissionregistration.ValidatingWebhookConfiguration
 
-// Strategy matches pkg/registry/admissionregistration/mutatingwebhookconfiguration in k8s.io/kubernetes.
+// Strategy matches pkg/registry/admissionregistration/validatingwebhookconfiguration in k8s.io/kubernetes.
 type Strategy struct {
-	strategy.Base[*admissionregistration.MutatingWebhookConfiguration]
+	strategy.Base[*admissionregistration.ValidatingWebhookConfiguration]
 }
 
 // NewStrategy returns the strategy.
@@ -39,20 +39,20 @@ func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return false }
 
 // Validate validates a new configuration.
 func (Strategy) Validate(_ context.Context, c *configuration) field.ErrorList {
-	return admissionregistration.ValidateMutating(c, nil)
+	return admissionregistration.ValidateValidating(c, nil)
 }
 
 // ValidateUpdate validates an update of a configuration.
 func (Strategy) ValidateUpdate(_ context.Context, c, old *configuration) field.ErrorList {
-	return admissionregistration.ValidateMutating(c, old)
+	return admissionregistration.ValidateValidating(c, old)
 }
 
 // WarningsOnCreate warns about a reserved name and about rules that have no effect.
 func (Strategy) WarningsOnCreate(_ context.Context, c *configuration) []string {
-	return admissionregistration.MutatingWarnings(c)
+	return admissionregistration.ValidatingWarnings(c)
 }
 
 // WarningsOnUpdate returns the same warnings as WarningsOnCreate.
 func (Strategy) WarningsOnUpdate(_ context.Context, c, _ *configuration) []string {
-	return admissionregistration.MutatingWarnings(c)
+	return admissionregistration.ValidatingWarnings(c)
 }

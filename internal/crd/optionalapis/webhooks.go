@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/apis/admissionregistration"
 	"github.com/pinnace-io/pinnace/internal/serveruser"
 )
 

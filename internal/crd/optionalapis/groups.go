@@ -18,8 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/rest"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis/generated/openapi"
-	optional "github.com/pinnace-io/pinnace/internal/optionalapis/registry"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/generated/openapi"
+	optional "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 

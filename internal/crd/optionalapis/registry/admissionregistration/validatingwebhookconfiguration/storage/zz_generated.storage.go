@@ -20,7 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage/names"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis/registry/admissionregistration/validatingwebhookconfiguration"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/admissionregistration/validatingwebhookconfiguration"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )

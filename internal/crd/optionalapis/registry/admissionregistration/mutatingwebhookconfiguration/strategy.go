@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package validatingwebhookconfiguration implements the REST strategy and table columns for ValidatingWebhookConfigurations.
-package validatingwebhookconfiguration
+// Package mutatingwebhookconfiguration implements the REST strategy and table columns for MutatingWebhookConfigurations.
+package mutatingwebhookconfiguration
 
 import (
 	"context"
@@ -10,15 +10,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/optionalapis/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/apis/admissionregistration"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-type configuration = admissionregistration.ValidatingWebhookConfiguration
+type configuration = admissionregistration.MutatingWebhookConfiguration
 
-// Strategy matches pkg/registry/admissionregistration/validatingwebhookconfiguration in k8s.io/kubernetes.
+// Strategy matches pkg/registry/admissionregistration/mutatingwebhookconfiguration in k8s.io/kubernetes.
 type Strategy struct {
-	strategy.Base[*admissionregistration.ValidatingWebhookConfiguration]
+	strategy.Base[*admissionregistration.MutatingWebhookConfiguration]
 }
 
 // NewStrategy returns the strategy.
@@ -39,20 +39,20 @@ func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return false }
 
 // Validate validates a new configuration.
 func (Strategy) Validate(_ context.Context, c *configuration) field.ErrorList {
-	return admissionregistration.ValidateValidating(c, nil)
+	return admissionregistration.ValidateMutating(c, nil)
 }
 
 // ValidateUpdate validates an update of a configuration.
 func (Strategy) ValidateUpdate(_ context.Context, c, old *configuration) field.ErrorList {
-	return admissionregistration.ValidateValidating(c, old)
+	return admissionregistration.ValidateMutating(c, old)
 }
 
 // WarningsOnCreate warns about a reserved name and about rules that have no effect.
 func (Strategy) WarningsOnCreate(_ context.Context, c *configuration) []string {
-	return admissionregistration.ValidatingWarnings(c)
+	return admissionregistration.MutatingWarnings(c)
 }
 
 // WarningsOnUpdate returns the same warnings as WarningsOnCreate.
 func (Strategy) WarningsOnUpdate(_ context.Context, c, _ *configuration) []string {
-	return admissionregistration.ValidatingWarnings(c)
+	return admissionregistration.MutatingWarnings(c)
 }
