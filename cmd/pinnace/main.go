@@ -11,8 +11,8 @@ import (
 	"k8s.io/component-base/logs"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
-	"github.com/pinnace-io/pinnace/internal/kubekinds"
-	_ "github.com/pinnace-io/pinnace/internal/standin/etcdrole/early" // runs envtest's etcd without the rest
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds"
+	_ "github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole/early" // runs envtest's etcd without the rest
 )
 
 func main() {

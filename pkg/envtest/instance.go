@@ -7,7 +7,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
+	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"

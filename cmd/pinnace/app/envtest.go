@@ -18,8 +18,8 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/standin"
-	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )

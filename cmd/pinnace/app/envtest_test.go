@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pinnace-io/pinnace/internal/standin"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 

@@ -36,7 +36,7 @@ import (
 	"k8s.io/kube-openapi/pkg/spec3"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 const openAPIV2Path, openAPIV3Path = "/openapi/v2", "/openapi/v3"

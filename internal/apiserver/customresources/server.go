@@ -29,7 +29,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 

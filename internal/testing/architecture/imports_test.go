@@ -128,7 +128,7 @@ func TestServerLinksNoTestingCode(t *testing.T) {
 func TestEtcdStandInImportsNoKubernetes(t *testing.T) {
 	t.Parallel()
 	dependOnSources(t)
-	const early = modulePath + "/internal/standin/etcdrole/early"
+	const early = modulePath + "/internal/envtest/standin/etcdrole/early"
 	output, err := exec.CommandContext(t.Context(), "go", "list", "-deps", early).Output()
 	if err != nil {
 		t.Fatalf("could not list the dependencies of %s: %v", early, err)
@@ -143,7 +143,7 @@ func TestEtcdStandInImportsNoKubernetes(t *testing.T) {
 func TestCheckImport(t *testing.T) {
 	t.Parallel()
 	const onlyAdapters = "which only pkg/apis/podtemplate and pkg/authz/rbac and internal/bootstraptoken and " +
-		"internal/crd/optionalapis/apis/admissionregistration and internal/kubekinds and internal/kubekinds/simulation " +
+		"internal/crd/optionalapis/apis/admissionregistration and internal/envtest/kubekinds and internal/envtest/kubekinds/simulation " +
 		"and internal/kubevalidation may import"
 	tests := map[string]struct {
 		from, to, want string
@@ -175,8 +175,8 @@ func TestCheckImport(t *testing.T) {
 			"cmd/pinnace imports internal/testing/gen, which is for tests",
 		},
 		"test kinds": {
-			"cmd/pinnace/app", "internal/kubekinds",
-			"cmd/pinnace/app imports internal/kubekinds, which custom servers and users of pkg/envtest must not link",
+			"cmd/pinnace/app", "internal/envtest/kubekinds",
+			"cmd/pinnace/app imports internal/envtest/kubekinds, which custom servers and users of pkg/envtest must not link",
 		},
 		"a client in infrastructure": {
 			"pkg/etcd", "!k8s.io/client-go/kubernetes",

@@ -69,7 +69,7 @@ func (l layers) checkImport(from, to string) string {
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
 	adapters := []string{
 		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/crd/optionalapis/apis/admissionregistration",
-		"internal/kubekinds", "internal/kubekinds/simulation", "internal/kubevalidation",
+		"internal/envtest/kubekinds", "internal/envtest/kubekinds/simulation", "internal/kubevalidation",
 	}
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))
@@ -98,7 +98,7 @@ func (l layers) checkImport(from, to string) string {
 }
 
 func linksTestKinds(path string) bool {
-	return path == "cmd/pinnace" || path == "pkg/envtest/allkinds" || isWithin(path, "internal/kubekinds")
+	return path == "cmd/pinnace" || path == "pkg/envtest/allkinds" || isWithin(path, "internal/envtest/kubekinds")
 }
 
 func checkName(path string) string {

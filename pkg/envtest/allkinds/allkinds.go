@@ -10,9 +10,9 @@
 package allkinds
 
 import (
-	"github.com/pinnace-io/pinnace/internal/kubekinds"
-	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // Kinds is a value for the Kinds field of envtest.Environment.

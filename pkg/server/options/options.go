@@ -30,7 +30,7 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 

@@ -7,7 +7,7 @@ import (
 	"errors"
 
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // TestKinds adds kube-apiserver's other kinds, such as Pods and Deployments, to a test server. The only implementation

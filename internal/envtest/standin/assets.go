@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
-	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
 )
 
 // Command is the subcommand that the scripts run. Its arguments are the role, the ID of the test process, and the role's flags.

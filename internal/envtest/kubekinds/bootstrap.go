@@ -25,7 +25,7 @@ import (
 	"k8s.io/kubernetes/pkg/controlplane/reconcilers"
 	netutils "k8s.io/utils/net"
 
-	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 )
 
 const (

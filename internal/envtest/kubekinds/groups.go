@@ -43,7 +43,7 @@ import (
 	storagemigrationrest "k8s.io/kubernetes/pkg/registry/storagemigration/rest"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // groupNames returns the groups of the providers.

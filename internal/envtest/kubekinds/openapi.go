@@ -16,7 +16,7 @@ import (
 	"k8s.io/kubernetes/pkg/generated/openapi"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 func newOpenAPI() *testkinds.OpenAPI {

@@ -21,8 +21,8 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/defaulttolerationseconds"
 	netutils "k8s.io/utils/net"
 
-	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // minServiceAddresses is the smallest range that kube-apiserver accepts.

@@ -17,7 +17,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
 )
 
 //nolint:gochecknoinits // main would run after all packages are initialized

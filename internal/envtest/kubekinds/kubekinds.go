@@ -24,8 +24,8 @@ import (
 	"k8s.io/kubernetes/pkg/serviceaccount"
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 
-	"github.com/pinnace-io/pinnace/internal/kubekinds/simulation"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // kinds holds the state of one server.

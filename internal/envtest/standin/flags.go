@@ -14,8 +14,8 @@ import (
 	"k8s.io/apiserver/pkg/server/options"
 	cliflag "k8s.io/component-base/cli/flag"
 
-	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
-	"github.com/pinnace-io/pinnace/internal/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // kubeFlags holds the flags of kube-apiserver that "pinnace standalone" does not have, and that cannot simply be ignored.

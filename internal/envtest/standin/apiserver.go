@@ -17,10 +17,10 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	cliflag "k8s.io/component-base/cli/flag"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
-	"github.com/pinnace-io/pinnace/internal/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
