@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const keyProgramDir = "artifacts/examples"

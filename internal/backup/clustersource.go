@@ -16,7 +16,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 // maxSecretReads limits how often a backup reads the Secrets again because they have changed.

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 const (

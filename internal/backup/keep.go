@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 // CarriedOver reports which revocations, IssuedCertificates and CA keys a restore carried over from the data that it replaced.

@@ -12,8 +12,8 @@ import (
 
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 

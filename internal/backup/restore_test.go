@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 

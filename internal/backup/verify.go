@@ -17,7 +17,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 var errNotAnArchive = errors.New(`not an archive written by "pinnace backup" (decrypt or decompress it if you have added a layer; for an etcd snapshot or database file, use --from-db; ` +

@@ -20,7 +20,7 @@ import (
 	"k8s.io/klog/v2"
 	kubejson "sigs.k8s.io/json"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // manifest is a Kubernetes object in a file.

@@ -16,8 +16,8 @@ import (
 	"go.uber.org/zap"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 // Restore atomically creates the data directory of an embedded etcd from a file written by [Embedded.Snapshot] or `etcdctl

@@ -18,7 +18,7 @@ import (
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 

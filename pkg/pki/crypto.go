@@ -15,9 +15,9 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // keyFormat is the encoding of the keys that this package writes.

@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // fixedContextName is the name of an extra cluster entry and context in the kubeconfig. The name is the same for every server, so

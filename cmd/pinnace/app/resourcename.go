@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 // resourceAnnotation is the command annotation that allows arguments in kubectl's RESOURCE/NAME form, such as "csr/web". Its

@@ -17,8 +17,8 @@ import (
 	"k8s.io/apiserver/plugin/pkg/audit/truncate"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/configfiles"
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/configfiles"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // Config configures audit logging.

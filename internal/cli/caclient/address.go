@@ -14,8 +14,8 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // Address is what a machine without a kubeconfig needs to reach a server and verify it.

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/homedir"
 
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
 // Connection holds kubectl's connection flags. It binds them with clientcmd, because the equivalent in

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // LoginExpiry returns when the client's certificate or JWT expires. It returns zero if that is unknown, or if the credentials are

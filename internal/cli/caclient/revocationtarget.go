@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/userfile"
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 

@@ -20,10 +20,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/atomicfile"
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const (

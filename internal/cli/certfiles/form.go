@@ -14,8 +14,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // When a file is replaced, its encoding is preserved. The program that reads the file might support only that encoding.

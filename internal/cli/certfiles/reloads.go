@@ -9,7 +9,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 

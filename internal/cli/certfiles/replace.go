@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/pinnace-io/pinnace/internal/atomicfile"
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 const (

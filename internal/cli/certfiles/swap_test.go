@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 func TestSwapOfLinksInterruptedAtEachStep(t *testing.T) {

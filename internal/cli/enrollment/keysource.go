@@ -13,8 +13,8 @@ import (
 	"io/fs"
 
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/datadir"
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // KeySource selects the key for which a certificate is requested. The default is NAME.key, which is generated if it is missing.

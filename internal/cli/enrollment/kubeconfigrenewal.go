@@ -20,8 +20,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/userfile"
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
 // KubeconfigRenewal renews the client certificate in a kubeconfig, and refreshes the server's roots in it. If the certificate does

@@ -16,9 +16,9 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 func TestRequestedLifetime(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 )
 
 // Command is the subcommand that the scripts run. Its arguments are the role, the ID of the test process, and the role's flags.

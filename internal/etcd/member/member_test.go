@@ -29,7 +29,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )

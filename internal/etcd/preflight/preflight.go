@@ -25,7 +25,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/schema"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
 const (

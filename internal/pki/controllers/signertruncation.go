@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 

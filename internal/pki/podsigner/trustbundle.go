@@ -13,7 +13,7 @@ import (
 	applycertificatesv1 "k8s.io/client-go/applyconfigurations/certificates/v1"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // Duration is a time.Duration that is written as a string, such as "90d" or "1h30m". Decoding does not fail on an invalid value,

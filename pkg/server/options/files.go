@@ -11,9 +11,9 @@ import (
 
 	"k8s.io/apiserver/pkg/audit/policy"
 
-	"github.com/pinnace-io/pinnace/internal/configfiles"
-	"github.com/pinnace-io/pinnace/internal/userfile"
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/internal/files/configfiles"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
-	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )

@@ -16,9 +16,9 @@ import (
 	"k8s.io/client-go/rest"
 	"software.sslmate.com/src/go-pkcs12"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 

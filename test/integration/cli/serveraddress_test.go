@@ -16,8 +16,8 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // loadBalancer ends TLS, and forwards the paths below prefix without it. Without certificates it has a self-signed one.

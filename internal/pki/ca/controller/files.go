@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // WithFiles returns the key ring in which the CA from the configured files signs. The previous key becomes Retiring.

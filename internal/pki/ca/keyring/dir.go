@@ -14,10 +14,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/atomicfile"
-	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const (

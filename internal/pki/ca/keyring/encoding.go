@@ -10,9 +10,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // StateName is the name of the file or Secret key that stores a Ring. It is stored next to the Active certificate and private

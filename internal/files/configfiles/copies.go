@@ -17,8 +17,8 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
-	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
 // Copies holds normalized copies of files. Each method returns a path to use instead of the original. That path can be

@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // File is a loaded kubeconfig. Its paths are absolute, and the credentials of its current context are readable by client-go.
