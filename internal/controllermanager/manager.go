@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/bootstraptoken"
 	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
+	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"

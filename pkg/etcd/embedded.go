@@ -31,7 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 )
 
 // Defaults and limits of EmbeddedConfig.

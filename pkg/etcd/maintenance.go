@@ -17,7 +17,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
-	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 )
 
 // Status is the state of an etcd database.

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/pinnace-io/pinnace/internal/bootstraptoken"
+	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 

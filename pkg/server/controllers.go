@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/renamedclient"
+	"github.com/pinnace-io/pinnace/internal/kube/renamedclient"
 )
 
 // addLeaderElected registers a controller that runs on one replica at a time, once the server accepts requests. runController is

@@ -9,7 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 )
 
 // configureProcess applies the process-wide settings of a server. It must run before the database is loaded.

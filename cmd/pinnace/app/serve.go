@@ -22,7 +22,7 @@ import (
 	metricsfeatures "k8s.io/component-base/metrics/features"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )

@@ -21,7 +21,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 )
 
 // signingOptionsGetter wraps the storage for source DaemonSets in a signingStorage.

@@ -8,7 +8,7 @@ import (
 	auditinternal "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/authentication/user"
 
-	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 )
 
 func isAboutSecrets(event *auditinternal.Event) bool {

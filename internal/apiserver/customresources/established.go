@@ -12,7 +12,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiserver/pkg/admission"
 
-	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 )
 
 // The upstream handler delays the creation of a custom resource by establishDelay if its CRD was established less than that long

@@ -33,7 +33,7 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
-	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 
-	"github.com/pinnace-io/pinnace/internal/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // adaptListOptions documents and decodes the query options of a computed resource.

@@ -23,7 +23,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 
 	pinnaceaudit "github.com/pinnace-io/pinnace/internal/apiserver/audit"
-	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/util/flowcontrol/fairqueuing"
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 
-	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 )
 
 // Handle implements utilflowcontrol.Interface. It treats a LIST that selects a single object by name as a GET. For other LISTs,

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 )
 
 // maxReserve caps the two ranges of file descriptors that fileLimitListener reserves. Each range holds one eighth of the open

@@ -19,7 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
-	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"

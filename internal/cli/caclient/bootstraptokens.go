@@ -21,7 +21,7 @@ import (
 	bootstraputil "k8s.io/cluster-bootstrap/token/util"
 	secretutil "k8s.io/cluster-bootstrap/util/secrets"
 
-	"github.com/pinnace-io/pinnace/internal/bootstraptoken"
+	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
 )
 
 // BootstrapToken describes a Kubernetes bootstrap token, without its secret.

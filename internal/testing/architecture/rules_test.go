@@ -68,8 +68,8 @@ func (l layers) checkImport(from, to string) string {
 	}
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
 	adapters := []string{
-		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/bootstraptoken", "internal/crd/optionalapis/apis/admissionregistration",
-		"internal/envtest/kubekinds", "internal/envtest/kubekinds/simulation", "internal/kubevalidation",
+		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/kube/bootstraptoken", "internal/crd/optionalapis/apis/admissionregistration",
+		"internal/envtest/kubekinds", "internal/envtest/kubekinds/simulation", "internal/kube/kubevalidation",
 	}
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))

@@ -8,7 +8,7 @@ import (
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
 )
 
 // ValidateSubjectAccessReview validates a SubjectAccessReview.

@@ -7,7 +7,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
 )
 
 // ValidateLease validates a new Lease.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 

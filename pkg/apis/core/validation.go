@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
 )
 
 // ValidateNamespace validates a Namespace. The field path of an error in spec.finalizers does not include the list index.

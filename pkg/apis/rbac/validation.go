@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
 )
 
 // RegisterValidations registers the group's declarative validation.

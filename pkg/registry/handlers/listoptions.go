@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/internal/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // ListWithOptions adapts a List method that takes the type of +pinnace:listOptions. The resource has the hub version.

@@ -26,7 +26,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage/names"
 
-	"github.com/pinnace-io/pinnace/internal/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 	"github.com/pinnace-io/pinnace/internal/testing/memstore"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"

@@ -19,7 +19,7 @@ import (
 	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	smdschema "sigs.k8s.io/structured-merge-diff/v6/schema"
 
-	"github.com/pinnace-io/pinnace/internal/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // shape is the schema of a value in a JSON tree. The zero value is an unknown schema.

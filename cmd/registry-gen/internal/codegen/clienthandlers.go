@@ -15,7 +15,7 @@ import (
 	"text/template"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
-	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 )
 
 //go:embed clienthandlers.go.tmpl

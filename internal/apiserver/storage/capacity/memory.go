@@ -13,7 +13,7 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 )
 
 // These thresholds are percentages of the Go memory limit. Above trimPercent, watch cache histories are trimmed. The other three

@@ -10,7 +10,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
 
-	"github.com/pinnace-io/pinnace/internal/progress"
+	"github.com/pinnace-io/pinnace/internal/process/progress"
 )
 
 func TestIsEntry(t *testing.T) {
