@@ -17,7 +17,7 @@ status=0
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...)
 # With -race, "all" detects races in this suite, which runs all PKI components together, and in concurrent_packages.
-race_suites=(./test/integration/revocation)
+race_suites=(./test/integration/pki)
 # This test runs by itself. On a busy machine, its requests exceed the server's fixed timeout.
 alone='^TestHostileInput$'
 

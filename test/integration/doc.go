@@ -13,7 +13,7 @@
 //   - cli: the commands that request, renew and revoke certificates and rotate CAs
 //   - certificates: the approval, signing and cleanup controllers
 //   - issuance: certificate issuance with client-go and a kubelet, compared with kube-controller-manager
-//   - revocation: records of issued certificates, revocation, CRLs and CA rotation
+//   - pki: issuance, enrollment, ACME, revocation and CA rotation
 //   - controllers: namespace deletion and garbage collection
 //   - aggregated: Pinnace as an extension API server
 //   - manifests: the deployment manifests in artifacts/

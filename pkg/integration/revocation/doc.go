@@ -3,5 +3,5 @@
 
 // Package revocation is empty. It exists only so that imports from earlier releases still compile.
 //
-// Deprecated: The tests are in test/integration/revocation.
+// Deprecated: The tests are in test/integration/pki.
 package revocation
