@@ -188,7 +188,8 @@ func (s viewServer) testReads(t *testing.T, namespace string) {
 		for _, as := range []string{"", ";as=Table;g=meta.k8s.io;v=v1", ";as=PartialObjectMetadata%;g=meta.k8s.io;v=v1"} {
 			for _, verb := range []string{"get", "list", "cached list", "watch"} {
 				r, list := s.guest.FleetV1().RESTClient().Get().AbsPath("/apis", fleetGroup, version, "namespaces", namespace, "ships"), ""
-				switch r.Param("includeObject", "Object"); verb {
+				r.Param("includeObject", "Object")
+				switch verb {
 				case "get":
 					r.Suffix("vega")
 				case "watch":

@@ -217,7 +217,8 @@ func (r *responder) obtain(ctx context.Context, client *acme.Client) error {
 			continue
 		}
 		response, err := client.HTTP01ChallengeResponse(challenge.Token)
-		if r.byToken.Store(challenge.Token, response); err == nil {
+		r.byToken.Store(challenge.Token, response)
+		if err == nil {
 			_, err = client.Accept(ctx, challenge) // step-ca validates it before it responds
 		}
 		if err != nil {

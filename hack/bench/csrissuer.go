@@ -74,7 +74,8 @@ func withIssuer(ctx context.Context, s *server, path issuancePath) (*server, err
 		return nil, errors.Join(err, s.close(context.WithoutCancel(ctx)))
 	}
 	csrs := csrIssuer{config, protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)}
-	if s.issuer = csrs; path == directly {
+	s.issuer = csrs
+	if path == directly {
 		s.issuer = directIssuer{csrs}
 	}
 	return s, nil

@@ -71,7 +71,8 @@ func (m fleetMachine) renew(ctx context.Context) error {
 		renewal.Force = force
 		passCtx, attempt := caclient.NewAttempt(ctx)
 		_, err := renewal.Run(passCtx, nil)
-		if attempt.End(); err != nil {
+		attempt.End()
+		if err != nil {
 			return err
 		}
 	}

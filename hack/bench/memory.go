@@ -43,7 +43,8 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 	only := set.String("only", "", `measure only "pending" or "issued" CSRs`)
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
-	if m.created = min(m.created, m.csrs-seedCount); m.created < 1 || m.limitMiB < 1 {
+	m.created = min(m.created, m.csrs-seedCount)
+	if m.created < 1 || m.limitMiB < 1 {
 		return fmt.Errorf("--csrs must be greater than %d, and --create and --limit-mib greater than 0", seedCount)
 	}
 	if *only != "" && *only != "pending" && *only != "issued" {

@@ -214,7 +214,8 @@ func (s *revokingServer) awaitIndex(ctx context.Context) error {
 	s.milliseconds = map[pkiv1alpha1.RevocationReason][]float64{}
 	for began := time.Now(); ; {
 		_, err := s.revoke(ctx, pkiv1alpha1.ReasonKeyCompromise)
-		if s.indexed = time.Since(began); err == nil || !strings.Contains(err.Error(), "indexed its records") {
+		s.indexed = time.Since(began)
+		if err == nil || !strings.Contains(err.Error(), "indexed its records") {
 			return err
 		}
 	}

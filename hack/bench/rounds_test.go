@@ -114,7 +114,8 @@ func TestRunRounds(t *testing.T) {
 					return took, nil
 				},
 				parts: [][]workload{{{name: "work", run: func(_ context.Context, s *session) error {
-					if calls++; calls == test.fails {
+					calls++
+					if calls == test.fails {
 						return errors.New("injected error")
 					}
 					s.record(requestRate, 1)

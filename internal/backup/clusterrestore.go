@@ -245,7 +245,8 @@ func (m *keyMerger) write(key string, value []byte) error {
 
 func (m *keyMerger) flush() error {
 	ops := m.ops
-	if m.ops, m.opsBytes = nil, 0; len(ops) == 0 {
+	m.ops, m.opsBytes = nil, 0
+	if len(ops) == 0 {
 		return nil
 	}
 	return m.commit(ops)

@@ -120,7 +120,8 @@ func removeAbandoned(ctx context.Context, dir string) {
 		}
 		path, access := filepath.Join(dir, entry.Name()), os.O_RDWR // NFS locks need write access
 		if entry.IsDir() {
-			if access = os.O_RDONLY; datadir.UsedBytes(path) == 0 {
+			access = os.O_RDONLY
+			if datadir.UsedBytes(path) == 0 {
 				continue
 			}
 		}

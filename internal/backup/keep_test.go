@@ -32,7 +32,8 @@ func ensurePKI(t *testing.T, dataDir string) *pki.Bundle {
 func loadRing(t *testing.T, dataDir, authority string) keyring.Ring {
 	t.Helper()
 	ring, found, err := ringDir(dataDir, authority).Load(t.Context())
-	if require.NoError(t, err); !found {
+	require.NoError(t, err)
+	if !found {
 		t.Fatalf("%s has no CA %q", dataDir, authority)
 	}
 	return ring

@@ -165,7 +165,8 @@ func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
 	}
 	insp.clockOffset = response.clockOffset().middle()
-	if insp.standalone = strings.Contains(version.GitVersion, "+pinnace-"); insp.standalone {
+	insp.standalone = strings.Contains(version.GitVersion, "+pinnace-")
+	if insp.standalone {
 		return []Finding{{
 			Status: Skipped, Message: fmt.Sprintf("this is a standalone Pinnace (%s), so only its CAs are checked", version.GitVersion),
 			Remedy: "for an aggregated installation, point --kubeconfig or $KUBECONFIG at the host cluster",

@@ -153,7 +153,8 @@ func (insp *inspection) volumes(ctx context.Context) (map[string][]string, error
 				out[kind] = append(out[kind], pod.Namespace+"/"+pod.Name)
 			}
 		}
-		if options.Continue = pods.Continue; options.Continue == "" {
+		options.Continue = pods.Continue
+		if options.Continue == "" {
 			return out, nil
 		}
 	}

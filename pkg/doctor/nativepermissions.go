@@ -52,7 +52,8 @@ func (insp *inspection) missingForApproval(ctx context.Context, signer configure
 	}
 	for _, n := range []permission{nativePermission("signers", "", signer.name, "approve"), nativePermission(csrResource, "approval", "", "update")} {
 		// Ignore the error, because the permissions check has already reported it.
-		if _ = insp.reviewAccess(ctx, insp.account, n, &missing); len(missing.objects) > 0 {
+		_ = insp.reviewAccess(ctx, insp.account, n, &missing)
+		if len(missing.objects) > 0 {
 			break
 		}
 	}

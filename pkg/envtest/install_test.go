@@ -164,7 +164,8 @@ func TestCRDsInAKeptDataDir(t *testing.T) {
 	for _, cleanUp := range []bool{false, true, false} {
 		e := &Environment{DataDir: dataDir, CRDInstallOptions: CRDInstallOptions{Paths: paths, CleanUpAfterUse: cleanUp}}
 		err := createWidget(t, startEnvironment(t, e), "a")
-		if existed = append(existed, apierrors.IsAlreadyExists(err)); !apierrors.IsAlreadyExists(err) {
+		existed = append(existed, apierrors.IsAlreadyExists(err))
+		if !apierrors.IsAlreadyExists(err) {
 			require.NoError(t, err)
 		}
 		require.NoError(t, e.Stop(t.Context()))

@@ -92,7 +92,8 @@ func parseReadyMessage(text string) (info serverInfo, found bool) {
 	}
 	info.url = strings.TrimSpace(lines[0])
 	name, value, _ := strings.Cut(strings.TrimSpace(lines[1]), " ")
-	if value = strings.TrimSpace(value); name == "serves" {
+	value = strings.TrimSpace(value)
+	if name == "serves" {
 		info.groupVersions = strings.Split(value, ", ")
 	} else {
 		info.kubeconfig = value

@@ -78,7 +78,8 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 							t.Errorf("%s: the newly created %s is missing from %v", reading, pod.Name, names)
 						}
 					}
-					if slices.Sort(took); took[count/2] > 50*time.Millisecond {
+					slices.Sort(took)
+					if took[count/2] > 50*time.Millisecond {
 						return fmt.Errorf("%s: the median latency is %s, want at most 50ms", reading, took[count/2])
 					}
 					return nil

@@ -143,7 +143,8 @@ func TestFullOfObjects(t *testing.T) {
 			continue
 		}
 		// Recovery may reclaim free pages, in which case more writes are needed to fill the database.
-		if e.recoverSpace(); strings.Contains(log.Errors(), want) {
+		e.recoverSpace()
+		if strings.Contains(log.Errors(), want) {
 			return
 		}
 	}
@@ -252,7 +253,8 @@ func TestDefragmentAtStart(t *testing.T) {
 type failingWriter struct{ after int }
 
 func (w *failingWriter) Write(p []byte) (int, error) {
-	if w.after -= len(p); w.after < 0 {
+	w.after -= len(p)
+	if w.after < 0 {
 		return 0, errors.New("the disk is full")
 	}
 	return len(p), nil

@@ -43,7 +43,8 @@ func TestKilledWhileWriting(t *testing.T) {
 		killAfter := len(stored) + 40
 		for c.lines.Scan() {
 			if number, ok := strings.CutPrefix(c.lines.Text(), "stored "); ok {
-				if stored["/test/"+number] = true; len(stored) == killAfter {
+				stored["/test/"+number] = true
+				if len(stored) == killAfter {
 					time.AfterFunc(300*time.Millisecond, func() { _ = c.Process.Kill() })
 				}
 			}

@@ -167,7 +167,8 @@ func TestPaginatedLists(t *testing.T) {
 		var pages, total int
 		for continuation := ""; pages == 0 || continuation != ""; pages++ {
 			got := list(t, s, storage.ListOptions{Predicate: everything(500, continuation)})
-			if total += len(got.Items); len(got.Items) > 500 {
+			total += len(got.Items)
+			if len(got.Items) > 500 {
 				t.Errorf("%s: got a page of %d pods, want at most 500", name, len(got.Items))
 			}
 			continuation = got.Continue

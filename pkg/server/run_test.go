@@ -514,7 +514,8 @@ func TestExpiredServingCertificate(t *testing.T) {
 		require.NoError(t, err)
 		response, err := client.Do(request)
 		require.NoError(t, err)
-		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+		_ = response.Body.Close()
+		if response.StatusCode != http.StatusOK {
 			t.Errorf("after %s /livez returned %s", test.after, response.Status)
 		}
 	}

@@ -70,7 +70,8 @@ func (k kind) examples(t *testing.T, root string, atLeast int) (found []object) 
 		content, err := os.ReadFile(name)
 		for decoder := yaml.NewYAMLToJSONDecoder(strings.NewReader(string(content))); err == nil; {
 			var document object
-			if err = decoder.Decode(&document); document["kind"] == k.name {
+			err = decoder.Decode(&document)
+			if document["kind"] == k.name {
 				found = append(found, parse(t, encode(t, document)))
 			}
 		}

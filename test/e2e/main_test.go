@@ -61,7 +61,8 @@ func selectScenarios(t *testing.T) []scenario {
 	}
 	var names []string
 	for _, s := range scenarios() {
-		if names = append(names, s.name); s.name != *only {
+		names = append(names, s.name)
+		if s.name != *only {
 			continue
 		}
 		first := slices.IndexFunc(s.steps, func(s step) bool { return *from == "" || s.name == *from })

@@ -148,7 +148,8 @@ func (sh *shell) poll(script string, accept func(string) bool) string {
 		if err == nil && accept(out) {
 			return out
 		}
-		if sh.check(sh.ctx.Err()); time.Now().After(deadline) {
+		sh.check(sh.ctx.Err())
+		if time.Now().After(deadline) {
 			sh.Fatalf("timed out with output %q and error %v", out, err)
 		}
 	}

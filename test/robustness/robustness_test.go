@@ -66,7 +66,8 @@ func testFaults(t *testing.T, start topology, faults faults) {
 		if err := r.traffic.ServeCustomResources(ctx); err != nil {
 			return err
 		}
-		if h.Final = r.listAll(r.Servers[0]); !h.Converged() {
+		h.Final = r.listAll(r.Servers[0])
+		if !h.Converged() {
 			time.Sleep(time.Second) // pause, because listing all objects continuously would slow down the controllers
 			return errors.New("objects remain to be signed or deleted")
 		}

@@ -191,12 +191,16 @@ func revokeOrdered(ctx context.Context, c *clientCommand, pki pkiclient.Interfac
 	now := time.Now()
 	err := caclient.EachRecord(ctx, pki, caclient.Filter{ACME: name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: pkiv1alpha1.ReasonPrivilegeWithdrawn}
-		if known = true; record.State(now) != pkiv1alpha1.StateValid {
+		known = true
+		if record.State(now) != pkiv1alpha1.StateValid {
 			return nil
 		}
 		if _, _, err := caclient.Revoke(ctx, pki, spec); err != nil {
 			errs = append(errs, fmt.Errorf("revoking certificate %s: %w", spec.SerialNumber, err))
-		} else if revoked = append(revoked, spec.SerialNumber); !c.json {
+			return nil
+		}
+		revoked = append(revoked, spec.SerialNumber)
+		if !c.json {
 			c.printLine("Revoked certificate %s", spec.SerialNumber)
 		}
 		return nil

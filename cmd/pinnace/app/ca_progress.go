@@ -57,7 +57,8 @@ func previewRetirement(ctx context.Context, c *clientCommand, authorities *cacli
 	}{}
 	done := announceScan(c)
 	result.Progress, err = authorities.Progress(ctx, authority)
-	if done(); err != nil {
+	done()
+	if err != nil {
 		return err
 	}
 	retiring := len(caclient.KeyIDs(authority, pkiv1alpha1.KeyRetiring))

@@ -205,7 +205,8 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 	errs := make([]error, len(renewals))
 	for i, renewal := range renewals {
 		wg.Go(func() {
-			if errs[i] = run(renewal); errs[i] != nil && len(renewals) > 1 {
+			errs[i] = run(renewal)
+			if errs[i] != nil && len(renewals) > 1 {
 				errs[i] = fmt.Errorf("%s: %w", renewal.Files, errs[i])
 			}
 		})

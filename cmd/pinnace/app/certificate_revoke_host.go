@@ -33,7 +33,8 @@ func (f *revokeFlags) revokeHost(
 	}
 	done := announceScan(c)
 	records, anyRevoked, err := caclient.RecordsOfHost(ctx, pki, name, reason)
-	if done(); err != nil {
+	done()
+	if err != nil {
 		return err
 	}
 	warnAboutTokens(ctx, c, pki, name)

@@ -65,7 +65,8 @@ func (c *clientCommand) setRun(timeout time.Duration, run runFunc) *cobra.Comman
 		durationFlag(cmd.Flags(), &c.timeout, "timeout", timeout, "How long to wait for the result. 0 waits without limit.")
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if c.json = *output == "json"; !c.json && *output != "" {
+		c.json = *output == "json"
+		if !c.json && *output != "" {
 			return usageError{fmt.Errorf("--output %q is not supported: use json, or omit it for text", *output)}
 		}
 		var err error

@@ -24,7 +24,8 @@ func durationFlag(flags *pflag.FlagSet, target *time.Duration, name string, valu
 	one.DurationVar(target, name, value, usage)
 	userfile.ExtendDurationFlags(one, userfile.RejectNegative)
 	// pflag omits a default of "0" from the help, but not one of "0s".
-	if one.Lookup(name).DefValue = formatDuration(value); value == 0 {
+	one.Lookup(name).DefValue = formatDuration(value)
+	if value == 0 {
 		one.Lookup(name).DefValue = "0"
 	}
 	flags.AddFlagSet(one)

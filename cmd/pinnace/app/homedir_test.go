@@ -28,7 +28,8 @@ func TestHomeDirIsExpanded(t *testing.T) {
 		"standalone --secure-port=0 --signers-config=~/signers": home + "/signers",
 	} {
 		var output strings.Builder
-		if Execute(t.Context(), strings.Fields(command), &output, &output); !strings.Contains(output.String(), want) {
+		Execute(t.Context(), strings.Fields(command), &output, &output)
+		if !strings.Contains(output.String(), want) {
 			t.Errorf("%s: the output lacks %q:\n%s", command, want, &output)
 		}
 	}

@@ -84,7 +84,8 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 	for _, token := range result.BootstrapTokens {
 		expires, state := "never", "Reusable"
 		if !token.Expires.IsZero() {
-			if expires = formatTime(token.Expires); time.Now().After(token.Expires) {
+			expires = formatTime(token.Expires)
+			if time.Now().After(token.Expires) {
 				state = "Expired"
 			}
 		}
@@ -118,10 +119,12 @@ until it is revoked.`,
 		var errs []error
 		for _, arg := range args {
 			name, err := deleteToken(ctx, c, client, arg)
-			if errs = append(errs, err); err != nil {
+			errs = append(errs, err)
+			if err != nil {
 				continue
 			}
-			if deleted = append(deleted, name); !c.json {
+			deleted = append(deleted, name)
+			if !c.json {
 				c.printLine("Deleted token %s", name)
 			}
 		}

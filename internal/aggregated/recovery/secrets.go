@@ -246,7 +246,9 @@ func (p *secretPlan) planCA(authority string, archived archivedCA, w secretWrite
 		p.warnf("CA %q no longer trusts key %s, which is now in Secret %s. Request its certificates again, and restart pods that have one",
 			authority, ids, w.saveAs)
 	}
-	if p.rings[authority], p.writes = result, append(p.writes, w); isCurrent {
+	p.rings[authority] = result
+	p.writes = append(p.writes, w)
+	if isCurrent {
 		p.current = append(p.current, authority)
 	} else {
 		p.outdated = append(p.outdated, authority)

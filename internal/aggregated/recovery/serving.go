@@ -61,7 +61,8 @@ func (r *restore) checkServing(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("listing the revocations: %w", err)
 		}
-		if options.Continue = page.Continue; page.Continue == "" {
+		options.Continue = page.Continue
+		if page.Continue == "" {
 			break
 		}
 	}

@@ -72,7 +72,8 @@ func (s *monitoredSink) writeWithTimeout(events []*auditinternal.Event) bool {
 func (s *monitoredSink) begin() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.pending++; s.pending == 1 {
+	s.pending++
+	if s.pending == 1 {
 		s.lastProgress = time.Now()
 	}
 }
@@ -82,7 +83,8 @@ func (s *monitoredSink) write(events []*auditinternal.Event) bool {
 	ok := s.Backend.ProcessEvents(events...)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.pending--; ok {
+	s.pending--
+	if ok {
 		s.lastProgress = time.Now()
 	}
 	return ok

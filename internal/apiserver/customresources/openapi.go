@@ -97,7 +97,8 @@ func (d *documents) extend(more common.GetOpenAPIDefinitions, name func(string) 
 
 func (d *documents) addTestKinds() {
 	kinds, existing := d.testKinds, d.v3Config
-	if d.testKinds = nil; kinds == nil {
+	d.testKinds = nil
+	if kinds == nil {
 		return
 	}
 	d.extend(kinds.Definitions, func(name string) (string, spec.Extensions) {

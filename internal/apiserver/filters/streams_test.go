@@ -21,7 +21,8 @@ func TestExceptStreamedWrites(t *testing.T) {
 	}{{"POST", "proxy", 200}, {"GET", "proxy", 404}, {"POST", "", 404}} {
 		ctx := request.WithRequestInfo(t.Context(), &request.RequestInfo{Subresource: c.subresource})
 		w := httptest.NewRecorder()
-		if handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, c.method, "/", nil)); w.Code != c.code {
+		handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, c.method, "/", nil))
+		if w.Code != c.code {
 			t.Errorf("%+v: got %d", c, w.Code)
 		}
 	}

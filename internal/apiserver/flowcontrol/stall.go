@@ -62,7 +62,8 @@ func (w *stallWriter) Write(data []byte) (written int, _ error) {
 	for {
 		w.arm()
 		n, err := w.ResponseWriter.Write(data[written:min(written+stallChunk, len(data))])
-		if written += n; err != nil || written == len(data) {
+		written += n
+		if err != nil || written == len(data) {
 			return written, err
 		}
 	}

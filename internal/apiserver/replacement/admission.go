@@ -54,7 +54,8 @@ func (g Guard) Admit(ctx context.Context, a admission.Attributes, _ admission.Ob
 		if old := grantOf(a.GetOldObject()); old != nil {
 			id = old.Annotations[keyring.ReplacementAnnotation]
 		}
-		if delete(grant.Annotations, keyring.ReplacementAnnotation); id != "" {
+		delete(grant.Annotations, keyring.ReplacementAnnotation)
+		if id != "" {
 			metav1.SetMetaDataAnnotation(grant, keyring.ReplacementAnnotation, id)
 		}
 	}

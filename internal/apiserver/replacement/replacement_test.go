@@ -64,7 +64,8 @@ func TestStoredConfirmation(t *testing.T) {
 func TestOnlyConfirmedWebhooksAreCalled(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if w.Header().Set("Path", r.URL.Path); r.URL.Path == "/moved" {
+		w.Header().Set("Path", r.URL.Path)
+		if r.URL.Path == "/moved" {
 			http.Redirect(w, r, "/target", http.StatusTemporaryRedirect)
 		}
 	}))
@@ -83,7 +84,8 @@ func TestOnlyConfirmedWebhooksAreCalled(t *testing.T) {
 		for _, isService := range []bool{false, true} {
 			object := configuration(test.annotation)
 			config := &object.Webhooks[0].ClientConfig
-			if config.URL = new(server.URL + test.path); isService {
+			config.URL = new(server.URL + test.path)
+			if isService {
 				config.URL, config.Service = nil, &admissionregistrationv1.ServiceReference{Path: new(test.path)}
 			}
 			for range 2 { // an informer may transform an object again

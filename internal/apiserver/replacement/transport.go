@@ -29,7 +29,8 @@ var errSuspended = errors.New(`the webhook is suspended, because the server's CA
 // MarkConfirmed is the idempotent transform for the informers of webhook configurations and CRDs.
 func MarkConfirmed(object any) (any, error) {
 	markAdmission := func(config admissionregistrationv1.WebhookClientConfig, annotations map[string]string) {
-		if markURL(config.URL, annotations); config.Service != nil {
+		markURL(config.URL, annotations)
+		if config.Service != nil {
 			config.Service.Path = new(markPath(ptr.Deref(config.Service.Path, ""), annotations))
 		}
 	}
@@ -45,7 +46,8 @@ func MarkConfirmed(object any) (any, error) {
 	case *apiextensionsv1.CustomResourceDefinition:
 		if c := o.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil {
 			config := c.Webhook.ClientConfig
-			if markURL(config.URL, o.Annotations); config.Service != nil {
+			markURL(config.URL, o.Annotations)
+			if config.Service != nil {
 				config.Service.Path = new(markPath(ptr.Deref(config.Service.Path, ""), o.Annotations))
 			}
 		}

@@ -68,7 +68,8 @@ func (l *trackingListener) Accept() (net.Conn, error) {
 func (l *trackingListener) closeSilent() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.sweeping = len(l.open) > maxSilent; !l.sweeping {
+	l.sweeping = len(l.open) > maxSilent
+	if !l.sweeping {
 		return
 	}
 	defer time.AfterFunc(silentAfter/3, l.closeSilent)

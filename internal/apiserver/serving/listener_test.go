@@ -77,7 +77,8 @@ func TestSilentConnectionsAreClosed(t *testing.T) {
 		reset()
 		time.Sleep(silentAfter)
 		synctest.Wait()
-		if l.mu.Lock(); l.sweeping {
+		l.mu.Lock()
+		if l.sweeping {
 			t.Error("closeSilent is still scheduled although no connection is open")
 		}
 		l.mu.Unlock()

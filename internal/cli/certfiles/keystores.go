@@ -116,7 +116,8 @@ func readPassword(path string) (password string, hasCR bool, _ error) {
 		return "", false, err
 	}
 	password, _, _ = strings.Cut(string(content), "\n")
-	switch password, hasCR = strings.CutSuffix(password, "\r"); {
+	password, hasCR = strings.CutSuffix(password, "\r")
+	switch {
 	case password == "":
 		return "", false, fmt.Errorf("the first line of %s has no password", path)
 	case strings.Trim(password, " ") != password:

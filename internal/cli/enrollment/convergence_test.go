@@ -365,7 +365,8 @@ func (p *process) reload(service string) (err error) {
 			err = errors.New("no reload")
 			return
 		}
-		if p.loaded[service], duration = p.snapshot(), p.reloadTime; !p.survives() {
+		p.loaded[service], duration = p.snapshot(), p.reloadTime
+		if !p.survives() {
 			err = errKilled
 		}
 		if end := time.Now().Add(duration); end.After(p.busyUntil) {
@@ -382,7 +383,8 @@ func (p *process) RoundTrip(r *http.Request) (*http.Response, error) {
 	var fault int
 	var body []byte
 	p.locked(func() {
-		if fault = p.fault; !p.survives() {
+		fault = p.fault
+		if !p.survives() {
 			fault = unreachable
 		}
 		body, p.requests = p.serveCA(r), append(p.requests, path.Base(r.URL.Path))
@@ -415,7 +417,8 @@ func (m *model) serveCheck(header http.Header, r *http.Request) int {
 	if len(enrollauth.ParseCheck(r.URL.Query()).CRLs) > 0 {
 		state = fmt.Append(state, "/", m.revocations)
 	}
-	if header.Set("ETag", certid.Hash(state)); r.Header.Get("If-None-Match") == header.Get("ETag") {
+	header.Set("ETag", certid.Hash(state))
+	if r.Header.Get("If-None-Match") == header.Get("ETag") {
 		return http.StatusNotModified
 	}
 	return http.StatusOK
@@ -428,7 +431,8 @@ func (m *model) serveCA(r *http.Request) (body []byte) {
 	phase := pkiv1alpha1.KeyRetiring
 	for _, ca := range m.cas {
 		key := pkiv1alpha1.AuthorityKey{ID: certid.Key(ca.Root()), Subject: ca.Root().Subject.String(), Phase: phase}
-		if key.Root = string(userfile.EncodeCertificates(ca.Root())); ca.Root().Equal(m.ca.Root()) {
+		key.Root = string(userfile.EncodeCertificates(ca.Root()))
+		if ca.Root().Equal(m.ca.Root()) {
 			key.Phase, phase = pkiv1alpha1.KeyActive, pkiv1alpha1.KeyPending
 		}
 		authority.Status.Keys = append(authority.Status.Keys, key)

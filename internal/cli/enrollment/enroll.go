@@ -160,7 +160,8 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 		r.Key.New = false
 		renewal := Renewal{Options: r.Options, Files: r.Files, Key: r.Key, Extras: r.Extras, holdUntil: previous[0].NotAfter}
 		result, err := renewal.Run(ctx, connect)
-		if result.SelfRenewal = session.renewsItself; result.SelfRenewal {
+		result.SelfRenewal = session.renewsItself
+		if result.SelfRenewal {
 			err = errors.Join(err, r.saveServer(ctx, r.Files, session.client, true))
 		}
 		return result, err

@@ -100,18 +100,21 @@ func (e Extras) applyTo(extras certfiles.Extras) (_ certfiles.Extras, err error)
 		}
 	}
 	if e.isSet("pkcs12-password-file") {
-		if extras.PasswordFile = e.values.PasswordFile; extras.PasswordFile != "" {
+		extras.PasswordFile = e.values.PasswordFile
+		if extras.PasswordFile != "" {
 			extras.PasswordFile, err = filepath.Abs(extras.PasswordFile)
 		}
 	}
 	if e.isSet("truststore") {
-		if extras.TrustStore = e.values.TrustStore; extras.TrustStore && extras.PasswordFile == "" {
+		extras.TrustStore = e.values.TrustStore
+		if extras.TrustStore && extras.PasswordFile == "" {
 			return extras, errors.New("--truststore requires --pkcs12-password-file")
 		}
 	}
 	extras.TrustStore = extras.TrustStore && extras.PasswordFile != ""
 	if e.isSet("pkcs12-alias") {
-		if extras.Alias = e.values.Alias; extras.Alias != "" && extras.PasswordFile == "" {
+		extras.Alias = e.values.Alias
+		if extras.Alias != "" && extras.PasswordFile == "" {
 			return extras, errors.New("--pkcs12-alias requires --pkcs12-password-file")
 		}
 		if strings.ContainsFunc(extras.Alias, func(r rune) bool { return r < ' ' || r > '~' }) {

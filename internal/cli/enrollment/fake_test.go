@@ -197,7 +197,8 @@ func (s *fakeServer) handle(r *http.Request) any {
 		return pkiv1alpha1.CertificateAuthorityList{Items: []pkiv1alpha1.CertificateAuthority{{Status: pkiv1alpha1.CertificateAuthorityStatus{Keys: s.keys}}}}
 	case name == "selfsubjectreviews":
 		review := authenticationv1.SelfSubjectReview{}
-		if review.Status.UserInfo.Username = s.loginAs; s.loginAs == "" {
+		review.Status.UserInfo.Username = s.loginAs
+		if s.loginAs == "" {
 			review.Status.UserInfo.Username = r.TLS.PeerCertificates[0].Subject.CommonName
 		}
 		return review
@@ -241,7 +242,8 @@ func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certif
 }
 
 func (s *fakeServer) issue(r *http.Request) (issuance pkiv1alpha1.CertificateIssuance) {
-	if s.check(json.NewDecoder(r.Body).Decode(&issuance)); r.URL.Query().Has("dryRun") {
+	s.check(json.NewDecoder(r.Body).Decode(&issuance))
+	if r.URL.Query().Has("dryRun") {
 		return issuance
 	}
 	spec := issuance.Spec

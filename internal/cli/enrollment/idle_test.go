@@ -78,7 +78,8 @@ func TestWatchHonorsRetryAfter(t *testing.T) {
 		withServer(t, name, func(t *testing.T, s *fakeServer) {
 			m := newModel(s, 0, true)
 			defer m.stopWatch()
-			if m.hasCheck, m.checkInterval = true, 5*time.Minute; idle {
+			m.hasCheck, m.checkInterval = true, 5*time.Minute
+			if idle {
 				m.startWatch()
 				m.requestsDuring(5 * time.Minute)
 			}
@@ -104,7 +105,8 @@ func TestRenewalsAfterARotationAreSpread(t *testing.T) {
 			m.rotate()
 			minute := 0
 			for !slices.Contains(m.requestsDuring(time.Minute), "certificateissuances") {
-				if minute++; minute > moveIntervals+1 {
+				minute++
+				if minute > moveIntervals+1 {
 					t.Fatalf("no renewal after %d minutes", minute)
 				}
 			}
@@ -121,7 +123,8 @@ func TestDueTimesAreSpread(t *testing.T) {
 	for serial := range int64(10_000) {
 		certificate := &x509.Certificate{SerialNumber: big.NewInt(serial), NotBefore: start, NotAfter: start.Add(24 * time.Hour)}
 		age := dueAt(certificate, 0).Sub(start)
-		if perMinute[age.Truncate(time.Minute)]++; age > 16*time.Hour || age < 16*time.Hour*9/10 {
+		perMinute[age.Truncate(time.Minute)]++
+		if age > 16*time.Hour || age < 16*time.Hour*9/10 {
 			t.Fatalf("certificate %d is due after %s, want 14.4 to 16 hours", serial, age)
 		}
 	}

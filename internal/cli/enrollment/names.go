@@ -52,7 +52,8 @@ func (n Names) Template() (*x509.CertificateRequest, error) {
 	var errs []error
 	for _, text := range n.DNS {
 		name, err := dnsName(strings.TrimSpace(text))
-		if errs = append(errs, err); !slices.Contains(template.DNSNames, name) {
+		errs = append(errs, err)
+		if !slices.Contains(template.DNSNames, name) {
 			template.DNSNames = append(template.DNSNames, name)
 		}
 	}

@@ -30,7 +30,8 @@ func Retry(ctx context.Context, report caclient.Reporter, run func() (Result, er
 		cause, _, _ := strings.Cut(err.Error(), "\n")
 		report("Retrying in %s: %s", delay, cause)
 		last = err
-		if sleep(ctx, delay); ctx.Err() == nil {
+		sleep(ctx, delay)
+		if ctx.Err() == nil {
 			result, err = run()
 		}
 	}

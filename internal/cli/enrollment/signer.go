@@ -71,7 +71,8 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 	}
 	// A signer with nativeRequests has a bundle in two groups.
 	slices.Sort(candidates)
-	switch candidates = slices.Compact(candidates); {
+	candidates = slices.Compact(candidates)
+	switch {
 	case len(candidates) == 0:
 		return "", fmt.Errorf("%s has no record that you may read, and chains to no trust bundle: %w", files.Certificate(), errUnknownSigner)
 	case len(candidates) > 1 || strings.HasSuffix(candidates[0], "/*"):

@@ -184,7 +184,8 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	if err != nil && !refused {
 		return nil, err
 	}
-	if r.expiry = result.NotAfter; state.idle != nil {
+	r.expiry = result.NotAfter
+	if state.idle != nil {
 		state.idle.files, state.idle.until = files, r.nextRenewal(result)
 	} else {
 		r.sleepWhileUnchanged(unchanged, time.Until(r.nextRenewal(result)))

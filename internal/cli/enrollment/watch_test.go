@@ -60,7 +60,8 @@ func TestWatch(t *testing.T) {
 			}
 		}
 		require.NoError(t, renewal.Watch(ctx, func(ctx context.Context) (*caclient.Client, error) {
-			if attempts++; attempts <= 2 {
+			attempts++
+			if attempts <= 2 {
 				return nil, errors.New("down")
 			}
 			return s.connect(ctx)
@@ -78,7 +79,8 @@ func TestWatch(t *testing.T) {
 		next := newCA(t, "web-ca-2")
 		time.AfterFunc(time.Minute, func() { s.publish(s.ca.Root(), next.Root()) })
 		require.NoError(t, renewal.Watch(ctx, func(ctx context.Context) (*caclient.Client, error) {
-			if attempts++; attempts == 1 {
+			attempts++
+			if attempts == 1 {
 				return nil, errors.New("down")
 			}
 			return s.connect(ctx)

@@ -34,7 +34,8 @@ func (f fakeKV) Get(_ context.Context, from string, options ...clientv3.OpOption
 			continue
 		}
 		response.Count++
-		if response.More = op.Limit() > 0 && response.Count > op.Limit(); !response.More {
+		response.More = op.Limit() > 0 && response.Count > op.Limit()
+		if !response.More {
 			response.Kvs = append(response.Kvs, &mvccpb.KeyValue{Key: []byte(key), Value: []byte(f.data[key])})
 		}
 	}

@@ -67,11 +67,13 @@ func TestKeep(t *testing.T) {
 	restore := Keep(object)
 	*object = corev1.ConfigMap{}
 	runtime.GC()
-	if restore(); OriginOf(object) != (fixed{"a"}) {
+	restore()
+	if OriginOf(object) != (fixed{"a"}) {
 		t.Errorf("an overwritten object has the origin %v", OriginOf(object))
 	}
 	Attach(object, "ConfigMap", fixed{"b"})
-	if restore(); OriginOf(object) != (fixed{"b"}) {
+	restore()
+	if OriginOf(object) != (fixed{"b"}) {
 		t.Errorf("a newer origin was replaced by %v", OriginOf(object))
 	}
 }

@@ -33,7 +33,8 @@ type client struct {
 func start(t *testing.T, e *envtest.Environment) client {
 	t.Helper()
 	require.Long(t)
-	if e.StartTimeout, e.StopTimeout = require.Timeout, require.Timeout; e.Kinds == nil {
+	e.StartTimeout, e.StopTimeout = require.Timeout, require.Timeout
+	if e.Kinds == nil {
 		e.Kinds = allkinds.Kinds{}
 	}
 	config, err := e.Start(t.Context())
@@ -55,7 +56,8 @@ func (c client) send(method, path, body string) ts.Response {
 	if method == http.MethodPatch {
 		request = ts.Patch("application/merge-patch+json", path, nil)
 	}
-	if request.Config = c.config; body != "" {
+	request.Config = c.config
+	if body != "" {
 		request.Body = ts.FromYAML(c.T, body)
 	}
 	return ts.Send(c.T, request)

@@ -39,7 +39,8 @@ func NewWriter(dir string) (*Writer, error) {
 // key.
 func (w *Writer) Put(key string, value []byte, previous *mvccpb.KeyValue) {
 	w.batch = append(w.batch, &mvccpb.KeyValue{Key: []byte(key), Value: value, CreateRevision: previous.GetCreateRevision(), Version: previous.GetVersion() + 1})
-	if w.size += len(key) + len(value); w.size >= batchBytes {
+	w.size += len(key) + len(value)
+	if w.size >= batchBytes {
 		w.flush()
 	}
 }
@@ -59,7 +60,8 @@ func (w *Writer) appendBatch(tx *bbolt.Tx) error {
 	for _, kv := range w.batch {
 		revision++
 		name := mvcc.RevToBytes(mvcc.Revision{Main: revision}, mvcc.NewRevBytes())
-		if kv.ModRevision = revision; kv.Value == nil {
+		kv.ModRevision = revision
+		if kv.Value == nil {
 			name, kv = append(name, 't'), &mvccpb.KeyValue{Key: kv.Key} // a tombstone
 		} else if kv.CreateRevision == 0 {
 			kv.CreateRevision = revision

@@ -240,7 +240,8 @@ func TestVerifyDetectsMutation(t *testing.T) {
 		require.NoError(t, p.Verify())
 		object.Spec.Username = "another" // replaces the field, not the shared value
 		require.NoError(t, p.Verify())
-		if change(object); p.Verify() == nil {
+		change(object)
+		if p.Verify() == nil {
 			t.Errorf("%s: the modification was not detected", name)
 		}
 	}

@@ -48,7 +48,8 @@ func TestFilteredMessagesExistInEtcd(t *testing.T) {
 			if literal, ok := node.(*ast.BasicLit); ok && literal.Kind == token.STRING {
 				message, err := strconv.Unquote(literal.Value)
 				require.NoError(t, err)
-				if messages++; !bytes.Contains(source, []byte(message)) {
+				messages++
+				if !bytes.Contains(source, []byte(message)) {
 					t.Errorf("etcd no longer has the message %q", message)
 				}
 			}

@@ -39,7 +39,8 @@ func TestAuthenticatorConfirmsTheCachedSecret(t *testing.T) {
 			client := &fake.FakeCoreV1{Fake: &clienttesting.Fake{}}
 			client.AddReactor("get", "secrets", func(action clienttesting.Action) (bool, runtime.Object, error) {
 				version := action.(clienttesting.GetActionImpl).GetOptions.ResourceVersion
-				if reads = append(reads, version); version == "0" {
+				reads = append(reads, version)
+				if version == "0" {
 					return true, secret, nil
 				}
 				return true, secret, test.etcdErr

@@ -229,7 +229,8 @@ func (s *Server) updateAccount(w http.ResponseWriter, r *signedRequest) error {
 		return err
 	}
 	return s.change(w, r, func(spec *pkiv1alpha1.ACMEAccountSpec) {
-		if spec.Deactivated = payload.Status == statusDeactivated; payload.Contact != nil {
+		spec.Deactivated = payload.Status == statusDeactivated
+		if payload.Contact != nil {
 			spec.Contact = payload.Contact
 		}
 	})

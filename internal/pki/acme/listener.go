@@ -101,9 +101,13 @@ func (s *Server) keepCertificateCurrent(ctx context.Context, serving *atomic.Poi
 				serving.Store(next)
 				ready()
 				delay = firstDelay
-			} else if pause, delay = delay, min(2*delay, maxDelay); pause > time.Second && ctx.Err() == nil {
-				klog.FromContext(ctx).Error(err, "Failed to get a certificate for the ACME listener; will retry. "+
-					"Check --acme-serving-signer", "signer", s.ServingSigner)
+			} else {
+				pause = delay
+				delay = min(2*delay, maxDelay)
+				if pause > time.Second && ctx.Err() == nil {
+					klog.FromContext(ctx).Error(err, "Failed to get a certificate for the ACME listener; will retry. "+
+						"Check --acme-serving-signer", "signer", s.ServingSigner)
+				}
 			}
 		}
 		select {

@@ -54,7 +54,8 @@ func (s *signerLoader) providedRing(ctx context.Context, authority cacontroller.
 		return loadedRing{Ring: fresh}, nil
 	}
 	result := loadedRing{Ring: stored, stored: true}
-	if authority.Ring = stored; changed {
+	authority.Ring = stored
+	if changed {
 		result.Ring = authority.WithFiles(files, !running, s.clock().Now())
 	}
 	if result.Revision != stored.Revision {

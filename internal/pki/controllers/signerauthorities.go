@@ -133,7 +133,8 @@ func (s *signerLoader) loadRings(ctx context.Context, config *apissigners.Config
 		if err != nil {
 			return nil, fmt.Errorf("authority %q: %w", authority.Name, err)
 		}
-		if o.rings[authority.Name] = result.Ring; result.stored {
+		o.rings[authority.Name] = result.Ring
+		if result.stored {
 			o.stored = append(o.stored, authority.Name)
 		}
 		if result.write != nil {

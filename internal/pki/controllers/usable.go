@@ -31,7 +31,8 @@ func (s *signerLoader) checkUsable(ctx context.Context, name string, ring keyrin
 	for _, key := range ring.Keys {
 		old, known := current.Ring.Key(key.ID())
 		isNew := !known || old.Phase != key.Phase || !old.Equal(key.CA)
-		if given[name] = key.CA; isNew && key.Source == keyring.Imported && key.Phase != keyring.Retiring {
+		given[name] = key.CA
+		if isNew && key.Source == keyring.Imported && key.Phase != keyring.Retiring {
 			_, err := signing.New(klog.NewContext(ctx, logr.Discard()), s.config, s.signingOptions(given))
 			if err = cmp.Or(err, checkPurposes(s.config, name, key.Chain)); err != nil {
 				return fmt.Errorf("%w: %w", cacontroller.ErrUnusable, err)

@@ -175,7 +175,8 @@ func (c *Checker) update(ctx context.Context) error {
 			s.crls[signer.Name] = crl
 		}
 	}
-	if s.keys = certid.Hash(keys); c.current.keys != "" && s.keys != c.current.keys {
+	s.keys = certid.Hash(keys)
+	if c.current.keys != "" && s.keys != c.current.keys {
 		s.keysChangedAt = c.Clock.Now()
 	}
 	c.current = s

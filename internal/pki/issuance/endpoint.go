@@ -152,7 +152,8 @@ func (a *attempt) respondAgain(ctx context.Context) (repeated bool, _ error) {
 		return false, nil
 	}
 	record, chain, err := a.grant.Previous(ctx, a.request)
-	if a.repeated = record != nil; a.repeated {
+	a.repeated = record != nil
+	if a.repeated {
 		a.respond(ctx, record, chain)
 	}
 	return a.repeated, err

@@ -71,7 +71,8 @@ func (c *Config) findSigner(ctx context.Context, name string) (*signing.Signer, 
 		if err != nil || phase == pkiv1alpha1.KeyActive || phase == pkiv1alpha1.KeyPending {
 			return signer, err
 		}
-		if err = c.Signers.refresh(ctx); c.Signers.Find(name) != signer {
+		err = c.Signers.refresh(ctx)
+		if c.Signers.Find(name) != signer {
 			continue
 		}
 		select {

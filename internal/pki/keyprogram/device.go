@@ -172,7 +172,8 @@ func (p *Programs) Monitor(ctx context.Context, inUse func() map[string][]certge
 				if d.probeIsDue() && !d.probing.Swap(true) {
 					probes.Go(func() { d.probe(ctx); d.probing.Store(false) })
 				}
-				if current[s] = 0; d.Err() == nil {
+				current[s] = 0
+				if d.Err() == nil {
 					current[s] = 1
 				}
 				availability().WithLabelValues(s.authority, s.key).Set(current[s])
@@ -185,7 +186,8 @@ func (p *Programs) Monitor(ctx context.Context, inUse func() map[string][]certge
 				availability().DeleteLabelValues(s.authority, s.key)
 			}
 		}
-		if previous = current; differs {
+		previous = current
+		if differs {
 			changed()
 		}
 		period := monitorPeriod

@@ -104,7 +104,8 @@ func (c Cleaner) clean(ctx context.Context, now time.Time, deleteRevocations boo
 	}
 	kept, keys := 0, newSeriesKeys()
 	for record, err := range c.Scan(ctx) {
-		if scanned++; err != nil {
+		scanned++
+		if err != nil {
 			return scanned, errors.Join(first, err)
 		}
 		renewed, last := c.retentionOf(record)
@@ -122,7 +123,8 @@ func (c Cleaner) clean(ctx context.Context, now time.Time, deleteRevocations boo
 			record.State(now) == pkiv1alpha1.StateExpired {
 			report(record.Name, c.Records.MarkRevoked(ctx, record.Name, revokedSeries[series.Origin]))
 		}
-		if kept++; kept%batchSize == 0 && !sleep(ctx, batchPause) {
+		kept++
+		if kept%batchSize == 0 && !sleep(ctx, batchPause) {
 			return scanned, ctx.Err()
 		}
 	}
@@ -139,7 +141,8 @@ func (c Cleaner) retentionOf(record *pkiv1alpha1.IssuedCertificate) (renewed, la
 		return c.Retention, c.Retention
 	}
 	grace, known := c.GracePeriod(spec.SignerName)
-	if renewed, last = c.Retention, max(c.Retention, grace); !known {
+	renewed, last = c.Retention, max(c.Retention, grace)
+	if !known {
 		last = max(last, signers.MaxRenewalGracePeriod) // the signer may be missing by mistake
 	}
 	// Releases that promised the whole retention for every record did not set expirationSeconds.

@@ -95,7 +95,8 @@ func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*p
 					return
 				}
 			}
-			if options.Continue = page.Continue; options.Continue == "" {
+			options.Continue = page.Continue
+			if options.Continue == "" {
 				return
 			}
 		}

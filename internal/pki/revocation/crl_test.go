@@ -71,7 +71,8 @@ func TestCRL(t *testing.T) {
 		handler, err := subresource.Connect(r.Context(), "web", nil, nil)
 		require.NoError(r, err)
 		w := httptest.NewRecorder()
-		if handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil)); !bytes.Equal(w.Body.Bytes(), pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: der})) {
+		handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+		if !bytes.Equal(w.Body.Bytes(), pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: der})) {
 			r.Errorf("the subresource returned %q, want the same CRL as PEM", w.Body)
 		}
 	})
@@ -109,7 +110,8 @@ func TestCRLIsConditional(t *testing.T) {
 			request.SetPathValue("file", r.web.ID()+".crl")
 			request.Header.Set("If-None-Match", tag)
 			r.newCRLs(24*time.Hour).serveFile(w, request) // as if each request reached another replica
-			if tag = w.Header().Get("ETag"); w.Code != want {
+			tag = w.Header().Get("ETag")
+			if w.Code != want {
 				r.Errorf("%s: got status %d, want %d", step, w.Code, want)
 			}
 		}

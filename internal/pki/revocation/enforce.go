@@ -107,7 +107,8 @@ func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certific
 		} else if err != nil {
 			return false, err
 		}
-		if origin = ""; record != nil {
+		origin = ""
+		if record != nil {
 			origin = record.Spec.SelfRenewal.Origin
 		}
 		e.origins.Add(id, origin)

@@ -52,7 +52,8 @@ func (f filterTest) want(code int, path string, chain ...*x509.Certificate) time
 	defer cancel()
 	r, w, began := httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil), httptest.NewRecorder(), time.Now()
 	r.TLS = &tls.ConnectionState{PeerCertificates: chain}
-	if filter.ServeHTTP(w, r); w.Code != code {
+	filter.ServeHTTP(w, r)
+	if w.Code != code {
 		f.Errorf("%s with %d certificates: got %d, want %d", path, len(chain), w.Code, code)
 	}
 	return time.Since(began)

@@ -61,7 +61,8 @@ func (f *fakeEtcd) values() map[string]*mvccpb.KeyValue {
 	values := map[string]*mvccpb.KeyValue{}
 	f.locked(func() {
 		for _, event := range f.log {
-			if values[string(event.Kv.Key)] = event.Kv; event.Kv.Value == nil {
+			values[string(event.Kv.Key)] = event.Kv
+			if event.Kv.Value == nil {
 				delete(values, string(event.Kv.Key))
 			}
 		}

@@ -145,7 +145,8 @@ func (x *Index) scan(ctx context.Context, revision int64) {
 	from, failing := x.store.prefix, false
 	_ = wait.PollUntilContextCancel(ctx, retryPeriod, true, func(ctx context.Context) (bool, error) { // fails only if ctx is done
 		_, err := x.store.list(ctx, from, false, func(kv *mvccpb.KeyValue) {
-			if from, failing = string(kv.Key)+"\x00", false; kv.ModRevision <= revision {
+			from, failing = string(kv.Key)+"\x00", false
+			if kv.ModRevision <= revision {
 				terms := x.terms(ctx, kv)
 				x.mu.Lock()
 				defer x.mu.Unlock()
@@ -272,7 +273,8 @@ func (x *Index) findSome(
 		if err := cmp.Or(x.waitListed(ctx), x.sync(ctx)); err != nil {
 			return nil, err
 		}
-		if x.mu.RLock(); x.complete {
+		x.mu.RLock()
+		if x.complete {
 			break
 		}
 		x.mu.RUnlock() // the confirmation came from a new load

@@ -83,7 +83,8 @@ func (i index) add(key string, e *entry) {
 }
 
 func (i index) remove(key string, e *entry) {
-	if i[key] = slices.DeleteFunc(i[key], func(other *entry) bool { return other == e }); len(i[key]) == 0 {
+	i[key] = slices.DeleteFunc(i[key], func(other *entry) bool { return other == e })
+	if len(i[key]) == 0 {
 		delete(i, key)
 	}
 }

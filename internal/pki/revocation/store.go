@@ -75,7 +75,8 @@ func (s store) listRanges(
 ) (revision int64, _ error) {
 	requests := 0
 	getPage := func(from string) (*clientv3.GetResponse, error) {
-		if requests++; requests > 1 {
+		requests++
+		if requests > 1 {
 			to = s.rangeEnd(from)
 		}
 		ctx, cancel := context.WithTimeout(ctx, confirmTimeout)

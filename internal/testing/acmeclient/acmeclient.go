@@ -97,7 +97,8 @@ func (c *Client) Sign(ctx context.Context, url string, payload Object) (_ []byte
 		}
 	}
 	headers, content := map[jose.HeaderKey]any{"url": url, "nonce": c.nonce}, []byte{}
-	if c.nonce = ""; c.Account != "" {
+	c.nonce = ""
+	if c.Account != "" {
 		headers["kid"] = c.Account
 	}
 	if payload != nil {

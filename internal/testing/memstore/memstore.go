@@ -75,7 +75,8 @@ func (m *Memory[Item, T]) write(obj T, keep bool) (*Item, error) {
 		return nil, handlers.ErrConflict
 	}
 	change := handlers.Change[Item]{Revision: int64(len(m.changes) + 2), Old: old}
-	if delete(m.objects, key); keep {
+	delete(m.objects, key)
+	if keep {
 		obj = obj.DeepCopyObject().(T)
 		obj.SetResourceVersion(strconv.FormatInt(change.Revision, 10))
 		if m.objects == nil {
@@ -83,7 +84,8 @@ func (m *Memory[Item, T]) write(obj T, keep bool) (*Item, error) {
 		}
 		m.objects[key], change.New = obj, obj
 	}
-	if m.changes = append(m.changes, change); m.changed != nil {
+	m.changes = append(m.changes, change)
+	if m.changed != nil {
 		close(m.changed)
 		m.changed = nil
 	}

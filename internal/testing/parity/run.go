@@ -72,7 +72,8 @@ func (r *Run) Play(ctx context.Context) ([]Result, error) {
 		results[i].Took = time.Since(since)
 		mu.Lock()
 		defer mu.Unlock()
-		if done++; r.Progress != nil {
+		done++
+		if r.Progress != nil {
 			r.Progress(done, len(results), results[i])
 		}
 	}
@@ -115,7 +116,8 @@ func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 		wait.Go(func() { out.Ours, oursErr = r.on(ctx, r.Ours, s) })
 	}
 	wait.Wait()
-	if out.Err = errors.Join(theirsErr, oursErr); out.Err != nil || r.Ours == nil {
+	out.Err = errors.Join(theirsErr, oursErr)
+	if out.Err != nil || r.Ours == nil {
 		return out
 	}
 	if len(out.Theirs) != len(out.Ours) {

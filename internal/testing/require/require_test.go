@@ -31,7 +31,8 @@ func TestFailures(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := &recorder{TB: t}
-			if tc.run(r); r.failure != tc.want {
+			tc.run(r)
+			if r.failure != tc.want {
 				t.Errorf("%s: got %q, want %q", name, r.failure, tc.want)
 			}
 		})

@@ -60,7 +60,8 @@ func boundErrors(attributes *authorizationv1.ResourceAttributes) *authorizationv
 func untilMaxErrors[R, O any](requirements []R, validate func(R, O, *field.Path) field.ErrorList, options O) []R {
 	count := 0
 	for i, requirement := range requirements {
-		if count += len(validate(requirement, options, nil)); count >= maxErrors {
+		count += len(validate(requirement, options, nil))
+		if count >= maxErrors {
 			return requirements[:i+1]
 		}
 	}

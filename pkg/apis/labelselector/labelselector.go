@@ -40,7 +40,8 @@ func Check(selector string) error {
 			if len(validation.IsValidLabelValue(strings.TrimSpace(value))) == 0 {
 				continue
 			}
-			if invalid++; invalid > maxInvalidValues {
+			invalid++
+			if invalid > maxInvalidValues {
 				return fmt.Errorf("unable to parse requirement: more than %d invalid label values in a set", maxInvalidValues)
 			}
 		}

@@ -111,7 +111,8 @@ func forRandomObjects(t *testing.T, body func(t *testing.T, obj, old runtime.Obj
 					old = gen.RandomRBAC(source, kind)
 				}
 				obj := gen.RandomRBACUpdate(source, kind, old)
-				if body(t, obj, old); t.Failed() {
+				body(t, obj, old)
+				if t.Failed() {
 					t.Fatalf("iteration %d failed for object %+v and old object %+v", i, obj, old)
 				}
 			}

@@ -155,7 +155,8 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, field.Invalid(path.Child("maxDuration"), s.MaxDuration.String(), "must be at least minDuration, "+s.MinDuration.String()))
 	}
 	if grace, path := s.RenewalGracePeriod, path.Child("renewalGracePeriod"); grace != nil {
-		if errs = append(errs, grace.validate(0, path)...); grace.Duration > MaxRenewalGracePeriod {
+		errs = append(errs, grace.validate(0, path)...)
+		if grace.Duration > MaxRenewalGracePeriod {
 			errs = append(errs, field.Invalid(path, grace.String(), "must be at most 365d"))
 		}
 	}

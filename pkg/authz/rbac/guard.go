@@ -205,7 +205,8 @@ func product(limit int, factors ...int) int {
 	}
 	out := 1
 	for _, factor := range factors {
-		if out *= factor; out > limit {
+		out *= factor
+		if out > limit {
 			return limit + 1
 		}
 	}

@@ -94,7 +94,8 @@ func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 		require.NoError(t, err)
 		requests, interrupted := 0, ""
 		err = interceptedController(config, func(r *http.Request) {
-			if requests++; requests == step {
+			requests++
+			if requests == step {
 				interrupted = r.Method + " " + r.URL.Path
 				if err := recreate(t.Context(), client, old.Name); err != nil {
 					t.Error(err)

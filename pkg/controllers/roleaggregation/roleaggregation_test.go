@@ -63,7 +63,8 @@ func TestRulesAreAggregated(t *testing.T) {
 	)
 	failures := 0
 	client.PrependReactor("patch", "clusterroles", func(clienttesting.Action) (bool, runtime.Object, error) {
-		if failures++; failures == 1 {
+		failures++
+		if failures == 1 {
 			return true, nil, apierrors.NewInternalError(errors.New("once"))
 		}
 		return false, nil, nil

@@ -101,7 +101,8 @@ func (a *authority) add(i int, certificate *x509.Certificate) error {
 		a.constrained = a.constrained || findExtension(certificate.Extensions, oid) != nil
 	}
 	// Omit the root: clients must already have it, and must not trust one that a peer sends.
-	if a.complete = isRoot(certificate); !a.complete {
+	a.complete = isRoot(certificate)
+	if !a.complete {
 		a.intermediatesPEM = append(a.intermediatesPEM, userfile.EncodeCertificates(certificate)...)
 	}
 	return nil

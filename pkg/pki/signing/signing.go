@@ -176,7 +176,8 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 				errs = append(errs, field.Invalid(path.Child("name"), configured.Name, err.Error()))
 			}
 		} else if configured.CertificateFile != "" && (configured.KeyFile != "" || configured.ExternalKey != nil) {
-			if all[configured.Name] = o.Loaded.authority(configured.Name); all[configured.Name] != nil {
+			all[configured.Name] = o.Loaded.authority(configured.Name)
+			if all[configured.Name] != nil {
 				continue
 			}
 			all[configured.Name], problems = readAuthority(ctx, configured, path)

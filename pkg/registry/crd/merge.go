@@ -122,7 +122,8 @@ func (c change) applyToList(document, before, after []any) []any {
 		if !found {
 			j = i
 		}
-		if result[i] = replacement[i]; found || !moved {
+		result[i] = replacement[i]
+		if found || !moved {
 			result[i] = change{document[j], before[j], after[i], replacement[i], itemsOf(c.schema), c.hides}.apply()
 		}
 	}

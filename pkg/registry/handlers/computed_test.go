@@ -61,7 +61,8 @@ func pages(ctx context.Context, config secretsConfig, options metainternalversio
 			names = append(names, item.Namespace+"/"+item.Name)
 		}
 		all = append(all, strings.Join(names, " "))
-		if options.Continue = obj.(*corev1.SecretList).Continue; options.Continue == "" {
+		options.Continue = obj.(*corev1.SecretList).Continue
+		if options.Continue == "" {
 			return all, nil
 		}
 	}

@@ -212,7 +212,8 @@ func TestStoreWithoutUpdateAndWatch(t *testing.T) {
 		page, err := f.List(f.ctx, options)
 		require.NoError(t, err)
 		list := page.(*corev1.ConfigMapList)
-		if options.Continue = list.Continue; len(list.Items) != 1 || list.Items[0].Name != want {
+		options.Continue = list.Continue
+		if len(list.Items) != 1 || list.Items[0].Name != want {
 			t.Errorf("got %v, want %s", list.Items, want)
 		}
 	}

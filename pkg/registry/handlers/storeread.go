@@ -198,7 +198,8 @@ func (a *adapter[Item, T]) GetList(
 		page = append(page, obj)
 	}
 	listMeta := list.(metav1.ListInterface)
-	if listMeta.SetContinue(token); q.Revision > 0 {
+	listMeta.SetContinue(token)
+	if q.Revision > 0 {
 		listMeta.SetResourceVersion(strconv.FormatInt(q.Revision, 10))
 	}
 	p.SetShardInfoOnList(list)

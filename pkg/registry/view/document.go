@@ -41,7 +41,8 @@ func (v View[T]) hideDocumentFields(ctx context.Context, p projection[T]) (proje
 		name := path[len(path)-1].(string)
 		result, ok := probes[name]
 		if !ok {
-			if result.hidesAny = true; len(probes) < maxProbes {
+			result.hidesAny = true
+			if len(probes) < maxProbes {
 				result.view, result.hidesAny = v.viewWithNonZero(ctx, p.whole, name)
 				probes[name] = result
 			}
@@ -52,7 +53,8 @@ func (v View[T]) hideDocumentFields(ctx context.Context, p projection[T]) (proje
 		}
 		return value
 	})
-	if p.partial = p.partial || removed; p.partial {
+	p.partial = p.partial || removed
+	if p.partial {
 		editUntyped(tree, typed, nil, func(_ []any, value any) any {
 			if nonZero(value) != nil {
 				return value
@@ -155,7 +157,8 @@ func editUntyped(tree, typed any, path []any, edit func(path []any, value any) a
 				delete(fields, name)
 			}
 		default:
-			if fields[name] = edit(append(path, name), value); fields[name] == nil {
+			fields[name] = edit(append(path, name), value)
+			if fields[name] == nil {
 				delete(fields, name)
 			}
 		}

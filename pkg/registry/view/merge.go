@@ -38,7 +38,8 @@ func (s shape) split(value, view any, others ...any) (branches, bool) {
 	for _, version := range append([]any{value, view}, others...) {
 		fields, isMap := version.(map[string]any)
 		items, isList := version.([]any)
-		if hasMap, hasList = hasMap || isMap, hasList || isList; version != nil && !isMap && !isList {
+		hasMap, hasList = hasMap || isMap, hasList || isList
+		if version != nil && !isMap && !isList {
 			return b, false
 		}
 		b.children, lists = append(b.children, fields), append(lists, items)

@@ -327,7 +327,8 @@ type blockingWriter struct {
 }
 
 func (w *blockingWriter) Write(data []byte) (int, error) {
-	if w.after -= len(data); w.after < 0 {
+	w.after -= len(data)
+	if w.after < 0 {
 		w.once.Do(func() { close(w.begun) })
 		<-w.end
 	}

@@ -25,7 +25,8 @@ func TestImportCRDsNeedsAStoredGroup(t *testing.T) {
 	}
 	o, flags := &Options{Cluster: &Cluster{}}, pflag.NewFlagSet("", pflag.ContinueOnError)
 	o.extension.Groups = []registry.Group{group("apps", stored), group("meters.example.com", computed)}
-	if o.addImportFlags(flags); flags.HasFlags() {
+	o.addImportFlags(flags)
+	if flags.HasFlags() {
 		t.Fatal("a server that stores no group of its own has --import-crds")
 	}
 

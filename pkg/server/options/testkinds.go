@@ -23,7 +23,8 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 	if kinds == nil {
 		return
 	}
-	if o.testKinds = kinds.NewOptions(); o.Cluster == nil {
+	o.testKinds = kinds.NewOptions()
+	if o.Cluster == nil {
 		o.CustomResources = true
 		o.Authentication.APIAudiences = nil // as in kube-apiserver, the default is --service-account-issuer
 		optionalapis.EnableWebhooks(o.Admission)

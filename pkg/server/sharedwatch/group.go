@@ -62,7 +62,8 @@ func (g *group) collect() {
 	events := g.upstream.ResultChan()
 	for {
 		from := events
-		if g.paused.Store(true); !g.isBacklogged() {
+		g.paused.Store(true)
+		if !g.isBacklogged() {
 			g.paused.Store(false)
 		} else {
 			from = nil

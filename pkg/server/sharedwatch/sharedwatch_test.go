@@ -162,7 +162,8 @@ func TestLastSubscriberStopsWatch(t *testing.T) {
 	second, _ := startWatch(t, s, format, watchParams{after: 7})
 	third, _ := startWatch(t, s, format, watchParams{after: 7})
 	shared := from.watches()[1]
-	if second.Close(); shared.IsStopped() {
+	second.Close()
+	if shared.IsStopped() {
 		t.Fatal("the storage watch stopped although it still has a subscriber")
 	}
 	third.Close()
@@ -403,7 +404,8 @@ func TestTheLastBookmark(t *testing.T) {
 					bookmarks++
 					continue
 				}
-				if seen++; event != fmt.Sprint("ADDED ", seen) {
+				seen++
+				if event != fmt.Sprint("ADDED ", seen) {
 					t.Errorf("got %s, want the event that follows version %d", event, seen-1)
 				}
 			}
@@ -451,17 +453,20 @@ func TestSlowSubscriberIsTerminated(t *testing.T) {
 	for range maxLagEvents {
 		group.add(event)
 	}
-	if group.trim(true); len(group.events) != maxLagEvents {
+	group.trim(true)
+	if len(group.events) != maxLagEvents {
 		t.Errorf("%d events are buffered for a slow subscriber, want %d", len(group.events), maxLagEvents)
 	}
 	group.add(event)
-	if group.trim(true); len(group.events) != maxLagEvents {
+	group.trim(true)
+	if len(group.events) != maxLagEvents {
 		t.Errorf("%d events are buffered for a slow subscriber, want %d", len(group.events), maxLagEvents)
 	}
 	if _, ok := group.take(slow); ok {
 		t.Error("a subscriber that missed events was not terminated")
 	}
-	if group.trim(true); len(group.events) != historyEvents {
+	group.trim(true)
+	if len(group.events) != historyEvents {
 		t.Errorf("%d events are buffered after the termination, want %d", len(group.events), historyEvents)
 	}
 }

@@ -55,7 +55,8 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 		id.name = info.Name
 	}
 	if g := s.group(ctx, id, startVersion, opts); g != nil {
-		if r.subscriber = g.join(r.format, startVersion, deadline, opts.Predicate.AllowWatchBookmarks); r.subscriber != nil {
+		r.subscriber = g.join(r.format, startVersion, deadline, opts.Predicate.AllowWatchBookmarks)
+		if r.subscriber != nil {
 			// Signal initialization. Until then, API Priority and Fairness counts the watch as an executing request.
 			flowcontrol.WatchInitialized(ctx)
 			return placeholderWatch{r}, nil
@@ -73,7 +74,8 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 func (s *Storage) count(id watchKey, delta int) {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	if s.unshared[id] += delta; s.unshared[id] == 0 {
+	s.unshared[id] += delta
+	if s.unshared[id] == 0 {
 		delete(s.unshared, id)
 	}
 }

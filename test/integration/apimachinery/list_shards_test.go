@@ -37,7 +37,8 @@ func nextHash(t *testing.T, hash string) string {
 	if _, err := fmt.Sscanf(hash, "0x%016x", &n); err != nil {
 		t.Fatal(err)
 	}
-	if n++; n == 0 {
+	n++
+	if n == 0 {
 		return beyond
 	}
 	return fmt.Sprintf("0x%016x", n)

@@ -36,7 +36,8 @@ func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Respons
 	t.Helper()
 	out := outcome{Code: deletion.Code}
 	a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path(before.Text("metadata.name"))})
-	if out.Gone = a.Code == http.StatusNotFound; out.Gone {
+	out.Gone = a.Code == http.StatusNotFound
+	if out.Gone {
 		return out
 	}
 	out.Terminating = a.Text("metadata.deletionTimestamp") != ""

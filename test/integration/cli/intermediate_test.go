@@ -71,7 +71,8 @@ func (s *subordinate) eventually(line, pattern string) {
 	s.t.Helper()
 	require.Eventually(s.t, func() error {
 		command := s.start(line)
-		if <-command.code; !regexp.MustCompile("(?s)" + pattern).MatchString(command.text()) {
+		<-command.code
+		if !regexp.MustCompile("(?s)" + pattern).MatchString(command.text()) {
 			return fmt.Errorf("%s: no match of %q in:\n%s", line, pattern, command.text())
 		}
 		return nil

@@ -97,7 +97,8 @@ func testLateApproval(t *testing.T, s session) {
 	for _, command := range []string{"request @daily --dns=daily.test", "renew @daily --force", "renew @daily --force --new-key"} {
 		issued := approveAndDelete(s.abandon("certificate " + command))
 		s.ok("certificate "+command+" --timeout=20s", "issued for the deleted CSR")
-		if s.verify("daily"); s.read("daily.crt") != issued {
+		s.verify("daily")
+		if s.read("daily.crt") != issued {
 			t.Errorf("%s did not install the approved certificate", command)
 		}
 	}

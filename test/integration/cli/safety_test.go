@@ -33,7 +33,8 @@ func testRevokedNextKey(t *testing.T, s session) {
 	s.ok("certificate revoke @issued.crt", "^Revoked")
 	s.fails(request+" --approve", "was revoked.*next.key.new is removed")
 	s.ok(request+" --approve", "^Issued")
-	if s.verify("next"); s.read("next.key") == revoked {
+	s.verify("next")
+	if s.read("next.key") == revoked {
 		t.Error("the key of the revoked certificate is installed")
 	}
 }
@@ -49,7 +50,8 @@ func testLeakedNextKey(t *testing.T, s session) {
 		s.abandon(command)
 		replacement := s.read(name + ".key.new")
 		s.ok(command+" --approve", "Using the existing key.*Resuming")
-		if s.verify(name); replacement == leaked || s.read(name+".key") != replacement {
+		s.verify(name)
+		if replacement == leaked || s.read(name+".key") != replacement {
 			t.Errorf("%s: want the key that was generated after the revocation", command)
 		}
 	}

@@ -218,7 +218,8 @@ func (g *graph) states() map[string]string {
 		for _, reference := range object.GetOwnerReferences() {
 			owners = append(owners, strings.TrimPrefix(reference.Name, g.here+"-"))
 		}
-		if slices.Sort(owners); len(owners) > 0 {
+		slices.Sort(owners)
+		if len(owners) > 0 {
 			state += ", owned by " + strings.Join(owners, " and ")
 		}
 		states[name] = state

@@ -181,7 +181,8 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 			require.NoError(t, kube.WriteKubeconfig(kubeconfig, config))
 			pinnace, port := startPinnace(t, manifests, strings.NewReplacer(toLocal...), "--kubeconfig="+kubeconfig)
 			k.connectAPIServices(t, port)
-			if pinnace.stop(t); strings.Contains(strings.ToLower(pinnace.log.String()), "forbidden") {
+			pinnace.stop(t)
+			if strings.Contains(strings.ToLower(pinnace.log.String()), "forbidden") {
 				t.Error("a request of the service account was forbidden")
 			}
 		})

@@ -76,7 +76,8 @@ type acmeCredential struct {
 func (s server) tryACMECredential(t *testing.T, spec pkiv1alpha1.ACMECredentialSpec) (acmeCredential, error) {
 	key, err := ecdh.X25519().GenerateKey(rand.Reader)
 	require.NoError(t, err)
-	if spec.CreatorKey = key.PublicKey().Bytes(); spec.ExpirationTime.IsZero() {
+	spec.CreatorKey = key.PublicKey().Bytes()
+	if spec.ExpirationTime.IsZero() {
 		spec.ExpirationTime = metav1.NewTime(time.Now().Add(time.Hour))
 	}
 	created, err := s.pki.ACMECredentials().Create(t.Context(),

@@ -72,7 +72,8 @@ func (s server) wantKeyRefused(t *testing.T, c credential) {
 	name := s.approvedCSRForKey(t, servingSigner, "again.test", c.keyPEM).Name
 	require.Eventually(t, func() error {
 		csr, err := s.kube.CertificatesV1().CertificateSigningRequests().Get(t.Context(), name, metav1.GetOptions{})
-		if require.NoError(t, err); len(csr.Status.Certificate) > 0 {
+		require.NoError(t, err)
+		if len(csr.Status.Certificate) > 0 {
 			t.Fatal("a new certificate was issued for the compromised key")
 		}
 		return ts.DiffError("KeyCompromised", csr.Status.Conditions[len(csr.Status.Conditions)-1].Reason)

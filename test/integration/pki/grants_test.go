@@ -84,7 +84,8 @@ signers:
 			})
 			_, err := s.revoke(t, pkiv1alpha1.CertificateRevocationSpec{SerialNumber: login.serial(), Reason: reason})
 			require.NoError(t, err)
-			if _, err = s.withToken(secret).request(t, webOrder()); reason == pkiv1alpha1.ReasonSuperseded {
+			_, err = s.withToken(secret).request(t, webOrder())
+			if reason == pkiv1alpha1.ReasonSuperseded {
 				require.NoError(t, err)
 			} else {
 				wantStatus(t, err, http.StatusForbidden, "created with a login that is now revoked")

@@ -207,7 +207,8 @@ func TestEveryGuardAppliesToEveryWay(t *testing.T) {
 					}
 					return
 				}
-				if require.NoError(t, err); g.check != nil {
+				require.NoError(t, err)
+				if g.check != nil {
 					g.check(tr, m)
 				}
 			})

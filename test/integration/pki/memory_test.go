@@ -54,7 +54,8 @@ func fillMemory(t *testing.T, writers int, create func(name string) error) int {
 	for i := range errs {
 		wg.Go(func() {
 			for errs[i] == nil || apierrors.IsTooManyRequests(errs[i]) {
-				if errs[i] = create(fmt.Sprintf("%s-%d", prefix, attempts.Add(1))); errs[i] == nil {
+				errs[i] = create(fmt.Sprintf("%s-%d", prefix, attempts.Add(1)))
+				if errs[i] == nil {
 					created.Add(1)
 				}
 			}

@@ -169,7 +169,8 @@ func TestUnreadableRevocation(t *testing.T) {
 	wantEnforced := func() {
 		t.Helper()
 		for _, c := range []credential{ada, bob} {
-			if s.withCredential(c).wantUnauthorized(t); !onCRL(t, s.crls(t, "pinnace"), c) {
+			s.withCredential(c).wantUnauthorized(t)
+			if !onCRL(t, s.crls(t, "pinnace"), c) {
 				t.Errorf("the CRL lacks %s", c.Subject)
 			}
 		}

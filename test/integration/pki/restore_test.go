@@ -131,7 +131,8 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			case "twice":
 				output := s.run(t, "restore", archive, "--overwrite")
 				wantMessages(t, output, "2 revocations, 1 certificate record.", `CA "pinnace-serving" no longer trusts`)
-				if output += s.run(t, "restore", archive, "--overwrite"); strings.Contains(output, "warning") {
+				output += s.run(t, "restore", archive, "--overwrite")
+				if strings.Contains(output, "warning") {
 					t.Errorf("unexpected warning:\n%s", output)
 				}
 			case "from the database file":

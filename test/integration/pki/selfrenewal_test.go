@@ -186,7 +186,8 @@ func expiredAncestor(t *testing.T, s server, dataDir string) (expired, renewal m
 		}, o.key.Public(), nil)
 		require.NoError(t, err)
 		m := machine{newCredential(t, userfile.EncodeCertificates(certificate), nil), o}
-		if grant.Renews = grant.Origin; grant.Origin == "" {
+		grant.Renews = grant.Origin
+		if grant.Origin == "" {
 			grant.Origin, grant.Token = m.serial(), "token"
 		}
 		_, err = s.pki.IssuedCertificates().Create(t.Context(), &pkiv1alpha1.IssuedCertificate{

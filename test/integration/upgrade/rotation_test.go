@@ -38,7 +38,8 @@ func checkRing(t *testing.T, ring keyring.Ring, dir string) {
 	t.Helper()
 	var phases []keyring.Phase
 	for _, key := range ring.Keys {
-		if phases = append(phases, key.Phase); key.Signer == nil {
+		phases = append(phases, key.Phase)
+		if key.Signer == nil {
 			t.Errorf("the %s key has no private key", key.Phase)
 		}
 	}

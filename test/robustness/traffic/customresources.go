@@ -86,7 +86,8 @@ func (c *client) definitionHider() step {
 			f.err = w.define(ctx, c.rest, nextVersions())
 		}
 		f.awaitNotServed(ctx)
-		if f.configMap(ctx, live); f.err == nil {
+		f.configMap(ctx, live)
+		if f.err == nil {
 			succeeded()
 		}
 		return f.err
@@ -108,7 +109,8 @@ func (c *client) definitionRemover() step {
 			}
 		}
 		f.awaitNotServed(ctx)
-		if f.configMap(ctx, live); f.err == nil {
+		f.configMap(ctx, live)
+		if f.err == nil {
 			succeeded()
 		}
 		return f.err
@@ -153,7 +155,8 @@ func (f *family) awaitNotServed(ctx context.Context) {
 		if apierrors.IsNotFound(err) {
 			return
 		}
-		if f.err = err; attempt == 500 {
+		f.err = err
+		if attempt == 500 {
 			f.err = fmt.Errorf("%s is still served", f.widgets)
 		}
 		time.Sleep(10 * time.Millisecond)

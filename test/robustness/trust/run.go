@@ -129,7 +129,8 @@ func (r *run) start() {
 			config.Flags = append(config.Flags, flag)
 		}
 	}
-	if r.servesACME = r.helpMentions("--acme-url", "standalone", "--help-all"); r.servesACME {
+	r.servesACME = r.helpMentions("--acme-url", "standalone", "--help-all")
+	if r.servesACME {
 		config.ACMEURL = acmeURL
 	}
 	if r.helpMentions("--key-program-dir", "standalone", "--help-all") {

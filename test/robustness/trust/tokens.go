@@ -180,7 +180,8 @@ func (r *run) checkConfined(permitted order) error {
 			o.usages = append(slices.Clone(o.usages), certificatesv1.UsageClientAuth, certificatesv1.UsageServerAuth)
 		},
 		"another signer": func(o *order) {
-			if o.signer = renewingSigner; permitted.signer == renewingSigner {
+			o.signer = renewingSigner
+			if permitted.signer == renewingSigner {
 				o.signer = servingCA().signer
 			}
 		},

@@ -102,7 +102,8 @@ func (g *Generator) addAliasPackage(v apiVersion, kinds []*kind) error {
 			addMissingToType(object, clientTags(*k.Resource)...)
 		}
 		for _, t := range []*types.Type{object, g.lookup(k.Packages[v.Name], k.Kind+"List")} {
-			if markReachable(t, used); t != nil {
+			markReachable(t, used)
+			if t != nil {
 				move(t)
 				data.Objects = append(data.Objects, t.Name.Name)
 			}

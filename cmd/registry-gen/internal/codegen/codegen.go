@@ -113,7 +113,8 @@ func newGenerator(config Config, base string, groups []*declaration.Group) *Gene
 func Load(config Config, base string, groups []*declaration.Group, problems *problem.List) (*Generator, error) {
 	g := newGenerator(config, base, groups)
 	var early problem.List
-	if g.findKinds(groups, &early); len(early) == 0 {
+	g.findKinds(groups, &early)
+	if len(early) == 0 {
 		g.findDefinitions(&early)
 	}
 	if err := early.Err(); err != nil {
@@ -262,7 +263,8 @@ func (g *Generator) loadReachable(roots []types.Name) error {
 	}
 	for t := range g.reachable {
 		importPath := t.Name.Package
-		if packages[importPath] = true; g.upstream(importPath) {
+		packages[importPath] = true
+		if g.upstream(importPath) {
 			continue
 		}
 		pkg, err := g.source(importPath)

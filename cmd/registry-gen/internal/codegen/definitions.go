@@ -107,7 +107,8 @@ func (g *Generator) readDefinition(k *kind, name string) error {
 	}
 	k.definition, k.file = definition, file
 	for _, version := range definition.Spec.Versions {
-		if g.addSiblings(k, []string{version.Name}); k.Packages[version.Name] == "" && version.Served {
+		g.addSiblings(k, []string{version.Name})
+		if k.Packages[version.Name] == "" && version.Served {
 			g.warnings.Add(m.Pos, m.String(), "the version %q is not served, because no package has its Go type; define it in %s/%s and add +pinnace:spokeVersion",
 				version.Name, k.group.Dir, path.Clean(version.Name))
 		}

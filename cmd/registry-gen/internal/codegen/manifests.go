@@ -187,7 +187,8 @@ func statusConditions(k *kind, t *types.Type) site {
 // dropUnruled removes the properties without rules. A value that has a rule stays complete, because CEL and ratcheting read all of it.
 func dropUnruled(s, structure *crd.Schema) {
 	own := *s
-	if own.Properties, own.Items, own.AdditionalProperties = structure.Properties, structure.Items, structure.AdditionalProperties; !reflect.DeepEqual(own, *structure) {
+	own.Properties, own.Items, own.AdditionalProperties = structure.Properties, structure.Items, structure.AdditionalProperties
+	if !reflect.DeepEqual(own, *structure) {
 		return
 	}
 	for name, child := range s.Properties {

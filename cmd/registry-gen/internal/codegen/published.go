@@ -99,7 +99,8 @@ func encodingPatches(t *types.Type) []byte {
 			}
 		}
 	}
-	if add(t); len(properties) == 0 {
+	add(t)
+	if len(properties) == 0 {
 		return []byte("{}")
 	}
 	return marshal(map[string]map[string]json.RawMessage{"properties": properties})

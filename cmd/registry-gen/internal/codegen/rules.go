@@ -198,7 +198,8 @@ func (b *schemaBuilder) addDefault(at site, t tag, s *crd.Schema) error {
 		if pkg == nil || pkg.Constants[name.Name] == nil {
 			return errors.New("has no effect: no package of the API types has this constant")
 		}
-		if value = *pkg.Constants[name.Name].ConstValue; s.Type == "string" {
+		value = *pkg.Constants[name.Name].ConstValue
+		if s.Type == "string" {
 			value = string(marshal(value))
 		}
 	}
@@ -282,7 +283,8 @@ func (b *schemaBuilder) addListType(at site, s *crd.Schema) {
 	for _, t := range b.tags(at) {
 		_, value, _ := strings.Cut(t.text, "=")
 		value, _, _ = strings.Cut(value, " ")
-		switch value = strings.Trim(value, `"`); strings.TrimPrefix(t.name(), "k8s:") {
+		value = strings.Trim(value, `"`)
+		switch strings.TrimPrefix(t.name(), "k8s:") {
 		case "listType":
 			listType = &tag{pos: t.pos, text: value}
 		case "listMapKey":
@@ -344,7 +346,8 @@ func (b *schemaBuilder) dropInvalidCEL(at site, s *crd.Schema, from int) {
 			if err == nil && usesOldSelf && b.unkeyed > 0 {
 				err = errors.New("a value has no previous state inside a list that lacks +listType=map")
 			}
-			if b.invalidCEL[key] = err != nil; err != nil {
+			b.invalidCEL[key] = err != nil
+			if err != nil {
 				b.warn(b.position(at.owner, at.field), at.String(), "the rule %q has no effect: %s", rule.Rule, oneLine(err))
 			}
 		}
@@ -352,7 +355,8 @@ func (b *schemaBuilder) dropInvalidCEL(at site, s *crd.Schema, from int) {
 			kept = append(kept, rule)
 		}
 	}
-	if s.XValidations = kept; len(kept) == 0 {
+	s.XValidations = kept
+	if len(kept) == 0 {
 		s.XValidations = nil
 	}
 }

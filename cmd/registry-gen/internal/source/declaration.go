@@ -54,7 +54,8 @@ func (p *Package) typeOrField(file *ast.File, decl *ast.GenDecl, spec *ast.TypeS
 	}
 	previous = structType.Fields.Opening
 	for _, f := range structType.Fields.List {
-		if field -= max(1, len(f.Names)); field < 0 {
+		field -= max(1, len(f.Names))
+		if field < 0 {
 			return p.commented(file, f.Pos(), f.Doc, previous)
 		}
 		previous = f.End()

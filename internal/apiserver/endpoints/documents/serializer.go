@@ -65,7 +65,8 @@ func (d decoder) Decode(data []byte, defaults *schema.GroupVersionKind, into run
 	if rules, ok := d.rules[reflect.TypeOf(object)]; ok && kind != nil {
 		// The body may lack its kind, and protobuf yields no document at all.
 		document := &unstructured.Unstructured{}
-		if _, _, _ = d.format.Decode(data, nil, document); document.Object != nil {
+		_, _, _ = d.format.Decode(data, nil, document)
+		if document.Object != nil {
 			document.SetGroupVersionKind(*kind)
 			rules.Remember(object, document)
 		}
@@ -149,7 +150,8 @@ func (e encoder) writeList(list runtime.Object, r resource.Resource, w io.Writer
 	buffer, separator := fmt.Appendf(nil, `{"apiVersion":"%s","items":[`, e.gv), ""
 	err = meta.EachListItem(list, func(item runtime.Object) (err error) {
 		buffer, err = r.CRD.AppendJSON(append(buffer, separator...), item, e.gv.Version)
-		if separator = ","; err == nil && len(buffer) >= flushSize {
+		separator = ","
+		if err == nil && len(buffer) >= flushSize {
 			_, err = w.Write(buffer)
 			buffer = buffer[:0]
 		}

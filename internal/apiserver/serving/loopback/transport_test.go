@@ -67,7 +67,8 @@ func get(ctx context.Context, transport http.RoundTripper, url string, header ht
 	if err != nil {
 		return 0, err
 	}
-	if r.Header = header; header == nil {
+	r.Header = header
+	if header == nil {
 		r.Header = http.Header{"Authorization": {"controller"}}
 	}
 	response, err := transport.RoundTrip(r)

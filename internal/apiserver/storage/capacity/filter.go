@@ -76,7 +76,8 @@ func (a *accounts) open(user string) *account {
 func (a *accounts) close(user string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.byUser[user].references--; a.byUser[user].references == 0 {
+	a.byUser[user].references--
+	if a.byUser[user].references == 0 {
 		delete(a.byUser, user)
 	}
 }

@@ -115,7 +115,8 @@ func (h *history) trim(maxBytes int64) {
 	first, oldest := *h.end, uint64(0)
 	for ; first > *h.start; first-- {
 		size, version := eventSizeAndVersion(h.events.Index((first - 1) % *h.capacity))
-		if maxBytes -= size; maxBytes < 0 && first < *h.end {
+		maxBytes -= size
+		if maxBytes < 0 && first < *h.end {
 			break
 		}
 		oldest = version

@@ -141,7 +141,8 @@ func (m *meter) refresh(ctx context.Context) {
 	now, ok := m.source.read(ctx)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.readAt = time.Now(); ok {
+	m.readAt = time.Now()
+	if ok {
 		m.last = now
 	}
 	if ok && !now.stale {

@@ -177,7 +177,8 @@ func (s *guardedStorage) GuaranteedUpdate(
 	observed := func(old runtime.Object, meta storage.ResponseMeta) (obj runtime.Object, ttl *uint64, err error) {
 		obj, ttl, err = update(old, meta)
 		op.hasTTL = ttl != nil && *ttl > 0
-		if op.obj, op.old = obj, old; meta.ResourceVersion == 0 { // the update creates the object
+		op.obj, op.old = obj, old
+		if meta.ResourceVersion == 0 { // the update creates the object
 			op.old = nil
 		}
 		return obj, ttl, err
@@ -202,7 +203,8 @@ func (s *guardedStorage) Delete(
 func (s *guardedStorage) TransformToStorage(ctx context.Context, data []byte, dataContext value.Context) ([]byte, error) {
 	if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.obj != nil {
 		s.release(op) // release the reservation of an earlier attempt that ended in a conflict
-		if op.refusal = s.reserve(op, int64(len(data))); op.refusal != nil {
+		op.refusal = s.reserve(op, int64(len(data)))
+		if op.refusal != nil {
 			return nil, op.refusal
 		}
 	}

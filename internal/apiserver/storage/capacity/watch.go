@@ -97,7 +97,8 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 	}
 	// Set a deadline after which events no longer count as initial events. Without a watch cache, live events look the same as
 	// initial events, and may follow them without a pause.
-	if w.cached = s.cached; opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
+	w.cached = s.cached
+	if opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
 		w.initialUntil = time.Now().Add(stallTimeout)
 	}
 	ctx, w.stop = context.WithCancel(ctx)

@@ -225,7 +225,8 @@ func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 		if !r.mustReplace() {
 			err = c.publish(ctx, r.Authority)
 		}
-		if r.now = c.Clock.Now(); err != nil {
+		r.now = c.Clock.Now()
+		if err != nil {
 			return err
 		}
 		next, change, err := r.step()

@@ -91,7 +91,8 @@ func (i Intermediates) change(ctx context.Context, name string, derive func(Auth
 func (i Intermediates) csr(ctx context.Context, name string, query url.Values, _ []byte) ([]byte, error) {
 	options := CSROptions{NewKey: query.Get("newKey") == "true"}
 	if text := query.Get("keyType"); text != "" {
-		if options.KeyType, _ = certgen.ParseKeyType(text); !slices.Contains(certgen.KeyTypeNames(), text) {
+		options.KeyType, _ = certgen.ParseKeyType(text)
+		if !slices.Contains(certgen.KeyTypeNames(), text) {
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("keyType must be one of %q", certgen.KeyTypeNames()))
 		}
 	}
@@ -128,7 +129,8 @@ func (i Intermediates) importChain(ctx context.Context, name string, query url.V
 	var publishFor *time.Duration
 	if text := query.Get("publishFor"); text != "" {
 		parsed, err := time.ParseDuration(text)
-		if publishFor = &parsed; err != nil || parsed < 0 {
+		publishFor = &parsed
+		if err != nil || parsed < 0 {
 			return nil, apierrors.NewBadRequest("publishFor must be a duration that is not negative, such as 24h")
 		}
 	}

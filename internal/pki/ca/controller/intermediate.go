@@ -131,7 +131,8 @@ func (a Authority) Imported(certificates []*x509.Certificate, publishFor *time.D
 		return a.Ring, "", err
 	}
 	next := a.Ring
-	if key.Source = keyring.Imported; key.Phase == keyring.Active {
+	key.Source = keyring.Imported
+	if key.Phase == keyring.Active {
 		err = checkRenewal(previous, key.Chain, now)
 	} else {
 		key.PublishFor = cmp.Or(publishFor, key.PublishFor, new(defaultPublishFor))
@@ -149,7 +150,8 @@ func (a Authority) Imported(certificates []*x509.Certificate, publishFor *time.D
 		}
 	}
 	next = next.With(key)
-	if next.Revision = a.Ring.Revision + 1; next.Request != nil && next.Request.ID() == key.ID() {
+	next.Revision = a.Ring.Revision + 1
+	if next.Request != nil && next.Request.ID() == key.ID() {
 		next.Request = nil
 	}
 	return next, key.ID(), err
@@ -163,7 +165,8 @@ func (a Authority) keyFor(certificates []*x509.Certificate) (keyring.Key, error)
 	}
 	if request != nil && has(request.ID()) {
 		key, known := a.Ring.Key(request.ID())
-		if key.Signer = request.Signer; !known || key.Phase == keyring.Retiring {
+		key.Signer = request.Signer
+		if !known || key.Phase == keyring.Retiring {
 			key = keyring.Key{CA: key.CA, Phase: keyring.Pending}
 		}
 		return key, nil

@@ -145,7 +145,8 @@ func TestWithFiles(t *testing.T) {
 		{"an outdated replica", first, true, 1, second},
 		{"a rollback", first, false, 2, first},
 	} {
-		if a.Ring = a.WithFiles(step.files, step.atStartup, begin); a.Ring.Revision != step.revision || !a.Ring.Active().Equal(step.active) {
+		a.Ring = a.WithFiles(step.files, step.atStartup, begin)
+		if a.Ring.Revision != step.revision || !a.Ring.Active().Equal(step.active) {
 			t.Fatalf("%s: %s signs in revision %d", step.name, a.Ring.Active().Certificate().Subject, a.Ring.Revision)
 		}
 	}

@@ -188,7 +188,8 @@ func (r *run) add(n uint64, f Finding) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	key := "small: " + kindOfDifference(f.Ours, f.Theirs)
-	if r.seen[key]++; r.seen[key] > 1 {
+	r.seen[key]++
+	if r.seen[key] > 1 {
 		return
 	}
 	r.findings = append(r.findings, f)

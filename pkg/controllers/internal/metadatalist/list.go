@@ -26,7 +26,8 @@ func List(ctx context.Context, client metadata.ResourceInterface) (*metav1.Parti
 			item.Labels, item.Annotations, item.ManagedFields = nil, nil, nil
 			all.Items = append(all.Items, item)
 		}
-		if options.Continue = page.Continue; options.Continue == "" {
+		options.Continue = page.Continue
+		if options.Continue == "" {
 			all.ResourceVersion = page.ResourceVersion
 			return all, nil
 		}

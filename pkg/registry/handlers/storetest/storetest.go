@@ -151,7 +151,8 @@ func (c checker[Item, T]) list(ctx context.Context, key string, options storage.
 				objects = append(objects, obj.(T))
 			}
 		}
-		if options.Predicate.Continue = page.Continue; page.Continue == "" {
+		options.Predicate.Continue = page.Continue
+		if page.Continue == "" {
 			return objects, nil
 		}
 	}

@@ -181,7 +181,8 @@ func (c checker[Item, T]) record(ctx context.Context, group *sync.WaitGroup, fro
 			if !ok {
 				return false, apierrors.FromObject(event.Object)
 			}
-			if options.ResourceVersion = obj.GetResourceVersion(); strings.HasPrefix(obj.GetName(), c.prefix) {
+			options.ResourceVersion = obj.GetResourceVersion()
+			if strings.HasPrefix(obj.GetName(), c.prefix) {
 				r.mu.Lock()
 				r.events = append(r.events, describe(event.Type, obj))
 				r.mu.Unlock()
