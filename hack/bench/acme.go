@@ -33,8 +33,9 @@ import (
 const (
 	acmeCommand = "bench acme"
 	// acmeName is the name of all certificates. step-ca connects to it for each challenge.
-	acmeName                   = "localhost"
-	acmeClients, ordersPerTurn = 16, 50
+	acmeName      = "localhost"
+	acmeClients   = 16
+	ordersPerTurn = 50
 )
 
 // acmeServer is a running server and its accounts.

@@ -18,9 +18,10 @@ import (
 // whether it has missed any changes.
 func listDuringWrites(ctx context.Context, s *session) error {
 	const (
-		lists, writes = 40, 50 // per second
-		seconds       = 3
-		objects       = 100
+		lists   = 40 // per second
+		writes  = 50 // per second
+		seconds = 3
+		objects = 100
 	)
 	quiet, busy := daemonSets(watched), existingCSRs()
 	if err := errors.Join(s.fill(ctx, quiet, 1), s.fill(ctx, busy, objects)); err != nil {

@@ -111,7 +111,11 @@ func aggregated(name, program, assets string, objects seed) contender {
 
 // aggregate adds a program to the server's processes, and registers existingGroup with the cluster.
 func (s *server) aggregate(ctx context.Context, cluster *kube.Cluster, program, data, log string) error {
-	const namespace, service = "webapps-system", "webapps" // the program's defaults
+	// These are the program's defaults.
+	const (
+		namespace = "webapps-system"
+		service   = "webapps"
+	)
 	port, err := kube.HoldPort()
 	if err != nil {
 		return err

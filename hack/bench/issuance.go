@@ -144,7 +144,10 @@ func medianAndRange(values []float64, scale float64) string {
 // allocsWarmUp is the number of certificates issued before allocations are counted, and allocsCount is the number issued while
 // they are counted. Both are small enough that no Event is rate-limited, so every certificate gets exactly two Events on any
 // machine.
-const allocsWarmUp, allocsCount = 20, 170
+const (
+	allocsWarmUp = 20
+	allocsCount  = 170
+)
 
 func allocsIssuance() workload {
 	return workload{"issue a certificate", "", func(ctx context.Context, s *session) error {

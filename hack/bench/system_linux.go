@@ -57,7 +57,10 @@ func probeDisk(dir string) (_ time.Duration, err error) {
 	return fastest.Round(time.Microsecond), nil
 }
 
-const probes, probeSize = 200, 4 << 10
+const (
+	probes    = 200
+	probeSize = 4 << 10
+)
 
 // probeFrom returns the median fsync time while the thread is pinned to one CPU. It then restores the given CPU set.
 func probeFrom(cpu int, usable unix.CPUSet, file *os.File) (_ time.Duration, err error) {

@@ -29,7 +29,10 @@ func webApps(group string) collection {
 }
 
 // A server has storedWebApps after the workloads have added createdWebApps to its seed.
-const storedWebApps, createdWebApps = 10_000, 1000
+const (
+	storedWebApps  = 10_000
+	createdWebApps = 1000
+)
 
 func scaledWebApps(count int, share float64) int {
 	return min(max(1, int(float64(count)*share)), storedWebApps)

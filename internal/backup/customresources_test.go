@@ -12,8 +12,9 @@ import (
 func TestRestoreRollsBackCustomResourcesThatLookLikeTrustObjects(t *testing.T) {
 	t.Parallel()
 	const (
-		definitions, object = "/r/apiextensions.k8s.io/customresourcedefinitions/", "k8s\x00"
-		revocation          = "/r/pki.pinnace.dev/certificaterevocations/01"
+		definitions = "/r/apiextensions.k8s.io/customresourcedefinitions/"
+		object      = "k8s\x00"
+		revocation  = "/r/pki.pinnace.dev/certificaterevocations/01"
 	)
 	source := newDatabase(t, map[string]string{"/r/secrets/a/b": object})
 	target := newDatabase(t, map[string]string{

@@ -146,8 +146,9 @@ func wantValues(t *testing.T, dataDir string, want map[string]string) {
 func TestRestoreKeepsOnlyTrustObjects(t *testing.T) {
 	t.Parallel()
 	const (
-		prefix, bundles = "/r/pki.example.com/certificaterevocations/", "/r/clustertrustbundles/example.com:web:"
-		encrypted       = "k8s:enc:aescbc:v1:second:data"
+		prefix    = "/r/pki.example.com/certificaterevocations/"
+		bundles   = "/r/clustertrustbundles/example.com:web:"
+		encrypted = "k8s:enc:aescbc:v1:second:data"
 	)
 	source := newDatabase(t, map[string]string{prefix + "01": "k8s\x00", bundles + "files": "pki.pinnace.dev/authority", bundles + "own": "k8s\x00"})
 	target := newDatabase(t, map[string]string{
@@ -224,7 +225,10 @@ func TestRestoreKeepsASwappedCA(t *testing.T) {
 
 func TestRestoreRemovesEnrollmentTokens(t *testing.T) {
 	t.Parallel()
-	const token, secret = "/r/pki.pinnace.dev/enrollmenttokens/web", "/r/secrets/enrollmenttokens/web"
+	const (
+		token  = "/r/pki.pinnace.dev/enrollmenttokens/web"
+		secret = "/r/secrets/enrollmenttokens/web"
+	)
 	stored := map[string]string{token: "k8s\x00", secret: "k8s\x00"}
 	for _, target := range []string{t.TempDir(), newDatabase(t, stored)} {
 		result := restoreFrom(t, newDatabase(t, stored), target)

@@ -57,7 +57,10 @@ func (c caComparison) publishesCurrentCA(kv *mvccpb.KeyValue, sameDatabase bool)
 
 // isObject reports whether a stored value has the format of an API object. It does not decrypt the value.
 func isObject(kv *mvccpb.KeyValue) bool {
-	const protobufMagic, cborMagic = "k8s\x00", "\xd9\xd9\xf7"
+	const (
+		protobufMagic = "k8s\x00"
+		cborMagic     = "\xd9\xd9\xf7"
+	)
 	if encryptedValue.Match(kv.Value) || bytes.HasPrefix(kv.Value, []byte(protobufMagic)) || bytes.HasPrefix(kv.Value, []byte(cborMagic)) {
 		return true
 	}

@@ -168,7 +168,10 @@ func TestCertificateCacheMemory(t *testing.T) {
 		return heap.HeapAlloc
 	}
 	before := held()
-	const connections, certificates = 50, 500
+	const (
+		connections  = 50
+		certificates = 500
+	)
 	for i := range connections {
 		r := request(t, "/apis", "")
 		r.TLS.PeerCertificates = []*x509.Certificate{parsed(t, bob.Raw)}

@@ -17,7 +17,10 @@ import (
 
 func TestTokenFileForms(t *testing.T) {
 	t.Parallel()
-	const ann, annOps = "ann uid=1" + authenticated, "ann uid=1 groups=ops,system:authenticated"
+	const (
+		ann    = "ann uid=1" + authenticated
+		annOps = "ann uid=1 groups=ops,system:authenticated"
+	)
 	for name, test := range map[string]struct{ content, token, want, warning string }{
 		"BOM":                  {"\ufeffs3c,ann,1\r\n", "s3c", ann, ""},
 		"UTF-16":               {"\xff\xfe" + strings.Join(strings.Split("s3c,ann,1", ""), "\x00") + "\x00", "s3c", ann, ""},

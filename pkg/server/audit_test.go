@@ -40,7 +40,10 @@ current-context: sink
 	run(t, s)
 	ready(t, s)
 
-	const namespaces, body = "/api/v1/namespaces", `{"metadata":{"name":"a"}}`
+	const (
+		namespaces = "/api/v1/namespaces"
+		body       = `{"metadata":{"name":"a"}}`
+	)
 	failing.Store(true)
 	send(t, s, testRequest{method: http.MethodPost, path: namespaces, body: body, code: http.StatusInternalServerError})
 	send(t, s, testRequest{method: http.MethodGet, path: namespaces + "/a", code: http.StatusNotFound})

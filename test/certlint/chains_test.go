@@ -73,7 +73,10 @@ func (g generator) nameConstraints() pkix.Extension {
 			san{"IP", "10.0.0.0/255.0.0.0"}, san{"directoryName", "Acme"}, san{"UPN", "@example.com"}, san{"registeredID", "1.2.3.6"})
 		subtrees = append(subtrees, tlv(tagSequence, base.der())...)
 	}
-	const permitted, excluded = 0xa0, 0xa1
+	const (
+		permitted = 0xa0
+		excluded  = 0xa1
+	)
 	return pkix.Extension{Id: oid("2.5.29.30"), Value: tlv(tagSequence, tlv(pick[byte](g, permitted, permitted, excluded), subtrees))}
 }
 

@@ -20,7 +20,10 @@ import (
 
 // runSelfApprover gets many certificates as Istio does: it creates, approves, watches and deletes each CSR, and retries no write.
 func (r requester) runSelfApprover(ctx context.Context) error {
-	const workers, perWorker = 5, 10
+	const (
+		workers   = 5
+		perWorker = 10
+	)
 	var wg sync.WaitGroup
 	errs := make([]error, workers)
 	for worker := range workers {

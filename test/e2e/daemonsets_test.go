@@ -18,7 +18,10 @@ const (
 )
 
 // The agent's readiness probe succeeds only on openPort.
-const openPort, closedPort = 8443, 1
+const (
+	openPort   = 8443
+	closedPort = 1
+)
 
 // awaitAgent waits until the agent's pods run the given versions, which must be sorted. It also waits for Pinnace to copy their
 // status to the apps.pinnace.dev DaemonSet.

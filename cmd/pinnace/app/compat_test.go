@@ -76,7 +76,10 @@ func TestReleasedFlagsCheckDetectsBreaks(t *testing.T) {
 		return root
 	}
 	released := describeCLI("", command(func(f *pflag.FlagSet) { f.IntP("port", "p", 1, "") }))
-	const shorthand, definition = "app serve --port shorthand=p", `app serve --port type=int default="1"`
+	const (
+		shorthand  = "app serve --port shorthand=p"
+		definition = `app serve --port type=int default="1"`
+	)
 	for name, tc := range map[string]struct {
 		root *cobra.Command
 		want []string

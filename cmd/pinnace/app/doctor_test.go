@@ -44,7 +44,10 @@ func kubeconfigOf(t *testing.T, responses map[string]string) string {
 
 func TestDoctor(t *testing.T) {
 	t.Parallel()
-	const version, apiServices = "/version", "/apis/apiregistration.k8s.io/v1/apiservices"
+	const (
+		version     = "/version"
+		apiServices = "/apis/apiregistration.k8s.io/v1/apiservices"
+	)
 	const some = `{"items":[{"metadata":{"name":"v1.apps"},"spec":{"group":"apps","version":"v1"}}]}`
 	quiet := kubeconfigOf(t, map[string]string{version: `{"gitVersion":"v1.37.2"}`})
 	faulty := kubeconfigOf(t, map[string]string{version: `{"gitVersion":"v1.37.2"}`, apiServices: some})

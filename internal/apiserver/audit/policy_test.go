@@ -22,7 +22,10 @@ import (
 
 func TestRequestReceivedStage(t *testing.T) {
 	t.Parallel()
-	const strict, header = genericoptions.ModeBlockingStrict, "apiVersion: audit.k8s.io/v1\nkind: Policy\n"
+	const (
+		strict = genericoptions.ModeBlockingStrict
+		header = "apiVersion: audit.k8s.io/v1\nkind: Policy\n"
+	)
 	for name, test := range map[string]struct {
 		mode, policy             string
 		wantOmitted, wantWarning bool

@@ -39,7 +39,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
-const openAPIV2Path, openAPIV3Path = "/openapi/v2", "/openapi/v3"
+const (
+	openAPIV2Path = "/openapi/v2"
+	openAPIV3Path = "/openapi/v3"
+)
 
 // documents serves the OpenAPI documents of the built-in groups and of the CRDs. It builds them on request, because most
 // clients never read them, and building them takes longer than the rest of startup.

@@ -12,10 +12,12 @@ import (
 )
 
 const (
-	listsLevel, adminListsLevel = "lists", "admin-lists"
+	listsLevel      = "lists"
+	adminListsLevel = "admin-lists"
 
 	// With 4 of 128 queues per user, the chance that two users share all their queues is one in ten million.
-	queues, handSize = 128, 4
+	queues   = 128
+	handSize = 4
 	// queueLength lets one user have 1,000 requests waiting in each priority level.
 	queueLength = 250
 

@@ -54,7 +54,11 @@ func fakeServer(t *testing.T, groups string, others http.HandlerFunc) *rest.Conf
 
 func TestGroupSelection(t *testing.T) {
 	t.Parallel()
-	const native, renamed, ambiguous = "certificates.k8s.io", "certificates.pinnace.dev", "ambiguous"
+	const (
+		native    = "certificates.k8s.io"
+		renamed   = "certificates.pinnace.dev"
+		ambiguous = "ambiguous"
+	)
 	type choice struct{ Login, Custom, PKI string }
 	for name, test := range map[string]struct {
 		groups, only string

@@ -121,7 +121,10 @@ func withAlias(content []byte, alias, password string) ([]byte, error) {
 
 // macKey is the key derivation of RFC 7292, appendix B.2, for a key that is as long as one SHA-256 hash.
 func macKey(password string, salt []byte, iterations int) []byte {
-	const purposeMAC, block = 3, sha256.BlockSize
+	const (
+		purposeMAC = 3
+		block      = sha256.BlockSize
+	)
 	fill := func(b []byte) []byte { return bytes.Repeat(b, block)[:(len(b)+block-1)/block*block] }
 	key := slices.Concat(fill([]byte{purposeMAC}), fill(salt), fill(bmpString(password+"\x00")))
 	for range iterations {

@@ -65,7 +65,11 @@ func TestRenewalConverges(t *testing.T) {
 }
 
 // Faults are HTTP status codes, or one of these.
-const noFault, unreachable, silent = 0, 1, 2
+const (
+	noFault     = 0
+	unreachable = 1
+	silent      = 2
+)
 
 const modelLifetime = 90 * time.Minute
 

@@ -31,7 +31,8 @@ const (
 	// urgentRetryDelay is the longest backoff for a certificate that is about to expire.
 	urgentRetryDelay = 30 * time.Second
 	// readTimeout and iterationTimeout end an attempt if the server accepts a request but does not respond.
-	readTimeout, iterationTimeout = time.Minute, 3 * recheckPeriod
+	readTimeout      = time.Minute
+	iterationTimeout = 3 * recheckPeriod
 )
 
 // Watch runs until ctx is done. It renews the certificate whenever it is due, and refreshes the root certificates whenever the

@@ -115,7 +115,10 @@ func testPolicies(c client) {
 }
 
 func testQuota(c client) {
-	const namespace, none = "/api/v1/namespaces/quota/", `{pods: "0", configmaps: "0"}`
+	const (
+		namespace = "/api/v1/namespaces/quota/"
+		none      = `{pods: "0", configmaps: "0"}`
+	)
 	c.must("POST", "/api/v1/namespaces", "metadata: {name: quota}")
 	c.must("POST", namespace+"resourcequotas", "{metadata: {name: x}, spec: {hard: "+none+"}}")
 	c.must("PATCH", namespace+"resourcequotas/x/status", "status: {hard: "+none+", used: "+none+"}")

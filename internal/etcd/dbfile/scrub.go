@@ -21,10 +21,17 @@ import (
 
 // These constants describe the binary layout of bbolt's pages and of mvccpb.KeyValue.
 const (
-	pageHeaderBytes, elementBytes, bucketHeaderBytes = 16, 16, 16
-	branchPage, bucketElement                        = 1, 1
-	metaPageSize, metaRoot, metaFreelist, metaBytes  = 24, 32, 48, 80
-	keyField, valueField                             = 1, 5
+	pageHeaderBytes   = 16
+	elementBytes      = 16
+	bucketHeaderBytes = 16
+	branchPage        = 1
+	bucketElement     = 1
+	metaPageSize      = 24
+	metaRoot          = 32
+	metaFreelist      = 48
+	metaBytes         = 80
+	keyField          = 1
+	valueField        = 5
 )
 
 // Scrubber copies a snapshot of a running etcd. It zeroes free pages and the values of superseded revisions, because

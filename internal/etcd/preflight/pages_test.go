@@ -19,7 +19,10 @@ import (
 )
 
 func TestCheckSnapshotDetectsEachDamagedPage(t *testing.T) {
-	const pageSize, pageHeader = 4096, 16
+	const (
+		pageSize   = 4096
+		pageHeader = 16
+	)
 	path := filepath.Join(t.TempDir(), "db")
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{PageSize: pageSize, NoFreelistSync: true})
 	require.NoError(t, err)

@@ -20,7 +20,10 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const maxContacts, maxContactBytes = 10, 320
+const (
+	maxContacts     = 10
+	maxContactBytes = 320
+)
 
 func (s *Server) writeAccount(w http.ResponseWriter, status int, account *pkiv1alpha1.ACMEAccount) error {
 	state := statusValid

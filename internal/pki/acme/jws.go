@@ -17,7 +17,10 @@ import (
 )
 
 // The bounds of an RSA account key. Larger ones are slow to verify.
-const minRSABits, maxRSABits = 2048, 8192
+const (
+	minRSABits = 2048
+	maxRSABits = 8192
+)
 
 func keyAlgorithms() []jose.SignatureAlgorithm {
 	return []jose.SignatureAlgorithm{jose.RS256, jose.ES256, jose.ES384, jose.ES512, jose.EdDSA}

@@ -30,8 +30,10 @@ import (
 
 // Anyone can connect, so these limits keep clients from exhausting the API server's resources.
 const (
-	maxConnections, maxHeaderBytes = 1024, 8 << 10
-	readTimeout, idleTimeout       = 10 * time.Second, 15 * time.Second
+	maxConnections = 1024
+	maxHeaderBytes = 8 << 10
+	readTimeout    = 10 * time.Second
+	idleTimeout    = 15 * time.Second
 	// shutdownTimeout is how long requests in flight can finish.
 	shutdownTimeout = 3 * time.Second
 	// servingCheckPeriod is how often the listener's certificate is checked.
@@ -93,7 +95,10 @@ func (l quietLog) Write(line []byte) (int, error) {
 // keepCertificateCurrent calls ready whenever it has stored a certificate. It keeps one whose CA key is only retiring,
 // which gives clients as much time as possible to get the new root.
 func (s *Server) keepCertificateCurrent(ctx context.Context, serving *atomic.Pointer[tls.Certificate], ready func()) {
-	const firstDelay, maxDelay = 100 * time.Millisecond, time.Minute
+	const (
+		firstDelay = 100 * time.Millisecond
+		maxDelay   = time.Minute
+	)
 	for delay := firstDelay; ; {
 		pause := servingCheckPeriod
 		if current := serving.Load(); current == nil || s.isDue(current.Leaf) {

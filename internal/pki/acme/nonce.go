@@ -25,7 +25,9 @@ const (
 	// the clocks of other replicas.
 	noncePeriod = 15 * time.Minute
 	// A nonce consists of its period, random bytes and a MAC.
-	periodBytes, contentBytes, nonceBytes = 4, 20, 36
+	periodBytes  = 4
+	contentBytes = 20
+	nonceBytes   = 36
 )
 
 // nonces issues nonces without storing them. It stores only those that a known client has used.

@@ -22,10 +22,14 @@ const (
 	// orderLifetime is at most the TTL of an ACMEOrder.
 	orderLifetime = time.Hour
 	// maxIdentifiers is the number of SANs that a record keeps.
-	maxIdentifiers, maxReplacesBytes = 100, 256
+	maxIdentifiers   = 100
+	maxReplacesBytes = 256
 
-	statusReady, statusValid, statusInvalid = "ready", "valid", "invalid"
-	statusDeactivated, statusExpired        = "deactivated", "expired"
+	statusReady       = "ready"
+	statusValid       = "valid"
+	statusInvalid     = "invalid"
+	statusDeactivated = "deactivated"
+	statusExpired     = "expired"
 )
 
 type identifier struct {

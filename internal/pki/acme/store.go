@@ -29,7 +29,10 @@ type Storage interface {
 }
 
 // These resource versions select the source of a read.
-const fromEtcd, fromCache = "", "0"
+const (
+	fromEtcd  = ""
+	fromCache = "0"
+)
 
 // store gives typed access to a Storage, as the server's own user.
 type store[T runtime.Object] struct{ storage Storage }

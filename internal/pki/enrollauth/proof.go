@@ -31,7 +31,8 @@ const (
 	// maxClockSkew is how far a JWT's time of issue may be from the server's time. Certificates are backdated by as much.
 	maxClockSkew = 5 * time.Minute
 	// These limits bound the work for one request.
-	maxProofBytes, maxBodyBytes = 128 << 10, 1 << 20
+	maxProofBytes = 128 << 10
+	maxBodyBytes  = 1 << 20
 )
 
 // claims binds a JWT to one certificate and one HTTP request.

@@ -30,7 +30,8 @@ const RootsPath = "/pki/roots/"
 
 const (
 	// A pin is a root's fingerprint or, if the server cannot supply that root, the root itself.
-	fingerprintPin, certificatePin = "sha256:", "cert:"
+	fingerprintPin = "sha256:"
+	certificatePin = "cert:"
 
 	rootsTimeout  = 30 * time.Second
 	maxRootsBytes = 1 << 20

@@ -4,7 +4,8 @@
 package etcdkeys
 
 const (
-	minPageSize, maxPageSize = 500, 5000
+	minPageSize = 500
+	maxPageSize = 5000
 	// maxPageBytes is the expected size beyond which a page does not grow.
 	maxPageBytes = 16 << 20
 )

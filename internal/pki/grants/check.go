@@ -31,7 +31,8 @@ const (
 	snapshotLifetime = time.Second
 	// A machine's ETag changes once per fullReadPeriod, so that it also notices what the ETag does not cover. If the
 	// machine keeps CRLs, it changes crlReadsPerLifetime times before one expires.
-	fullReadPeriod, crlReadsPerLifetime = 24 * time.Hour, 12
+	fullReadPeriod      = 24 * time.Hour
+	crlReadsPerLifetime = 12
 	// settlingTime is how long other replicas may still have the previous keys. The ETag changes again after that, in
 	// case the machine has read from such a replica.
 	settlingTime = 2 * keyring.MaxStaleness

@@ -30,7 +30,10 @@ import (
 )
 
 // The prefixes of the user names in audit events and flow control.
-const tokenUserPrefix, certificateUserPrefix = "pinnace:enrollment-token:", "pinnace:certificate-holder:"
+const (
+	tokenUserPrefix       = "pinnace:enrollment-token:"
+	certificateUserPrefix = "pinnace:certificate-holder:"
+)
 
 const denial = "this credential can only get its own certificate"
 

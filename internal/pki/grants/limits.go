@@ -13,7 +13,8 @@ import (
 
 const (
 	// After renewalBurst renewals, a series gets one per renewalPeriod. The shortest lifetime is twice that period.
-	renewalBurst, renewalPeriod = 100, 5 * time.Minute
+	renewalBurst  = 100
+	renewalPeriod = 5 * time.Minute
 	// maxLimitedSeries bounds the memory for the limits.
 	maxLimitedSeries = 4096
 )

@@ -32,7 +32,11 @@ import (
 )
 
 // The write that uses up a token is attempted up to commitAttempts times, for commitTimeout each.
-const commitAttempts, commitTimeout, commitPause = 3, 5 * time.Second, 500 * time.Millisecond
+const (
+	commitAttempts = 3
+	commitTimeout  = 5 * time.Second
+	commitPause    = 500 * time.Millisecond
+)
 
 // tokenGrant yields the one certificate of an EnrollmentToken.
 type tokenGrant struct {

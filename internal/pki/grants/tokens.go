@@ -113,7 +113,10 @@ func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.Enrollme
 // warnIfNameIsInUse names a valid certificate that has one of a new token's names. A creator who may not list records
 // learns only about those of the token's signer.
 func (s *Service) warnIfNameIsInUse(ctx context.Context, creator user.Info, spec pkiv1alpha1.EnrollmentTokenSpec) {
-	const timeout, maxRecords = 2 * time.Second, 200
+	const (
+		timeout    = 2 * time.Second
+		maxRecords = 200
+	)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	records, err := s.RecordsWithName(ctx, spec.Subject, spec.SubjectAltNames, maxRecords)

@@ -22,7 +22,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
 )
 
-const csrResource, issuanceResource = "certificatesigningrequests", "certificateissuances"
+const (
+	csrResource      = "certificatesigningrequests"
+	issuanceResource = "certificateissuances"
+)
 
 // Admission is the server's admission chain. It sees the three writes that a stored CSR would need, so that the plugins, webhooks
 // and policies that guard CSRs also guard CertificateIssuances, without knowing that kind.

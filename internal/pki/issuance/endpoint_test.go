@@ -125,7 +125,10 @@ func (w *world) Commit(context.Context, *pkiv1alpha1.IssuedCertificate) error {
 
 func TestFailsClosed(t *testing.T) {
 	failure := errors.New("failure")
-	const unavailable, forbidden = http.StatusServiceUnavailable, http.StatusForbidden
+	const (
+		unavailable = http.StatusServiceUnavailable
+		forbidden   = http.StatusForbidden
+	)
 	full := &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusInsufficientStorage}}
 	type change = func(w *world, disconnect func())
 	for name, test := range map[string]struct {

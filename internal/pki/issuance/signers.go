@@ -19,7 +19,10 @@ import (
 )
 
 // A request waits for up to keyTimeout until this replica and the leader use the same key. It compares them every keyPeriod.
-const keyTimeout, keyPeriod = 5 * time.Second, 250 * time.Millisecond
+const (
+	keyTimeout = 5 * time.Second
+	keyPeriod  = 250 * time.Millisecond
+)
 
 // Signers is this replica's copy of the signers that the controllers use.
 type Signers struct {

@@ -25,10 +25,12 @@ const (
 	// A request waits for up to timeout for its turn, and the program has as long again.
 	timeout = 10 * time.Second
 	// These limits keep a slow device from holding the requests that the server can have in flight.
-	maxRunning, maxWaiting = 4, 28
+	maxRunning = 4
+	maxWaiting = 28
 	// An idle key is tested every probePeriod, and an unavailable one every retryPeriod.
-	probePeriod, retryPeriod = 30 * time.Second, 2 * time.Second
-	monitorPeriod            = 250 * time.Millisecond
+	probePeriod   = 30 * time.Second
+	retryPeriod   = 2 * time.Second
+	monitorPeriod = 250 * time.Millisecond
 	// probeMessage is not DER, so its signature is of no use as a certificate or CRL.
 	probeMessage = "Pinnace checks that this key can sign."
 )

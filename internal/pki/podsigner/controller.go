@@ -29,8 +29,9 @@ const Name = "podcertificaterequest-signing-controller"
 
 const (
 	// minRetry and maxRetry bound the delay after a failure. A pod cannot start until its request is signed.
-	minRetry, maxRetry = 200 * time.Millisecond, time.Minute
-	requestTimeout     = 30 * time.Second
+	minRetry       = 200 * time.Millisecond
+	maxRetry       = time.Minute
+	requestTimeout = 30 * time.Second
 )
 
 // Controller serves all pod signers. All fields are required.

@@ -23,7 +23,8 @@ import (
 )
 
 const (
-	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
+	minCleanupPeriod = time.Second
+	maxCleanupPeriod = time.Hour
 	// firstCleanupDelay is the delay before the first cleanup. It is short, so that cleanups run even if the server restarts often.
 	firstCleanupDelay = time.Minute
 	// delayPerRecord is multiplied by the number of scanned records to get the minimum pause between cleanups. This limits
@@ -31,7 +32,8 @@ const (
 	delayPerRecord = 5 * time.Millisecond
 	// A cleanup pauses for batchPause after each batch of records that it keeps, which leaves about 90% of a CPU to requests.
 	// Deletions cause no pause, so that they keep up with issuance.
-	batchSize, batchPause = 500, 250 * time.Millisecond
+	batchSize  = 500
+	batchPause = 250 * time.Millisecond
 	// After startup, the cleaner deletes no revocations for maxRevocationDelay, or for Retention if that is shorter. This leaves
 	// time to correct a wrong system clock, which could make the revoked certificates look expired.
 	maxRevocationDelay = 24 * time.Hour

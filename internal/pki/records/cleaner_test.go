@@ -37,7 +37,10 @@ func (c *wallClock) Now() time.Time                  { return time.Now().Add(tim
 func (c *wallClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
 func TestCleanerKeepsRevocations(t *testing.T) {
-	const day, jump = 24 * time.Hour, 1000 * 24 * time.Hour
+	const (
+		day  = 24 * time.Hour
+		jump = 1000 * 24 * time.Hour
+	)
 	for name, c := range map[string]struct {
 		offsetAtStart, offsetLater, runFor time.Duration
 		wantDeleted                        []string
@@ -178,7 +181,10 @@ func newCleaner(c Client, revocations ...*pkiv1alpha1.CertificateRevocation) Cle
 
 // Each series renews a 24-hour certificate every 16 hours for 60 days, and the cleaner runs after each renewal.
 func TestRecordsReachASteadyNumber(t *testing.T) {
-	const day, renewals = 24 * time.Hour, 90
+	const (
+		day      = 24 * time.Hour
+		renewals = 90
+	)
 	for name, test := range map[string]struct {
 		retentionIsSet, earlierRelease bool
 		missingSigner                  bool

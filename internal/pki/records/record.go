@@ -113,7 +113,10 @@ func AllowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.C
 // for that field.
 func RequestedSeconds(certificate *x509.Certificate) int32 {
 	// Signers backdate a certificate. Below shortLifetime, that adds to the requested lifetime.
-	const shortLifetime, minSeconds = 8 * time.Hour, 600
+	const (
+		shortLifetime = 8 * time.Hour
+		minSeconds    = 600
+	)
 	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
 	if lifetime < shortLifetime {
 		lifetime -= certgen.Backdate

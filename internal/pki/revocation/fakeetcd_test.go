@@ -19,7 +19,10 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-const keyPrefix, recordPrefix = "/registry/pki.pinnace.dev/certificaterevocations/", "/registry/pki.pinnace.dev/issuedcertificates/"
+const (
+	keyPrefix    = "/registry/pki.pinnace.dev/certificaterevocations/"
+	recordPrefix = "/registry/pki.pinnace.dev/issuedcertificates/"
+)
 
 // fakeEtcd is an in-memory etcd for synctest. Its log holds one event per revision, starting at revision 2.
 type fakeEtcd struct {

@@ -27,7 +27,8 @@ const (
 	// confirmTimeout is how long a request waits for the check that the cached revocations match etcd.
 	confirmTimeout = 5 * time.Second
 	// retryPeriod is the pause after a failure. logPeriod is the minimum interval between logged errors.
-	retryPeriod, logPeriod = 250 * time.Millisecond, 30 * time.Second
+	retryPeriod = 250 * time.Millisecond
+	logPeriod   = 30 * time.Second
 )
 
 // follower keeps a cache in sync with the objects of one resource in etcd, and tracks when it was last known to be current.

@@ -47,8 +47,9 @@ import (
 )
 
 const (
-	webSigner, apiSigner = "example.com/web", "example.com/api"
-	keyCompromise        = pkiv1alpha1.ReasonKeyCompromise
+	webSigner     = "example.com/web"
+	apiSigner     = "example.com/api"
+	keyCompromise = pkiv1alpha1.ReasonKeyCompromise
 )
 
 type spec = pkiv1alpha1.CertificateRevocationSpec

@@ -52,7 +52,11 @@ func TestStringTypes(t *testing.T) {
 
 func TestSANSyntax(t *testing.T) {
 	t.Parallel()
-	const email, dns, uri = 1, 2, 6
+	const (
+		email = 1
+		dns   = 2
+		uri   = 6
+	)
 	for tag, names := range map[int]map[string]bool{
 		dns: {
 			"localhost": true, "*.Example.com": true, "_sip._tcp.example.com": true, "XN--BCHER-KVA.example": true, "r3---sn.example": true,

@@ -21,7 +21,10 @@ const headroom = 96 << 20
 
 // A server that caches few objects has a live heap below smallHeap. That is cheap to collect, so it gets no headroom. A live heap
 // of mediumHeap gets all of it.
-const smallHeap, mediumHeap = 40 << 20, 64 << 20
+const (
+	smallHeap  = 40 << 20
+	mediumHeap = 64 << 20
+)
 
 // minGrowth spreads the fixed cost of a collection over enough allocations.
 const minGrowth = 48 << 20

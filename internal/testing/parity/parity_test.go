@@ -23,7 +23,10 @@ func parse(t *testing.T, text string) []*Value {
 // TestNormalizations covers each normalization, and checks that values from the scenario itself are not masked.
 func TestNormalizations(t *testing.T) {
 	t.Parallel()
-	const uid, other = "6f0a1b2c-1111-2222-3333-444455556666", "6f0a1b2c-1111-2222-3333-444455557777"
+	const (
+		uid   = "6f0a1b2c-1111-2222-3333-444455556666"
+		other = "6f0a1b2c-1111-2222-3333-444455557777"
+	)
 	for name, test := range map[string]struct {
 		source, in, want string
 		bookmarks        bool // the request set allowWatchBookmarks

@@ -41,7 +41,10 @@ func (s blockingReader) Read([]byte) (int, error) {
 
 func TestUnconsumedEventsAreReported(t *testing.T) {
 	t.Parallel()
-	const added, bookmark = `{"type":"ADDED","object":{}}`, `{"type":"BOOKMARK","object":{}}`
+	const (
+		added    = `{"type":"ADDED","object":{}}`
+		bookmark = `{"type":"BOOKMARK","object":{}}`
+	)
 	const left = "unconsumed watch events:\n"
 	for name, test := range map[string]struct {
 		events []string

@@ -32,7 +32,10 @@ type attempt struct {
 // The expected error messages are the same as those of upstream's NodeRestriction plugin.
 func TestPlugin(t *testing.T) {
 	t.Parallel()
-	const kubelet, serving = certificatesv1.KubeAPIServerClientKubeletSignerName, certificatesv1.KubeletServingSignerName
+	const (
+		kubelet = certificatesv1.KubeAPIServerClientKubeletSignerName
+		serving = certificatesv1.KubeletServingSignerName
+	)
 	csrs, leases := certificatesv1.SchemeGroupVersion.WithResource("certificatesigningrequests"), coordinationv1.SchemeGroupVersion.WithResource("leases")
 	own, others := gen.WithRequest(gen.RequestFor(t, pkix.Name{CommonName: "system:node:a"})), gen.WithRequest(gen.RequestFor(t, pkix.Name{CommonName: "system:node:b"}))
 	lease := func(name string) runtime.Object {
@@ -40,7 +43,10 @@ func TestPlugin(t *testing.T) {
 	}
 	const noRequest = `certificatesigningrequests.certificates.k8s.io "x" is forbidden: `
 	const noLease = `leases.coordination.k8s.io "x" is forbidden: `
-	const notItsOwn, namespace = noLease + "can only access node lease with the same name as the requesting node", "kube-node-lease"
+	const (
+		notItsOwn = noLease + "can only access node lease with the same name as the requesting node"
+		namespace = "kube-node-lease"
+	)
 	for name, test := range map[string]attempt{
 		"a client certificate of its own":    {resource: csrs, object: gen.CSR("x", own, gen.WithSigner(kubelet))},
 		"a serving certificate of its own":   {resource: csrs, object: gen.CSR("x", own, gen.WithSigner(serving))},

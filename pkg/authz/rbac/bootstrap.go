@@ -58,7 +58,10 @@ func setBootstrapMetadata(labels, annotations *map[string]string) {
 	*annotations = map[string]string{rbacv1.AutoUpdateAnnotationKey: "true"}
 }
 
-const initialRetryDelay, maxRetryDelay = 200 * time.Millisecond, 10 * time.Second
+const (
+	initialRetryDelay = 200 * time.Millisecond
+	maxRetryDelay     = 10 * time.Second
+)
 
 // Reconcile creates missing bootstrap roles and bindings, and restores removed rules and subjects. It keeps additions, and skips
 // objects annotated with rbac.authorization.kubernetes.io/autoupdate=false. It retries until it succeeds or ctx is canceled.

@@ -130,7 +130,10 @@ func TestGuardChecksEveryWrite(t *testing.T) {
 		return authorizer.DecisionNoOpinion, "", nil
 	})
 	require.NoError(t, rbac.Guard(endpoints, nothing))
-	const roles, bindings = "clusterroles", "clusterrolebindings"
+	const (
+		roles    = "clusterroles"
+		bindings = "clusterrolebindings"
+	)
 	longName := withRepeatedEntries(clusterRole("new", "get"), 10)
 	longName.Rules[0].ResourceNames = []string{strings.Repeat("x", 100_000)}
 	for name, test := range map[string]struct {

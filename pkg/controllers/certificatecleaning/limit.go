@@ -23,8 +23,9 @@ const (
 	// minWorkers and maxWorkers bound the number of concurrent deletes while the CSR limit is exceeded. maxWorkers is higher than
 	// the default --max-mutating-requests-inflight of 200. This keeps the number of CSRs below twice the limit, even if a client
 	// floods the server.
-	minWorkers, maxWorkers = 8, 256
-	informerPeriod         = 10 * time.Millisecond
+	minWorkers     = 8
+	maxWorkers     = 256
+	informerPeriod = 10 * time.Millisecond
 	// fetchGrace is how long a requestor may need to fetch the result of its CSR.
 	fetchGrace  = time.Minute
 	reasonLimit = "limit"

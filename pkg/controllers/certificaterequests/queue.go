@@ -19,9 +19,11 @@ import (
 )
 
 const (
-	initialRetryDelay, maxRetryDelay = 200 * time.Millisecond, 1000 * time.Second
+	initialRetryDelay = 200 * time.Millisecond
+	maxRetryDelay     = 1000 * time.Second
 	// retryRate (per second) and retryBurst limit the combined retry rate of all CSRs.
-	retryRate, retryBurst = 10, 100
+	retryRate  = 10
+	retryBurst = 100
 )
 
 // ErrNotYet can be returned by Queue.Handle to retry a CSR with backoff, without logging an error.

@@ -34,7 +34,10 @@ const workers = 8
 
 // A CA whose key is in a device gets at most workersPerDevice workers, so that a slow one cannot hold up the other CAs. Its
 // other CSRs come back after about deviceWait.
-const workersPerDevice, deviceWait = 2, 100 * time.Millisecond
+const (
+	workersPerDevice = 2
+	deviceWait       = 100 * time.Millisecond
+)
 
 // maxRecentUpdates covers several seconds of informer lag at the highest signing rate.
 const maxRecentUpdates = 1000

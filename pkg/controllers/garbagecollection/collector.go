@@ -54,7 +54,8 @@ const (
 	// conflictRetries is the number of consecutive conflicts after which a delete may omit its resourceVersion precondition.
 	conflictRetries = 10
 
-	initialRetryDelay, maxRetryDelay = 5 * time.Millisecond, time.Minute
+	initialRetryDelay = 5 * time.Millisecond
+	maxRetryDelay     = time.Minute
 
 	discoveryPeriod = 5 * time.Second
 )

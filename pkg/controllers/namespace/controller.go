@@ -49,7 +49,8 @@ const (
 	// gracefulPeriod is the interval while objects, such as Pods, are being deleted gracefully.
 	gracefulPeriod = 500 * time.Millisecond
 
-	initialRetryDelay, maxRetryDelay = 5 * time.Millisecond, time.Minute
+	initialRetryDelay = 5 * time.Millisecond
+	maxRetryDelay     = time.Minute
 )
 
 // Config holds the controller's dependencies. All fields except Grace and Settle are required.

@@ -31,7 +31,10 @@ import (
 // controller and upstream's do not conflict if they share an etcd.
 const Name = "clusterrole-aggregation-controller"
 
-const initialRetryDelay, maxRetryDelay = 5 * time.Second, 5 * time.Minute
+const (
+	initialRetryDelay = 5 * time.Second
+	maxRetryDelay     = 5 * time.Minute
+)
 
 // Controller aggregates rules whenever a ClusterRole changes. It needs no leader election, because all replicas write
 // the same rules.

@@ -102,7 +102,10 @@ func TestIntermediatesThatClientsReject(t *testing.T) {
 		require.NoError(t, err)
 		return string(content)
 	}
-	const selfSign, issue = "req -x509 -key root.key -subj /CN=root", "x509 -req -in ca.csr -CA root.crt -CAkey root.key -set_serial 2 -extfile ca.ext"
+	const (
+		selfSign = "req -x509 -key root.key -subj /CN=root"
+		issue    = "x509 -req -in ca.csr -CA root.crt -CAkey root.key -set_serial 2 -extfile ca.ext"
+	)
 	root := create(selfSign, "root.crt")
 	create("req -new -key ca.key -subj /CN=issuing", "ca.csr")
 	issuing := create(issue, "ca.crt")

@@ -126,7 +126,10 @@ func TestNames(t *testing.T) {
 
 func TestGrantedUsages(t *testing.T) {
 	t.Parallel()
-	const signature, tls = x509.KeyUsageDigitalSignature, "digital signature, key encipherment, server auth"
+	const (
+		signature = x509.KeyUsageDigitalSignature
+		tls       = "digital signature, key encipherment, server auth"
+	)
 	server := []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	for name, tt := range map[string]struct {
 		signer, usages, key string

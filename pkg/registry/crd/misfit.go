@@ -14,7 +14,10 @@ import (
 )
 
 // The search for a misfit decodes at most about misfitBudget bytes, and counts misfitOverhead more for each attempt.
-const misfitBudget, misfitOverhead = 4 << 20, 256
+const (
+	misfitBudget   = 4 << 20
+	misfitOverhead = 256
+)
 
 // locateMisfit returns the error for a top-level field that failed to decode with err. The error of an UnmarshalJSON method has no
 // path, so it looks for the innermost value that also fails on its own.

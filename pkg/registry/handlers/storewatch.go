@@ -24,7 +24,8 @@ import (
 
 const (
 	// These bound the objects that a watch holds while it sends initial events.
-	initialPageSize, initialPageBytes = 100, 128 << 20
+	initialPageSize  = 100
+	initialPageBytes = 128 << 20
 	// bookmarkPeriod is the least time between the bookmarks for changes that a watch does not select.
 	bookmarkPeriod = 10 * time.Second
 )

@@ -23,9 +23,11 @@ func parse(t *testing.T, text string) any {
 
 func TestRestore(t *testing.T) {
 	const (
-		named, namedView     = "l: [{name: a, s: 1}, {name: b, s: 2}]", "l: [{name: a}, {name: b}]"
-		unnamed, unnamedView = "l: [{v: a, s: 1}, {v: b, s: 2}]", "l: [{v: a}, {v: b}]"
-		refused              = ""
+		named       = "l: [{name: a, s: 1}, {name: b, s: 2}]"
+		namedView   = "l: [{name: a}, {name: b}]"
+		unnamed     = "l: [{v: a, s: 1}, {v: b, s: 2}]"
+		unnamedView = "l: [{v: a}, {v: b}]"
+		refused     = ""
 	)
 	for name, test := range map[string]struct {
 		stored, view, sent, want string
@@ -68,7 +70,10 @@ func TestRestore(t *testing.T) {
 }
 
 func TestRevealsAndErases(t *testing.T) {
-	const stored, view = "a: 1, m: {s: key}, l: [a, s]", "a: 1, m: {s: masked}, l: [a]"
+	const (
+		stored = "a: 1, m: {s: key}, l: [a, s]"
+		view   = "a: 1, m: {s: masked}, l: [a]"
+	)
 	for _, test := range []struct {
 		other           string
 		reveals, erases bool
@@ -93,7 +98,10 @@ func TestRestoreMatchesItemsByTheSchemasKeys(t *testing.T) {
   map: {elementType: {list: {elementRelationship: associative, keys: [id, port], elementType: {map: {}}}}}`)
 	require.NoError(t, err)
 	root := shape{schema: &parser.Schema}.resolve(parser.Type("root").TypeRef)
-	const stored, view = "l: [{id: n1, name: a, s: 1}, {id: n2, name: b}]", "l: [{id: n1, name: a}, {id: n2, name: b}]"
+	const (
+		stored = "l: [{id: n1, name: a, s: 1}, {id: n2, name: b}]"
+		view   = "l: [{id: n1, name: a}, {id: n2, name: b}]"
+	)
 	for sent, want := range map[string]string{
 		"l: [{id: n9, name: a}, {id: n2, name: b}]":          "",
 		"l: [{id: n1, port: 1, name: a}, {id: n2, name: b}]": "",

@@ -125,7 +125,10 @@ func TestUpdate(t *testing.T) {
 }
 
 func TestUpdateErrors(t *testing.T) {
-	const partial, forbidden = "a color=red,secret=s3cret", metav1.StatusReasonForbidden
+	const (
+		partial   = "a color=red,secret=s3cret"
+		forbidden = metav1.StatusReasonForbidden
+	)
 	for name, test := range map[string]struct {
 		before, sent string
 		reason       metav1.StatusReason

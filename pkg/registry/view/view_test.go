@@ -65,7 +65,10 @@ func TestApplyHidesManagedFields(t *testing.T) {
 
 func TestApplyHidesLastApplied(t *testing.T) {
 	const start = `{"apiVersion":"v1","data":`
-	const whole, visible = start + `{"open":"a","secret":"b"},"kind":"ConfigMap"}`, start + `{"open":"a"},"kind":"ConfigMap"}`
+	const (
+		whole   = start + `{"open":"a","secret":"b"},"kind":"ConfigMap"}`
+		visible = start + `{"open":"a"},"kind":"ConfigMap"}`
+	)
 	with, without := map[string]string{"open": "a", "secret": "b"}, map[string]string{"open": "a"}
 	for name, test := range map[string]struct {
 		data             map[string]string

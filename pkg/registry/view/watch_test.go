@@ -22,9 +22,10 @@ import (
 
 func TestWatch(t *testing.T) {
 	const (
-		red, blue = "a color=red,secret=s3cret", "a color=blue,secret=s3cret"
-		hidden    = "a color=green,secret=s3cret,state=hidden"
-		remove    = ""
+		red    = "a color=red,secret=s3cret"
+		blue   = "a color=blue,secret=s3cret"
+		hidden = "a color=green,secret=s3cret,state=hidden"
+		remove = ""
 	)
 	for name, test := range map[string]struct {
 		before, writes, want []string

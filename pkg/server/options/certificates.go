@@ -30,8 +30,9 @@ type Certificates struct {
 }
 
 const (
-	defaultRecordRetention         = 30 * 24 * time.Hour
-	minCRLLifetime, maxCRLLifetime = time.Hour, 365 * 24 * time.Hour
+	defaultRecordRetention = 30 * 24 * time.Hour
+	minCRLLifetime         = time.Hour
+	maxCRLLifetime         = 365 * 24 * time.Hour
 )
 
 func newCertificates() Certificates {

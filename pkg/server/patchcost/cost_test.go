@@ -103,7 +103,10 @@ func nested(levels int, inner string) string {
 func TestCheck(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
-	const variable, old = `{"name":"new#"}`, `{"name":"old#"}`
+	const (
+		variable = `{"name":"new#"}`
+		old      = `{"name":"old#"}`
+	)
 	sets, estimator := sets(), newEstimator(t)
 	long, path := `"`+strings.Repeat("a", 1<<20)+`"`, strings.Repeat("/x", 1000)
 	for name, test := range map[string]struct {
@@ -260,7 +263,11 @@ func TestKeyed(t *testing.T) {
 // Out-of-tree types may declare a set with only a patch strategy, as older Kubernetes types do.
 func TestSetsOf(t *testing.T) {
 	t.Parallel()
-	const listType, strategy, key = "x-kubernetes-list-type", "x-kubernetes-patch-strategy", "x-kubernetes-patch-merge-key"
+	const (
+		listType = "x-kubernetes-list-type"
+		strategy = "x-kubernetes-patch-strategy"
+		key      = "x-kubernetes-patch-merge-key"
+	)
 	properties := map[string]spec.Schema{}
 	for name, extensions := range map[string]spec.Extensions{
 		"set":       {listType: "set"},

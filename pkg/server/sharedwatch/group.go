@@ -17,12 +17,15 @@ import (
 
 const (
 	// These limit the past events that a group retains for subscribers that join with an older resource version.
-	historyEvents, historyBytes = 100, 1 << 20
+	historyEvents = 100
+	historyBytes  = 1 << 20
 	// These limit how far a group reads ahead of its fastest subscriber. That bounds the buffer when the watch cache replays its
 	// whole history.
-	maxPendingEvents, maxPendingBytes = 1000, 16 << 20
+	maxPendingEvents = 1000
+	maxPendingBytes  = 16 << 20
 	// These limit how far a subscriber may fall behind before its watch is terminated.
-	maxLagEvents, maxLagBytes = 10 * maxPendingEvents, maxPendingBytes
+	maxLagEvents = 10 * maxPendingEvents
+	maxLagBytes  = maxPendingBytes
 )
 
 // group is a storage watch and its subscribers.

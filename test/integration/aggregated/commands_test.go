@@ -127,7 +127,10 @@ func TestCertificateCommands(t *testing.T) {
 	run(1, "certificate renew --approve --api-group=certificates.k8s.io "+files, "was revoked")
 
 	// Three CSRs get certificates. The second record is then recreated as if an interrupted leader had written it for the first CSR.
-	const native, records = " --api-group=certificates.k8s.io", "/apis/pki.example.test/v1alpha1/issuedcertificates"
+	const (
+		native  = " --api-group=certificates.k8s.io"
+		records = "/apis/pki.example.test/v1alpha1/issuedcertificates"
+	)
 	issue := func(name, flags string) string {
 		t.Helper()
 		files := filepath.Join(t.TempDir(), name)

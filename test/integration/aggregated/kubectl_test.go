@@ -29,7 +29,10 @@ func kubectl(t *testing.T, home, stdin string, arguments ...string) string {
 // kubectl learns about the renamed kinds only through discovery and OpenAPI.
 func TestKubectl(t *testing.T) {
 	in, home := namespace(t), t.TempDir()
-	const sets, requests = "daemonsets." + renamedApps, "certificatesigningrequests." + renamedCertificates
+	const (
+		sets     = "daemonsets." + renamedApps
+		requests = "certificatesigningrequests." + renamedCertificates
+	)
 	daemon := func(image string) string {
 		return `
 apiVersion: apps.pinnace.dev/v1

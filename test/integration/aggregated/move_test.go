@@ -24,7 +24,10 @@ import (
 // takeover sees that cluster's CSRs.
 func TestMoveFromTakeover(t *testing.T) {
 	needTakeover(t)
-	const signer, bundlePath = "move.example/device", "/apis/certificates.k8s.io/v1/clustertrustbundles/move.example:device:devices"
+	const (
+		signer     = "move.example/device"
+		bundlePath = "/apis/certificates.k8s.io/v1/clustertrustbundles/move.example:device:devices"
+	)
 	h := needHost(t)
 	ns := h.newNamespace(t)
 	serving, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})

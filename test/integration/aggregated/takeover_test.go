@@ -47,7 +47,10 @@ func TestTakeover(t *testing.T) {
 	t.Parallel() // this test restarts disruptibleHost, so the other tests that use disruptibleHost must not be parallel
 	h := needHost(t)
 	// These bindings enable kubelet TLS bootstrapping.
-	const createRole, autoApproveRole = "system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
+	const (
+		createRole      = "system:node-bootstrapper"
+		autoApproveRole = "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
+	)
 	for name, grant := range map[string]struct{ group, role string }{
 		"nodes-ask": {bootstrap, createRole}, "nodes-are-approved": {bootstrap, autoApproveRole}, "strangers-ask": {strangers, createRole},
 	} {

@@ -78,7 +78,10 @@ func TestAuthenticatedUser(t *testing.T) {
 		out.Set("Authorization", "Bearer "+token)
 		return out
 	}
-	const refused, unknown = "403 anonymous", "401"
+	const (
+		refused = "403 anonymous"
+		unknown = "401"
+	)
 	for name, test := range map[string]struct {
 		certificate pki.KeyPair
 		header      http.Header

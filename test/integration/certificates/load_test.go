@@ -35,7 +35,8 @@ const (
 	abandonedCSRs = 100_000
 	// Latency is measured in 20 windows of five seconds. The cleaner runs only in alternate windows, so that background noise
 	// affects both sets of results equally.
-	windows, window = 20, 5 * time.Second
+	windows = 20
+	window  = 5 * time.Second
 	// pause is the interval between rounds of four ordinary requests.
 	pause = 20 * time.Millisecond
 )

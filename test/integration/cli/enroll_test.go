@@ -229,7 +229,10 @@ func testTokenCreation(_ *testing.T, s session) {
 }
 
 func testTokenDifferences(t *testing.T, s session) {
-	const limited, unreachable = " --dns=a.test --signer=example.com/limited --duration=", `^Warning: other machines[^\n]*\n`
+	const (
+		limited     = " --dns=a.test --signer=example.com/limited --duration="
+		unreachable = `^Warning: other machines[^\n]*\n`
+	)
 	for duration, warning := range map[string]string{
 		"90d": "Warning: signer example.com/limited would shorten the lifetime to 30d\n",
 		"1h":  "Warning: signer example.com/limited would extend the lifetime to 24h\n",

@@ -43,9 +43,13 @@ func (s session) issuerAndUsages(name string) string {
 
 func testRequestFile(t *testing.T, s session) {
 	const (
-		keyUsage, altNames, extendedUsage = 15, 17, 37
+		keyUsage      = 15
+		altNames      = 17
+		extendedUsage = 37
 
-		server, client, smartCard = "06082b06010505070301", "06082b06010505070302", "060a2b060104018237140202"
+		server    = "06082b06010505070301"
+		client    = "06082b06010505070302"
+		smartCard = "060a2b060104018237140202"
 		// namesWithUPN is a subjectAltName extension with the DNS name n.test and the user principal name n@a.test.
 		namesWithUPN = "3022" + "82066e2e74657374" + "a018060a2b060104018237140203a00a0c086e40612e74657374"
 		custom       = "--signer=example.org/file"
@@ -96,7 +100,10 @@ func testUnusableNames(_ *testing.T, s session) {
 }
 
 func testSecondRequest(t *testing.T, s session) {
-	const request, both = "certificate request @id --approve --dns=a.test,b.test ", "CN=domain-ca [serverAuth clientAuth]"
+	const (
+		request = "certificate request @id --approve --dns=a.test,b.test "
+		both    = "CN=domain-ca [serverAuth clientAuth]"
+	)
 	s.ok("certificate request @id --approve --dns=a.test --signer=example.org/id --usage=server-auth,client-auth", "^Issued")
 	roots := s.read("id-ca.crt")
 	for _, flags := range []string{"", "--signer=example.org/id", "--new-key --key-type=rsa-2048"} {

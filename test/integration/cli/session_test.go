@@ -26,7 +26,10 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-const exitFailure, exitUsage = 1, 2
+const (
+	exitFailure = 1
+	exitUsage   = 2
+)
 
 // session runs client commands as one user, with a directory for their files.
 type session struct {

@@ -22,7 +22,10 @@ func TestCSRConditionRules(t *testing.T) {
 	mayNot := func(verb, kind string) string {
 		return fmt.Sprintf("status.conditions: Forbidden: updates may not %s a condition of type %q", verb, kind)
 	}
-	const onlyTrue, anyOfThree = `supported values: "True"`, `supported values: "False", "True", "Unknown"`
+	const (
+		onlyTrue   = `supported values: "True"`
+		anyOfThree = `supported values: "False", "True", "Unknown"`
+	)
 	tests := map[string]struct {
 		// stored lists the existing conditions, and written lists the conditions in the request. See ts.Condition and
 		// ts.Conditions for the formats.
@@ -254,7 +257,10 @@ func TestCSRConditionFields(t *testing.T) {
 		t.Helper()
 		return ts.MustSend(t, ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, endpoint), ContentType: ts.MergePatch, Body: ts.WithConditions(list...)}, http.StatusOK)
 	}
-	const long, longer = "2001-02-03T04:05:06Z", "2002-02-03T04:05:06Z"
+	const (
+		long   = "2001-02-03T04:05:06Z"
+		longer = "2002-02-03T04:05:06Z"
+	)
 	first := func(fields map[string]any) []any { return []any{fields} }
 
 	t.Run("client-supplied timestamps are stored in UTC and in whole seconds", func(t *testing.T) {

@@ -156,7 +156,10 @@ func TestControllerRevisionDataIsBytes(t *testing.T) {
 	body := func(data string) string {
 		return `{"apiVersion":"apps/v1","kind":"ControllerRevision","metadata":{"name":"r"},"data":` + data + `,"revision":1}`
 	}
-	const blanks, others = `{"spec": {"a": 1}}`, `{ "spec":{"a":1} }`
+	const (
+		blanks = `{"spec": {"a": 1}}`
+		others = `{ "spec":{"a":1} }`
+	)
 	path := ts.RevisionsPath(ns) + "/r"
 	created := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(ns), Body: body(blanks)})
 	wantRevision(t, created, http.StatusCreated, ns)

@@ -37,7 +37,10 @@ func container(text string) ts.Mutation {
 // either the patch as a string, or the patched object.
 func wantPatchRejected(t *testing.T, a ts.Response, value any, cause string) {
 	t.Helper()
-	const beginning, prefix = ` "" is invalid: patch: `, "Invalid value: "
+	const (
+		beginning = ` "" is invalid: patch: `
+		prefix    = "Invalid value: "
+	)
 	message := a.Message()
 	text := strings.TrimSuffix(strings.TrimPrefix(message, beginning+prefix), ": "+cause)
 	if message != beginning+prefix+text+": "+cause {

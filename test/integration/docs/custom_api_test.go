@@ -20,7 +20,10 @@ func TestCustomAPITutorial(t *testing.T) {
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test builds a server")
 	requireTools(t, "bash", "kubectl")
-	const tutorial, serve = "docs/tutorials/custom-api.md", "go run . standalone --data-dir=data"
+	const (
+		tutorial = "docs/tutorials/custom-api.md"
+		serve    = "go run . standalone --data-dir=data"
+	)
 	root, err := filepath.Abs(filepath.Join("..", "..", ".."))
 	require.NoError(t, err)
 	text, err := os.ReadFile(filepath.Join(root, tutorial))

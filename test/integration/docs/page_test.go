@@ -38,7 +38,10 @@ func (p page) run(t *testing.T) string {
 	t.Helper()
 	ts.SkipIfExternal(t, "the page is about Pinnace")
 	requireTools(t, append([]string{"bash", "kubectl"}, p.tools...)...)
-	const start, dataDir = "pinnace standalone ", "--data-dir=.pinnace"
+	const (
+		start   = "pinnace standalone "
+		dataDir = "--data-dir=.pinnace"
+	)
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", p.path))
 	require.NoError(t, err)
 	if p.edit != nil {

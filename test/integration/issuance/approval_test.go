@@ -18,8 +18,10 @@ import (
 )
 
 func TestApproving(t *testing.T) {
-	const bySelf, byBootstrapper = "Approved=True AutoApproved: Auto approving self kubelet client certificate after SubjectAccessReview.",
-		"Approved=True AutoApproved: Auto approving kubelet client certificate after SubjectAccessReview."
+	const (
+		bySelf         = "Approved=True AutoApproved: Auto approving self kubelet client certificate after SubjectAccessReview."
+		byBootstrapper = "Approved=True AutoApproved: Auto approving kubelet client certificate after SubjectAccessReview."
+	)
 	clientUsages, servingUsages := []certificatesv1.KeyUsage{digitalSignature, clientAuth}, []certificatesv1.KeyUsage{digitalSignature, serverAuth}
 	forNode := request{signer: kubeletClient, template: node(), usages: clientUsages}
 	tests := map[string]struct {

@@ -37,7 +37,11 @@ type backdatedCSR struct {
 }
 
 func TestCleaning(t *testing.T) {
-	const approved, denied, failed = certificatesv1.CertificateApproved, certificatesv1.CertificateDenied, certificatesv1.CertificateFailed
+	const (
+		approved = certificatesv1.CertificateApproved
+		denied   = certificatesv1.CertificateDenied
+		failed   = certificatesv1.CertificateFailed
+	)
 	tests := map[string]backdatedCSR{
 		"pending for 23 hours":              {age: 23 * time.Hour},
 		"pending for 25 hours":              {age: 25 * time.Hour, wantDeleted: true},

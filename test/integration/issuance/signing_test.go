@@ -156,7 +156,10 @@ func withURI(r *x509.CertificateRequest)   { r.URIs = []*url.URL{{Scheme: "spiff
 
 func kubeletClientSignings() map[string]signing {
 	usages := []certificatesv1.KeyUsage{digitalSignature, clientAuth}
-	const subject, otherUsages = "subject CN=system:node:a,O=system:nodes", "usages did not match [client auth digital signature key encipherment]"
+	const (
+		subject     = "subject CN=system:node:a,O=system:nodes"
+		otherUsages = "usages did not match [client auth digital signature key encipherment]"
+	)
 	return map[string]signing{
 		"a node": {request{template: node(), usages: usages}, []string{subject, "names", "usages digitalSignature clientAuth", signingKey, "life 8760h0m0s"}},
 		"a node with an RSA key, for an hour": {
@@ -183,7 +186,10 @@ func kubeletClientSignings() map[string]signing {
 
 func kubeletServingSignings() map[string]signing {
 	usages := []certificatesv1.KeyUsage{digitalSignature, serverAuth}
-	const subject, otherUsages = "subject CN=system:node:a,O=system:nodes", "usages did not match [digital signature key encipherment server auth]"
+	const (
+		subject     = "subject CN=system:node:a,O=system:nodes"
+		otherUsages = "usages did not match [digital signature key encipherment server auth]"
+	)
 	return map[string]signing{
 		// The CA expires before the default lifetime of one year ends, so the certificate expires together with the CA.
 		"a node": {

@@ -132,7 +132,10 @@ func TestCustomResources(t *testing.T) {
 }
 
 func testCustomDiscovery(t *testing.T, w widgets) {
-	const description, v3 = "The size of a widget.", "/openapi/v3/apis/discovery.example.com/v1"
+	const (
+		description = "The size of a widget."
+		v3          = "/openapi/v3/apis/discovery.example.com/v1"
+	)
 	wantGroups := func(listed bool) {
 		t.Helper()
 		for _, legacy := range []bool{false, true} {
@@ -383,7 +386,10 @@ func TestCustomResourcesInExternalEtcd(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can read")
-	const definitionsKey, authorityKey = "/registry/apiextensions.k8s.io/customresourcedefinitions/", "/registry/keyrings.pinnace.dev/widgets/a"
+	const (
+		definitionsKey = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
+		authorityKey   = "/registry/keyrings.pinnace.dev/widgets/a"
+	)
 	etcd, file := ts.StartEtcd(t), filepath.Join(t.TempDir(), "encryption.yaml")
 	ts.WriteFile(t, file, strings.Replace(encryption(keys("aesgcm", "a", firstSecret)), "certificatesigningrequests.certificates.k8s.io", "widgets.example.com", 1))
 	// Store an established CRD whose objects would share their keys with the server's own data. The API rejects such a CRD.

@@ -173,7 +173,10 @@ func hostilePatch(namespace, contentType, body string, want int) hostileRequest 
 }
 
 func oversized(namespace string) map[string]hostileRequest {
-	const before, after = `{"metadata":{"name":"x","annotations":{"a":"`, `"}}}`
+	const (
+		before = `{"metadata":{"name":"x","annotations":{"a":"`
+		after  = `"}}}`
+	)
 	tooLarge := before + strings.Repeat("x", bodyLimit+1-len(before)-len(after)) + after
 	var bomb bytes.Buffer
 	packer := gzip.NewWriter(&bomb)
@@ -226,7 +229,10 @@ func nested(namespace string) map[string]hostileRequest {
 
 func manyOperations(namespace string) map[string]hostileRequest {
 	repeat := func(count int, operation string) string { return strings.Repeat(operation+",", count-1) + operation }
-	const test, copied = `{"op":"test","path":"/kind","value":"DaemonSet"}`, `{"op":"copy","from":"/x/0","path":"/x/-"}`
+	const (
+		test   = `{"op":"test","path":"/kind","value":"DaemonSet"}`
+		copied = `{"op":"copy","from":"/x/0","path":"/x/-"}`
+	)
 	doubling := `{"op":"add","path":"/metadata/annotations","value":{"a":"` + strings.Repeat("x", 1000) + `"}}`
 	for i := range 40 {
 		doubling += fmt.Sprintf(`,{"op":"copy","from":"/metadata","path":"/metadata/x%d"}`, i)
@@ -401,7 +407,11 @@ func long(namespace string) map[string]hostileRequest {
 // highCardinality tries to create many metric series. It sends 100,000 label keys, and a distinct path, method and client in each
 // request.
 func highCardinality(t *testing.T, config *rest.Config) {
-	const requests, each, mark = 100, 1000, "distinct"
+	const (
+		requests = 100
+		each     = 1000
+		mark     = "distinct"
+	)
 	before := len(metrics(t, config))
 	for i := range requests {
 		name := mark + strconv.Itoa(i)

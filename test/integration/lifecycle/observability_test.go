@@ -410,7 +410,10 @@ func TestExpiryMetrics(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the metric is specific to Pinnace")
 	config := ts.StartProcess(t, t.TempDir()).Config
-	const metric, day = "pinnace_serving_certificate_expiration_timestamp_seconds", 24 * 60 * 60
+	const (
+		metric = "pinnace_serving_certificate_expiration_timestamp_seconds"
+		day    = 24 * 60 * 60
+	)
 	for kind, days := range map[string]float64{"serving": 365, "admin": 365, "ca": 3650} {
 		require.Poll(t, func() string {
 			end, found := total(metrics(t, config), metric, `kind="`+kind+`"`)

@@ -190,7 +190,10 @@ func TestUnreadListLosesItsSeats(t *testing.T) {
 func TestOpenFileLimit(t *testing.T) {
 	t.Parallel()
 	ts.SkipUnlessLinux(t, "/proc")
-	const limit, reserve = 256, 32
+	const (
+		limit   = 256
+		reserve = 32
+	)
 	p := startAfter(t, fmt.Sprint("ulimit -n ", limit))
 	established := &rest.Config{Host: p.Config.Host, Transport: separateClient(t, p.Config).Transport}
 	wantSigning(t, established)

@@ -23,7 +23,10 @@ func TestUndecodableObject(t *testing.T) {
 		t.Fatal(err)
 	}
 	const collection = "/apis/apps/v1/namespaces/default/daemonsets"
-	const bad, good = collection + "/bad", collection + "/good"
+	const (
+		bad  = collection + "/bad"
+		good = collection + "/good"
+	)
 	const ignore = "?ignoreStoreReadErrorWithClusterBreakingPotential=true"
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPost, Path: collection, Body: map[string]any{
 		"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": map[string]any{"name": "good"},

@@ -17,7 +17,10 @@ import (
 )
 
 func TestChartSchedulesBackups(t *testing.T) {
-	const schedule, volume = "--set=backup.schedule=@daily", "--set=backup.volume.persistentVolumeClaim.claimName=backups"
+	const (
+		schedule = "--set=backup.schedule=@daily"
+		volume   = "--set=backup.volume.persistentVolumeClaim.claimName=backups"
+	)
 	var job batchv1.CronJob
 	var role rbacv1.Role
 	manifests := renderChart(t, schedule, volume, "--set=backup.keep=0,daemonSetNamespaces={demo},defaultSigner=false",

@@ -51,7 +51,11 @@ func TestChartDefaultSignerMatchesStandalone(t *testing.T) {
 func TestChartAddsDefaultSigner(t *testing.T) {
 	t.Parallel()
 	const own = `--set-json=signersConfig={"authorities":[{"name":"AUTHORITY"}],"signers":[{"signerName":"SIGNER","authority":"AUTHORITY"}]}`
-	const serving, client, peer = signers.ServingSignerName, signers.ClientSignerName, signers.PeerSignerName
+	const (
+		serving = signers.ServingSignerName
+		client  = signers.ClientSignerName
+		peer    = signers.PeerSignerName
+	)
 	configure := func(signer, authority string) string {
 		return strings.NewReplacer("SIGNER", signer, "AUTHORITY", authority).Replace(own)
 	}

@@ -76,7 +76,10 @@ const issuedOutcome = "Issued"
 // A user gets the same from a CertificateIssuance as from creating a CSR and then trying to approve it.
 func TestDirectIssuanceMatchesCSRs(t *testing.T) {
 	t.Parallel()
-	const seed, rounds = 1, 150
+	const (
+		seed   = 1
+		rounds = 150
+	)
 	s := start(t, &envtest.Environment{Args: []string{"--enable-admission-plugins=NodeRestriction", signersFlag(t, constrainedSigners(t))}})
 	s.allow(t, "system:authenticated", mayRequest)
 	s.allow(t, "approvers", mayUpdateApproval, mayApprove("example.com/*", loginSigner, "other.example/web"))

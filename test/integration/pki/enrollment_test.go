@@ -39,7 +39,9 @@ import (
 )
 
 const (
-	deviceSigner, renewingSigner, slowSigner = "example.com/device", "example.com/renewing", "example.com/slow"
+	deviceSigner   = "example.com/device"
+	renewingSigner = "example.com/renewing"
+	slowSigner     = "example.com/slow"
 
 	enrollmentSigners = `
 authorities: [{name: devices}, {name: leaked}]

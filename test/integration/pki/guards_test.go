@@ -34,7 +34,8 @@ import (
 )
 
 const (
-	csrs, issuances = "certificatesigningrequests", "certificateissuances"
+	csrs      = "certificatesigningrequests"
+	issuances = "certificateissuances"
 
 	guardSigners = `
 authorities: [{name: devices}]

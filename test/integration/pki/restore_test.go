@@ -173,7 +173,10 @@ func TestRestoreSaysWhatMayComeBack(t *testing.T) {
 	s := startRestorableServer(t, signersFlag(t, "authorities: [{name: devices}]"))
 	archive := s.backUp(t)
 	s.kill(t)
-	const revoked, retired = "certificates that were revoked after the backup", "CA keys that were retired"
+	const (
+		revoked = "certificates that were revoked after the backup"
+		retired = "CA keys that were retired"
+	)
 
 	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "etcd/member/snap/db"), bytes.Repeat([]byte("garbage "), 8192), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "pki/rotation.json"), []byte("garbage"), 0o600))
@@ -211,7 +214,10 @@ func snapshotIn(t *testing.T, archive string) []byte {
 
 func TestBackupHasNoPlaintextOfEncryptedSecrets(t *testing.T) {
 	t.Parallel()
-	const plaintext, count = "correct horse battery staple", 20
+	const (
+		plaintext = "correct horse battery staple"
+		count     = 20
+	)
 	secret := func(n int) *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("secret-", n)}, StringData: map[string]string{"password": strings.Repeat(plaintext, n*n)}}
 	}

@@ -34,7 +34,9 @@ import (
 )
 
 const (
-	pending, active, retiring = pkiv1alpha1.KeyPending, pkiv1alpha1.KeyActive, pkiv1alpha1.KeyRetiring
+	pending  = pkiv1alpha1.KeyPending
+	active   = pkiv1alpha1.KeyActive
+	retiring = pkiv1alpha1.KeyRetiring
 
 	// Formats of CertificateAuthority spec patches, for use with patchAuthority.
 	rotateLater = `{"rotateKeyID":%q,"publishFor":"1h"}`

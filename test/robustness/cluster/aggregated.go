@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	serviceNamespace, serviceName = "pinnace-system", "pinnace"
+	serviceNamespace = "pinnace-system"
+	serviceName      = "pinnace"
 
 	signersConfig = `
 apiVersion: pinnace.dev/v1alpha1

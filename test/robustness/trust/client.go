@@ -35,7 +35,8 @@ const (
 	// requestTimeout is the time limit for one attempt of a request. A timeout alone is never a violation.
 	requestTimeout = 15 * time.Second
 
-	signersFile, auditFile = "signers.yaml", "audit.log"
+	signersFile = "signers.yaml"
+	auditFile   = "audit.log"
 )
 
 type replica struct {

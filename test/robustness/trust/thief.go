@@ -221,7 +221,12 @@ func stealReusedKey(r *run) error {
 // stealKeyAmongRecords revokes a stolen key while reading all records takes longer than a request may. Large records
 // on a slow link to etcd have that effect sooner than a million ordinary ones.
 func stealKeyAmongRecords(r *run) error {
-	const records, recordBytes, readSeconds, timeoutSeconds = 16, 200 << 10, 25, 15
+	const (
+		records        = 16
+		recordBytes    = 200 << 10
+		readSeconds    = 25
+		timeoutSeconds = 15
+	)
 	p := r.anyReplica()
 	for range records {
 		record := unrelatedRecord(recordBytes)

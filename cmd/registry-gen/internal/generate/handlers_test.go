@@ -81,7 +81,10 @@ func TestMethodsDetermineVerbs(t *testing.T) {
 
 func TestHandlerProblems(t *testing.T) {
 	t.Parallel()
-	const declared, written = resourceFile + ":11: ", handlersFile + ":8: "
+	const (
+		declared = resourceFile + ":11: "
+		written  = handlersFile + ":8: "
+	)
 	const wantSpin = "expected func (Handlers) SpinUp(context.Context, *v1.Widget, *v1.Spin) (*v1.Widget, error)"
 	one := func(marker, method, position, text string) problemCase {
 		return problemCase{files: withHandlers([]string{marker}, method), want: []string{position + marker + ": " + text}}

@@ -167,7 +167,10 @@ func TestSignerNameIndex(t *testing.T) {
 	cachermetrics.Register()
 	endpoint := openCertificateSigningRequests(t)
 	store := endpoint.Store
-	const all, robots = 12, 4
+	const (
+		all    = 12
+		robots = 4
+	)
 	for i := range all {
 		signer := other
 		if i < robots {

@@ -82,7 +82,10 @@ func (c *goawayConn) sendGoAway() error {
 		return nil
 	}
 	c.goAwaySent = true
-	const payload, noError = 8, 0
+	const (
+		payload = 8
+		noError = 0
+	)
 	frame := make([]byte, 0, frameHeaderLen+payload)
 	frame = append(frame, 0, 0, payload, byte(http2.FrameGoAway), 0, 0, 0, 0, 0)
 	// Send the highest possible last stream ID, which tells the client that all in-flight streams will be served.

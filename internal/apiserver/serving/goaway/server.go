@@ -82,7 +82,10 @@ func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Conf
 		return nil, err
 	}
 	// The same limits as in k8s.io/apiserver.
-	const idle, upload = 90 * time.Second, 256 << 10
+	const (
+		idle   = 90 * time.Second
+		upload = 256 << 10
+	)
 	streams := cmp.Or(info.HTTP2MaxStreamsPerConnection, 100)
 	s.server = &http.Server{
 		Handler: generic.Handler, TLSConfig: tlsConfig(ctx, info), MaxHeaderBytes: 1 << 20, IdleTimeout: idle, ReadHeaderTimeout: 32 * time.Second,

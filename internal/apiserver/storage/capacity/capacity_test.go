@@ -90,7 +90,10 @@ func (d *fakeDatabase) Defragment(context.Context) error {
 
 func TestQuota(t *testing.T) {
 	t.Parallel()
-	const mib, quota = 1 << 20, 1024 << 20
+	const (
+		mib   = 1 << 20
+		quota = 1024 << 20
+	)
 	for name, tt := range map[string]struct {
 		config                 Config
 		status                 etcd.Status

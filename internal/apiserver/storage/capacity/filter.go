@@ -25,7 +25,8 @@ const (
 	// Requests for objects of up to smallBytes are limited only by API Priority and Fairness.
 	smallBytes = 8 << 10
 	// readCopies and writeCopies estimate how many copies of an object are in memory at the peak of a read or a write request.
-	readCopies, writeCopies = 5, 12
+	readCopies  = 5
+	writeCopies = 12
 	// maxBodyBytes is the size that is assumed for a request body of unknown length.
 	maxBodyBytes = 3 << 20
 	// queuedBodyBytes is how much of a request body the HTTP/2 server buffers while the request is queued.

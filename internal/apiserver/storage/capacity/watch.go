@@ -28,13 +28,16 @@ const (
 
 	// eventCopies is how many copies of an object a watch holds until its client has read the event. initialCopies is the
 	// equivalent for initial events. It is higher because the watch cache also queues copies of the objects that follow.
-	eventCopies, initialCopies = 5, 20
+	eventCopies   = 5
+	initialCopies = 20
 	// These estimates apply to a watch that is not served by a watch cache. Such a watch has its own etcd watch, decoders and
 	// queues.
-	uncachedCopies, uncachedWatchBytes = 200, 512 << 10
+	uncachedCopies     = 200
+	uncachedWatchBytes = 512 << 10
 	// The initial events are considered complete when no event has arrived for initialPause. A client must read each initial
 	// event within stallTimeout.
-	initialPause, stallTimeout = 100 * time.Millisecond, 5 * time.Second
+	initialPause = 100 * time.Millisecond
+	stallTimeout = 5 * time.Second
 )
 
 // admitWatch reserves memory for a watch. Whichever limit is exceeded, it returns 429, because that status makes informers back

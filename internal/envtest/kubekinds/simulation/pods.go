@@ -30,7 +30,8 @@ const (
 )
 
 const (
-	reason, invalidAnnotation = "Simulated", "InvalidAnnotation"
+	reason            = "Simulated"
+	invalidAnnotation = "InvalidAnnotation"
 	// podRange is reserved for tests by RFC 2544.
 	podRange = "198.18.0.0/16"
 )

@@ -37,7 +37,8 @@ import (
 const (
 	pemContentType = "application/x-pem-file"
 	// These limits bound the signatures that one import checks.
-	maxImportBytes, maxImportCertificates = 128 << 10, 20
+	maxImportBytes        = 128 << 10
+	maxImportCertificates = 20
 )
 
 // Intermediates serves the subresources "csr" and "import", which put a CA under another one. They are not fields of

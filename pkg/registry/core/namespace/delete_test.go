@@ -83,7 +83,10 @@ type outcome struct {
 
 func TestDeleteAsUpstream(t *testing.T) {
 	t.Parallel()
-	const orphan, foreground = metav1.FinalizerOrphanDependents, metav1.FinalizerDeleteDependents
+	const (
+		orphan     = metav1.FinalizerOrphanDependents
+		foreground = metav1.FinalizerDeleteDependents
+	)
 	refuse := func(context.Context, runtime.Object) error {
 		return apierrors.NewForbidden(schema.GroupResource{Resource: "namespaces"}, "x", errors.New("this namespace may not be deleted"))
 	}

@@ -29,8 +29,9 @@ import (
 
 const (
 	// patience is how long a watch may take to deliver a change, and checkTimeout bounds each check.
-	patience, checkTimeout = 15 * time.Second, 2 * time.Minute
-	writers                = 8
+	patience     = 15 * time.Second
+	checkTimeout = 2 * time.Minute
+	writers      = 8
 	// colorLabel is the label that the selectors of the checks use.
 	colorLabel = "storetest.pinnace.dev/color"
 )

@@ -23,7 +23,10 @@ import (
 )
 
 // minExpirationSeconds is the minimum of a CSR.
-const minExpirationSeconds, maxNames = 600, 1000
+const (
+	minExpirationSeconds = 600
+	maxNames             = 1000
+)
 
 // Strategy makes a credential's spec immutable, and keeps users from changing its status.
 type Strategy struct {

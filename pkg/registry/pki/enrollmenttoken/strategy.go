@@ -26,8 +26,9 @@ import (
 
 const (
 	// minExpirationSeconds is the minimum of a CSR.
-	minExpirationSeconds  = 600
-	maxSANs, maxNameBytes = 1000, 4096
+	minExpirationSeconds = 600
+	maxSANs              = 1000
+	maxNameBytes         = 4096
 )
 
 var hashPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
