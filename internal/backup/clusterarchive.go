@@ -110,7 +110,8 @@ func (a *archiveReader) readCluster(ctx context.Context, handleObject func(objec
 			return contents, a.verifyEnd()
 		}
 		secret, isSecret := strings.CutPrefix(header.Name, secretsDir)
-		if header.Typeflag != tar.TypeReg || header.Size > maxFileBytes || !isSecret && !strings.HasPrefix(header.Name, objectsDir) {
+		knownDir := isSecret || strings.HasPrefix(header.Name, objectsDir)
+		if header.Typeflag != tar.TypeReg || header.Size > maxFileBytes || !knownDir {
 			return Contents{}, damagedArchiveError(fmt.Errorf("unexpected entry %q", header.Name))
 		}
 		content, err := io.ReadAll(io.TeeReader(a, a.sums.add(header.Name)))

@@ -49,8 +49,9 @@ func (c caComparison) publishesCurrentCA(kv *mvccpb.KeyValue, sameDatabase bool)
 		return slices.Contains(c.current, name)
 	case trustBundles: // server-managed bundles are named <signer>:<authority> and have the label below
 		authority := name[strings.LastIndex(name, ":")+1:]
-		return (slices.Contains(c.current, authority) || sameDatabase && !slices.Contains(c.outdated, authority)) &&
-			(encryptedValue.Match(kv.Value) || bytes.Contains(kv.Value, []byte("pki.pinnace.dev/authority")))
+		stillValid := sameDatabase && !slices.Contains(c.outdated, authority)
+		mayBeManaged := encryptedValue.Match(kv.Value) || bytes.Contains(kv.Value, []byte("pki.pinnace.dev/authority"))
+		return mayBeManaged && (slices.Contains(c.current, authority) || stillValid)
 	}
 	return false
 }

@@ -30,7 +30,8 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	custom := readCustomPrefixes(dir)
 	isRelevant := func(key string) bool {
 		isToken := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || rollback.IsACMEGrant(key)
-		return key == rollback.HoldKey || isToken && !custom.contains(key)
+		isBuiltInToken := isToken && !custom.contains(key)
+		return key == rollback.HoldKey || isBuiltInToken
 	}
 	restored, replaced := map[string]*mvccpb.KeyValue{}, map[string]*mvccpb.KeyValue{}
 	err := dbfile.Read(dir, isRelevant, func(kv *mvccpb.KeyValue) { restored[string(kv.Key)] = kv })

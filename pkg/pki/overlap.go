@@ -56,6 +56,6 @@ func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 // key of the CA that Pinnace generated.
 func isOwnIssuer(certificate, ca *x509.Certificate) bool {
 	const authority = "pinnace"
-	return certificate.Issuer.String() == ca.Subject.String() ||
-		keyring.IsGeneratedName(certificate.Issuer, authority) && keyring.IsGeneratedName(ca.Subject, authority)
+	bothGenerated := keyring.IsGeneratedName(certificate.Issuer, authority) && keyring.IsGeneratedName(ca.Subject, authority)
+	return certificate.Issuer.String() == ca.Subject.String() || bothGenerated
 }

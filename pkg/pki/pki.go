@@ -227,7 +227,9 @@ func (s *store) loadAuthority() (pair, error) {
 		return found, err
 	}
 	// A certificate without a key usage extension is unrestricted (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
-	if cert := found.Certificate; !cert.IsCA || cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0 {
+	usage := found.Certificate.KeyUsage
+	maySign := usage == 0 || usage&x509.KeyUsageCertSign != 0
+	if !found.Certificate.IsCA || !maySign {
 		return pair{}, fmt.Errorf("%s is not a CA certificate: %s", found.certFile, invalidCAHint)
 	}
 	return found, nil

@@ -79,7 +79,8 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 		required = append(required, permission{"create", ""}, permission{"update", source.Name})
 	}
 	// Setting an owner reference requires delete permission, because it can make the garbage collector delete the DaemonSet.
-	if len(source.OwnerReferences) > 0 && (adopting || old != nil && !apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)) {
+	changesOwners := old != nil && !apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)
+	if len(source.OwnerReferences) > 0 && (adopting || changesOwners) {
 		required = append(required, permission{"delete", source.Name})
 	}
 	if a.GetSubresource() == "" || adopting {

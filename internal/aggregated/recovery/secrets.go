@@ -196,9 +196,11 @@ func (p *secretPlan) newWrite(ctx context.Context, name string, archived *corev1
 func (p *secretPlan) keepsReplacement(present, archived *corev1.Secret) bool {
 	installed, created := p.service.CreationTimestamp.Time, present.CreationTimestamp.Time
 	// "helm uninstall" deletes the Service, but keeps the database and the Secrets.
-	sameInstallation := installed.Before(p.backupTime) || p.sameDatabase && created.Before(installed)
+	survivedReinstall := p.sameDatabase && created.Before(installed)
+	sameInstallation := installed.Before(p.backupTime) || survivedReinstall
+	recreatedSinceBackup := sameInstallation && !created.Before(p.backupTime)
 	restoredBefore := slices.Contains(strings.Fields(p.service.Annotations[restoredAnnotation]), string(archived.UID))
-	return !p.exact && (present.UID == archived.UID || restoredBefore || sameInstallation && !created.Before(p.backupTime))
+	return !p.exact && (present.UID == archived.UID || restoredBefore || recreatedSinceBackup)
 }
 
 func (p *secretPlan) planCA(authority string, archived archivedCA, w secretWrite) error {

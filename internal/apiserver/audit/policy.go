@@ -42,8 +42,9 @@ func (c Config) loadPolicy(ctx context.Context) (*auditinternal.Policy, error) {
 
 func (c Config) strict() bool {
 	log, webhook := c.Options.LogOptions, c.Options.WebhookOptions
-	return log.Path != "" && log.BatchOptions.Mode == genericoptions.ModeBlockingStrict ||
-		webhook.ConfigFile != "" && webhook.BatchOptions.Mode == genericoptions.ModeBlockingStrict
+	strictLog := log.Path != "" && log.BatchOptions.Mode == genericoptions.ModeBlockingStrict
+	strictWebhook := webhook.ConfigFile != "" && webhook.BatchOptions.Mode == genericoptions.ModeBlockingStrict
+	return strictLog || strictWebhook
 }
 
 func omitsRequestReceived(p *auditinternal.Policy) bool {

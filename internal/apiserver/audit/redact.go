@@ -83,7 +83,8 @@ func isGrantedRead(event *auditinternal.Event) bool {
 		return false
 	}
 	status := event.ResponseStatus
-	return status == nil || status.Code != http.StatusUnauthorized && status.Code != http.StatusForbidden
+	denied := status != nil && (status.Code == http.StatusUnauthorized || status.Code == http.StatusForbidden)
+	return !denied
 }
 
 // redactBody returns body without private keys. A body that is not JSON is replaced by null.

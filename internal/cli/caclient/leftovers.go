@@ -77,7 +77,8 @@ func (r Removal) CheckBundles(bundles []PublishedBundle) error {
 		if slices.ContainsFunc(bundle.roots, func(root *x509.Certificate) bool {
 			id := certid.Key(root)
 			current := slices.ContainsFunc(r.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.ID == id })
-			return slices.Contains(removed, id) || bundle.Authority == r.Name && r.Status.Generated && !current && keyring.IsGeneratedName(root.Subject, r.Name)
+			removedEarlier := !current && bundle.Authority == r.Name && r.Status.Generated && keyring.IsGeneratedName(root.Subject, r.Name)
+			return slices.Contains(removed, id) || removedEarlier
 		}) {
 			errs = append(errs, fmt.Errorf(`a bundle that the server does not maintain still trusts a removed key of CA %s; edit it, or run "kubectl delete %s"`, r.Name, bundle.Ref))
 		}

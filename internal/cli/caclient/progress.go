@@ -40,7 +40,8 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 		if record.Spec.SelfRenewal != nil {
 			series = record.Spec.SelfRenewal.Origin
 		}
-		if !fromCA || state == pkiv1alpha1.StateRevoked || state == pkiv1alpha1.StateExpired && record.Spec.SelfRenewal == nil {
+		lapsed := state == pkiv1alpha1.StateExpired && record.Spec.SelfRenewal == nil
+		if !fromCA || state == pkiv1alpha1.StateRevoked || lapsed {
 			return nil
 		}
 		found := certificate{newIssuance(record, state).key, record.CreationTimestamp.Time, state == pkiv1alpha1.StateValid, moved}

@@ -187,8 +187,12 @@ func (a *Authorities) newServerRootSince(ctx context.Context, plan Removal) (tim
 	// Without a client certificate, the user may be behind a proxy that hides the certificate that machines see.
 	config := a.client.Config
 	mayBeHidden := plan.Name == signers.OwnAuthority && config.CertFile == "" && len(config.CertData) == 0
-	if err != nil || active == nil || RootOf(chain, roots) == nil && !mayBeHidden {
+	if err != nil || active == nil {
 		return time.Time{}, err
+	}
+	mayCertifyServer := mayBeHidden || RootOf(chain, roots) != nil
+	if !mayCertifyServer {
+		return time.Time{}, nil
 	}
 	return active.NotBefore.Add(certgen.Backdate), nil
 }

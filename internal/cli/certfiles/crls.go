@@ -183,7 +183,8 @@ func parseCRLs(content []byte) (crls []*x509.RevocationList, intact bool) {
 			crls = append(crls, crl)
 		}
 	}
-	return crls, len(content) == 0 || len(crls) > 0 && len(crls) == bytes.Count(content, []byte("-----BEGIN "))
+	allParsed := len(crls) > 0 && len(crls) == bytes.Count(content, []byte("-----BEGIN "))
+	return crls, len(content) == 0 || allParsed
 }
 
 // parseVersion1CRL reads the issuer and the validity of a CRL that crypto/x509 rejects, but "openssl ca -gencrl" writes by default.
@@ -230,6 +231,9 @@ func sameEntries(a, b *x509.RevocationList) bool {
 func isAsGood(stored, latest *x509.RevocationList, now time.Time) bool {
 	lifetime := latest.NextUpdate.Sub(latest.ThisUpdate)
 	isFresh := now.Sub(stored.ThisUpdate) < lifetime/4 && stored.NextUpdate.Sub(now) > lifetime*2/3
-	return bytes.Equal(stored.Raw, latest.Raw) || bytes.Equal(stored.RawIssuer, latest.RawIssuer) &&
-		bytes.Equal(stored.AuthorityKeyId, latest.AuthorityKeyId) && sameEntries(stored, latest) && isFresh
+	if bytes.Equal(stored.Raw, latest.Raw) {
+		return true
+	}
+	sameIssuer := bytes.Equal(stored.RawIssuer, latest.RawIssuer) && bytes.Equal(stored.AuthorityKeyId, latest.AuthorityKeyId)
+	return sameIssuer && isFresh && sameEntries(stored, latest)
 }

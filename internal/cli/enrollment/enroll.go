@@ -63,7 +63,8 @@ func (o *Options) openSession(
 	}
 	name := credentials.Token.Name
 	s, err := o.readToken(ctx, server, credentials.Token)
-	isSpent := apierrors.IsUnauthorized(err) || err == nil && s.token.Status.UseTime != nil
+	isUsed := err == nil && s.token.Status.UseTime != nil
+	isSpent := isUsed || apierrors.IsUnauthorized(err)
 	if installed == nil || !isSpent {
 		return s, o.explainTokenError(err, name)
 	}
@@ -78,7 +79,7 @@ func (o *Options) openSession(
 		}
 	}
 	if leaf, first := installed[0], s.yielded; err == nil && first != nil &&
-		(leaf.Equal(first) || certfiles.SameKey(leaf.PublicKey, first.PublicKey) && leaf.NotBefore.After(first.NotBefore)) {
+		(leaf.Equal(first) || isRenewalOf(leaf, first)) {
 		err = o.allowUnknownRevocation(s.client.Groups()[0].CheckRevocation(ctx, installed, nil))
 		if isRevoked(err) || time.Now().After(leaf.NotAfter) {
 			err = apierrors.NewUnauthorized("token " + name + " was already used, and its certificate is revoked or has expired")
@@ -128,11 +129,16 @@ func (o Options) explainTokenError(err error, name string) error {
 	return fmt.Errorf("%w\nget a new token with \"%s token create\"", err, o.Program)
 }
 
+func isRenewalOf(certificate, first *x509.Certificate) bool {
+	return certfiles.SameKey(certificate.PublicKey, first.PublicKey) && certificate.NotBefore.After(first.NotBefore)
+}
+
 // refuseUsed fails if the token has been used, unless that was for the given key. The response was then lost, and the server
 // returns the same certificate again. The key may be nil.
 func (o Options) refuseUsed(s tokenSession, key crypto.PublicKey) error {
 	status := s.token.Status
-	if status.UseTime == nil || s.yielded != nil && certfiles.SameKey(key, s.yielded.PublicKey) {
+	usedForThisKey := s.yielded != nil && certfiles.SameKey(key, s.yielded.PublicKey)
+	if status.UseTime == nil || usedForThisKey {
 		return nil
 	}
 	return fmt.Errorf("token %s was already used at %s, for certificate %s\nif that was not you, have the certificate revoked; get a new token with \"%s token create\"",

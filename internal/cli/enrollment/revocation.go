@@ -62,7 +62,8 @@ func isRevoked(err error) bool {
 // needsNewKey reports whether err means that the certificate is revoked or the key is compromised, so a retry needs a new key.
 func needsNewKey(err error) bool {
 	refusal, refused := errors.AsType[*caclient.RefusedError](err)
-	return isRevoked(err) || refused && refusal.KeyCompromised
+	compromised := refused && refusal.KeyCompromised
+	return isRevoked(err) || compromised
 }
 
 // allowUnknownRevocation prints a message and returns nil if err is ErrRevocationUnknown. It returns other errors unchanged.

@@ -64,7 +64,8 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 		}
 		for _, signer := range bundles.Signers() {
 			roots := bundles.Roots(signer)
-			if caclient.RootOf(chain, roots) != nil || former != nil && isOtherGeneration(former, roots) && caclient.RootOf(stored, roots) != nil {
+			fromRetiredKey := former != nil && isOtherGeneration(former, roots) && caclient.RootOf(stored, roots) != nil
+			if caclient.RootOf(chain, roots) != nil || fromRetiredKey {
 				candidates = append(candidates, signer)
 			}
 		}

@@ -149,7 +149,9 @@ func (t TokenRequest) identifyServer(ctx context.Context, client *caclient.Clien
 
 func isLocal(host string) bool {
 	ip, err := netip.ParseAddr(host)
-	return err == nil && (ip.Unmap().IsLoopback() || ip.IsUnspecified()) || strings.HasSuffix("."+strings.ToLower(strings.TrimSuffix(host, ".")), ".localhost")
+	localIP := err == nil && (ip.Unmap().IsLoopback() || ip.IsUnspecified())
+	localName := strings.HasSuffix("."+strings.ToLower(strings.TrimSuffix(host, ".")), ".localhost")
+	return localIP || localName
 }
 
 // describeCertificate returns the part of the token's spec that describes its certificate. It requests that certificate in a dry

@@ -35,7 +35,8 @@ type orderedCertificate struct {
 // findCertificate finds no certificate that was requested in another way.
 func (s *Server) findCertificate(ctx context.Context, serial string) (orderedCertificate, error) {
 	record, err := get[*pkiv1alpha1.IssuedCertificate](ctx, s.backend.Records, serial, "")
-	if apierrors.IsNotFound(err) || err == nil && record.Spec.Request.ACMEAccount == "" {
+	notOrdered := err == nil && record.Spec.Request.ACMEAccount == ""
+	if apierrors.IsNotFound(err) || notOrdered {
 		return orderedCertificate{}, errNoCertificate()
 	} else if err != nil {
 		return orderedCertificate{}, err
@@ -155,8 +156,9 @@ func (s *Server) authorizeRevocation(r *signedRequest, found orderedCertificate,
 		_, name, _ := strings.Cut(san, ":")
 		names = append(names, strings.ToLower(name))
 	}
-	if found.record.Spec.Request.ACMEAccount == r.account.Name ||
-		r.credential.Spec.SignerName == found.record.Spec.SignerName && checkNames(r.credential, names) == nil {
+	orderedIt := found.record.Spec.Request.ACMEAccount == r.account.Name
+	mayOrderIt := r.credential.Spec.SignerName == found.record.Spec.SignerName && checkNames(r.credential, names) == nil
+	if orderedIt || mayOrderIt {
 		return nil
 	}
 	return forbidden("this certificate belongs to another account")

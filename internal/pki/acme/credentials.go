@@ -129,7 +129,8 @@ func (s *Server) credentialOf(ctx context.Context, account *pkiv1alpha1.ACMEAcco
 		return nil, forbidden("account %s is deactivated", account.Name)
 	}
 	credential, err := s.credentials.getAt(ctx, account.Spec.CredentialName, source)
-	if apierrors.IsNotFound(err) || err == nil && credential.UID != account.Spec.CredentialUID {
+	nameReused := err == nil && credential.UID != account.Spec.CredentialUID
+	if apierrors.IsNotFound(err) || nameReused {
 		return nil, forbidden("credential %s was withdrawn", account.Spec.CredentialName)
 	} else if err != nil {
 		return nil, err

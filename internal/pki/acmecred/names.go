@@ -36,7 +36,8 @@ func ValidatePattern(pattern string) error {
 	if network, err := netip.ParsePrefix(pattern); err == nil && network == network.Masked() && IsIP(network.Addr().String()) {
 		return nil
 	}
-	if IsIP(pattern) || !strings.HasPrefix(pattern, ".*") && IsDNSName(strings.TrimPrefix(pattern, ".")) {
+	isDNSPattern := !strings.HasPrefix(pattern, ".*") && IsDNSName(strings.TrimPrefix(pattern, "."))
+	if IsIP(pattern) || isDNSPattern {
 		return nil
 	}
 	return errors.New("must be a lowercase DNS name, *.DOMAIN, .DOMAIN, an IP address, or a network such as 10.0.0.0/8")
@@ -48,8 +49,9 @@ func Allows(patterns []string, name string) bool {
 	for _, pattern := range patterns {
 		_, parent, _ := strings.Cut(name, ".")
 		network, err := netip.ParsePrefix(pattern)
+		inNetwork := err == nil && IsIP(name) && network.Contains(netip.MustParseAddr(name))
 		switch {
-		case IsIP(name) && (name == pattern || err == nil && network.Contains(netip.MustParseAddr(name))),
+		case IsIP(name) && (name == pattern || inNetwork),
 			isDNS && (name == pattern || pattern == "*."+parent),
 			isDNS && strings.HasPrefix(pattern, ".") && strings.HasSuffix(name, pattern):
 			return true

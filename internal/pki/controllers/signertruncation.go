@@ -25,8 +25,8 @@ func (s *signerLoader) checkLastEntry(config *apissigners.Configuration, content
 	}
 	after := slices.Concat(entries(config, "authorities"), entries(config, "signers"), entries(config, "podSigners"))
 	kept := func(entry string) bool { return slices.Contains(after, entry) }
-	if len(before) == 0 || kept(before[len(before)-1]) || userfile.HasEndMarker(content) ||
-		len(after) > 0 && !slices.ContainsFunc(before, kept) {
+	rewritten := len(after) > 0 && !slices.ContainsFunc(before, kept)
+	if len(before) == 0 || kept(before[len(before)-1]) || userfile.HasEndMarker(content) || rewritten {
 		return nil
 	}
 	return fmt.Errorf("%s is missing: %w", before[len(before)-1], userfile.ErrTruncated)

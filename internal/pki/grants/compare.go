@@ -60,8 +60,10 @@ func hasOwnCRL(certificate *x509.Certificate, issuerKeyID string) bool {
 
 // gainsUsage also counts the loss of all key usages, or of all extended ones, because that lifts their restriction.
 func gainsUsage(certificate, old *x509.Certificate) bool {
-	return certificate.KeyUsage&^old.KeyUsage != 0 || !isSubset(certificate.ExtKeyUsage, old.ExtKeyUsage) ||
-		certificate.KeyUsage == 0 && old.KeyUsage != 0 || len(certificate.ExtKeyUsage) == 0 && len(old.ExtKeyUsage) > 0
+	addsUsage := certificate.KeyUsage&^old.KeyUsage != 0 || !isSubset(certificate.ExtKeyUsage, old.ExtKeyUsage)
+	dropsAllKeyUsages := certificate.KeyUsage == 0 && old.KeyUsage != 0
+	dropsAllExtendedUsages := len(certificate.ExtKeyUsage) == 0 && len(old.ExtKeyUsage) > 0
+	return addsUsage || dropsAllKeyUsages || dropsAllExtendedUsages
 }
 
 func isSubset[T comparable](some, all []T) bool { return sets.New(all...).HasAll(some...) }

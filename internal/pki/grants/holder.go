@@ -66,7 +66,8 @@ func (s *Service) Authenticator(next authenticator.Request) authenticator.Reques
 	return authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
 		scheme, bearer, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 		isToken := strings.HasPrefix(bearer, enrollauth.TokenPrefix)
-		if !strings.EqualFold(scheme, "Bearer") || !isToken && !strings.HasPrefix(bearer, enrollauth.ProofPrefix) {
+		isGrant := isToken || strings.HasPrefix(bearer, enrollauth.ProofPrefix)
+		if !strings.EqualFold(scheme, "Bearer") || !isGrant {
 			return next.AuthenticateRequest(r)
 		}
 		// The request that a TokenReview makes up has no TLS state. The server that asked would treat the holder as a user.
@@ -238,8 +239,10 @@ func (s *Service) admit(ctx context.Context, h *holder) (err error) {
 	if err != nil {
 		return err
 	}
+	ownName, limited := own[a.GetResource()]
+	belongsToOther := limited && a.GetName() != ownName
 	// Ask s.allows again, because a program that embeds the server can replace its authorizer.
-	if name, limited := own[a.GetResource()]; limited && a.GetName() != name || !s.allows(h, a) {
+	if belongsToOther || !s.allows(h, a) {
 		return apierrors.NewForbidden(schema.GroupResource{Group: a.GetAPIGroup(), Resource: a.GetResource()}, a.GetName(), errors.New(denial))
 	}
 	return nil

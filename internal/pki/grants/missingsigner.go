@@ -28,7 +28,8 @@ func errMissingSigner(name string) error {
 // renew.
 func (s *Service) checkSignerRuns(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
 	info, ok := request.RequestInfoFrom(ctx)
-	needsSigner := record.Spec.SelfRenewal.Token == "" || ok && info.Verb == "create"
+	renews := ok && info.Verb == "create"
+	needsSigner := record.Spec.SelfRenewal.Token == "" || renews
 	if needsSigner && s.FindSigner(record.Spec.SignerName) == nil {
 		return errMissingSigner(record.Spec.SignerName)
 	}

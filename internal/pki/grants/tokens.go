@@ -127,8 +127,8 @@ func (s *Service) warnIfNameIsInUse(ctx context.Context, creator user.Info, spec
 		User: creator, Verb: "list", APIGroup: s.Group, Resource: recordsResource, ResourceRequest: true,
 	})
 	records = slices.DeleteFunc(records, func(r *pkiv1alpha1.IssuedCertificate) bool {
-		return r.State(s.Clock.Now()) != pkiv1alpha1.StateValid ||
-			r.Spec.SignerName != spec.SignerName && mayList != authorizer.DecisionAllow
+		maySee := r.Spec.SignerName == spec.SignerName || mayList == authorizer.DecisionAllow
+		return r.State(s.Clock.Now()) != pkiv1alpha1.StateValid || !maySee
 	})
 	if len(records) == 0 {
 		return

@@ -143,7 +143,9 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 		}
 		c.origins.Insert(origin)
 	}
-	if t.record != nil && (t.record.Status.RevocationTime == nil || stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason) {
+	unmarked := t.record != nil && t.record.Status.RevocationTime == nil
+	lacksCompromise := t.record != nil && stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason
+	if unmarked || lacksCompromise {
 		if err := c.config.Records.MarkRevoked(ctx, t.record.Name, stored.CertificateRevocation); err != nil && !apierrors.IsNotFound(err) {
 			// A warning is enough, because the record cleaner retries the failed update of the IssuedCertificate.
 			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s is revoked, but its record does not show that yet: %v", stored.Status.SerialNumber, err))

@@ -188,7 +188,8 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 			defer time.AfterFunc(time.Until(expiry(chain)), stop).Stop()
 			r = r.WithContext(ctx)
 		}
-		if seriesRevoked || e.check(chain) != nil || e.casChangedSince(r) && !e.trusted(chain) {
+		issuerRemoved := e.casChangedSince(r) && !e.trusted(chain)
+		if seriesRevoked || issuerRemoved || e.check(chain) != nil {
 			responsewriters.ErrorNegotiated(apierrors.NewUnauthorized("Unauthorized"), serializer, schema.GroupVersion{}, w, r)
 			return
 		}

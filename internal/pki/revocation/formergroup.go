@@ -44,7 +44,8 @@ func CheckFormerGroup(ctx context.Context, kv clientv3.KV, etcdPrefix, group str
 		for _, authority := range authorities {
 			sameKey := slices.ContainsFunc(authority.Ring.Keys, func(key keyring.Key) bool { return bytes.Contains(stored.Value, []byte(key.ID())) })
 			// An encrypted object does not show its key IDs, so the name must do.
-			if sameKey || bytes.HasPrefix(stored.Value, []byte(encryptedPrefix)) && string(stored.Key) == prefix+authority.Name {
+			encryptedWithSameName := bytes.HasPrefix(stored.Value, []byte(encryptedPrefix)) && string(stored.Key) == prefix+authority.Name
+			if sameKey || encryptedWithSameName {
 				return fmt.Errorf("the records and revocations of CA %q are stored in %s, and its CRLs in %s would lack them: "+
 					"set --api-group-suffix=pinnace.dev to keep them, or give a separate installation another --etcd-prefix",
 					authority.Name, pkiv1alpha1.GroupName, group)

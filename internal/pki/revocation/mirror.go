@@ -54,7 +54,9 @@ func (m *Mirror) needsReload() bool { return len(m.unreadable()) > 0 }
 
 // Check returns an error if the set is not loaded, or may lack a revocation that was created more than maxAge ago.
 func (m *Mirror) Check() error {
-	if s := m.currentStatus(); s.confirmedAt.IsZero() || !m.exclusive && tooOld(s.confirmedAt) {
+	s := m.currentStatus()
+	mayBeStale := !m.exclusive && tooOld(s.confirmedAt)
+	if s.confirmedAt.IsZero() || mayBeStale {
 		return s.err(m.what)
 	}
 	return nil

@@ -145,7 +145,9 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 		return nil
 	}
 	for _, e := range s.byKey[certid.Key(certificate)] {
-		if e.Status.AdminKeyID != "" && isAdmin(certificate) || e.compromised() && e.covers(certificate.RawIssuer) {
+		revokesAdminKey := e.Status.AdminKeyID != "" && isAdmin(certificate)
+		blocksKeyForIssuer := e.compromised() && e.covers(certificate.RawIssuer)
+		if revokesAdminKey || blocksKeyForIssuer {
 			return e.CertificateRevocation
 		}
 	}

@@ -84,10 +84,12 @@ func looksLikeHost(name string) bool {
 
 func (c *Constraints) check(name SAN) error {
 	applies := func(base SAN) bool {
-		return base.raw.Tag == name.raw.Tag || base.Type == Email && name.Type == oidSMTPUTF8Mailbox
+		constrainsMailbox := base.Type == Email && name.Type == oidSMTPUTF8Mailbox
+		return base.raw.Tag == name.raw.Tag || constrainsMailbox
 	}
 	hasPermitted := slices.ContainsFunc(c.permitted, applies)
-	if name.Type == IP || !hasPermitted && !slices.ContainsFunc(c.excluded, applies) {
+	constrained := hasPermitted || slices.ContainsFunc(c.excluded, applies)
+	if name.Type == IP || !constrained {
 		return nil
 	}
 	within := matcher(name)
@@ -135,7 +137,8 @@ func matcher(name SAN) func(base SAN) bool {
 // matchHost reports whether the host equals the constraint. A constraint that starts with a dot matches all subdomains.
 func matchHost(host, constraint string) bool {
 	host, constraint = strings.ToLower(host), strings.ToLower(constraint)
-	return host == constraint || strings.HasPrefix(constraint, ".") && strings.HasSuffix(host, constraint)
+	isSubdomain := strings.HasPrefix(constraint, ".") && strings.HasSuffix(host, constraint)
+	return host == constraint || isSubdomain
 }
 
 // unambiguousHost returns the host of a URI, or false if a client with a simplistic URI parser could find a different host.

@@ -65,7 +65,8 @@ func (a *authority) add(i int, certificate *x509.Certificate) error {
 	subject := subjectOf(certificate)
 	// The key usage extension is optional (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
 	hasKeyUsage := findExtension(certificate.Extensions, oidKeyUsage) != nil
-	if !certificate.BasicConstraintsValid || !certificate.IsCA || hasKeyUsage && certificate.KeyUsage&x509.KeyUsageCertSign == 0 {
+	maySign := !hasKeyUsage || certificate.KeyUsage&x509.KeyUsageCertSign != 0
+	if !certificate.BasicConstraintsValid || !certificate.IsCA || !maySign {
 		return fmt.Errorf("%s is not a CA certificate: it needs CA:TRUE and the keyCertSign usage", subject)
 	}
 	if unhandled := certificate.UnhandledCriticalExtensions; len(unhandled) > 0 {

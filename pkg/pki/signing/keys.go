@@ -35,7 +35,8 @@ func configuredKeyType(config signers.Authority) certgen.KeyType {
 
 func isAllowed(key certgen.KeyType, allowed []signers.Key) bool {
 	return slices.ContainsFunc(allowed, func(entry signers.Key) bool {
-		return algorithmOf(key) == entry.Algorithm && (entry.Algorithm == signers.Ed25519 || entry.MinSize <= key.Bits && key.Bits <= entry.MaxSize)
+		sizeAllowed := entry.MinSize <= key.Bits && key.Bits <= entry.MaxSize
+		return algorithmOf(key) == entry.Algorithm && (entry.Algorithm == signers.Ed25519 || sizeAllowed)
 	})
 }
 

@@ -75,8 +75,11 @@ type Approval struct {
 // that this rule could not be evaluated; other rules may still match.
 func (a Approval) Matches(csr *certificatesv1.CertificateSigningRequest) (bool, error) {
 	request, err := parseRequest(csr)
-	if err != nil || a.Subresource != "" && !isNodeClient(a.Subresource, csr, request) {
+	if err != nil {
 		return false, err
+	}
+	if a.Subresource != "" && !isNodeClient(a.Subresource, csr, request) {
+		return false, nil
 	}
 	if a.program == nil {
 		return a.Subresource != "", nil

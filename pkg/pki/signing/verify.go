@@ -43,7 +43,8 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	// Verify treats the top certificate of the chain as a root and ignores its policy constraints. If the CA file omits the real
 	// root, clients treat the top certificate as an intermediate and do enforce those constraints.
 	top := a.Chain[last]
-	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.Chain)
+	constraintReachesLeaf := 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.Chain)
+	requiresPolicy := top.RequireExplicitPolicyZero || constraintReachesLeaf
 	if requiresPolicy && len(certificate.Policies) == 0 && !a.complete {
 		return fmt.Errorf("%s requires a certificate policy", subjectOf(top))
 	}

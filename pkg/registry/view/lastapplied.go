@@ -56,8 +56,11 @@ func (v View[T]) visibleLastApplied(ctx context.Context, p projection[T], annota
 		return "", false
 	}
 	visible := intersect(manifest, seen)
+	if equal(visible, manifest) {
+		return annotation, true
+	}
 	// The manifest can hold a hidden value that the object no longer has.
-	if equal(visible, manifest) || !p.partial && v.hidesNothing(ctx, overlay(seen, manifest)) {
+	if !p.partial && v.hidesNothing(ctx, overlay(seen, manifest)) {
 		return annotation, true
 	}
 	data, err := json.Marshal(visible)

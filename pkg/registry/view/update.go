@@ -102,8 +102,12 @@ func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 		project = v.call // validation must reject the value, which would look like a field that the Go type lacks
 	}
 	after, err := project(ctx, merged)
-	if err != nil || !u.old.partial && (!after.visible || !after.partial) {
+	if err != nil {
 		return merged, err
+	}
+	hidesFieldsAfter := after.visible && after.partial
+	if !u.old.partial && !hidesFieldsAfter {
+		return merged, nil
 	}
 	if after.visible && after.partial {
 		m := merger{viewIsOfWanted: true}

@@ -119,7 +119,8 @@ func (w *visibleWatch[T]) translate(ctx context.Context, event watch.Event) (wat
 	w.known[obj.GetUID()] = selected
 
 	last := identityOf(obj)
-	if event.Type == watch.Modified && (!known || had && !selected) {
+	leavesView := had && !selected
+	if event.Type == watch.Modified && (!known || leavesView) {
 		previous, wasSelected, err := w.previous(ctx, obj)
 		if err != nil && !known {
 			klog.FromContext(ctx).V(2).Info("Ending a watch that needs an unavailable revision", "object", klog.KObj(obj), "err", err)

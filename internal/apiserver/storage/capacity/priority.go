@@ -70,7 +70,10 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	size, oldSize := heapSize(obj), heapSize(old)
 	// Give cleanup a higher priority than ordinary writes. Cleanup includes updates that shrink an object (removing a finalizer
 	// or an owner), and updates by the server that keep its size (clearing blockOwnerDeletion).
-	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && serveruser.In(ctx) || isLease && size <= maxLeaseBytes {
+	deletes := verb == "delete" || verb == "deletecollection"
+	serverKeepsSize := size == oldSize && serveruser.In(ctx)
+	smallLease := isLease && size <= maxLeaseBytes
+	if deletes || size < oldSize || serverKeepsSize || smallLease {
 		return maintenance
 	}
 	if deletesDefinition(ctx, obj) {

@@ -82,7 +82,8 @@ func (a Authority) Requested(o CSROptions) (keyring.Ring, error) {
 
 func (a Authority) nextKey(o CSROptions) (crypto.Signer, error) {
 	last := a.Ring.Request
-	if last != nil && (o.NewKey || isExternal(last.Signer) && (o.External == nil || a.Ring.Has(last.ID()))) {
+	staleDeviceKey := last != nil && isExternal(last.Signer) && (o.External == nil || a.Ring.Has(last.ID()))
+	if o.NewKey || staleDeviceKey {
 		last = nil
 	}
 	inTheWay := func() error {

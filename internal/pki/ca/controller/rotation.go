@@ -104,7 +104,10 @@ func (r rotation) without(key keyring.Key) keyring.Ring {
 
 // canReplaceActive is false for a key that only the user can replace, because it is in the user's own files.
 func (r rotation) canReplaceActive() bool {
-	return r.Generated || !r.FromFiles() && r.Ring.Active().Source != ""
+	if r.Generated {
+		return true
+	}
+	return !r.FromFiles() && r.Ring.Active().Source != ""
 }
 
 func (r rotation) mustReplace() bool {
@@ -116,7 +119,8 @@ func (r rotation) mustReplace() bool {
 // discardLeaked keeps an Active key that another CA has certified if it can, because a new one needs that CA.
 func (r rotation) discardLeaked() (next keyring.Ring, change string, err error) {
 	next, change = r.Ring.Purged(r.leakedKeyIDs), "Discarded the leaked keys of a CA on request"
-	if active := r.Ring.Active(); r.Generated || r.canReplaceActive() && slices.Contains(r.leakedKeyIDs, active.ID()) {
+	replacesLeakedKey := r.canReplaceActive() && slices.Contains(r.leakedKeyIDs, r.Ring.Active().ID())
+	if r.Generated || replacesLeakedKey {
 		next, err = r.Ring.ReplacedWith(r.Name, r.keyType(), r.now)
 		change = "Replaced all keys of a CA on request"
 	}
@@ -187,7 +191,8 @@ func (r rotation) latestPossibleExpiry() time.Time {
 }
 
 func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
-	willSign := r.Generated && !r.expired() || key.Source == keyring.Imported
+	rotatesItself := r.Generated && !r.expired()
+	willSign := rotatesItself || key.Source == keyring.Imported
 	if willSign && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() {
 		return r.switchTime(key)
 	}
