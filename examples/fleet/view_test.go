@@ -80,7 +80,7 @@ type quotingPlugin struct{ *admission.Handler }
 
 func (quotingPlugin) Validate(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	for _, obj := range []runtime.Object{a.GetObject(), a.GetOldObject()} {
-		if ship, ok := obj.(*fleetv1.Ship); ok && (ship.Spec.Port == "Denied" || ship.Name == "undeletable" && a.GetOperation() == admission.Delete) {
+		if ship, ok := obj.(*fleetv1.Ship); ok && (ship.Spec.Port == "Denied" || (ship.Name == "undeletable" && a.GetOperation() == admission.Delete)) {
 			return admission.NewForbidden(a, errors.New("denied with "+ship.Labels["secret"]))
 		}
 	}

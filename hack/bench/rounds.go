@@ -85,7 +85,7 @@ func (r *run) runRounds(ctx context.Context) (*result, error) {
 	}
 	for turn := 0; out.rounds < r.rounds; out.rounds = turn / len(r.parts) {
 		measured, err := r.measurePart(ctx, out, turn%len(r.parts))
-		if errors.Is(err, errTimeLimit) || err != nil && out.rounds > 0 && ctx.Err() == nil {
+		if errors.Is(err, errTimeLimit) || (err != nil && out.rounds > 0 && ctx.Err() == nil) {
 			r.note(out, "Ended after %v: %v", time.Since(out.began).Round(time.Second), err)
 			break
 		}

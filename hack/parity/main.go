@@ -222,7 +222,7 @@ func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.
 	shown := 0
 	for _, r := range results {
 		differs := r.Err != nil || len(r.Differences) > 0
-		if differs && (f.only != "" || shown < maxShown && parity.Unexplained([]parity.Result{r}) > 0) {
+		if differs && (f.only != "" || (shown < maxShown && parity.Unexplained([]parity.Result{r}) > 0)) {
 			fmt.Println(r.Text())
 			shown++
 		}

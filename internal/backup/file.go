@@ -115,7 +115,7 @@ func CheckDestination(dataDir, path string) error {
 func removeAbandoned(ctx context.Context, dir string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
-		if !strings.HasPrefix(entry.Name(), tempPrefix) || !entry.Type().IsRegular() && !entry.IsDir() {
+		if !strings.HasPrefix(entry.Name(), tempPrefix) || (!entry.Type().IsRegular() && !entry.IsDir()) {
 			continue
 		}
 		path, access := filepath.Join(dir, entry.Name()), os.O_RDWR // NFS locks need write access

@@ -131,7 +131,7 @@ func (s Schedule) databaseID() (string, error) {
 	}
 	path := filepath.Join(dir, "backup-schedule-id")
 	stored, err := os.ReadFile(path)
-	if len(stored) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if len(stored) > 0 || (err != nil && !errors.Is(err, fs.ErrNotExist)) {
 		return string(stored), err
 	}
 	id := rand.Text()

@@ -122,7 +122,7 @@ func checkSwappable(dataDir string, contents Contents) error {
 		// EXDEV before it looks for the file.
 		dir, absent := filepath.Join(dataDir, name), ".mount-probe"
 		err := os.Rename(filepath.Join(dir, absent), filepath.Join(dataDir, absent))
-		if errors.Is(err, syscall.EXDEV) || datadir.Exists(dir) && !sameDevice(dir, dataDir) {
+		if errors.Is(err, syscall.EXDEV) || (datadir.Exists(dir) && !sameDevice(dir, dataDir)) {
 			return fmt.Errorf("%s is on a separate mount and cannot be replaced atomically: restore into a new --data-dir, and move the files from there", dir)
 		}
 	}

@@ -105,7 +105,7 @@ func TestLeaderElection(t *testing.T) {
 		}
 		stop()
 		<-stopped
-		if holder := lease().HolderIdentity; len(ended) != 2 || holder != nil && *holder != "" {
+		if holder := lease().HolderIdentity; len(ended) != 2 || (holder != nil && *holder != "") {
 			t.Errorf("after shutdown the Lease is held by %v, want no holder", holder)
 		}
 	})

@@ -187,7 +187,7 @@ func TestCheckFile(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "authorization.yaml")
 			write(t, path, c.text)
 			err := authz.CheckFile(path)
-			if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("error is %v, want %q", err, c.want)
 			}
 		})

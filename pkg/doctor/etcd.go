@@ -82,7 +82,7 @@ func (insp *inspection) unreadyEtcdMember(ctx context.Context, pod *corev1.Pod, 
 	// A rollout stops at the first member that fails, but any pod that is recreated gets the same template.
 	const keepOthers = "; until then delete no healthy pod of etcd, because it may not start again"
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		failed := c.State.Terminated != nil || c.State.Waiting != nil && c.State.Waiting.Reason == "CrashLoopBackOff"
+		failed := c.State.Terminated != nil || (c.State.Waiting != nil && c.State.Waiting.Reason == "CrashLoopBackOff")
 		switch {
 		case c.Name == etcdInitContainer && c.State.Running != nil:
 			return problem("is waiting to join"+insp.etcdWaitReason(ctx, pod), "its log says what it needs", logs+c.Name)

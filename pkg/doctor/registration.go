@@ -129,7 +129,7 @@ func summarizeRegistration(insp *inspection, here, missing, taken []string) []Fi
 func foreignVersions(insp *inspection, g group, all []apiService) []Finding {
 	var out []Finding
 	for _, s := range all {
-		if s.Spec.Group != g.servedAs.Group || g.serves(s.Spec.Version) || insp.pointsToService(&s) || s.Spec.Service == nil && g.native() {
+		if s.Spec.Group != g.servedAs.Group || g.serves(s.Spec.Version) || insp.pointsToService(&s) || (s.Spec.Service == nil && g.native()) {
 			continue
 		}
 		owner := "kube-apiserver itself"

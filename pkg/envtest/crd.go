@@ -95,7 +95,7 @@ func (o *CRDInstallOptions) setConversion(ctx context.Context, crd *apiextension
 		}
 		return
 	}
-	if partly || crd.Spec.Conversion != nil && crd.Spec.Conversion.Strategy == apiextensionsv1.WebhookConverter {
+	if partly || (crd.Spec.Conversion != nil && crd.Spec.Conversion.Strategy == apiextensionsv1.WebhookConverter) {
 		klog.FromContext(ctx).Error(nil, "Installing a CustomResourceDefinition without a conversion webhook; to enable it, "+
 			"add a hub and all spokes to Scheme, or set IgnoreSchemeConvertible", "name", crd.Name)
 	}

@@ -112,7 +112,7 @@ func TestReadingManifests(t *testing.T) {
 			if err == nil {
 				err = e.WebhookInstallOptions.load(ctx)
 			}
-			if (err != nil) != (test.err != "") || err != nil && !strings.Contains(err.Error(), test.err) {
+			if (err != nil) != (test.err != "") || (err != nil && !strings.Contains(err.Error(), test.err)) {
 				t.Fatalf("got error %v, want %q", err, test.err)
 			}
 			if !strings.Contains(log.String(), test.warning) {

@@ -61,7 +61,7 @@ func TestStandIns(t *testing.T) {
 			awaitHealthy(t, config, "/healthz")
 
 			_, err = kubernetes.NewForConfigOrDie(config).CoreV1().ServiceAccounts("default").List(t.Context(), metav1.ListOptions{})
-			if (err != nil) != (wantErr != "") || err != nil && !strings.Contains(err.Error(), wantErr) {
+			if (err != nil) != (wantErr != "") || (err != nil && !strings.Contains(err.Error(), wantErr)) {
 				t.Errorf("got error %v, want %q", err, wantErr)
 			}
 

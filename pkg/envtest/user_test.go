@@ -44,7 +44,7 @@ func TestAddUser(t *testing.T) {
 			client, err := kubernetes.NewForConfig(config)
 			require.NoError(t, err)
 			_, err = client.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
-			if user.allowed && err != nil || !user.allowed && !apierrors.IsForbidden(err) {
+			if (user.allowed && err != nil) || (!user.allowed && !apierrors.IsForbidden(err)) {
 				t.Errorf("listing namespaces: %v", err)
 			}
 		})

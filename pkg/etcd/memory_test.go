@@ -43,7 +43,7 @@ func TestMemoryLimit(t *testing.T) {
 			for key, more := "/list/", true; more; key = got[len(got)-1] + "\x00" {
 				page, err := e.client.Get(t.Context(), key, clientv3.WithRange("/list0"), clientv3.WithLimit(limit))
 				require.NoError(t, err)
-				if n := int64(len(page.Kvs)); n > 24 || limit > 0 && n > limit || page.Count != int64(len(want)-len(got)) {
+				if n := int64(len(page.Kvs)); n > 24 || (limit > 0 && n > limit) || page.Count != int64(len(want)-len(got)) {
 					t.Fatalf("limit %d: got %d of %d remaining keys, after reading %d", limit, n, page.Count, len(got))
 				}
 				for _, kv := range page.Kvs {

@@ -576,7 +576,7 @@ func TestDecodeKey(t *testing.T) {
 		},
 	} {
 		_, err := DecodeKey(pem.EncodeToMemory(&tt.block))
-		if (err == nil) != (tt.want == "") || err != nil && !strings.HasPrefix(err.Error(), tt.want) {
+		if (err == nil) != (tt.want == "") || (err != nil && !strings.HasPrefix(err.Error(), tt.want)) {
 			t.Errorf("%s: %v, want %q", name, err, tt.want)
 		}
 	}

@@ -46,7 +46,7 @@ func TestGroupServedByCRDs(t *testing.T) {
 		m := aggregatedMode{Config: &Config{options: completed}, cluster: &rest.Config{Host: cluster.URL}}
 		toys := registry.Group{Group: resource.Group{Name: "toys.example.com", Version: c.versions[0].Name, Versions: c.versions}}
 		err = m.selectGroups(t.Context(), append(registry.Groups(), toys))
-		if (err != nil) != c.conflict || err != nil && !strings.Contains(err.Error(), "toys.example.com/v1 from CustomResourceDefinitions") {
+		if (err != nil) != c.conflict || (err != nil && !strings.Contains(err.Error(), "toys.example.com/v1 from CustomResourceDefinitions")) {
 			t.Errorf("%s: got %v, want conflict = %t", name, err, c.conflict)
 		}
 	}

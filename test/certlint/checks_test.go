@@ -104,7 +104,7 @@ func checkPolicy(t *testing.T, policy signers.Signer, r request, leaf *x509.Cert
 	}
 	for purpose, name := range purposes {
 		granted, requested := slices.Contains(leaf.ExtKeyUsage, purpose), slices.Contains(r.usages, name)
-		if granted && !slices.Contains(policy.Usages, name) || requested && !granted || granted && !requested && !r.isCA {
+		if (granted && !slices.Contains(policy.Usages, name)) || (requested && !granted) || (granted && !requested && !r.isCA) {
 			t.Errorf("purpose %q: requested is %t, granted is %t", name, requested, granted)
 		}
 	}
@@ -114,7 +114,7 @@ func checkPolicy(t *testing.T, policy signers.Signer, r request, leaf *x509.Cert
 		"limited purposes":              len(leaf.ExtKeyUsage) > 0 || slices.Contains(policy.Usages, "any"),
 		"a limited lifetime":            lifetime <= policy.MaxDuration.Duration && (r.seconds == 0 || lifetime <= time.Duration(r.seconds)*time.Second),
 		"an allowed key":                policy.Keys == nil || string(policy.Keys[0].Algorithm) == leaf.PublicKeyAlgorithm.String(),
-		"allowed CA rights":             leaf.IsCA == r.isCA && (!leaf.IsCA || policy.CertificateAuthorities && leaf.MaxPathLenZero),
+		"allowed CA rights":             leaf.IsCA == r.isCA && (!leaf.IsCA || (policy.CertificateAuthorities && leaf.MaxPathLenZero)),
 		"the allowed extensions":        (extensionValue(leaf, privateExtension) != nil) == (r.hasExtension && len(policy.Extensions) > 0),
 		"only names that pass the rule": !bytes.Contains(leaf.Raw, []byte(forbidden)),
 	})

@@ -77,7 +77,7 @@ type request struct {
 func (g generator) request(policy signers.Signer) request {
 	r := request{
 		subject: g.subject(), key: g.IntN(len(keys()[3])), seconds: pick[int32](g, 0, 86400, 1<<30),
-		criticalSAN: g.chance(15), isCA: g.chance(2) || policy.CertificateAuthorities && g.chance(10), hasExtension: g.chance(15), criticalExtension: g.chance(10),
+		criticalSAN: g.chance(15), isCA: g.chance(2) || (policy.CertificateAuthorities && g.chance(10)), hasExtension: g.chance(15), criticalExtension: g.chance(10),
 		usages: slices.Concat(subset[usage](g, 85, "digital signature"), subset[usage](g, 50, "key encipherment"), subset(g, 3, rareKeyUsages...)),
 	}
 	if g.chance(75) {

@@ -111,7 +111,7 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	}
 	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
 		return caclient.EachRecord(ctx, pki, f.filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-			if _, renewed := f.renewals[record.Name]; renewed && f.notRenewed || f.retiring && !f.filter.Issuers.OfRecord(record).IsRetiring() {
+			if _, renewed := f.renewals[record.Name]; (renewed && f.notRenewed) || (f.retiring && !f.filter.Issuers.OfRecord(record).IsRetiring()) {
 				return nil
 			}
 			return visit(record)

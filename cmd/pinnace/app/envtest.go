@@ -199,7 +199,7 @@ exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
 		Example:            `  "$(pinnace setup-envtest)/kube-apiserver" --version`,
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) < 2 || args[0] != standin.RoleEtcd && args[0] != standin.RoleAPIServer {
+			if len(args) < 2 || (args[0] != standin.RoleEtcd && args[0] != standin.RoleAPIServer) {
 				return cmd.Help()
 			}
 			parent, err := strconv.Atoi(args[1])

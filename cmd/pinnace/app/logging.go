@@ -54,7 +54,7 @@ type quietWriter struct {
 }
 
 func (w quietWriter) Write(entry []byte) (int, error) {
-	if len(entry) > 0 && entry[0] == 'I' && !progress.IsEntry(entry) || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
+	if (len(entry) > 0 && entry[0] == 'I' && !progress.IsEntry(entry)) || bytes.HasSuffix(entry, []byte(unservedVersionWarning)) {
 		return len(entry), nil
 	}
 	return w.out.Write(entry)

@@ -49,7 +49,7 @@ func trimResourcePrefixes(command *cobra.Command, args []string) (names []string
 	for _, arg := range args {
 		match := pattern.FindStringSubmatch(arg)
 		// Leave the path of an existing file unchanged, because "certificate revoke" also accepts files.
-		if match == nil || prefix == certificatePrefix && datadir.Exists(arg) {
+		if match == nil || (prefix == certificatePrefix && datadir.Exists(arg)) {
 			names = append(names, arg)
 			continue
 		}

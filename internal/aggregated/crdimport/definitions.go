@@ -87,7 +87,7 @@ func (i *Importer) findSources(ctx context.Context) ([]source, error) {
 func (i *Importer) sourceOf(d definition) (*source, error) {
 	versions, plural := d.Spec.Versions, d.Spec.Names.Plural
 	index := slices.IndexFunc(i.Group.Resources, func(r resource.Resource) bool { return r.Plural == plural })
-	if len(versions) == 0 || index < 0 && !slices.ContainsFunc(versions, i.claims) {
+	if len(versions) == 0 || (index < 0 && !slices.ContainsFunc(versions, i.claims)) {
 		return nil, nil
 	}
 	store, stored := i.stores[plural]

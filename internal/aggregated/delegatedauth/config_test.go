@@ -120,14 +120,14 @@ func TestApplyTo(t *testing.T) {
 			generic := genericapiserver.NewConfig(serializer.NewCodecFactory(runtime.NewScheme()))
 			generic.SecureServing = &genericapiserver.SecureServingInfo{}
 			err := c.ApplyTo(klog.NewContext(t.Context(), logger), generic)
-			if test.wantErr == "" && err != nil || test.wantErr != "" && (err == nil || !strings.Contains(err.Error(), test.wantErr)) {
+			if (test.wantErr == "" && err != nil) || (test.wantErr != "" && (err == nil || !strings.Contains(err.Error(), test.wantErr))) {
 				t.Errorf("got the error %v, want one with %q", err, test.wantErr)
 			}
 			if test.code != http.StatusOK && err != nil && !strings.Contains(err.Error(), host.URL) {
 				t.Errorf("the error does not name the host: %v", err)
 			}
 			sink, _ := logger.GetSink().(ktesting.Underlier)
-			if logged := sink.GetBuffer().String(); !strings.Contains(logged, test.wantLog) || test.wantLog == "" && logged != "" {
+			if logged := sink.GetBuffer().String(); !strings.Contains(logged, test.wantLog) || (test.wantLog == "" && logged != "") {
 				t.Errorf("logged %q, want %q", logged, test.wantLog)
 			}
 		})

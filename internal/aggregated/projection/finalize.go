@@ -34,7 +34,7 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 // It returns true once there is no copy left to wait for.
 func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
 	r, valid := c.key.verify(source)
-	if !valid || r.Applied == "" && r.Pending == "" {
+	if !valid || (r.Applied == "" && r.Pending == "") {
 		return true, nil
 	}
 	native, err := c.getNative(ctx, source.Namespace, source.Name)
@@ -65,5 +65,5 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 
 func (c *controller) isTerminating(ctx context.Context, name string) bool {
 	namespace, err := c.host.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
-	return apierrors.IsNotFound(err) || err == nil && namespace.DeletionTimestamp != nil
+	return apierrors.IsNotFound(err) || (err == nil && namespace.DeletionTimestamp != nil)
 }

@@ -69,7 +69,7 @@ func newLimiter(definitions listers.CustomResourceDefinitionLister, maxBodyBytes
 func (l limiter) filter(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, ok := request.RequestInfoFrom(r.Context())
-		if !ok || !info.IsResourceRequest || r.Body == nil || info.Verb != "create" && info.Verb != "update" && info.Verb != "patch" {
+		if !ok || !info.IsResourceRequest || r.Body == nil || (info.Verb != "create" && info.Verb != "update" && info.Verb != "patch") {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -111,7 +111,7 @@ func (l limiter) peek(r *http.Request) []byte {
 		io.Reader
 		io.Closer
 	}{io.MultiReader(bytes.NewReader(body), rest), r.Body}
-	if err != nil || l.maxBodyBytes > 0 && int64(len(body)) > l.maxBodyBytes {
+	if err != nil || (l.maxBodyBytes > 0 && int64(len(body)) > l.maxBodyBytes) {
 		return nil
 	}
 	return body

@@ -85,7 +85,7 @@ func (i installer) adaptHandlerRoutes(a API, group *genericapi.APIGroupVersion) 
 	for _, r := range a.Resources {
 		_, isReview := group.Storage[r.Plural].(ownReview)
 		_, creates := group.Storage[r.Plural].(rest.Creater)
-		if isReview || r.Computed && creates && !slices.Contains(r.Verbs, "patch") {
+		if isReview || (r.Computed && creates && !slices.Contains(r.Verbs, "patch")) {
 			i.addPatchRoute(service, r, gv)
 		}
 		if r.Computed {

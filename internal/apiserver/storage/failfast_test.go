@@ -88,7 +88,7 @@ func TestFailFast(t *testing.T) {
 				for _, want := range test.took {
 					began := time.Now()
 					err := store.Get(t.Context(), "", storage.GetOptions{}, nil)
-					if took := time.Since(began); took != want || (err != nil) != test.unavailable || err != nil && !apierrors.IsServiceUnavailable(err) {
+					if took := time.Since(began); took != want || (err != nil) != test.unavailable || (err != nil && !apierrors.IsServiceUnavailable(err)) {
 						t.Errorf("after %s, want %s: %v", took, want, err)
 					}
 				}

@@ -90,7 +90,7 @@ func (a Authorities) Get(ctx context.Context, name string) (*pkiv1alpha1.Certifi
 
 func (a Authorities) explainNotFound(ctx context.Context, name string, err error) error {
 	// client-go rejects a name with a slash. Such a name is usually a signer name.
-	if err == nil || !apierrors.IsNotFound(err) && !strings.Contains(name, "/") {
+	if err == nil || (!apierrors.IsNotFound(err) && !strings.Contains(name, "/")) {
 		return err
 	}
 	list, listErr := a.List(ctx)

@@ -21,7 +21,7 @@ var hostSyntax = regexp.MustCompile(`^(\*\.)?[\pL\pM\pN_-]+(\.[\pL\pM\pN_-]+)+\.
 // file nor the name of a revocation.
 func HostName(argument string) (_ string, found bool) {
 	name, found := strings.CutPrefix(argument, "dns/")
-	found = isMissing(argument) && (found || hostSyntax.MatchString(name) && !revocationSyntax.MatchString(name))
+	found = isMissing(argument) && (found || (hostSyntax.MatchString(name) && !revocationSyntax.MatchString(name)))
 	return strings.TrimSuffix(name, "."), found
 }
 

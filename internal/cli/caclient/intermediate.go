@@ -60,7 +60,7 @@ func (a *Authorities) Import(ctx context.Context, name string, certificates []*x
 	authority, err = a.await(ctx, authority, "put the certificate to use", func(authority *pkiv1alpha1.CertificateAuthority) bool {
 		return !authority.Status.Progressing && slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool {
 			return key.ID == certid.Key(chain[0]) && slices.EqualFunc(ChainOf(key), chain, (*x509.Certificate).Equal) &&
-				(key.Phase == pkiv1alpha1.KeyActive || !atOnce && key.NextPhaseTime != nil)
+				(key.Phase == pkiv1alpha1.KeyActive || (!atOnce && key.NextPhaseTime != nil))
 		})
 	})
 	return authority, chain, err

@@ -45,7 +45,7 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 			return nil
 		}
 		found := certificate{newIssuance(record, state).key, record.CreationTimestamp.Time, state == pkiv1alpha1.StateValid, moved}
-		if other := latest[series]; moved && !other.moved || moved == other.moved && !found.issued.Before(other.issued) {
+		if other := latest[series]; (moved && !other.moved) || (moved == other.moved && !found.issued.Before(other.issued)) {
 			latest[series] = found
 		}
 		return nil

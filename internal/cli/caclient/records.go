@@ -78,7 +78,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
 		(f.State == "" || f.State == f.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
-		(f.ExpiresWithin == 0 || left >= 0 && left <= f.ExpiresWithin)
+		(f.ExpiresWithin == 0 || (left >= 0 && left <= f.ExpiresWithin))
 }
 
 var internationalLabel = regexp.MustCompile(`xn--[a-z0-9-]+|[\pL\pM]*[^\x00-\x7f][\pL\pM]*`)

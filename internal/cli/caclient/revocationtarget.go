@@ -141,7 +141,7 @@ func leafFirst(certificates []*x509.Certificate) ([]*x509.Certificate, error) {
 			leaves = append(leaves, certificate)
 		}
 	}
-	if len(leaves) > 1 || len(leaves) == 0 && len(issuers) > 1 {
+	if len(leaves) > 1 || (len(leaves) == 0 && len(issuers) > 1) {
 		return nil, errors.New("cannot tell which of the file's certificates to revoke; give its serial number, or put it in its own file")
 	}
 	return append(leaves, issuers...), nil

@@ -58,7 +58,7 @@ func TestRevocationTarget(t *testing.T) {
 	} {
 		require.NoError(t, os.WriteFile(name, []byte(test.content), 0o600))
 		spec, err := RevocationTarget(name)
-		if spec.Certificate != test.want || (err == nil) != (test.wantErr == "") || err != nil && !strings.Contains(err.Error(), test.wantErr) {
+		if spec.Certificate != test.want || (err == nil) != (test.wantErr == "") || (err != nil && !strings.Contains(err.Error(), test.wantErr)) {
 			t.Errorf("%s: got %q and error %v, want %q and error %q", name, spec.Certificate, err, test.want, test.wantErr)
 		}
 	}

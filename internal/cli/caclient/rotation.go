@@ -60,7 +60,7 @@ func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav
 	return a.await(ctx, authority, "publish the new root", func(authority *pkiv1alpha1.CertificateAuthority) bool {
 		switched := !slices.Contains(KeyIDs(authority, pkiv1alpha1.KeyActive), replaced)
 		// With --publish-for=0, also wait until the new key signs, so that the old key can be retired right away.
-		return !authority.Status.Progressing && (switched || !atOnce && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0)
+		return !authority.Status.Progressing && (switched || (!atOnce && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0))
 	})
 }
 
@@ -84,7 +84,7 @@ func PlanReplacement(authority *pkiv1alpha1.CertificateAuthority, keepExternal b
 	status := authority.Status
 	return Removal{authority, slices.DeleteFunc(slices.Clone(status.Keys), func(key pkiv1alpha1.AuthorityKey) bool {
 		inFiles := !status.Generated && !key.Imported && key.Phase == pkiv1alpha1.KeyActive
-		return inFiles || keepExternal && key.Program != ""
+		return inFiles || (keepExternal && key.Program != "")
 	})}
 }
 

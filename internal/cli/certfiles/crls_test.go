@@ -135,7 +135,7 @@ func TestUpdatePeers(t *testing.T) {
 			if diff := cmp.Diff(test.want, strings.Join(got, " ")); diff != "" {
 				t.Errorf("CRLs and updates (-want +got):\n%s", diff)
 			}
-			if !strings.Contains(message, test.wantMessage) || test.wantMessage == "" && message != "" {
+			if !strings.Contains(message, test.wantMessage) || (test.wantMessage == "" && message != "") {
 				t.Errorf("got the message %q, want %q", message, test.wantMessage)
 			}
 		})

@@ -64,7 +64,7 @@ func encodeKeyLike(path string, key crypto.Signer) ([]byte, error) {
 	old, _ := os.ReadFile(path)
 	binary := parseDERKey(old) != nil
 	_, pkcs8Err := x509.ParsePKCS8PrivateKey(old)
-	traditional := binary && pkcs8Err != nil || bytes.Contains(old, []byte("BEGIN RSA PRIVATE KEY")) || bytes.Contains(old, []byte("BEGIN EC PRIVATE KEY"))
+	traditional := (binary && pkcs8Err != nil) || bytes.Contains(old, []byte("BEGIN RSA PRIVATE KEY")) || bytes.Contains(old, []byte("BEGIN EC PRIVATE KEY"))
 
 	format := certgen.PKCS8
 	if traditional {

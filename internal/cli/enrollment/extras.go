@@ -155,7 +155,7 @@ func (w extrasWriter) selectKeystores(ctx context.Context) (certfiles.Extras, er
 	saved := w.files.Extras()
 	extras, err := w.flags.applyTo(saved)
 	unchanged := extras.PEM == saved.PEM && extras.PasswordFile == saved.PasswordFile && extras.Alias == saved.Alias
-	if err != nil || unchanged && w.unattended {
+	if err != nil || (unchanged && w.unattended) {
 		return extras, err
 	}
 	if (extras.PEM || extras.PasswordFile != "") && w.key.RequestFile != "" && !datadir.Exists(w.keyPath()) {

@@ -35,7 +35,7 @@ func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order or
 		return issued{}, nil
 	}
 	csr, err := group.CSRs().Get(ctx, pending.Name, metav1.GetOptions{})
-	if err == nil && string(csr.UID) == pending.UID || err != nil && !apierrors.IsNotFound(err) {
+	if (err == nil && string(csr.UID) == pending.UID) || (err != nil && !apierrors.IsNotFound(err)) {
 		return issued{}, err
 	}
 	leaf, err := group.IssuedFor(ctx, o.Signer, types.UID(pending.UID))

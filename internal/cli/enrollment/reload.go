@@ -65,7 +65,7 @@ func (r *Renewal) reloadIfNeeded(command string) error {
 // isReloaded also uses what this process has seen, because the record can be unwritable, or removed with the files.
 func (r *Renewal) isReloaded(version certfiles.Version, command string) bool {
 	last, known := r.reloaded[command]
-	if last.Includes(version) || r.Files.IsReloaded(version, command) || !known && r.Files.IsFirstVersion(version) {
+	if last.Includes(version) || r.Files.IsReloaded(version, command) || (!known && r.Files.IsFirstVersion(version)) {
 		r.rememberReload(version, command)
 		return true
 	}

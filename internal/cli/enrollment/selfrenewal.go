@@ -147,7 +147,7 @@ func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order o
 		if r.ViaCSR && state.login == nil {
 			return issued{}, fmt.Errorf("%w: --via-csr needs one", caclient.ErrNoConfig)
 		}
-		if state.login == nil || !r.ViaCSR && !longer {
+		if state.login == nil || (!r.ViaCSR && !longer) {
 			options.Duration = cmp.Or(r.Duration, ptr.Deref(requested, 0)) // the default is the lifetime of the first grant
 			got, err := options.issue(ctx, state.group, order)
 			if state.login == nil || !apierrors.IsForbidden(err) {

@@ -105,7 +105,7 @@ func (o *Options) enabledResources() (*serverstorage.ResourceConfig, error) {
 	for gv, stable := range byDefault {
 		disabled := !enabled.GroupVersionConfigs[gv]
 		for resource, on := range enabled.ResourceConfigs {
-			disabled = disabled || !on && resource.GroupVersion() == gv
+			disabled = disabled || (!on && resource.GroupVersion() == gv)
 		}
 		if stable && disabled && !slices.Contains(optional, gv.Group) {
 			return nil, fmt.Errorf("the resources of %s cannot be disabled", gv)
@@ -122,7 +122,7 @@ type withoutOwn struct {
 
 func (c withoutOwn) ResourceEnabled(r schema.GroupVersionResource) bool {
 	return c.APIResourceConfigSource.ResourceEnabled(r) && !slices.ContainsFunc(c.own, func(own schema.GroupVersionResource) bool {
-		return own == r || own.Group == r.Group && own.Version != r.Version
+		return own == r || (own.Group == r.Group && own.Version != r.Version)
 	})
 }
 

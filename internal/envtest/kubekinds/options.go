@@ -103,7 +103,7 @@ func (o *Options) parseServiceRanges() ([]*net.IPNet, error) {
 	if err != nil {
 		return nil, err
 	}
-	if dualStack, _ := netutils.IsDualStackCIDRs(ranges); len(ranges) > 2 || len(ranges) == 2 && !dualStack {
+	if dualStack, _ := netutils.IsDualStackCIDRs(ranges); len(ranges) > 2 || (len(ranges) == 2 && !dualStack) {
 		return nil, errors.New("must have at most one range for each IP family")
 	}
 	for _, cidr := range ranges {

@@ -39,6 +39,6 @@ func MatchesVersion(selector, kubernetes string) (bool, error) {
 	case actual.LessThan(wanted):
 		return strings.HasPrefix(operator, "<"), nil
 	default:
-		return strings.HasPrefix(operator, ">") || operator == "~" && actual.Minor() == wanted.Minor(), nil
+		return strings.HasPrefix(operator, ">") || (operator == "~" && actual.Minor() == wanted.Minor()), nil
 	}
 }

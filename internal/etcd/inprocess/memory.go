@@ -65,7 +65,7 @@ func isPlainList(r *pb.RangeRequest) bool {
 func (s *gatedKV) paddedTxn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error) {
 	response, err := s.server.Txn(ctx, r)
 	// A rejected write adds no Raft entry and needs no padding. A canceled write may have added an entry.
-	if s.gate.EntryBytes <= 0 || err != nil && ctx.Err() == nil {
+	if s.gate.EntryBytes <= 0 || (err != nil && ctx.Err() == nil) {
 		return response, err
 	}
 	count := min(int64(proto.Size(r))/s.gate.EntryBytes, int64(s.etcd.Cfg.SnapshotCount))

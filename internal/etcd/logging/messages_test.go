@@ -41,7 +41,7 @@ func TestFilteredMessagesExistInEtcd(t *testing.T) {
 	messages := 0
 	for _, declaration := range file.Decls {
 		function, ok := declaration.(*ast.FuncDecl)
-		if !ok || function.Name.Name != "isExpectedWarning" && function.Name.Name != "isFirstStartError" {
+		if !ok || (function.Name.Name != "isExpectedWarning" && function.Name.Name != "isFirstStartError") {
 			continue
 		}
 		for node := range ast.Preorder(function) {

@@ -174,7 +174,7 @@ func (c *Checker) readDatabase() (database, error) {
 		return database{}, damagedDirError(c.Dir, "%s: %w", path, err)
 	}
 	current := semver.New(version.Version)
-	if v := db.version; v != nil && (v.Major > current.Major || v.Major == current.Major && v.Minor > current.Minor) {
+	if v := db.version; v != nil && (v.Major > current.Major || (v.Major == current.Major && v.Minor > current.Minor)) {
 		return database{}, fmt.Errorf("data directory %s was written by etcd %d.%d, this is etcd %s: use a newer Pinnace, or downgrade the data with that version's \"etcdutl migrate\"",
 			c.Dir, v.Major, v.Minor, version.Version)
 	}

@@ -58,7 +58,7 @@ type durationValue struct {
 
 func (v durationValue) Set(text string) error {
 	d, err := ParseDuration(text)
-	if err != nil || d < 0 && v.sign == RejectNegative {
+	if err != nil || (d < 0 && v.sign == RejectNegative) {
 		return ErrDuration
 	}
 	return v.Value.Set(d.String())

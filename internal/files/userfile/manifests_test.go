@@ -39,7 +39,7 @@ func TestManifests(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			manifests, warnings, err := Manifests([]byte(test.content))
-			if (err != nil) != (test.err != "") || err != nil && !strings.Contains(err.Error(), test.err) {
+			if (err != nil) != (test.err != "") || (err != nil && !strings.Contains(err.Error(), test.err)) {
 				t.Fatalf("got error %v, want %q", err, test.err)
 			}
 			if got := strings.Join(warnings, "\n"); (got != "") != (test.warning != "") || !strings.Contains(got, test.warning) {

@@ -99,7 +99,7 @@ func unescapeJSON(escape string) string {
 func parseFile(text string) (documents []*yaml.Node, skipped bool, err error) {
 	documents, skipped, err = parseDocuments(text)
 	// A fence need not be a syntax error: YAML can read it and the lines after it as one string.
-	if err != nil || len(documents) > 0 && documents[0].Content[0].Kind == yaml.ScalarNode {
+	if err != nil || (len(documents) > 0 && documents[0].Content[0].Kind == yaml.ScalarNode) {
 		if fence := codeFence.FindStringIndex(text); fence != nil {
 			return nil, false, fmt.Errorf("line %d: invalid YAML: %s", lineAt(text, fence[1]), fenceAdvice)
 		}

@@ -51,7 +51,7 @@ func (ca CA) IsIntermediate() bool {
 func (ca CA) Equal(other CA) bool {
 	a, b := ca.External(), other.External()
 	return slices.EqualFunc(ca.Chain, other.Chain, (*x509.Certificate).Equal) &&
-		(a == b || a != nil && b != nil && a.Program == b.Program && a.Name == b.Name)
+		(a == b || (a != nil && b != nil && a.Program == b.Program && a.Name == b.Name))
 }
 
 // ID identifies the CA's key.

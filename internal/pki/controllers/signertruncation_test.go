@@ -57,7 +57,7 @@ func TestNoCutChangesTheSigners(t *testing.T) {
 	for _, original := range []string{wholeFile, "\ufeff" + strings.ReplaceAll(wholeFile, "\n", "\r\n"), wholeFile + "...\n"} {
 		reload := reloader(t, original)
 		for size := range len(original) {
-			if changed, err := reload(original[:size]); changed || err != nil && !errors.As(err, new(invalidConfigError)) {
+			if changed, err := reload(original[:size]); changed || (err != nil && !errors.As(err, new(invalidConfigError))) {
 				t.Errorf("%q: changed is %t, and the error is %v", original[:size], changed, err)
 			}
 		}

@@ -178,7 +178,7 @@ func (a *attempt) warnAboutDifferences(ctx context.Context) {
 		warn("the certificate %s names that signer %s does not allow: %s", verb, a.signer.Name(), a.result.DroppedNames)
 	}
 	spec, certificate := a.request.Spec, a.result.Certificate
-	if renewal := a.grant != nil && a.grant.Approved(); !a.dryRun && !renewal || spec.ExpirationSeconds == nil {
+	if renewal := a.grant != nil && a.grant.Approved(); (!a.dryRun && !renewal) || spec.ExpirationSeconds == nil {
 		return
 	}
 	shortens, extends := "has shortened", "has extended"

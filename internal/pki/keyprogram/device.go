@@ -136,7 +136,7 @@ func (d *device) probeIsDue() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	idle := time.Since(d.lastCall)
-	return idle >= d.programs.probePeriod || d.err != nil && idle >= d.programs.retryPeriod
+	return idle >= d.programs.probePeriod || (d.err != nil && idle >= d.programs.retryPeriod)
 }
 
 func (d *device) probe(ctx context.Context) {
@@ -180,7 +180,7 @@ func (p *Programs) Monitor(ctx context.Context, inUse func() map[string][]certge
 				}
 				availability().WithLabelValues(s.authority, s.key).Set(current[s])
 				before, known := previous[s]
-				differs = differs || known && before != current[s] || !known && current[s] == 0
+				differs = differs || (known && before != current[s]) || (!known && current[s] == 0)
 			}
 		}
 		for s := range previous {

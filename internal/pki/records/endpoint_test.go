@@ -64,7 +64,7 @@ func TestWithRecording(t *testing.T) {
 		_, _, err := WithRecording(status, Recorder{Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return test.keyErr }}).Update(
 			request.WithUser(t.Context(), &user.DefaultInfo{Name: test.signer, Groups: []string{user.SystemPrivilegedGroup}}), "", nil, nil,
 			func(context.Context, runtime.Object, runtime.Object) error { return test.admissionErr }, false, &metav1.UpdateOptions{DryRun: test.dryRun})
-		if (err == nil) != (test.wantError == "") || err != nil && !strings.Contains(err.Error(), test.wantError) {
+		if (err == nil) != (test.wantError == "") || (err != nil && !strings.Contains(err.Error(), test.wantError)) {
 			t.Errorf("%s: got error %v, want %q", name, err, test.wantError)
 		}
 		if list, err := c.API.List(t.Context(), metav1.ListOptions{}); err != nil || len(list.Items) != test.wantRecords {

@@ -104,7 +104,7 @@ func TestSearches(t *testing.T) {
 	short, long := sha1.Sum(sameKey.Raw), sha256.Sum256(sameKey.Raw)
 	for sum, want := range map[string]bool{string(short[:]): true, string(long[:]): true, "other": false} {
 		record, err := c.FindFingerprint(ctx, certid.Serial(new(big.Int).SetBytes([]byte(sum))))
-		if err != nil || (record != nil) != want || want && record.Spec.SerialNumber != "02" {
+		if err != nil || (record != nil) != want || (want && record.Spec.SerialNumber != "02") {
 			t.Errorf("FindFingerprint(%x) = %v, %v; want found = %t", sum, record, err, want)
 		}
 	}

@@ -116,7 +116,7 @@ func (dn DN) Equal(other DN) bool {
 func (rdn RDN) canonical() []string {
 	var attributes []string
 	for _, attribute := range rdn {
-		words := strings.FieldsFunc(attribute.Value, func(r rune) bool { return r == ' ' || '\t' <= r && r <= '\r' })
+		words := strings.FieldsFunc(attribute.Value, func(r rune) bool { return r == ' ' || ('\t' <= r && r <= '\r') })
 		attributes = append(attributes, attribute.Type+"="+strings.Map(lowerASCII, strings.Join(words, " ")))
 	}
 	slices.Sort(attributes)

@@ -203,7 +203,7 @@ func (s SAN) validateOtherName() error {
 	value := s.otherValue
 	_, isText := decodeText(value)
 	isBinary := value.Class == asn1.ClassUniversal &&
-		(value.Tag == asn1.TagSequence && value.IsCompound || value.Tag == asn1.TagOctetString && !value.IsCompound)
+		((value.Tag == asn1.TagSequence && value.IsCompound) || (value.Tag == asn1.TagOctetString && !value.IsCompound))
 	switch {
 	case (s.Type == UPN || s.Type == oidSMTPUTF8Mailbox) && (!isText || value.Tag != asn1.TagUTF8String):
 		return errors.New("must be a UTF8String")

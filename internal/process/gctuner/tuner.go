@@ -140,7 +140,7 @@ func (d *idleDetector) shouldRelease(now usage) bool {
 	idle := now.allocated-d.previous.allocated < idleAllocation
 	d.previous = now
 	d.atLastRelease.goroutines = max(d.atLastRelease.goroutines, now.goroutines)
-	if !idle || now.allocated-d.atLastRelease.allocated < releaseAllocation && d.atLastRelease.goroutines-now.goroutines < releaseGoroutines {
+	if !idle || (now.allocated-d.atLastRelease.allocated < releaseAllocation && d.atLastRelease.goroutines-now.goroutines < releaseGoroutines) {
 		return false
 	}
 	d.atLastRelease = now

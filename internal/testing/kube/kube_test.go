@@ -72,7 +72,7 @@ func TestCluster(t *testing.T) {
 		client, err := kubernetes.NewForConfig(config)
 		require.NoError(t, err)
 		_, err = client.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
-		if user.allowed && err != nil || !user.allowed && !apierrors.IsForbidden(err) {
+		if (user.allowed && err != nil) || (!user.allowed && !apierrors.IsForbidden(err)) {
 			t.Errorf("listing namespaces as %s: got %v, want success for an allowed user and Forbidden otherwise", user.name, err)
 		}
 	}

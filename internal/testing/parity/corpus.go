@@ -315,7 +315,7 @@ func (s *Step) check() error {
 }
 
 func (s *Step) hasResponse() bool {
-	return s.Do != "" || s.Events != "" || s.Run != "" || s.Etcd != nil && (s.Etcd.Get != "" || s.Etcd.List != "")
+	return s.Do != "" || s.Events != "" || s.Run != "" || (s.Etcd != nil && (s.Etcd.Get != "" || s.Etcd.List != ""))
 }
 
 func anyStep(steps []*Step, match func(*Step) bool) bool {

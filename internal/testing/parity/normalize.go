@@ -312,7 +312,7 @@ func (v *Value) eachVersion(visit func(owner *Value, version uint64, list bool))
 		if !ok || err != nil {
 			return
 		}
-		visit(object, version, bookmark || !event && (object.Field("items") != nil || object.Field("rows") != nil))
+		visit(object, version, bookmark || (!event && (object.Field("items") != nil || object.Field("rows") != nil)))
 	})
 }
 
@@ -511,7 +511,7 @@ func (n *normalizer) servedKinds() {
 		case document.Field("paths") != nil && document.Field("metadata") == nil:
 			document.Field("paths").keepMembers(func(path string) bool {
 				group, version, _ := strings.Cut(strings.TrimPrefix(path, "apis/"), "/")
-				return path == "api/v1" || version == "v1" && group != "api" && served[group] != nil
+				return path == "api/v1" || (version == "v1" && group != "api" && served[group] != nil)
 			})
 		}
 		document.eachObject(func(v *Value) {

@@ -182,7 +182,7 @@ func (s *scope) body(node *yaml.Node) (*Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	if set, remove := raw.Field("set"), raw.Field("remove"); set != nil && set.Kind != Object || remove != nil && remove.Kind != List {
+	if set, remove := raw.Field("set"), raw.Field("remove"); (set != nil && set.Kind != Object) || (remove != nil && remove.Kind != List) {
 		return nil, errors.New("set must be a map, and remove a list")
 	}
 	for _, m := range raw.Members {

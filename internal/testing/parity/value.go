@@ -376,7 +376,7 @@ func (v *Value) set(pointer string, keys []string, value *Value) error {
 	switch v.Kind {
 	case List:
 		index, err := strconv.Atoi(key)
-		if key == "-" || err == nil && index == len(v.Items) {
+		if key == "-" || (err == nil && index == len(v.Items)) {
 			if !last {
 				child = &Value{Kind: Object}
 			}

@@ -92,7 +92,7 @@ func TestCheck(t *testing.T) {
 		for seed := int64(0); seed < 20 && err == nil; seed++ {
 			err = roundtrip.Check(leases(c.after), seed, c.funcs...)
 		}
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)
 		}
 	}

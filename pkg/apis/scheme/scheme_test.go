@@ -221,7 +221,7 @@ func TestNewFails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got, err := scheme.New(test.served, scheme.Options{})
-			if err == nil || err.Error() != test.want || !errors.Is(err, test.wraps) && test.wraps != nil {
+			if err == nil || err.Error() != test.want || (!errors.Is(err, test.wraps) && test.wraps != nil) {
 				t.Errorf("error is %v, want %s", err, test.want)
 			}
 			if got != nil {

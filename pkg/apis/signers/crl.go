@@ -22,7 +22,7 @@ func (s Signer) validateCRLBaseURL(path *field.Path) field.ErrorList {
 	}
 	parsed, err := url.Parse(s.CRLBaseURL)
 	unsupported := func(r rune) bool { return r <= ' ' || r > '~' || r == '?' || r == '#' }
-	if err != nil || parsed.Scheme != "http" && parsed.Scheme != "https" || parsed.Hostname() == "" || parsed.User != nil ||
+	if err != nil || (parsed.Scheme != "http" && parsed.Scheme != "https") || parsed.Hostname() == "" || parsed.User != nil ||
 		strings.ContainsFunc(s.CRLBaseURL, unsupported) {
 		return field.ErrorList{field.Invalid(path, s.CRLBaseURL, `must be an ASCII URL such as "http://pki.example.com:8080", without credentials, query or fragment`)}
 	}

@@ -175,7 +175,7 @@ func TestGuardChecksEveryWrite(t *testing.T) {
 			} else {
 				_, _, err = endpoint.Update(ctx, test.obj.GetName(), rest.DefaultUpdatedObjectInfo(obj), nil, nil, false, &metav1.UpdateOptions{})
 			}
-			if allowed := test.allowed || groups != nil; allowed && err != nil || !allowed && !apierrors.IsForbidden(err) {
+			if allowed := test.allowed || groups != nil; (allowed && err != nil) || (!allowed && !apierrors.IsForbidden(err)) {
 				t.Errorf("%s, with user groups %v: got %v, want nil if allowed, else Forbidden", name, groups, err)
 			}
 		}

@@ -162,7 +162,7 @@ func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.Cert
 	for ctx.Err() == nil {
 		object, _, _ := c.config.Informer.GetStore().GetByKey(csr.Name) // an informer's store never fails
 		found, ok := object.(*certificatesv1.CertificateSigningRequest)
-		if !ok || found.UID != csr.UID || !notTerminating(found) || !gone && found.ResourceVersion != csr.ResourceVersion {
+		if !ok || found.UID != csr.UID || !notTerminating(found) || (!gone && found.ResourceVersion != csr.ResourceVersion) {
 			return
 		}
 		select {

@@ -43,7 +43,7 @@ func Summarize(signers func() *signing.Signers) cache.TransformFunc {
 func needsWhole(csr *certificatesv1.CertificateSigningRequest, signers *signing.Signers) bool {
 	state, _ := StateOf(csr)
 	signer := signers.Find(csr.Spec.SignerName)
-	return signer != nil && (state == Unissued || state == Pending && len(signer.Approvals()) > 0)
+	return signer != nil && (state == Unissued || (state == Pending && len(signer.Approvals()) > 0))
 }
 
 func isSummary(csr *certificatesv1.CertificateSigningRequest) bool {

@@ -105,7 +105,7 @@ func TestOrphaningWaitsForKindsThatAreTurnedOff(t *testing.T) {
 				owner.Namespace = "" // only a cluster-scoped object can own all of these kinds
 				require.NoError(t, f.client.Tracker().Create(resourceOf("Owner"), owner, ""))
 				err := f.process(t.Context(), newObject(f.sources[0].kind, owner))
-				if test.waits && !strings.Contains(fmt.Sprint(err), `waiting for the dependent "kept"`) || !test.waits && err != nil {
+				if (test.waits && !strings.Contains(fmt.Sprint(err), `waiting for the dependent "kept"`)) || (!test.waits && err != nil) {
 					t.Errorf("got error %v, want a wait: %t", err, test.waits)
 				}
 				patched := slices.ContainsFunc(f.client.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() == "patch" })

@@ -46,7 +46,7 @@ func (c *Collector) seenCustomOwner(reference metav1.OwnerReference) *object {
 // it is no longer stored.
 func (c *Collector) checkUnservedOwner(ctx context.Context, reference metav1.OwnerReference, namespace string) error {
 	owner := c.seenCustomOwner(reference)
-	if owner == nil || owner.kind.namespaced && owner.namespace != namespace {
+	if owner == nil || (owner.kind.namespaced && owner.namespace != namespace) {
 		return errUnresolvable
 	}
 	stored, err := c.catalog.Contains(ctx, owner.kind.resource.GroupResource(), owner.namespace, owner.name)

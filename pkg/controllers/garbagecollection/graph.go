@@ -141,7 +141,7 @@ func (g *graph) hasLiveOwners(o *object) bool {
 	return !slices.ContainsFunc(o.owners, func(reference metav1.OwnerReference) bool {
 		owner := g.objects[reference.UID]
 		return owner == nil || owner.phase == deletingDependents || owner.name != reference.Name || owner.kind.Kind != reference.Kind ||
-			owner.kind.GroupVersion().String() != reference.APIVersion || owner.kind.namespaced && owner.namespace != o.namespace
+			owner.kind.GroupVersion().String() != reference.APIVersion || (owner.kind.namespaced && owner.namespace != o.namespace)
 	})
 }
 

@@ -108,7 +108,7 @@ func staleGraphError(o *object) error {
 func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[types.UID]*object, error) {
 	dependents := map[types.UID]*object{}
 	for _, source := range c.sources {
-		if source.hasSyncedTo(owner.version) || owner.kind.namespaced && !source.kind.namespaced {
+		if source.hasSyncedTo(owner.version) || (owner.kind.namespaced && !source.kind.namespaced) {
 			continue
 		}
 		list, err := metadatalist.List(ctx, c.metadata.Resource(source.kind.resource).Namespace(owner.namespace))

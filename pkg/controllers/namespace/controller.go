@@ -192,7 +192,7 @@ func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Du
 
 func (c *Controller) get(ctx context.Context, key instance) (*corev1.Namespace, error) {
 	namespace, err := c.config.Namespaces.Get(ctx, key.name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) || err == nil && namespace.UID != key.uid {
+	if apierrors.IsNotFound(err) || (err == nil && namespace.UID != key.uid) {
 		return nil, errNamespaceGone
 	}
 	return namespace, err

@@ -224,7 +224,7 @@ func verifyAll(t *testing.T, served, trusted history, end time.Time) {
 			if bundle.from.After(from) {
 				from = bundle.from
 			}
-			if to.IsZero() || !bundle.to.IsZero() && bundle.to.Before(to) {
+			if to.IsZero() || (!bundle.to.IsZero() && bundle.to.Before(to)) {
 				to = bundle.to
 			}
 			if to.IsZero() {

@@ -220,7 +220,7 @@ func TestAuthorityFileErrors(t *testing.T) {
 			config.Signers = []signers.Signer{{SignerName: "example.com/ca", Authority: "x", CertificateAuthorities: true}}
 			config.Authorities = []signers.Authority{{Name: "x", CertificateFile: dir + "/ca.crt", KeyFile: dir + "/ca.key"}}
 			_, err := signing.New(t.Context(), config, signing.Options{})
-			if got := strings.ReplaceAll(fmt.Sprint(err), dir, "DIR"); (err == nil) != (tt.want == "") || err != nil && !strings.HasPrefix(got, tt.want) {
+			if got := strings.ReplaceAll(fmt.Sprint(err), dir, "DIR"); (err == nil) != (tt.want == "") || (err != nil && !strings.HasPrefix(got, tt.want)) {
 				t.Errorf("error:\n%s\nwant one that begins with:\n%s", got, tt.want)
 			}
 		})
@@ -396,7 +396,7 @@ signers: [{signerName: example.com/*, authority: web}]`, "DIR", dir), signing.Op
 		"permitted and forbidden usage": {request{usages: append([]certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}, server...), dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
 	} {
 		_, err := sign(s, tt.request.csr(t))
-		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || err != nil && (!errors.As(err, &refusal) || !strings.HasPrefix(refusal.Message, tt.want)) {
+		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || (err != nil && (!errors.As(err, &refusal) || !strings.HasPrefix(refusal.Message, tt.want))) {
 			t.Errorf("%s: error: %v, want: %s", name, err, tt.want)
 		}
 	}

@@ -156,7 +156,7 @@ func TestCAPossiblyTrustedForClients(t *testing.T) {
 		s := newSigners(t, fmt.Sprintf("authorities: [{name: corporate, certificateFile: %s/%s, keyFile: %s/issuing.key}]\nsigners: [{signerName: example.com/a, authority: corporate}]\n", dir, tt.file, dir),
 			signing.Options{ClientCAs: func() []*x509.Certificate { return []*x509.Certificate{tt.clientCAs.Certificate} }})
 		_, err := sign(s, request{signerName: "example.com/a", subject: pkix.Name{Organization: []string{"system:masters"}}}.csr(t))
-		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || err != nil && (!errors.As(err, &refusal) || refusal.Message != tt.want) {
+		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || (err != nil && (!errors.As(err, &refusal) || refusal.Message != tt.want)) {
 			t.Errorf("%s: error: %v, want: %s", name, err, tt.want)
 		}
 	}
@@ -331,7 +331,7 @@ func TestApprovals(t *testing.T) {
 				t.Fatalf("got approvals %+v, want only the configured rule x", approvals)
 			}
 			got, err := approvals[0].Matches(csr)
-			if message := fmt.Sprint(err); got != tt.want || (err != nil || tt.err != "") && message != tt.err {
+			if message := fmt.Sprint(err); got != tt.want || ((err != nil || tt.err != "") && message != tt.err) {
 				t.Errorf("matches: %t, %v, want %t, %s", got, err, tt.want, tt.err)
 			}
 		})

@@ -113,7 +113,7 @@ func (t goTypes) unchanged(object runtime.Object, o *origin) bool {
 		return false
 	}
 	sum, err := t.checksum(object)
-	return o.fatal != nil || err == nil && sum == o.sum
+	return o.fatal != nil || (err == nil && sum == o.sum)
 }
 
 // render returns the body of an object as the Go type of a version encodes it.

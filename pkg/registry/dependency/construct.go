@@ -43,7 +43,7 @@ func constructs(function reflect.Value, result reflect.Type, parameters int) boo
 		return false
 	}
 	t := function.Type()
-	results := t.NumOut() == 1 || t.NumOut() == 2 && t.Out(1) == reflect.TypeFor[error]()
+	results := t.NumOut() == 1 || (t.NumOut() == 2 && t.Out(1) == reflect.TypeFor[error]())
 	return results && t.Out(0) == result && t.NumIn() == parameters && !t.IsVariadic()
 }
 

@@ -250,7 +250,7 @@ func (c *Computed[Item, T]) compute(ctx context.Context, query Query, source fun
 		return nil, err
 	}
 	return slices.DeleteFunc(objects, func(obj T) bool {
-		return query.Namespace != "" && obj.GetNamespace() != query.Namespace || query.Name != "" && obj.GetName() != query.Name
+		return (query.Namespace != "" && obj.GetNamespace() != query.Namespace) || (query.Name != "" && obj.GetName() != query.Name)
 	}), nil
 }
 

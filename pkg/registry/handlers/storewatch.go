@@ -144,7 +144,7 @@ func (w *storeWatch[Item, T]) bookmark() T {
 // selected returns a state of an object as the client gets it, or nil if the watch does not select it.
 func (w *storeWatch[Item, T]) selected(obj T) (T, error) {
 	q := w.query
-	if obj == nil || q.Namespace != "" && obj.GetNamespace() != q.Namespace || q.Name != "" && obj.GetName() != q.Name {
+	if obj == nil || (q.Namespace != "" && obj.GetNamespace() != q.Namespace) || (q.Name != "" && obj.GetName() != q.Name) {
 		return nil, nil
 	}
 	obj, err := w.checkAndCopy(obj)
@@ -161,7 +161,7 @@ func (w *storeWatch[Item, T]) selected(obj T) (T, error) {
 func (w *storeWatch[Item, T]) sendChange(ctx context.Context, change Change[Item]) error {
 	progress := change.Old == nil && change.New == nil
 	if change.Revision <= w.sent {
-		if progress || w.sent == w.query.Revision && change.Revision > 0 { // the client already has it
+		if progress || (w.sent == w.query.Revision && change.Revision > 0) { // the client already has it
 			return ctx.Err()
 		}
 		return fmt.Errorf("the store sent revision %d after %d; each change needs a higher one", change.Revision, w.sent)

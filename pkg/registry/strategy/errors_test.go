@@ -19,7 +19,7 @@ func TestTruncateErrors(t *testing.T) {
 			errs[i] = field.Required(field.NewPath("items").Index(i), "")
 		}
 		got := strategy.TruncateErrors(errs)
-		if len(got) != test.kept || test.kept > 0 && got[0] != errs[0] {
+		if len(got) != test.kept || (test.kept > 0 && got[0] != errs[0]) {
 			t.Errorf("%d errors were truncated to %d, want the first %d", test.found, len(got), test.kept)
 		}
 	}

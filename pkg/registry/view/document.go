@@ -150,7 +150,7 @@ func editUntyped(tree, typed any, path []any, edit func(path []any, value any) a
 		children, hasChildren := value.(map[string]any)
 		items, isList := value.([]any)
 		switch {
-		case value == nil || isList && len(items) == 0 || hasChildren && len(children) == 0:
+		case value == nil || (isList && len(items) == 0) || (hasChildren && len(children) == 0):
 		case isTyped || hasChildren:
 			editUntyped(value, typedValue, append(path, name), edit)
 			if !isTyped && len(children) == 0 {

@@ -274,7 +274,7 @@ func (s *memoryStorage) GetList(_ context.Context, key string, opts storage.List
 	}
 	list, objects := out.(*corev1.ConfigMapList), s.at(int(revision))
 	list.ListMeta = metav1.ListMeta{ResourceVersion: strconv.FormatInt(revision, 10)}
-	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(objects)), func(k string) bool { return k < from || !opts.Recursive && k != key })
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(objects)), func(k string) bool { return k < from || (!opts.Recursive && k != key) })
 	if limit := opts.Predicate.Limit; limit > 0 && int64(len(keys)) > limit {
 		remaining := int64(len(keys)) - limit
 		keys, list.RemainingItemCount = keys[:limit], &remaining

@@ -92,7 +92,7 @@ func (s visibleStorage[T]) readSelected(
 		}
 		next := list.(metav1.ListInterface).GetContinue()
 		// The storage shortens a page if memory is low, so do not read another one.
-		if shortened := int64(len(page)) < all.Predicate.Limit; next == "" || shortened && len(items) > 0 {
+		if shortened := int64(len(page)) < all.Predicate.Limit; next == "" || (shortened && len(items) > 0) {
 			return items, next != "", nil
 		}
 		all.Predicate.Continue, all.ResourceVersion, all.ResourceVersionMatch = next, "", ""

@@ -133,7 +133,7 @@ func (m *merger) restore(at shape, stored, wanted, view any) any {
 		return stored
 	}
 	b, ok := at.split(viewed, view, other)
-	if _, isList := stored.([]any); isList && !m.viewIsOfWanted && (!ok && view != nil || ok && b.positional && !keepsPositions(view, wanted)) {
+	if _, isList := stored.([]any); isList && !m.viewIsOfWanted && ((!ok && view != nil) || (ok && b.positional && !keepsPositions(view, wanted))) {
 		m.err = errListChange
 	}
 	if !ok {
@@ -152,11 +152,11 @@ func (m *merger) restore(at shape, stored, wanted, view any) any {
 		}
 		_, present := b.children[w][key]
 		child := m.restore(at.child(key), storedChild, wantedChild, viewChild)
-		if child != nil || present && wantedChild == nil {
+		if child != nil || (present && wantedChild == nil) {
 			result[key] = child
 		}
 	}
-	if len(result) == 0 && (wanted == nil || stored == nil && view == nil) {
+	if len(result) == 0 && (wanted == nil || (stored == nil && view == nil)) {
 		return nil
 	}
 	if b.order == nil {
@@ -179,7 +179,7 @@ func keepsPositions(original, edited any) bool {
 			changed++
 		}
 	}
-	return changed == 0 || changed == 1 && len(after) == len(before)
+	return changed == 0 || (changed == 1 && len(after) == len(before))
 }
 
 // joinList returns the items in the wanted order. Those that the wanted list lacks keep their stored position.

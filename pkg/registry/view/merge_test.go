@@ -110,7 +110,7 @@ func TestRestoreMatchesItemsByTheSchemasKeys(t *testing.T) {
 	} {
 		var m merger
 		got := m.restore(root, parse(t, stored), parse(t, sent), parse(t, view))
-		if refused := m.err != nil; refused != (want == "") || !refused && !cmp.Equal(parse(t, want), got) {
+		if refused := m.err != nil; refused != (want == "") || (!refused && !cmp.Equal(parse(t, want), got)) {
 			t.Errorf("%s: got %v, %v, want %q", sent, got, m.err, want)
 		}
 	}

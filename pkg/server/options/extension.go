@@ -151,7 +151,7 @@ func (e Extension) validate() error {
 	plugins := sets.New(pinnaceadmission.ClusterOrder()...)
 	for _, plugin := range e.AdmissionPlugins {
 		switch {
-		case plugin.Name == "" || plugin.New == nil && plugin.bind == nil:
+		case plugin.Name == "" || (plugin.New == nil && plugin.bind == nil):
 			errs = append(errs, fmt.Errorf("admission plugin %q must have a Name and a New function", plugin.Name))
 		case plugins.Has(plugin.Name):
 			errs = append(errs, fmt.Errorf("admission plugin name %q is already in use", plugin.Name))

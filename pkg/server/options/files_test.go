@@ -90,7 +90,7 @@ func TestEmptyFiles(t *testing.T) {
 				require.NoError(t, files.Close())
 			}
 		}
-		if (err != nil) != required || required && !strings.Contains(err.Error(), ": the file is empty") {
+		if (err != nil) != required || (required && !strings.Contains(err.Error(), ": the file is empty")) {
 			t.Errorf("%s: got %v", flags, err)
 		}
 	}

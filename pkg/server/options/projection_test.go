@@ -24,7 +24,7 @@ func TestValidateProjection(t *testing.T) {
 		"empty name": {renamed, []string{"a", ""}, `"" is not a namespace name`},
 	} {
 		err := errors.Join(validateProjection(test.cluster, test.namespaces)...)
-		if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+		if (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%s: got %v, want %q", name, err, test.want)
 		}
 	}

@@ -48,7 +48,7 @@ func isSet(list spec.Extensions) bool {
 	kind, declared := list.GetString("x-kubernetes-list-type")
 	strategy, _ := list.GetString("x-kubernetes-patch-strategy")
 	_, keyed := list.GetString("x-kubernetes-patch-merge-key")
-	return kind == "set" || !declared && !keyed && strings.HasPrefix(strategy, "merge")
+	return kind == "set" || (!declared && !keyed && strings.HasPrefix(strategy, "merge"))
 }
 
 // Keyed is like Estimator.Keyed, but has no schemas, so it also counts atomic lists and maps.
@@ -118,7 +118,7 @@ func maxItems(kind types.PatchType, patch []byte) int {
 
 // hasAliases reports whether an apply patch may contain YAML aliases or is not UTF-8. In both cases, maxItems can undercount.
 func hasAliases(kind types.PatchType, patch []byte) bool {
-	return kind == types.ApplyYAMLPatchType && (bytes.IndexByte(patch, 0) >= 0 || hasAnchorName(patch, '&') && hasAnchorName(patch, '*'))
+	return kind == types.ApplyYAMLPatchType && (bytes.IndexByte(patch, 0) >= 0 || (hasAnchorName(patch, '&') && hasAnchorName(patch, '*')))
 }
 
 // hasAnchorName reports whether patch contains the given character (& or *) followed by a YAML anchor name. Shell scripts in a

@@ -81,7 +81,7 @@ func countComparisons(object map[string]any, patches []map[string]any, schema st
 			}
 		}
 		inner, merge, err := schema.LookupPatchMetadataForSlice(field)
-		if err != nil || !c.hasDirectivePrefix && !slices.Contains(merge.GetPatchStrategies(), "merge") {
+		if err != nil || (!c.hasDirectivePrefix && !slices.Contains(merge.GetPatchStrategies(), "merge")) {
 			continue
 		}
 		items, _ := old.([]any)

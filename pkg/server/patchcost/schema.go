@@ -90,7 +90,7 @@ func (e *Estimator) mapSquares(t fieldType, live, applied map[string]any) float6
 			sum += e.sumOfSquares(t.field(name), name, nil, value)
 		}
 	}
-	if t.inAtomic || t.Map != nil && t.Map.ElementRelationship == smdschema.Atomic {
+	if t.inAtomic || (t.Map != nil && t.Map.ElementRelationship == smdschema.Atomic) {
 		return sum
 	}
 	return sum + length*length

@@ -124,7 +124,7 @@ func TestOnlyMergedItemsAreCounted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			err := estimator.Check(test.kind, []byte(test.patch), decode(t, daemonSetKind, test.live))
-			if test.rejected && !apierrors.IsRequestEntityTooLargeError(err) || !test.rejected && err != nil {
+			if (test.rejected && !apierrors.IsRequestEntityTooLargeError(err)) || (!test.rejected && err != nil) {
 				t.Errorf("got %v, want rejected: %t", err, test.rejected)
 			}
 		})

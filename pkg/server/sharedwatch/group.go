@@ -88,12 +88,12 @@ func (g *group) collect() {
 func (g *group) isBacklogged() bool {
 	g.lock.RLock()
 	defer g.lock.RUnlock()
-	if g.done || len(g.events) <= maxPendingEvents && g.bytes.Load() <= maxPendingBytes {
+	if g.done || (len(g.events) <= maxPendingEvents && g.bytes.Load() <= maxPendingBytes) {
 		return false
 	}
 	_, fastest := g.positions()
 	left := g.first + int64(len(g.events)) - fastest
-	return left > maxPendingEvents || left > 0 && g.bytes.Load() > maxPendingBytes
+	return left > maxPendingEvents || (left > 0 && g.bytes.Load() > maxPendingBytes)
 }
 
 // positions returns the sequence numbers of the events that the slowest and the fastest subscriber will read next. The caller
@@ -185,7 +185,7 @@ func (g *group) trim(strict bool) {
 	for ; drop < len(g.events); drop++ {
 		count, bytes, number := len(g.events)-drop, g.bytes.Load(), g.first+int64(drop)
 		spare := number < slowest
-		if late := strict && number < fastest && (count > maxLagEvents || bytes > maxLagBytes); !late && (!spare || count <= historyEvents && bytes <= historyBytes) {
+		if late := strict && number < fastest && (count > maxLagEvents || bytes > maxLagBytes); !late && (!spare || (count <= historyEvents && bytes <= historyBytes)) {
 			break
 		}
 		g.since = g.events[drop].version
@@ -295,5 +295,5 @@ func (s *subscriber) wake() {
 
 // wants reports whether the subscriber should receive an event. As in the watch cache, old bookmarks are not replayed.
 func (s *subscriber) wants(e *event, number int64) bool {
-	return e.version > s.startVersion && (e.Type != watch.Bookmark || s.bookmarks && number >= s.joinSequence)
+	return e.version > s.startVersion && (e.Type != watch.Bookmark || (s.bookmarks && number >= s.joinSequence))
 }

@@ -373,7 +373,7 @@ func TestNothingIsMissed(t *testing.T) {
 				kind, text, _ := strings.Cut(event, " ")
 				version, _ := strconv.Atoi(text)
 				// Every tenth version is a bookmark. Bookmarks that were sent before the subscriber joined are skipped.
-				if next := seen + 1; version != next && (next%10 != 0 || version != next+1) || (kind == "BOOKMARK") != (version%10 == 0) {
+				if next := seen + 1; (version != next && (next%10 != 0 || version != next+1)) || (kind == "BOOKMARK") != (version%10 == 0) {
 					t.Errorf("watch from version %d: got %s, want the event that follows version %d", after, event, seen)
 				}
 				seen = version

@@ -53,8 +53,8 @@ func (guard) Validate(_ context.Context, a admission.Attributes, _ admission.Obj
 	request, _ := a.GetObject().(*v1.RestartRequest)
 	options, _ := a.GetObject().(*v1.ConsoleOptions)
 	proxy, _ := a.GetObject().(*v1.ProxyOptions)
-	if a.GetName() == "deny" || proxy != nil && proxy.Path == "/deny" ||
-		request != nil && request.Reason == "deny" || options != nil && slices.Contains(options.Tags, "deny") {
+	if a.GetName() == "deny" || (proxy != nil && proxy.Path == "/deny") ||
+		(request != nil && request.Reason == "deny") || (options != nil && slices.Contains(options.Tags, "deny")) {
 		return admission.NewForbidden(a, fmt.Errorf("%s denied", a.GetOperation()))
 	}
 	return nil

@@ -53,7 +53,7 @@ func TestGenerateName(t *testing.T) {
 		}
 		if s.kind == "DaemonSet" {
 			for _, base := range []string{strings.Repeat("x", 300), "Bad_"} {
-				if a := create("", base); a.Code != 422 || !cmp.Equal(a.Causes(), []string{"metadata.generateName", "metadata.name"}) && !cmp.Equal(a.Causes(), []string{"metadata.generateName"}) {
+				if a := create("", base); a.Code != 422 || (!cmp.Equal(a.Causes(), []string{"metadata.generateName", "metadata.name"}) && !cmp.Equal(a.Causes(), []string{"metadata.generateName"})) {
 					t.Errorf("%.10s: got %d %s", base, a.Code, a.Raw)
 				}
 			}

@@ -76,7 +76,7 @@ func accesses() map[string]access {
 func (a access) check(t *testing.T, config *rest.Config, user string) {
 	t.Helper()
 	got := ts.Send(t, ts.Request{Config: config, Method: ts.OrDefault(a.method, http.MethodGet), Path: a.path, Accept: "*/*"})
-	if a.public || a.allAuthenticated && user != "system:anonymous" {
+	if a.public || (a.allAuthenticated && user != "system:anonymous") {
 		if got.Code != http.StatusOK {
 			t.Errorf("got %d, want 200: %s", got.Code, got.Raw)
 		}

@@ -137,7 +137,7 @@ rules:
 			t.Errorf("%s %s is logged as %q, want %q", test.call.Method, test.call.Path, logged, test.want)
 		}
 		event, found := hook.event(a)
-		if found != (test.want != "") || found && bodies(event) != test.want {
+		if found != (test.want != "") || (found && bodies(event) != test.want) {
 			t.Errorf("%s %s is sent to the webhook as %q, want %q", test.call.Method, test.call.Path, bodies(event), test.want)
 		}
 	}

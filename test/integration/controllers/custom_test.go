@@ -103,7 +103,7 @@ func (g *graph) awaitServed(v1, v2 bool) {
 	for version, want := range map[string]bool{"v1": v1, "v2": v2} {
 		require.Until(g.T, "the change of "+version, func() bool {
 			_, err := g.widgetsIn(version).List(g.Context(), metav1.ListOptions{Limit: 1})
-			return want && err == nil || !want && apierrors.IsNotFound(err)
+			return (want && err == nil) || (!want && apierrors.IsNotFound(err))
 		})
 	}
 }

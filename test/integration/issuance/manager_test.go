@@ -135,7 +135,7 @@ func awaitNewCertificate(t *testing.T, manager certificate.Manager, before *tls.
 	t.Helper()
 	var current *tls.Certificate
 	require.Poll(t, func() string {
-		if current = manager.Current(); current == nil || before != nil && current.Leaf.Equal(before.Leaf) {
+		if current = manager.Current(); current == nil || (before != nil && current.Leaf.Equal(before.Leaf)) {
 			return "the manager has no new certificate"
 		}
 		return ""

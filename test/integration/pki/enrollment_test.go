@@ -352,7 +352,7 @@ func testHoldersHaveNoLogin(t *testing.T, s server) {
 			group + "issuedcertificates/" + other.serial(): false, group + "enrollmenttokens/other": false,
 			group + "issuedcertificates": false, group + "enrollmenttokens": false, "/api/v1/secrets": false, "/metrics": false,
 		} {
-			if _, err := holder.get(t, path); allowed && err != nil || !allowed && !apierrors.IsForbidden(err) {
+			if _, err := holder.get(t, path); (allowed && err != nil) || (!allowed && !apierrors.IsForbidden(err)) {
 				t.Errorf("GET %s with a token (%t): got %v, want allowed = %t", path, isToken, err, allowed)
 			}
 		}

@@ -105,7 +105,7 @@ func (x *index) checkWatches(report reportFunc) {
 		reached, received := w.From, sets.New[int64]()
 		for _, event := range w.Events {
 			revision := event.Object.Revision
-			if revision < reached || revision == reached && event.Type != watch.Bookmark {
+			if revision < reached || (revision == reached && event.Type != watch.Bookmark) {
 				report("watch from %d got %s %s after revision %d", w.From, event.Type, event.Object, reached)
 			}
 			reached = max(reached, revision)
@@ -135,7 +135,7 @@ func (x *index) checkWatches(report reportFunc) {
 
 func (x *index) checkLists(report reportFunc) {
 	for _, list := range slices.Concat(x.Lists, x.Final) {
-		if list.Revision < list.MinRevision || list.Exact && list.Revision != list.MinRevision {
+		if list.Revision < list.MinRevision || (list.Exact && list.Revision != list.MinRevision) {
 			report("list of %s asked for revision %d and got %d", list.Resource, list.MinRevision, list.Revision)
 		}
 		if err := x.compareWithState(list.Revision, list); err != nil {

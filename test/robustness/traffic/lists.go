@@ -30,7 +30,7 @@ func (c *client) lister() step {
 		if c.random.IntN(8) == 0 {
 			query.Resource, limit = c.resources[c.random.IntN(len(c.resources))], 50*limit
 		}
-		if query.Exact || !query.Consistent && c.random.IntN(2) == 0 {
+		if query.Exact || (!query.Consistent && c.random.IntN(2) == 0) {
 			query.MinRevision = max(1, c.Revision()-nextAge())
 		}
 		list, err := c.list(ctx, query, limit)

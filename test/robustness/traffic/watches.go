@@ -41,7 +41,7 @@ func (c *client) watcher(resource history.Resource, roaming bool) step {
 		}
 		request := endpoint.Get().AbsPath(c.path(resource)).Param("timeoutSeconds", fmt.Sprint(timeout))
 		revision, err = c.watch(ctx, request, history.Watch{Resource: resource, From: revision}, received)
-		if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) || roaming && c.random.IntN(4) == 0 {
+		if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) || (roaming && c.random.IntN(4) == 0) {
 			revision = 0
 		}
 		return err

@@ -296,7 +296,7 @@ func checkRecords(r *run, v *view) {
 	}
 	for _, c := range r.certificates {
 		state, found := v.records[c.serial()]
-		if found && !r.retired[issuerOf(c.Leaf)] && (c.revoked && state != pkiv1alpha1.StateRevoked || r.valid(c) && state != pkiv1alpha1.StateValid) {
+		if found && !r.retired[issuerOf(c.Leaf)] && ((c.revoked && state != pkiv1alpha1.StateRevoked) || (r.valid(c) && state != pkiv1alpha1.StateValid)) {
 			v.eventually("lists %s as %s", c.name, state)
 		}
 	}

@@ -156,7 +156,7 @@ func (r *run) inspect(c *certificate) {
 }
 
 func (o *order) grantsSelfRenewal() bool {
-	return o.signer == renewingSigner || o.renews != nil || o.token != nil && o.token.selfRenewal
+	return o.signer == renewingSigner || o.renews != nil || (o.token != nil && o.token.selfRenewal)
 }
 
 // exceeds returns an error if a certificate has other names than limit, an additional usage or a longer lifetime.

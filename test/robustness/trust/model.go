@@ -150,7 +150,7 @@ func (m *model) markRevokedAgain(member *certificate, handler *replica) {
 // endSeries marks the unexpired certificates of a certificate's series as revoked.
 func (m *model) endSeries(member *certificate) {
 	for _, c := range m.certificates {
-		c.revoked = c.revoked || !c.expired && c.origin() == member.origin()
+		c.revoked = c.revoked || (!c.expired && c.origin() == member.origin())
 	}
 }
 

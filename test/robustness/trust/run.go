@@ -181,7 +181,7 @@ func (r *run) verify() {
 					}
 				}
 				seen.limit = limit
-				if c.always || replica.connected() && seen.err == nil {
+				if c.always || (replica.connected() && seen.err == nil) {
 					c.run(r, seen)
 				}
 			}

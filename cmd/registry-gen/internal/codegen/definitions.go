@@ -42,7 +42,7 @@ func (g *Generator) findDefinitions(problems *problem.List) {
 			if err := g.readDefinition(k, m.Value); err != nil {
 				problems.Add(m.Pos, m.String(), "%s", oneLine(err))
 			}
-		case explicit || marked && k.definable():
+		case explicit || (marked && k.definable()):
 			g.addSiblings(k, g.sources[k.TypePackage].SiblingVersions())
 			for _, version := range k.versions() {
 				deriver.Packages = append(deriver.Packages, k.Packages[version])
@@ -267,7 +267,7 @@ func (g *Generator) adoptUnserved(group *declaration.Group) {
 				unserved++
 			}
 		}
-		version.Unserved = version.Unserved || kinds > 0 && unserved == kinds
+		version.Unserved = version.Unserved || (kinds > 0 && unserved == kinds)
 	}
 }
 

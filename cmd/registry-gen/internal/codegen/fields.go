@@ -101,7 +101,7 @@ func (g *Generator) checkEncoding(at site) error {
 	}
 	member := at.owner.Members[at.field]
 	name, t := jsonName(member), member.Type
-	if name == "-" || !member.Embedded && !token.IsExported(member.Name) {
+	if name == "-" || (!member.Embedded && !token.IsExported(member.Name)) {
 		return nil
 	}
 	for depth := 0; depth < 10 && encodingPatch(t) == "" && (t.Elem != nil || t.Underlying != nil); depth++ { // a type can contain itself
@@ -115,7 +115,7 @@ func (g *Generator) checkEncoding(at site) error {
 		return errors.New("server-side apply and managedFields do not support uint64; use int64")
 	case name != "" && slices.ContainsFunc(at.owner.Members, func(m types.Member) bool { return inlines(m, name) }):
 		return fmt.Errorf("an inlined struct also has a field with the JSON name %q", name)
-	case g.local[at.owner.Name.Package] == nil && (t.Kind == types.Interface || t.Kind == types.Struct && t.Name.String() == "time.Time"):
+	case g.local[at.owner.Name.Package] == nil && (t.Kind == types.Interface || (t.Kind == types.Struct && t.Name.String() == "time.Time")):
 		return g.checkType(t)
 	case g.local[at.owner.Name.Package] == nil && member.Embedded && !tagged:
 		return errors.New(`server-side apply requires a json tag, such as json:",inline"`)

@@ -140,7 +140,7 @@ func (g *Generator) findConversions(problems *problem.List) {
 	for _, k := range g.kinds {
 		for _, version := range k.versions() {
 			hub, spoke := g.typeOf(k, k.hub()), g.typeOf(k, version)
-			if version == k.hub() || hub == nil || spoke == nil || !k.existing(version) && !g.convertsByMethods(k.group, version) {
+			if version == k.hub() || hub == nil || spoke == nil || (!k.existing(version) && !g.convertsByMethods(k.group, version)) {
 				continue
 			}
 			if hasConvertMethods(spoke) && hub.Methods["Hub"] != nil {

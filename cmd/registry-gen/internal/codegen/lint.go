@@ -54,7 +54,7 @@ func (g *Generator) lint(validationTags []string) problem.List {
 	for _, at := range g.sites() {
 		pkg, declared := g.declared(at)
 		// The markers in the types do not matter if a file has the definition.
-		if pkg == nil || !g.withoutDefinition[at.owner] && !g.derived[at.owner] {
+		if pkg == nil || (!g.withoutDefinition[at.owner] && !g.derived[at.owner]) {
 			continue
 		}
 		attached[declared.Doc], attached[declared.Detached], packages[pkg.Path] = true, true, pkg
@@ -172,12 +172,12 @@ func (l *linter) checkOtherComments(pkg *source.Package, attached map[*ast.Comme
 	for _, file := range pkg.Files {
 		for spec := range source.Types(file) {
 			t := l.lookup(pkg.Path, spec.Name.Name)
-			if l.withoutDefinition[t] || l.derived[t] || spec.Assign.IsValid() && l.local[pkg.Path] != nil {
+			if l.withoutDefinition[t] || l.derived[t] || (spec.Assign.IsValid() && l.local[pkg.Path] != nil) {
 				continue
 			}
 			unused := pkg.Declaration(spec.Name.Name, -1)
 			for _, comment := range file.Comments {
-				attached[comment] = attached[comment] || comment == unused.Doc || comment == unused.Detached || spec.Pos() < comment.Pos() && comment.Pos() < spec.End()
+				attached[comment] = attached[comment] || comment == unused.Doc || comment == unused.Detached || (spec.Pos() < comment.Pos() && comment.Pos() < spec.End())
 			}
 		}
 		for _, comment := range file.Comments {

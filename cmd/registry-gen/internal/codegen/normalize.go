@@ -80,7 +80,7 @@ func (g *Generator) addKubebuilderDefault(field site) {
 		case checkDefault(member.Type, []string{line}) != nil:
 			g.warnings.Add(t.pos, "+"+t.text, "has no effect: the value does not match the field's type")
 		case slices.Contains([]string{"{}", "false", "0", `""`}, string(s.Default.Raw)) && (kind == types.Struct || kind == types.Builtin):
-		case kind == types.Struct || kind == types.Builtin && !hasJSONOption(member, "omitempty"):
+		case kind == types.Struct || (kind == types.Builtin && !hasJSONOption(member, "omitempty")):
 			g.warnings.Add(t.pos, "+"+t.text, "has no effect on this field; make it a pointer, or serve the kind with +pinnace:crd")
 		default:
 			*field.comments() = append(*field.comments(), line)

@@ -79,7 +79,7 @@ func requiredByOpenAPIGen(t *types.Type) []string {
 		has := func(tag string) bool { return len(tagValues(member.CommentLines, tag)) > 0 }
 		if name := jsonName(member); member.Embedded && name == "" {
 			names = append(names, requiredByOpenAPIGen(member.Type)...)
-		} else if name != "-" && (has("required") || !has("optional") && !hasJSONOption(member, "omitempty")) {
+		} else if name != "-" && (has("required") || (!has("optional") && !hasJSONOption(member, "omitempty"))) {
 			names = append(names, name)
 		}
 	}

@@ -301,8 +301,8 @@ func (b *schemaBuilder) addListType(at site, s *crd.Schema) {
 		return
 	}
 	// Rules that compare an item with its previous value need the keys, even if other code checks that they are unique.
-	checked := listType.text == "atomic" || at == b.skip || b.checked(at) && b.hasTag(at, "k8s:listType")
-	if b.rules == uncheckedRules && checked && !strings.Contains(string(marshal(s)), "oldSelf") || s.Type != "array" {
+	checked := listType.text == "atomic" || at == b.skip || (b.checked(at) && b.hasTag(at, "k8s:listType"))
+	if (b.rules == uncheckedRules && checked && !strings.Contains(string(marshal(s)), "oldSelf")) || s.Type != "array" {
 		return
 	}
 	s.XListType, s.XListMapKeys = &listType.text, nil

@@ -99,7 +99,7 @@ func (b *schemaBuilder) addFields(t *types.Type, s *crd.Schema) {
 	for i, member := range t.Members {
 		field, name := site{t, i}, jsonName(member)
 		switch inlined := dereference(member.Type); {
-		case name == "-" || !member.Embedded && !token.IsExported(member.Name):
+		case name == "-" || (!member.Embedded && !token.IsExported(member.Name)):
 		case member.Embedded && name == "":
 			if inlined.Kind == types.Struct && !slices.Contains(b.parents, inlined) {
 				b.parents = append(b.parents, inlined)
@@ -190,7 +190,7 @@ func customSchema(t *types.Type) (crd.Schema, bool) {
 // hasMethod reports whether t declares a method or gets it from an embedded struct.
 func hasMethod(t *types.Type, name string) bool {
 	return t.Methods[name] != nil || slices.ContainsFunc(t.Members, func(m types.Member) bool {
-		return m.Embedded && (dereference(m.Type).Methods[name] != nil || m.Type.Kind == types.Struct && hasMethod(m.Type, name))
+		return m.Embedded && (dereference(m.Type).Methods[name] != nil || (m.Type.Kind == types.Struct && hasMethod(m.Type, name)))
 	})
 }
 

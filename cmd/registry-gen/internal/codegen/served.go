@@ -70,7 +70,7 @@ func routeTypes() []types.Name {
 func publishedTypes(group *declaration.Group, r declaration.Resource) []types.Name {
 	return slices.DeleteFunc(rootsOf(group, r), func(name types.Name) bool {
 		hidden := r.ClientPackage != "" && name.Package == r.TypePackage
-		return hidden || r.Review && name.Name == r.Kind+"List"
+		return hidden || (r.Review && name.Name == r.Kind+"List")
 	})
 }
 

@@ -191,7 +191,7 @@ func (g *Generator) needsPlaceholder(member types.Member) bool {
 }
 
 func (g *Generator) hasRules(t *types.Type, seen map[*types.Type]bool) bool {
-	if t == nil || seen[t] || named(t) && g.local[t.Name.Package] == nil {
+	if t == nil || seen[t] || (named(t) && g.local[t.Name.Package] == nil) {
 		return false
 	}
 	seen[t] = true

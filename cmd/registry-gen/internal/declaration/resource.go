@@ -298,7 +298,7 @@ func (r valueChecker) oneOf(m marker.Marker, value, what string, allowedValues [
 func (r *resourceReader) checkName(m marker.Marker, name string) bool {
 	valid := name != "" && name[0] >= 'a' && name[0] <= 'z'
 	for _, c := range name {
-		valid = valid && (c >= 'a' && c <= 'z' || c >= '0' && c <= '9')
+		valid = valid && ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'))
 	}
 	if !valid {
 		r.problems.Add(m.Pos, m.String(), "%q is not a valid name; use lowercase letters and digits, starting with a letter", name)

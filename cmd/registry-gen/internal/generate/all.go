@@ -126,7 +126,7 @@ func (g *generator) addRegistrations(group *render.Group) {
 		} {
 			dir := path.Join(group.Dir, version.Name)
 			text := g.output.Files[path.Join(dir, generated.file)]
-			if !source.DeclaresFunc(text, generated.function) || generated.file == codegen.DefaultsFile && !hasDefaults(text) {
+			if !source.DeclaresFunc(text, generated.function) || (generated.file == codegen.DefaultsFile && !hasDefaults(text)) {
 				continue
 			}
 			if m := generated.handWritten; m.Key != "" {

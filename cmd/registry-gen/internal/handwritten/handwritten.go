@@ -315,7 +315,7 @@ func (c checker) constructor(m marker.Marker, name string, allowed []string) Con
 		return nil
 	}
 	fails := len(f.Results) == 2 && f.Results[1].Type == "error"
-	if len(f.Results) != 1 && !fails || f.Results[0].Type != name {
+	if (len(f.Results) != 1 && !fails) || f.Results[0].Type != name {
 		c.problems.Add(f.Pos, m.String(), "New%[1]s must return %[1]s or (%[1]s, error)", name)
 	}
 	var params Constructor

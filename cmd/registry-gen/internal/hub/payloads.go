@@ -74,7 +74,7 @@ func checkParameters(options *types.Type, subpath string, ofList bool) error {
 		if ofList && slices.Contains(standard, parameter) {
 			return fmt.Errorf("%s.%s: Kubernetes reserves the query parameter %s", options.Name, member.Name, parameter)
 		}
-		found = found || parameter == subpath && underlying(member.Type) == types.String
+		found = found || (parameter == subpath && underlying(member.Type) == types.String)
 	}
 	if !found {
 		return fmt.Errorf("%s has no string field with the JSON name %q for the subpath", options.Name, subpath)
@@ -83,7 +83,7 @@ func checkParameters(options *types.Type, subpath string, ofList bool) error {
 }
 
 func isQueryType(t *types.Type) bool {
-	if t = underlying(t); t.Kind == types.Pointer || t.Kind == types.Slice && underlying(t.Elem) != types.Byte {
+	if t = underlying(t); t.Kind == types.Pointer || (t.Kind == types.Slice && underlying(t.Elem) != types.Byte) {
 		t = underlying(t.Elem)
 	}
 	structs := []string{metaPackage + ".Time", metaPackage + ".MicroTime", metaPackage + ".Duration", "k8s.io/apimachinery/pkg/api/resource.Quantity"}

@@ -23,7 +23,7 @@ func (r Registration) String() string { return r.importName() + "." + r.Function
 
 // ListsVersions reports whether generated code must list the group's versions, because there are several or one is deprecated.
 func (g Group) ListsVersions() bool {
-	return len(g.Versions) > 1 || len(g.Versions) == 1 && g.Versions[0].Deprecated
+	return len(g.Versions) > 1 || (len(g.Versions) == 1 && g.Versions[0].Deprecated)
 }
 
 // ResourcesIn returns the resources in a spoke (non-hub) version. They use the Go types of that version.

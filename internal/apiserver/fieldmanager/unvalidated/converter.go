@@ -87,7 +87,7 @@ func mayLackKeys(t reflect.Type, s *smdschema.Schema, ref smdschema.TypeRef, see
 			}
 		}
 	case atom.List != nil && t.Kind() == reflect.Slice:
-		return atom.List.ElementRelationship == smdschema.Associative && !alwaysHasKey(t.Elem(), s, atom.List) ||
+		return (atom.List.ElementRelationship == smdschema.Associative && !alwaysHasKey(t.Elem(), s, atom.List)) ||
 			mayLackKeys(t.Elem(), s, atom.List.ElementType, seen)
 	}
 	return false
@@ -107,7 +107,7 @@ func alwaysHasKey(t reflect.Type, s *smdschema.Schema, list *smdschema.List) boo
 	return slices.ContainsFunc(list.Keys, func(key string) bool {
 		field, ok := fields[key]
 		in, _ := item.Map.FindField(key)
-		return in.Default != nil || ok && !field.CanOmit(field.GetFrom(empty))
+		return in.Default != nil || (ok && !field.CanOmit(field.GetFrom(empty)))
 	})
 }
 

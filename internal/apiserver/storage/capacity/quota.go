@@ -103,7 +103,7 @@ func (q *quotaSource) reclaim(ctx context.Context) {
 
 func (q *quotaSource) compactAndDefragment(ctx context.Context) error {
 	status, err := q.Database.Status(ctx)
-	if err != nil || !q.Reclaim || status.Revision == q.compactedRevision && time.Since(q.compactedAt) < recompactAfter {
+	if err != nil || !q.Reclaim || (status.Revision == q.compactedRevision && time.Since(q.compactedAt) < recompactAfter) {
 		return err
 	}
 	if err := q.Database.Compact(ctx); err != nil {
@@ -116,7 +116,7 @@ func (q *quotaSource) compactAndDefragment(ctx context.Context) error {
 	// Defragmentation blocks etcd, so it runs only if writes are being rejected because of free pages.
 	ceiling, reserve := q.limits(status)
 	file, inUse := status.DatabaseBytes-reserve/2, status.InUseBytes+reserve/8
-	if file > inUse && file+maxEntryBytes > ceiling || isAlarmed(status) && inUse < ceiling+reserve {
+	if (file > inUse && file+maxEntryBytes > ceiling) || (isAlarmed(status) && inUse < ceiling+reserve) {
 		klog.FromContext(ctx).Info("Defragmenting the etcd database, which is close to its quota", "databaseBytes", status.DatabaseBytes, "inUseBytes", status.InUseBytes)
 		return q.Database.Defragment(ctx)
 	}

@@ -72,7 +72,7 @@ func tooManyWatches() *apierrors.StatusError {
 // flight while it sends its initial events.
 func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	largest := s.largestSize.Load()
-	if s.guard.memory == nil || s.cached && largest <= smallBytes {
+	if s.guard.memory == nil || (s.cached && largest <= smallBytes) {
 		return s.Interface.Watch(ctx, key, opts)
 	}
 	state, ok := ctx.Value(requestKey{}).(*requestState)

@@ -246,7 +246,7 @@ func (c Controller) publish(ctx context.Context, authority Authority) error {
 	// Other controllers keep the trust bundles in the host cluster up to date. Publish them here only when a root is added or
 	// removed, because the rotation must wait for those changes.
 	pending, staged := authority.Ring.Pending()
-	rootsChanged := staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0
+	rootsChanged := (staged && pending.PublishedAt.IsZero()) || len(authority.Ring.Former) > 0
 	if rootsChanged && len(authority.PodSigners) > 0 {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))
 	}

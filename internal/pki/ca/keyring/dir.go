@@ -93,7 +93,7 @@ func (d Dir) recover() error {
 		return err
 	case ring.Active().Signer != nil:
 		return d.install(ring)
-	case datadir.Exists(d.path(certificateName)) || len(ring.Keys) == 1 && len(ring.Former) == 0:
+	case datadir.Exists(d.path(certificateName)) || (len(ring.Keys) == 1 && len(ring.Former) == 0):
 		return nil
 	}
 	// Restore the missing ca.crt from the ring. Otherwise pkg/pki would issue a new certificate with the subject that the CA had

@@ -24,7 +24,7 @@ func IsGeneratedName(name pkix.Name, authority string) bool {
 		return false
 	}
 	number, err := strconv.Atoi(suffix) // the suffix starts with a hyphen, so it parses as a negative number
-	return suffix == "" || err == nil && number < 0
+	return suffix == "" || (err == nil && number < 0)
 }
 
 // IsGenerated reports whether the server generated the Active key, as opposed to a user supplying it. A user can put a CA in

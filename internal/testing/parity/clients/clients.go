@@ -170,7 +170,7 @@ type watchRecorder struct {
 
 func (w *watchRecorder) note(r *http.Request) {
 	query := r.URL.Query()
-	if r.Method != http.MethodGet || query.Get("watch") == "" && query.Get("limit") == "" && query.Get("resourceVersion") == "" {
+	if r.Method != http.MethodGet || (query.Get("watch") == "" && query.Get("limit") == "" && query.Get("resourceVersion") == "") {
 		return
 	}
 	how := "lists"

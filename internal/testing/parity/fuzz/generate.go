@@ -105,7 +105,7 @@ func (g *generator) predefinedValue(at place) (any, bool) {
 	_, name, _ := strings.Cut(at.field, ".")
 	for _, key := range []string{at.field, at.typ.Name(), name} {
 		from, ok := g.values.choices[key]
-		if !ok || key == name && !fitsType(at.typ, from) {
+		if !ok || (key == name && !fitsType(at.typ, from)) {
 			continue
 		}
 		if len(from.invalid) > 0 && g.maybe(g.invalidRate) {

@@ -35,7 +35,7 @@ func (c checker[Item, T]) checkPaging(ctx context.Context) error {
 	for _, namespace := range append(namespaces, "") {
 		for _, selector := range []labels.Selector{labels.Everything(), labels.Set{colorLabel: "red"}.AsSelector()} {
 			want := slices.DeleteFunc(slices.Clone(all), func(obj T) bool {
-				return namespace != "" && obj.GetNamespace() != namespace || !selector.Matches(labels.Set(obj.GetLabels()))
+				return (namespace != "" && obj.GetNamespace() != namespace) || !selector.Matches(labels.Set(obj.GetLabels()))
 			})
 			for _, limit := range []int64{0, 1, 2, 5} {
 				options := selecting(selector)
