@@ -34,7 +34,8 @@ func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alph
 		defer cancel()
 		if reason == pkiv1alpha1.ReasonKeyCompromise {
 			// Renewals for other keys are not known to be compromised.
-			keyErr, reason = c.revokeKey(ctx, t), pkiv1alpha1.ReasonPrivilegeWithdrawn
+			keyErr = c.revokeKey(ctx, t)
+			reason = pkiv1alpha1.ReasonPrivilegeWithdrawn
 			if keyErr != nil && !apierrors.IsForbidden(keyErr) {
 				return keyErr
 			}
