@@ -5,11 +5,12 @@ package authz
 
 import (
 	"context"
-	"strings"
 
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 )
 
 // Verbs on signers (https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#authorization).
@@ -30,8 +31,7 @@ type Signer struct {
 // MayUseSigner reports whether a user may approve, attest or sign for a signer. The user needs the verb on the resource "signers",
 // with the signer's name or "DOMAIN/*" as the resource name (KEP-1513). An authorizer error counts as a denial.
 func MayUseSigner(ctx context.Context, a authorizer.UnconditionalAuthorizer, user user.Info, verb string, signer Signer) bool {
-	domain, _, _ := strings.Cut(signer.Name, "/")
-	for _, name := range []string{signer.Name, domain + "/*"} {
+	for _, name := range signername.Covering(signer.Name) {
 		decision, reason, err := a.Authorize(ctx, authorizer.AttributesRecord{
 			User: user, Verb: verb, Name: name,
 			APIGroup: signer.Group, APIVersion: "*", Resource: "signers", ResourceRequest: true,

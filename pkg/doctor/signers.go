@@ -7,11 +7,11 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -45,8 +45,7 @@ func (insp *inspection) renamedSigners(ctx context.Context) (out []configuredSig
 
 // findSigner returns the entry for a spec.signerName as the server does: the exact match, or else the domain's wildcard.
 func findSigner(configured []configuredSigner, signerName string) (configuredSigner, bool) {
-	domain, _, _ := strings.Cut(signerName, "/")
-	for _, name := range []string{signerName, domain + "/*"} {
+	for _, name := range signername.Covering(signerName) {
 		if i := slices.IndexFunc(configured, func(s configuredSigner) bool { return s.name == name }); i >= 0 {
 			return configured[i], true
 		}

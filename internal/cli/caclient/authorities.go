@@ -16,6 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -130,6 +131,5 @@ func KeyIDs(authority *pkiv1alpha1.CertificateAuthority, phase pkiv1alpha1.KeyPh
 
 // UsesSigner reports whether a CA signs for a signer name.
 func UsesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {
-	domain, _, _ := strings.Cut(signer, "/")
-	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
+	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, signername.Wildcard(signer))
 }

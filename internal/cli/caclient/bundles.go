@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -51,8 +52,8 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 		if signer == "" {
 			continue // a bundle without a signer is not trusted, because anyone who may create bundles can write one
 		}
-		if domain, ok := strings.CutSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath); ok {
-			signer = domain + "/*"
+		if strings.HasSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath) {
+			signer = signername.Wildcard(signer)
 		}
 		// Use a parser that is as lenient as the server's validation. Otherwise one unusual bundle would break the commands for all
 		// signers.
@@ -96,8 +97,7 @@ func (b Bundles) Roots(signer string) []*x509.Certificate {
 	if roots := b.roots[signer]; len(roots) > 0 {
 		return roots
 	}
-	domain, _, _ := strings.Cut(signer, "/")
-	return b.roots[domain+"/*"]
+	return b.roots[signername.Wildcard(signer)]
 }
 
 // Signers returns the sorted names of the signers that have roots.

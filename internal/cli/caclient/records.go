@@ -21,6 +21,7 @@ import (
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -67,11 +68,10 @@ func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pk
 
 func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
 	spec, left := record.Spec, record.Spec.NotAfter.Sub(now)
-	domain, _, _ := strings.Cut(spec.SignerName, "/")
 	hasName := func(text string) bool {
 		return strings.Contains(strings.ToLower(text), strings.ToLower(f.Name)) || strings.Contains(comparableName(text), comparableName(f.Name))
 	}
-	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
+	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == signername.Wildcard(spec.SignerName)) &&
 		(f.Requester == "" || f.Requester == spec.Requester) &&
 		(f.ACME == "" || f.ACME == spec.Request.ACMEAccount || f.ACME == spec.Request.ACMECredential) &&
 		(!f.Native || spec.Request.Native) &&

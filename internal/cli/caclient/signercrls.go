@@ -8,9 +8,9 @@ import (
 	"crypto/x509"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -64,8 +64,7 @@ func (a Authorities) forSigner(ctx context.Context, signer string) (*pkiv1alpha1
 	if err != nil {
 		return nil, fmt.Errorf("finding the CA of signer %s: %w", signer, err)
 	}
-	domain, _, _ := strings.Cut(signer, "/")
-	for _, name := range []string{signer, domain + "/*"} {
+	for _, name := range signername.Covering(signer) {
 		for i := range list.Items {
 			if slices.Contains(list.Items[i].Status.SignerNames, name) {
 				return &list.Items[i], nil

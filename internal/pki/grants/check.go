@@ -23,6 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -118,17 +119,12 @@ func (c *Checker) tag(ctx context.Context, check enrollauth.Check) (string, erro
 	now := c.Clock.Now()
 	content := fmt.Appendln(nil, s.keys, now.Sub(s.keysChangedAt) < settlingTime, now.Add(offset).Truncate(period).Unix())
 	for _, signer := range check.Roots {
-		content = fmt.Appendln(content, s.roots[signer], s.roots[wildcardOf(signer)])
+		content = fmt.Appendln(content, s.roots[signer], s.roots[signername.Wildcard(signer)])
 	}
 	for _, signer := range check.CRLs {
-		content = fmt.Appendln(content, s.crls[signer], s.crls[wildcardOf(signer)], c.CRLLifetime)
+		content = fmt.Appendln(content, s.crls[signer], s.crls[signername.Wildcard(signer)], c.CRLLifetime)
 	}
 	return `"` + certid.Hash(content) + `"`, nil
-}
-
-func wildcardOf(signer string) string {
-	domain, _, _ := strings.Cut(signer, "/")
-	return domain + "/*"
 }
 
 func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
@@ -156,7 +152,7 @@ func (c *Checker) update(ctx context.Context) error {
 	for _, bundle := range bundles.(*certificatesv1.ClusterTrustBundleList).Items {
 		signer := bundle.Spec.SignerName
 		if strings.HasSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath) {
-			signer = wildcardOf(signer)
+			signer = signername.Wildcard(signer)
 		}
 		s.roots[signer] += certid.Hash([]byte(bundle.Spec.TrustBundle))
 	}

@@ -10,7 +10,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -20,6 +19,7 @@ import (
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -130,8 +130,7 @@ func (c *Controller) selfApprovalDelay(ctx context.Context, csr *certificatesv1.
 		return 0, err
 	}
 	// Like the CertificateApproval admission plugin, accept a permission for the signer or for its domain.
-	domain, _, _ := strings.Cut(csr.Spec.SignerName, "/")
-	for _, name := range []string{csr.Spec.SignerName, domain + "/*"} {
+	for _, name := range signername.Covering(csr.Spec.SignerName) {
 		if allowed, err := c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "approve", Resource: "signers", Name: name}); err != nil {
 			return 0, err
 		} else if allowed {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -105,7 +106,7 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 }
 
 func (s *Signer) issue(csr *certificatesv1.CertificateSigningRequest, ca *authority) (Result, error) {
-	if name := csr.Spec.SignerName; name != s.config.SignerName && domainOf(name) != s.config.SignerName {
+	if name := csr.Spec.SignerName; name != s.config.SignerName && signername.Wildcard(name) != s.config.SignerName {
 		return Result{}, fmt.Errorf("signer %q does not handle %q", s.config.SignerName, name)
 	}
 	request, err := parseRequest(csr)

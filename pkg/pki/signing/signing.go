@@ -12,13 +12,13 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -205,13 +205,7 @@ func (s *Signers) Find(signerName string) *Signer {
 	if signer := s.byName[signerName]; signer != nil {
 		return signer
 	}
-	return s.byName[domainOf(signerName)]
-}
-
-// domainOf returns the wildcard signerName for a name's domain, such as "example.com/*".
-func domainOf(signerName string) string {
-	domain, _, _ := strings.Cut(signerName, "/")
-	return domain + "/*"
+	return s.byName[signername.Wildcard(signerName)]
 }
 
 // Retention returns how long CSRs for a spec.signerName are kept, even if an external signer handles them.

@@ -1,0 +1,19 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package signername relates a signer name to its domain's wildcard. Authorization, signer configuration and trust
+// bundles must agree on that.
+package signername
+
+import "strings"
+
+// Wildcard returns the name that covers all signers in a name's domain, such as "example.com/*" for "example.com/web".
+func Wildcard(name string) string {
+	domain, _, _ := strings.Cut(name, "/")
+	return domain + "/*"
+}
+
+// Covering returns the names that can stand for a signer, in order of precedence: its own, then its wildcard.
+func Covering(name string) []string {
+	return []string{name, Wildcard(name)}
+}
