@@ -18,7 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -151,7 +151,7 @@ func testClusterInPlace(t *testing.T, newDatabase func(string) testDatabase) {
 // testClusterNewInstallation has enough data for several pages, archive entries and transactions.
 func testClusterNewInstallation(t *testing.T, newDatabase func(string) testDatabase) {
 	keys := tree{authorityKey + "web": storedObject + "old", bundleKey + "a:web": managedBundle + "old", bundleKey + "moved:web": managedBundle}
-	for i := range new(etcdkeys.Pager).Limit() + 1 {
+	for i := range new(paging.Pager).Limit() + 1 {
 		keys[fmt.Sprint(recordKey, i)] = storedObject + strings.Repeat("x", 3000)
 	}
 	archive := newDatabase("pinnace.dev").put(keys).archive()

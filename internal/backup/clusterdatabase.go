@@ -17,8 +17,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -89,8 +89,8 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 	return func(yield func(object, error) bool) {
 		for _, prefix := range ranges {
 			end := clientv3.WithRange(clientv3.GetPrefixRangeEnd(d.key(prefix)))
-			var pager etcdkeys.Pager
-			for kv, err := range etcdkeys.Scan(d.key(prefix), func(from string) (*clientv3.GetResponse, error) {
+			var pager paging.Pager
+			for kv, err := range paging.Scan(d.key(prefix), func(from string) (*clientv3.GetResponse, error) {
 				return d.KV.Get(ctx, from, end, clientv3.WithLimit(pager.Limit()), clientv3.WithRev(revision))
 			}) {
 				if errors.Is(err, rpctypes.ErrCompacted) {

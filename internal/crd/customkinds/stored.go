@@ -23,7 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apiserver/pkg/storage/value"
 
-	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 )
 
 const (
@@ -102,7 +102,7 @@ func (c *Catalog) Contains(ctx context.Context, resource schema.GroupResource, n
 func (c *Catalog) Dependents(ctx context.Context, resource schema.GroupResource, namespace string, owner types.UID) ([]*metav1.PartialObjectMetadata, error) {
 	prefix := c.prefix(resource, namespace)
 	var dependents []*metav1.PartialObjectMetadata
-	for entry, err := range etcdkeys.Scan(prefix, func(from string) (*clientv3.GetResponse, error) {
+	for entry, err := range paging.Scan(prefix, func(from string) (*clientv3.GetResponse, error) {
 		return c.get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(prefix)), clientv3.WithLimit(pageSize))
 	}) {
 		if err != nil {

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package etcdkeys locates pki.pinnace.dev objects in etcd, for the code that reads them without a registry: the
-// revocation mirror and restore. A key has the form <etcd prefix>/<group>/<resource>/<name>. It also reads
-// any key range in pages.
+// revocation mirror and restore. A key has the form <etcd prefix>/<group>/<resource>/<name>.
 package etcdkeys
 
 import (

@@ -20,8 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -77,7 +77,7 @@ func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time
 func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
 	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
 		options := metav1.ListOptions{FieldSelector: selector.String()}
-		for pager := (etcdkeys.Pager{}); ; {
+		for pager := (paging.Pager{}); ; {
 			options.Limit = pager.Limit()
 			page, err := c.API.List(ctx, options)
 			// A scan need not be consistent, so continue at a newer revision if etcd has compacted the original one.

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
@@ -89,7 +90,7 @@ func (s store) listRanges(
 		return page, err
 	}
 	for end := clientv3.GetPrefixRangeEnd(s.prefix); from < end; from = to {
-		for kv, err := range etcdkeys.Scan(from, getPage) {
+		for kv, err := range paging.Scan(from, getPage) {
 			if err != nil {
 				return 0, err
 			}

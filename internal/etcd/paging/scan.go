@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package etcdkeys
+// Package paging reads a range of etcd keys in pages.
+package paging
 
 import (
 	"iter"
