@@ -19,6 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -123,10 +124,8 @@ func (d Database) AwaitRestore(ctx context.Context) error {
 			logged = time.Now()
 			klog.FromContext(ctx).Error(err, "Waiting to start")
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, restorePoll) {
 			return context.Cause(ctx)
-		case <-time.After(restorePoll):
 		}
 	}
 }

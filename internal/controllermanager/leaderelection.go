@@ -20,6 +20,8 @@ import (
 	"k8s.io/client-go/util/retry"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -140,10 +142,7 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 		klog.FromContext(ctx).Error(err, "Failed to release the leader Lease; it will expire")
 	}
 	if steppedDown {
-		select {
-		case <-ctx.Done():
-		case <-time.After(stepDownPause):
-		}
+		sleep.For(ctx, stepDownPause)
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -37,10 +39,8 @@ func (c *candidate) leadWhileHealthy(ctx context.Context) (steppedDown bool) {
 // waitForStorageOutage returns true once the storage checks have failed for storageGrace, or false when ctx is done.
 func (c *candidate) waitForStorageOutage(ctx context.Context) bool {
 	for lastHealthy := time.Now(); ; {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryPeriod) {
 			return false
-		case <-time.After(retryPeriod):
 		}
 		if err := c.checkStorage(ctx); err == nil {
 			lastHealthy = time.Now()

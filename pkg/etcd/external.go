@@ -31,6 +31,8 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -232,10 +234,8 @@ func (x *External) awaitCluster(ctx context.Context) {
 			logged = time.Now()
 			x.logger.Info("Waiting for etcd", "endpoints", x.config.Endpoints, "err", err)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, probeInterval) {
 			return
-		case <-time.After(probeInterval):
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -76,10 +77,8 @@ func (f *File) reload(ctx context.Context) (changed bool, err error) {
 func (f *File) read(ctx context.Context) ([]byte, error) {
 	content, err := userfile.Read(f.Path)
 	for stable := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !isSettled(content, stable); stable += settleTime {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, settleTime) {
 			return nil, context.Cause(ctx)
-		case <-time.After(settleTime):
 		}
 		before := content
 		if content, err = userfile.Read(f.Path); !bytes.Equal(content, before) {

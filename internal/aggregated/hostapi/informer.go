@@ -22,6 +22,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 // optionalResource lists and watches a resource that the host cluster may not serve. If the resource is absent, lists are empty,
@@ -90,10 +92,7 @@ func (r *optionalResource) watch(ctx context.Context, options metav1.ListOptions
 		options.Watch = true
 		return r.request(options).Watch(ctx)
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(r.recheckInterval):
-	}
+	sleep.For(ctx, r.recheckInterval)
 	// The reflector responds to this error by listing again, and does not log it.
 	return nil, apierrors.NewResourceExpired("the host may have been upgraded")
 }

@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -153,10 +154,8 @@ func (in Installation) await(ctx context.Context, what string, check func(contex
 			reported = time.Now()
 			in.Progress("  " + last.Error())
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pollPeriod) {
 			return fmt.Errorf("waiting for %s: %w: %w", what, context.Cause(ctx), last)
-		case <-time.After(pollPeriod):
 		}
 	}
 }

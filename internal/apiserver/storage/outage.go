@@ -12,6 +12,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"k8s.io/apiserver/pkg/server/healthz"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -37,10 +39,8 @@ type outageDetector struct {
 // waitForOutage returns true once etcd is down, or false when ctx is done.
 func (d *outageDetector) waitForOutage(ctx context.Context) bool {
 	for !d.probe(ctx) {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryInterval) {
 			return false
-		case <-time.After(retryInterval):
 		}
 	}
 	return ctx.Err() == nil
@@ -55,10 +55,8 @@ func (d *outageDetector) confirmOutage(ctx context.Context) bool {
 		if recovered {
 			return false
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryInterval) {
 			return false
-		case <-time.After(retryInterval):
 		}
 	}
 	return true

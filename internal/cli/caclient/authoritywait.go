@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -117,10 +118,7 @@ func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.Certifica
 			a.report("%s", status)
 			reported = status
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(authorityPoll):
-		}
+		sleep.For(ctx, authorityPoll)
 	}
 }
 

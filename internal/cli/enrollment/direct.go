@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -53,7 +54,7 @@ func (o Options) issueWithoutLogin(ctx context.Context, group *caclient.Group, c
 			return got, err
 		}
 		o.Report("Retrying in %s: %v", delay, err)
-		sleep(ctx, delay)
+		sleep.For(ctx, delay)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 // filePollPeriod is how often Watch checks whether another process has changed the files.
@@ -84,12 +85,12 @@ func (r *Renewal) version() certfiles.Version { return r.Files.Version(r.kubecon
 // sleepWhileUnchanged is like sleep, but returns early if a file needs a reload.
 func (r *Renewal) sleepWhileUnchanged(ctx context.Context, duration time.Duration) {
 	if len(r.ReloadCommands) == 0 {
-		sleep(ctx, duration)
+		sleep.For(ctx, duration)
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
 	for ctx.Err() == nil && r.seen.Includes(r.version()) {
-		sleep(ctx, filePollPeriod)
+		sleep.For(ctx, filePollPeriod)
 	}
 }

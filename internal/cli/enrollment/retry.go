@@ -18,6 +18,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 // Retry repeats a command while the server is unavailable, until a certificate is installed or ctx is done.
@@ -30,7 +31,7 @@ func Retry(ctx context.Context, report caclient.Reporter, run func() (Result, er
 		cause, _, _ := strings.Cut(err.Error(), "\n")
 		report("Retrying in %s: %s", delay, cause)
 		last = err
-		sleep(ctx, delay)
+		sleep.For(ctx, delay)
 		if ctx.Err() == nil {
 			result, err = run()
 		}

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -88,11 +89,11 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 			failures++
 			delay := r.retryDelay(retry, outcome.RetryAfter)
 			r.reportRetry(delay, err)
-			sleep(ctx, delay)
+			sleep.For(ctx, delay)
 			retry = min(2*retry, r.maxRetryDelay())
 		case idle == nil:
 			retry = time.Second
-			sleep(ctx, minPause)
+			sleep.For(ctx, minPause)
 		default:
 			// The first pause has any length, so that machines do not stay in step after a common start or an outage.
 			pause := between(period*4/5, period)
@@ -108,7 +109,7 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 
 // AwaitNewCertificate waits until NAME.crt is replaced, and returns false if ctx is done first.
 func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
-	for old, _ := os.ReadFile(r.path()); ctx.Err() == nil; sleep(ctx, filePollPeriod) {
+	for old, _ := os.ReadFile(r.path()); ctx.Err() == nil; sleep.For(ctx, filePollPeriod) {
 		if current, _ := os.ReadFile(r.path()); !bytes.Equal(old, current) {
 			return true
 		}
@@ -208,11 +209,4 @@ func cancelOnChange(ctx context.Context, state renewalState, cancel func()) erro
 		}
 	}
 	return cmp.Or(bundlesErr, keysErr)
-}
-
-func sleep(ctx context.Context, duration time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(duration):
-	}
 }

@@ -21,6 +21,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const pollInterval = 200 * time.Millisecond
@@ -157,7 +158,7 @@ func awaitListed(ctx context.Context, p *peers, id types.ID) error {
 		if len(running) > 0 && !outdated {
 			return nil
 		}
-		if sleep(ctx, pollInterval) != nil {
+		if !sleep.For(ctx, pollInterval) {
 			return fmt.Errorf("not every running member lists learner %s", id)
 		}
 	}
@@ -181,8 +182,8 @@ func (c Config) runLearner(ctx context.Context, client *clientv3.Client, added *
 	}
 	defer etcd.Close()
 	for logged := time.Now(); ; {
-		if err := sleep(ctx, pollInterval); err != nil {
-			return err
+		if !sleep.For(ctx, pollInterval) {
+			return ctx.Err()
 		}
 		if promoted, err := tryPromote(ctx, client, etcd); promoted || err != nil {
 			return err

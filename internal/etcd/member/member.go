@@ -25,6 +25,7 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/types"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -106,18 +107,9 @@ func (c Config) retry(ctx context.Context, step func() error) error {
 			reason, logged = err.Error(), time.Now()
 			c.Log.Print("Waiting: ", reason)
 		}
-		if sleep(ctx, retryInterval) != nil {
+		if !sleep.For(ctx, retryInterval) {
 			return fmt.Errorf("stopped while waiting: %w", err)
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
 	}
 }
 

@@ -32,6 +32,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
 )
@@ -180,10 +181,8 @@ func (s *Server) checkNotEnded(credential *pkiv1alpha1.ACMECredential) error {
 // revocation, which is deleted some time after the login expires.
 func (s *Server) Run(ctx context.Context) {
 	for s.credentials.storage != nil {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Minute) {
 			return
-		case <-time.After(time.Minute):
 		}
 		if err := s.deleteRevoked(ctx); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete the ACME credentials of revoked logins; will retry")

@@ -31,6 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
@@ -182,10 +183,8 @@ func (s *Service) checkUnexpired(token *pkiv1alpha1.EnrollmentToken) error {
 // Run deletes expired tokens until ctx is done. Call it after Endpoint. Deletion is idempotent, so every replica does it.
 func (s *Service) Run(ctx context.Context) {
 	for s.tokens != nil {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, cleanupPeriod) {
 			return
-		case <-time.After(cleanupPeriod):
 		}
 		if err := deleteExpired(serveruser.Context(ctx), s.tokens, s.Clock.Now()); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete expired enrollment tokens; will retry")

@@ -19,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 const (
@@ -196,10 +197,8 @@ func (p *Programs) Monitor(ctx context.Context, inUse func() map[string][]certge
 		if len(current) == 0 {
 			period = retryPeriod
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, period) {
 			return
-		case <-time.After(period):
 		}
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -94,10 +95,8 @@ func (c Controller) prepare(ctx context.Context, signer *signing.PodSigner) bool
 			logged = err.Error()
 			klog.FromContext(ctx).Error(err, "Cannot issue pod certificates; retrying. CSRs are not affected")
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, delay) {
 			return false
-		case <-time.After(delay):
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -53,10 +54,8 @@ func (c Controller) publish(ctx context.Context, signer *signing.PodSigner) erro
 
 func (c Controller) keepPublished(ctx context.Context, signer *signing.PodSigner) {
 	for {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, republishPeriod) {
 			return
-		case <-time.After(republishPeriod):
 		}
 		if err := c.publish(ctx, signer); err != nil && ctx.Err() == nil {
 			countAttempt(signer.Name(), resultError)

@@ -17,6 +17,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
@@ -69,7 +70,7 @@ type Cleaner struct {
 func (c Cleaner) Run(ctx context.Context) {
 	started, startedAt := time.Now(), c.Clock.Now().Round(0)
 	period := min(max(c.Retention, minCleanupPeriod), maxCleanupPeriod)
-	for delay := min(period, firstCleanupDelay); sleep(ctx, wait.Jitter(delay, 0.1)); {
+	for delay := min(period, firstCleanupDelay); sleep.For(ctx, wait.Jitter(delay, 0.1)); {
 		// Ignore forward jumps of the wall clock. They would make valid certificates look expired, and deletion cannot be undone.
 		uptime, now := time.Since(started), c.Clock.Now().Round(0)
 		if steady := startedAt.Add(uptime); steady.Before(now) {
@@ -126,7 +127,7 @@ func (c Cleaner) clean(ctx context.Context, now time.Time, deleteRevocations boo
 			report(record.Name, c.Records.MarkRevoked(ctx, record.Name, revokedSeries[series.Origin]))
 		}
 		kept++
-		if kept%batchSize == 0 && !sleep(ctx, batchPause) {
+		if kept%batchSize == 0 && !sleep.For(ctx, batchPause) {
 			return scanned, ctx.Err()
 		}
 	}
@@ -162,14 +163,4 @@ func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCe
 		}
 	}
 	return nil
-}
-
-// sleep returns false if ctx is done first.
-func sleep(ctx context.Context, duration time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(duration):
-		return true
-	}
 }

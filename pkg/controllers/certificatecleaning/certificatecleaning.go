@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -86,10 +87,7 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	if err := c.remove(ctx, work.CSR, reason); err != nil {
 		return 0, err
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(c.pause(time.Since(now))):
-	}
+	sleep.For(ctx, c.pause(time.Since(now)))
 	return 0, nil
 }
 

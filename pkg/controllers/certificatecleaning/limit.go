@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
@@ -165,10 +166,7 @@ func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.Cert
 		if !ok || found.UID != csr.UID || !notTerminating(found) || (!gone && found.ResourceVersion != csr.ResourceVersion) {
 			return
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(informerPeriod):
-		}
+		sleep.For(ctx, informerPeriod)
 	}
 }
 

@@ -34,6 +34,7 @@ import (
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
@@ -154,10 +155,8 @@ func (c *Controller) start(ctx context.Context) error {
 		if usable {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return fmt.Errorf("%w, %w", err, context.Cause(ctx))
-		case <-time.After(time.Second):
 		}
 	}
 }

@@ -18,6 +18,8 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	corev1listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
 // period is how often missing namespaces are recreated, for example after one was deleted directly from etcd.
@@ -37,10 +39,8 @@ func Names() []string {
 func Run(ctx context.Context, client corev1client.NamespaceInterface, existing corev1listers.NamespaceLister) error {
 	err := ensure(ctx, client, existing)
 	go wait.UntilWithContext(ctx, func(ctx context.Context) {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, period) {
 			return
-		case <-time.After(period):
 		}
 		if err := ensure(ctx, client, existing); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to create system namespaces")
