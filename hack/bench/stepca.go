@@ -22,7 +22,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/golang-jwt/jwt/v5"
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/jwt"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/keyutil"
@@ -155,13 +156,16 @@ func (i stepIssuer) connect(ctx context.Context) (*client, error) {
 }
 
 func (i stepIssuer) encode(a nodeRequest) (request, error) {
+	key := jose.SigningKey{Algorithm: jose.ES256, Key: i.provisioner}
+	signer, err := jose.NewSigner(key, new(jose.SignerOptions).WithType("JWT").WithHeader("kid", "bench"))
+	if err != nil {
+		return request{}, err
+	}
 	now := time.Now()
-	token := jwt.NewWithClaims(jwt.SigningMethodES256, jwt.RegisteredClaims{
-		ID: a.name, Issuer: "bench", Subject: a.commonName, Audience: jwt.ClaimStrings{i.config.Host + stepSignPath},
-		NotBefore: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(5 * time.Minute)),
-	})
-	token.Header["kid"] = "bench"
-	signed, err := token.SignedString(i.provisioner)
+	signed, err := jwt.Signed(signer).Claims(jwt.Claims{
+		ID: a.name, Issuer: "bench", Subject: a.commonName, Audience: jwt.Audience{i.config.Host + stepSignPath},
+		NotBefore: jwt.NewNumericDate(now), Expiry: jwt.NewNumericDate(now.Add(5 * time.Minute)),
+	}).Serialize()
 	if err != nil {
 		return request{}, err
 	}

@@ -5,8 +5,10 @@ package enrollauth
 
 import (
 	"crypto"
+	"crypto/ed25519"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/base64"
 	"fmt"
 	"io"
 	"log"
@@ -16,6 +18,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -189,4 +192,24 @@ func TestDiscover(t *testing.T) {
 			t.Errorf("%s: got %v, want an error about the address", server.URL, err)
 		}
 	}
+}
+
+// Clients and servers of different releases must read each other's proofs.
+func TestProofFormat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+		recorder := &bearerRecorder{}
+		transport := SelfRenewal(&x509.Certificate{Raw: []byte("DER")}, key)(recorder)
+		response, err := transport.RoundTrip(httptest.NewRequestWithContext(t.Context(), "GET", "/a?b&c", nil))
+		require.NoError(t, err)
+		require.NoError(t, response.Body.Close())
+
+		encode := base64.RawURLEncoding.EncodeToString
+		signed := encode([]byte(`{"alg":"EdDSA","typ":"JWT"}`)) + "." +
+			encode([]byte(`{"aud":["pki.pinnace.dev/self-renewal"],"exp":946685100,"iat":946684800,`+
+				`"certificate":"REVS","request":"GET /a?b\u0026c","bodyHash":"`+hash(nil)+`"}`))
+		if want := "pinnace-renew." + signed + "." + encode(ed25519.Sign(key, []byte(signed))); recorder.bearer != want {
+			t.Errorf("got  %s\nwant %s", recorder.bearer, want)
+		}
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"crypto/ed25519"
 	"crypto/rsa"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,7 +20,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/golang-jwt/jwt/v5"
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/jwt"
 )
 
 // ProofPrefix starts the bearer token of a certificate that renews itself. A JWT follows, which is signed with the certificate's key.
@@ -37,11 +39,34 @@ const (
 
 // claims binds a JWT to one certificate and one HTTP request.
 type claims struct {
-	jwt.RegisteredClaims
-	Certificate []byte `json:"certificate"`
+	// Audience is not a jwt.Audience, which would encode a single value without the array.
+	Audience    []string         `json:"aud"`
+	Expiry      *jwt.NumericDate `json:"exp"`
+	IssuedAt    *jwt.NumericDate `json:"iat"`
+	Certificate []byte           `json:"certificate"`
 	// Request is the method and the URI, with its query.
 	Request  string `json:"request"`
 	BodyHash string `json:"bodyHash"`
+}
+
+func (c claims) sign(key crypto.Signer) (string, error) {
+	algorithm, err := algorithmOf(key.Public())
+	if err != nil {
+		return "", err
+	}
+	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: algorithm, Key: key}, new(jose.SignerOptions).WithType("JWT"))
+	if err != nil {
+		return "", err
+	}
+	payload, err := json.Marshal(c)
+	if err != nil {
+		return "", err
+	}
+	signature, err := signer.Sign(payload)
+	if err != nil {
+		return "", err
+	}
+	return signature.CompactSerialize()
 }
 
 // SelfRenewal returns a wrapper for rest.Config.Wrap that authenticates each request with a certificate's key.
@@ -74,15 +99,15 @@ func (t *proofTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	method, err := signingMethod(t.key.Public())
-	if err != nil {
-		return nil, err
-	}
 	now := time.Now()
-	signed, err := jwt.NewWithClaims(method, claims{
-		RegisteredClaims: jwt.RegisteredClaims{Audience: []string{audience}, IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(maxClockSkew))},
-		Certificate:      t.certificate.Raw, Request: requestLine(r, t.prefix), BodyHash: bodyHash,
-	}).SignedString(t.key)
+	signed, err := claims{
+		Audience:    []string{audience},
+		Expiry:      jwt.NewNumericDate(now.Add(maxClockSkew)),
+		IssuedAt:    jwt.NewNumericDate(now),
+		Certificate: t.certificate.Raw,
+		Request:     requestLine(r, t.prefix),
+		BodyHash:    bodyHash,
+	}.sign(t.key)
 	if err != nil {
 		return nil, fmt.Errorf("signing with the certificate's key: %w", err)
 	}
@@ -102,29 +127,35 @@ func VerifyProof(bearer string, r *http.Request, trusted func(*x509.Certificate)
 	if len(bearer) > maxProofBytes {
 		return Proof{}, errors.New("the JWT is too long")
 	}
-	var c claims
-	var certificate *x509.Certificate
-	_, err := jwt.ParseWithClaims(strings.TrimPrefix(bearer, ProofPrefix), &c, func(token *jwt.Token) (_ any, err error) {
-		if len(c.Audience) != 1 || c.Audience[0] != audience || c.IssuedAt == nil || c.Request != requestLine(r, "") {
-			return nil, errors.New("it was made for another request")
-		}
-		if certificate, err = x509.ParseCertificate(c.Certificate); err != nil || !trusted(certificate) {
-			return nil, errors.New("its certificate is not from a current key of this server's CAs")
-		}
-		if method, err := signingMethod(certificate.PublicKey); err != nil || method != token.Method {
-			return nil, errors.New("its algorithm does not match the certificate's key")
-		}
-		return certificate.PublicKey, nil
-	}, jwt.WithoutClaimsValidation())
+	algorithms := []jose.SignatureAlgorithm{jose.RS256, jose.EdDSA, jose.ES256, jose.ES384, jose.ES512}
+	signature, err := jose.ParseSignedCompact(strings.TrimPrefix(bearer, ProofPrefix), algorithms)
 	if err != nil {
-		return Proof{}, err
+		return Proof{}, errors.New("the JWT is malformed, or its algorithm is not supported")
+	}
+	// The claims hold the key that verifies them.
+	var c claims
+	if err := json.Unmarshal(signature.UnsafePayloadWithoutVerification(), &c); err != nil {
+		return Proof{}, errors.New("the JWT's claims are malformed")
+	}
+	if len(c.Audience) != 1 || c.Audience[0] != audience || c.IssuedAt == nil || c.Request != requestLine(r, "") {
+		return Proof{}, errors.New("the JWT was made for another request")
+	}
+	certificate, err := x509.ParseCertificate(c.Certificate)
+	if err != nil || !trusted(certificate) {
+		return Proof{}, errors.New("the JWT's certificate is not from a current key of this server's CAs")
+	}
+	if algorithm, err := algorithmOf(certificate.PublicKey); err != nil || string(algorithm) != signature.Signatures[0].Protected.Algorithm {
+		return Proof{}, errors.New("the JWT's algorithm does not match the certificate's key")
+	}
+	if _, err := signature.Verify(certificate.PublicKey); err != nil {
+		return Proof{}, errors.New("the JWT's signature is invalid")
 	}
 	if bodyHash, err := hashBody(r); err != nil {
 		return Proof{}, err
 	} else if bodyHash != c.BodyHash {
 		return Proof{}, errors.New("the JWT was made for another request body")
 	}
-	return Proof{Certificate: certificate, issuedAt: c.IssuedAt.Time}, nil
+	return Proof{Certificate: certificate, issuedAt: c.IssuedAt.Time()}, nil
 }
 
 // CheckTime returns an error unless the proof was made within minutes of now.
@@ -154,18 +185,21 @@ func hashBody(r *http.Request) (string, error) {
 	return hash(body), err
 }
 
-func signingMethod(public crypto.PublicKey) (jwt.SigningMethod, error) {
+func algorithmOf(public crypto.PublicKey) (jose.SignatureAlgorithm, error) {
 	switch key := public.(type) {
 	case *rsa.PublicKey:
-		return jwt.SigningMethodRS256, nil
+		return jose.RS256, nil
 	case ed25519.PublicKey:
-		return jwt.SigningMethodEdDSA, nil
+		return jose.EdDSA, nil
 	case *ecdsa.PublicKey:
-		for _, method := range []*jwt.SigningMethodECDSA{jwt.SigningMethodES256, jwt.SigningMethodES384, jwt.SigningMethodES512} {
-			if method.CurveBits == key.Params().BitSize {
-				return method, nil
-			}
+		switch key.Params().BitSize {
+		case 256:
+			return jose.ES256, nil
+		case 384:
+			return jose.ES384, nil
+		case 521:
+			return jose.ES512, nil
 		}
 	}
-	return nil, errors.New("self-renewal needs an RSA, Ed25519, P-256, P-384 or P-521 key")
+	return "", errors.New("self-renewal needs an RSA, Ed25519, P-256, P-384 or P-521 key")
 }
