@@ -97,8 +97,8 @@ unexpected_skips() {
 
 cpus=$(getconf _NPROCESSORS_ONLN)
 gotestsum=$(tool gotestsum)
-# The kubectl of "make kube-binaries" is the fallback for machines that have none.
-PATH=$PATH:$PWD/bin/kube
+# The tests compare exact output, so they prefer the programs of "make kube-binaries" and .ci/install. Debian has nginx in /usr/sbin.
+PATH=$PWD/bin/kube:$PWD/bin/.ci-tools/bin:$PATH:/usr/sbin
 rm -rf "$results" && mkdir -p "$results"
 
 case $mode in

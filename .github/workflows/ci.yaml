@@ -25,12 +25,7 @@ jobs:
       with:
         fetch-depth: 0
         persist-credentials: false
-    - uses: actions/setup-go@v6
-      with:
-        go-version: "1.26"
-        cache-dependency-path: "**/go.sum"
-    - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-    - run: sudo apt-get update && sudo apt-get install --yes nginx-light caddy certbot lego
+    - uses: ./.github/actions/setup-go
     - run: .ci/run
 
   extended:
@@ -41,10 +36,8 @@ jobs:
       with:
         fetch-depth: 0
         persist-credentials: false
-    - uses: actions/setup-go@v6
-      with:
-        go-version: "1.26"
-        cache-dependency-path: "**/go.sum"
+    - uses: ./.github/actions/setup-go
+    - run: .ci/install kubectl
     - run: make test-install conformance fuzz FUZZ_EACH=10s
     - run: make verify-darwin
 
@@ -55,10 +48,7 @@ jobs:
     - uses: actions/checkout@v5
       with:
         persist-credentials: false
-    - uses: actions/setup-go@v6
-      with:
-        go-version: "1.26"
-        cache-dependency-path: "**/go.sum"
+    - uses: ./.github/actions/setup-go
     - run: make parity MODE=takeover
     - run: make verify-allocs
 
@@ -79,7 +69,7 @@ jobs:
       with:
         go-version: "1.26"
         cache: false
-    - run: go install sigs.k8s.io/kind@v0.33.0
+    - run: .ci/install certbot helm kind kubectl
     - run: make e2e SCENARIO=${{ matrix.scenario }}
     - if: failure()
       uses: actions/upload-artifact@v6

@@ -11,7 +11,6 @@ import (
 const (
 	// previousRelease is the commit that the upgrade steps start from.
 	previousRelease = "ca6d837"
-	helmPackage     = "helm.sh/helm/v4/cmd/helm@v4.2.0"
 	buildTimeout    = time.Hour
 )
 
@@ -23,8 +22,7 @@ func installTools(sh *shell) {
 	}
 	sh.timeout = buildTimeout
 	sh.run(`docker version`)
-	sh.run(`command -v kubectl || KUBEBUILDER_ASSETS= ONLY=kubectl "$ROOT/hack/kube/build.sh" "$TOOLS"`)
-	sh.run(`command -v helm || GOBIN=$TOOLS go install ` + helmPackage)
+	sh.run(`for program in kubectl helm; do command -v $program || "$ROOT/.ci/install" $program; done`)
 }
 
 func buildImages(sh *shell) {

@@ -68,14 +68,14 @@ func (sh *shell) try(script string) (string, error) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", `source "$ROOT/test/e2e/functions.sh"; `+script)
 	cmd.Dir = sh.dir
-	tools := filepath.Join(sh.root, "bin", "e2e", "tools")
+	tools := filepath.Join(sh.root, "bin", ".ci-tools", "bin")
 	for _, variable := range cmd.Environ() {
 		// Drop the HELM_* variables, because some of them, such as HELM_KUBEAPISERVER, would override the kubeconfig.
 		if !strings.HasPrefix(variable, "HELM_") {
 			cmd.Env = append(cmd.Env, variable)
 		}
 	}
-	cmd.Env = append(cmd.Env, "ROOT="+sh.root, "TOOLS="+tools, "PATH="+os.Getenv("PATH")+":"+tools, "CLUSTER=pinnace-e2e-"+filepath.Base(sh.dir),
+	cmd.Env = append(cmd.Env, "ROOT="+sh.root, "TOOLS="+tools, "PATH="+tools+":"+os.Getenv("PATH"), "CLUSTER=pinnace-e2e-"+filepath.Base(sh.dir),
 		"KUBECONFIG="+filepath.Join(sh.dir, "kubeconfig"), "KUBECACHEDIR="+filepath.Join(sh.dir, "cache"), "KUBERC=off")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
