@@ -20,10 +20,10 @@ func createOlderHost(sh *shell) {
 
 func backUpAndRestore(sh *shell) {
 	sh.preserves(`standalone get csr`+certificates, func() {
-		sh.run(sh.docs(kindPage, "Standalone", 4))
+		sh.run(`HOME=$PWD; ` + sh.docs(kindPage, "Standalone", 4))
 		sh.run(`standalone delete csr --all`)
 		signStandalone(sh)
-		sh.run(sh.docs(kindPage, "Standalone", 5))
+		sh.run(`HOME=$PWD; ` + sh.docs(kindPage, "Standalone", 5))
 	})
 }
 
