@@ -1,8 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Only the CA bundle is copied from this image. For a release, pin it with --build-arg=GO_IMAGE=golang:1.26@sha256:<digest>;
-# "docker buildx imagetools inspect golang:1.26" prints the digest.
+# Only the CA bundle is copied from this image. The release workflow sets GO_IMAGE to a digest.
 ARG GO_IMAGE=golang:1.26
 
 # The compiler runs on the builder's platform and cross-compiles: no emulation.
@@ -18,7 +17,8 @@ ARG TARGETOS TARGETARCH
 # "make image" sets these. If they are empty, hack/version.sh reads them from .git.
 ARG VERSION REVISION
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    GOOS=$TARGETOS GOARCH=$TARGETARCH hack/build-release.sh /out/pinnace
+    export GOOS=$TARGETOS GOARCH=$TARGETARCH && \
+    hack/build-release.sh /out/pinnace && hack/licenses.sh >/out/THIRD_PARTY_LICENSES
 # The scratch image has no mkdir.
 RUN mkdir -p /out/data /out/tmp && chmod 0700 /out/data && chmod 1777 /out/tmp
 
@@ -28,6 +28,7 @@ FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=65532:65532 /out/data /data
 COPY --from=build --chown=65532:65532 /out/tmp /tmp
+COPY --from=build /src/LICENSE /out/THIRD_PARTY_LICENSES /licenses/
 COPY --from=build /out/pinnace /pinnace
 
 ARG VERSION REVISION

@@ -36,6 +36,7 @@ export GOFLAGS := $(filter-out -trimpath -tags=%,$(shell go env GOFLAGS)) -trimp
 # Profile for profile-guided optimization in "make build". It recompiles all dependencies, so only releases and published benchmarks use it.
 PGO ?= off
 IMAGE ?= pinnace:dev
+# Set GO_IMAGE to pin the image that builds it, as in golang@sha256:<digest>.
 # Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
 REGISTRY ?=
 # Platforms for "make dist": empty for the host, "all", or a list such as "linux/arm64 darwin/arm64".
@@ -61,7 +62,8 @@ run: build ## Build and run a standalone server with its data in ./.pinnace (DAT
 .PHONY: image
 image: ## Build the container image (IMAGE)
 	version=$$(hack/version.sh version) && \
-	  docker build --tag=$(IMAGE) --build-arg=VERSION=$$version --build-arg=REVISION=$$(hack/version.sh revision) .
+	  docker build --tag=$(IMAGE) $(if $(GO_IMAGE),--build-arg=GO_IMAGE=$(GO_IMAGE)) \
+	    --build-arg=VERSION=$$version --build-arg=REVISION=$$(hack/version.sh revision) .
 
 .PHONY: dist
 dist: ## Write release archives and checksums to dist/; PLATFORMS=all cross-compiles
@@ -72,7 +74,7 @@ chart: ## Write the Helm chart to dist/, with the image in REGISTRY as its defau
 	REGISTRY=$(REGISTRY) hack/release.sh chart
 
 .PHONY: publish-image publish-chart
-publish-image: ## Build the image for amd64 and arm64, and push it to REGISTRY
+publish-image: ## Build the image for amd64 and arm64, test it, and push it to REGISTRY
 	REGISTRY=$(REGISTRY) hack/release.sh publish-image
 publish-chart: chart ## Push the Helm chart to REGISTRY
 	REGISTRY=$(REGISTRY) hack/release.sh publish-chart
@@ -98,6 +100,10 @@ test-extended: ## Run the suites that each need a build of their own, and fuzzin
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
 	hack/test-install.sh
+
+.PHONY: test-image
+test-image: image ## Sign a CSR and apply a DaemonSet with the binary of the container image
+	hack/test-image.sh $(IMAGE)
 
 .PHONY: test-custom-server
 test-custom-server: kube-binaries ## Generate a server, test its handlers, and move a CRD to it

@@ -38,9 +38,10 @@ cp LICENSE README.md CHANGELOG.md "$work"
 for platform; do
   echo "building pinnace $VERSION for $platform (several minutes with a cold build cache)"
   GOOS=${platform%/*} GOARCH=${platform#*/} hack/build-release.sh "$work/pinnace"
+  GOOS=${platform%/*} GOARCH=${platform#*/} hack/licenses.sh >"$work/THIRD_PARTY_LICENSES"
   chmod a+rX "$work"/*
   tar -czf "$work/pinnace_${VERSION}_${platform/\//_}.tar.gz" --numeric-owner "${owner[@]}" -C "$work" \
-    pinnace LICENSE README.md CHANGELOG.md
+    pinnace LICENSE THIRD_PARTY_LICENSES README.md CHANGELOG.md
 done
 
 mkdir -p "$dist"

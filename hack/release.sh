@@ -35,14 +35,17 @@ package_chart() {
 # publish_image needs neither buildx nor emulation, because the Dockerfile cross-compiles.
 publish_image() {
   require docker
-  local arch images=() insecure=
+  local arch tag images=() insecure=
   [[ $REGISTRY == localhost:* ]] && insecure=--insecure
   for arch in amd64 arm64; do
     # An attestation would make each image an index, which "docker manifest" cannot nest.
     BUILDX_NO_DEFAULT_ATTESTATIONS=1 run docker build --platform="linux/$arch" --tag="$image:$version-$arch" \
-      --build-arg=VERSION="$version" --build-arg=REVISION="$(hack/version.sh revision)" .
-    run docker push "$image:$version-$arch"
+      ${GO_IMAGE:+"--build-arg=GO_IMAGE=$GO_IMAGE"} --build-arg=VERSION="$version" --build-arg=REVISION="$(hack/version.sh revision)" .
     images+=("$image:$version-$arch")
+  done
+  hack/test-image.sh "$image:$version-$(go env GOHOSTARCH)"
+  for tag in "${images[@]}"; do
+    run docker push "$tag"
   done
   run docker manifest create $insecure --amend "$image:$version" "${images[@]}"
   run docker manifest push $insecure --purge "$image:$version"

@@ -19,3 +19,6 @@ done
 different=$(awk '$2 !~ /^v[0-9]/ { next } NR == FNR { ours[$1] = $2; next } $1 in ours && ours[$1] != $2 { printf " %s@%s", $1, ours[$1] }' \
   go.mod hack/kube/go.mod)
 [[ -z $different ]] || stale 'hack/kube/go.mod has other versions than go.mod.' "go -C hack/kube get$different && make update-mod"
+
+# A release needs the license of every dependency.
+run hack/licenses.sh >/dev/null

@@ -1,23 +1,28 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
+# A tag creates a draft release. The image and the chart are pushed only when a maintainer publishes that draft.
 name: Release
 
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+*"]
+  release:
+    types: [published]
 
-permissions:
-  contents: write
-  packages: write
+permissions: {}
+
+env:
+  VERSION: ${{ github.ref_name }}
+  GH_TOKEN: ${{ github.token }}
 
 jobs:
-  release:
+  draft:
+    if: github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    env:
-      VERSION: ${{ github.ref_name }}
-      GH_TOKEN: ${{ github.token }}
+    permissions:
+      contents: write
     steps:
     - uses: actions/checkout@v5
       with:
@@ -28,13 +33,41 @@ jobs:
         check-latest: true
         # A release must not use build results from other workflows.
         cache: false
+    - run: .ci/install helm kubectl
+    - run: echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >>"$GITHUB_ENV"
+    - run: make verify-vulnerabilities
+    - run: make dist chart PLATFORMS=all
+    - name: Test the archive
+      run: |
+        tar -xzf "dist/pinnace_${VERSION}_linux_amd64.tar.gz" -C "$RUNNER_TEMP"
+        hack/smoke-test.sh "$RUNNER_TEMP/pinnace" "$VERSION"
+    - name: Pin the base image
+      run: |
+        docker pull golang:1.26
+        docker inspect --format='{{index .RepoDigests 0}}' golang:1.26 >dist/go-image.txt
+    - run: make test-image GO_IMAGE="$(cat dist/go-image.txt)"
+    - run: gh release create "$VERSION" --verify-tag --draft --title "$VERSION" --notes "See CHANGELOG.md." dist/*
+
+  publish:
+    if: github.event_name == 'release'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    permissions:
+      contents: read
+      packages: write
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache: false
+    - run: .ci/install helm kubectl
+    - run: gh release download "$VERSION" --pattern go-image.txt --dir dist
     - name: Log in to the registry
       run: |
         echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >>"$GITHUB_ENV"
         echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
         echo "$GH_TOKEN" | helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-    - run: make verify-vulnerabilities
-    - run: make dist PLATFORMS=all
-    - run: make publish-image
-    - run: make publish-chart
-    - run: gh release create "$VERSION" --verify-tag --draft --title "$VERSION" --notes "See CHANGELOG.md." dist/*
+    - run: make publish-image publish-chart GO_IMAGE="$(cat dist/go-image.txt)"
