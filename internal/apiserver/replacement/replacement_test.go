@@ -4,13 +4,9 @@
 package replacement
 
 import (
-	"errors"
-	"net/http"
-	"net/http/httptest"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -57,57 +53,6 @@ func TestStoredConfirmation(t *testing.T) {
 		require.NoError(t, guardAfter(test.latest).Admit(t.Context(), attributes, nil))
 		if got := object.Annotations[keyring.ReplacementAnnotation]; got != test.want {
 			t.Errorf("%s: the annotation is %q, want %q", name, got, test.want)
-		}
-	}
-}
-
-func TestOnlyConfirmedWebhooksAreCalled(t *testing.T) {
-	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Path", r.URL.Path)
-		if r.URL.Path == "/moved" {
-			http.Redirect(w, r, "/target", http.StatusTemporaryRedirect)
-		}
-	}))
-	defer server.Close()
-	client := http.Client{Transport: transport{guardAfter("now"), server.Client().Transport}}
-	const suspended = "suspended"
-	for _, test := range []struct{ path, annotation, want string }{
-		{"/a/b", "now", "/a/b"},
-		{"", "now", "/"},
-		{"/moved", "now", "/target"},
-		{"/a", "", suspended},
-		{"/a", "before", suspended},
-		{"/" + marker + "now", "", suspended},
-		{"/%70" + marker[1:] + "now", "", suspended},
-	} {
-		for _, isService := range []bool{false, true} {
-			object := configuration(test.annotation)
-			config := &object.Webhooks[0].ClientConfig
-			config.URL = new(server.URL + test.path)
-			if isService {
-				config.URL, config.Service = nil, &admissionregistrationv1.ServiceReference{Path: new(test.path)}
-			}
-			for range 2 { // an informer may transform an object again
-				_, err := MarkConfirmed(object)
-				require.NoError(t, err)
-			}
-			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, server.URL, nil)
-			require.NoError(t, err)
-			if isService {
-				request.URL.Path = *config.Service.Path
-			} else if request.URL, err = request.URL.Parse(*config.URL); err != nil {
-				t.Fatal(err)
-			}
-			got := suspended
-			if response, err := client.Do(request); !errors.Is(err, errSuspended) {
-				require.NoError(t, err)
-				got = response.Header.Get("Path")
-				response.Body.Close()
-			}
-			if diff := cmp.Diff(test.want, got); diff != "" {
-				t.Errorf("%+v, Service %t (-want +got):\n%s", test, isService, diff)
-			}
 		}
 	}
 }

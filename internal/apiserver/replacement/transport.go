@@ -56,19 +56,30 @@ func MarkConfirmed(object any) (any, error) {
 }
 
 func markURL(address *string, annotations map[string]string) {
-	if parsed, err := url.Parse(ptr.Deref(address, "")); err == nil && address != nil {
-		if marked := markPath(parsed.Path, annotations); marked != parsed.Path {
-			parsed.Path = marked
-			*address = parsed.String()
-		}
+	if address == nil {
+		return
 	}
+	parsed, err := url.Parse(*address)
+	if err != nil {
+		return // upstream cannot call it either
+	}
+	marked := markPath(parsed.Path, annotations)
+	if marked == parsed.Path {
+		return
+	}
+	// Upstream calls the path as its author escaped it, so keep that form. String ignores a RawPath that does not decode
+	// to Path, such as one with an escaped marker.
+	parsed.RawPath = markPath(parsed.EscapedPath(), annotations)
+	parsed.Path = marked
+	*address = parsed.String()
 }
 
 // markPath also removes a marker that the object's author wrote.
 func markPath(path string, annotations map[string]string) string {
+	path, _, _ = strings.Cut(path, "/"+marker)
 	path, _, _ = strings.Cut(path, marker)
 	if id := annotations[keyring.ReplacementAnnotation]; id != "" {
-		return strings.TrimSuffix(path, "/") + "/" + marker + id
+		return path + "/" + marker + id // client-go removes a repeated slash
 	}
 	return path
 }
