@@ -16,7 +16,7 @@ updates:
   - dependency-name: sigs.k8s.io/*
   - dependency-name: go.etcd.io/*
 - package-ecosystem: github-actions
-  directory: /
+  directories: [/, /.github/actions/*]
   schedule:
     interval: monthly
   groups:

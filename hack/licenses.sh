@@ -14,7 +14,8 @@ print_file() {
 }
 
 echo 'The pinnace binary includes the following software.'
-print_file "Go $(go env GOVERSION)" "$(go env GOROOT)/LICENSE"
+# Some distributions remove GOROOT/LICENSE. golang.org/x/sys has the same file.
+print_file "Go $(go env GOVERSION)" "$(go list -buildvcs=false -f '{{.Module.Dir}}' golang.org/x/sys/cpu)/LICENSE"
 
 format='{{if and .Module (not .Module.Main)}}{{.Module.Path}}@{{.Module.Version}}|{{.Module.Dir}}|{{.Dir}}{{end}}'
 CGO_ENABLED=0 go list -buildvcs=false -deps -tags=grpcnotrace -f "$format" ./cmd/pinnace |
