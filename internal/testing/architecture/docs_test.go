@@ -191,3 +191,31 @@ func TestDocsMakeTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestDocsLinkedTestsExist(t *testing.T) {
+	t.Parallel()
+	link := regexp.MustCompile(`\[(Test\w+)\]\((\S+_test\.go)\)`)
+	for file, text := range readFiles(t, `\.md$`) {
+		for _, match := range link.FindAllStringSubmatch(text, -1) {
+			source, err := fs.ReadFile(repository(), path.Join(path.Dir(file), match[2]))
+			if err != nil || !strings.Contains(string(source), "func "+match[1]+"(") {
+				t.Errorf("%s: %s has no %s", file, match[2], match[1])
+			}
+		}
+	}
+}
+
+func TestEveryInternalFolderHasAFeature(t *testing.T) {
+	t.Parallel()
+	table, _, _ := strings.Cut(readFiles(t, `^architecture\.md$`)[layersPage], "\n### ")
+	linked := localLinks(layersPage, table)
+	folders, err := fs.Glob(repository(), "internal/*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, folder := range folders {
+		if !slices.Contains(linked, folder) {
+			t.Errorf("%s is missing from the feature table in %s", folder, layersPage)
+		}
+	}
+}

@@ -45,9 +45,15 @@ type Root struct {
 // New returns a root that is valid for ten years.
 func New(t testing.TB, commonName string) Root {
 	t.Helper()
+	return NewValidFor(t, commonName, 3650)
+}
+
+// NewValidFor returns a root with the given lifetime.
+func NewValidFor(t testing.TB, commonName string, days int) Root {
+	t.Helper()
 	dir := t.TempDir()
 	r := Root{File: filepath.Join(dir, "root.crt"), t: t, key: filepath.Join(dir, "root.key")}
-	OpenSSL(t, nil, "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "3650",
+	OpenSSL(t, nil, "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", strconv.Itoa(days),
 		"-subj", "/CN="+commonName, "-addext", "keyUsage=critical,keyCertSign,cRLSign", "-keyout", r.key, "-out", r.File)
 	return r
 }
