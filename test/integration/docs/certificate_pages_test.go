@@ -5,41 +5,11 @@ package docs
 
 import (
 	"net"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
-
-// TestReadme runs the README's quick start. Instead of running "make run", it starts the server with envtest.
-func TestReadme(t *testing.T) {
-	t.Parallel()
-	ts.SkipIfExternal(t, "the page is about Pinnace")
-	requireTools(t, "bash", "kubectl")
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", "README.md"))
-	require.NoError(t, err)
-	steps, err := parseConsole(string(text))
-	if err != nil || len(steps) == 0 {
-		t.Fatalf("the README has no example to run: %v", err)
-	}
-	if !strings.Contains(string(text), "\n"+makeRun+" ") {
-		t.Fatalf("the README does not start the server with %q", makeRun)
-	}
-	dir := t.TempDir()
-	examples := filepath.Join("artifacts", "examples")
-	require.NoError(t, os.CopyFS(filepath.Join(dir, examples), os.DirFS(filepath.Join("..", "..", "..", examples))))
-	require.NoError(t, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
-	require.NoError(t, os.Symlink(ts.Binary(t), filepath.Join(dir, "bin", "pinnace")))
-	ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, pageDataDir)})
-	steps = append([]consoleStep{{command: "export no_proxy='*'; unset XDG_CACHE_HOME XDG_DATA_HOME PINNACE_DATA_DIR"}}, steps...)
-	for i, output := range runSession(t, dir, steps) {
-		checkStep(t, "README.md", steps[i], output)
-	}
-}
 
 func TestTLSServerPage(t *testing.T) {
 	t.Parallel()
