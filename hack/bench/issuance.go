@@ -20,7 +20,7 @@ const (
 	// allowance of the Event rate limiter.
 	warmUpCount = 300
 
-	// headlineIssuance is the workload that the README quotes.
+	// headlineIssuance is the workload with a steady load.
 	headlineIssuance = "16 clients"
 )
 
@@ -41,7 +41,6 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 // how the cost of a CertificateIssuance changes when the server already stores many records.
 func measureIssuance(ctx context.Context, args []string) (err error) {
 	set, f := newFlags("bench issuance", run{rounds: 5, minRounds: 3, limit: 25 * time.Minute, extraTimeout: 2 * time.Minute})
-	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
 	csr := set.Bool("csr", false, "with --before, request the certificates with CSRs instead of CertificateIssuances")
 	burst := set.Bool("burst", true, "measure the burst of 5,000 clients, which takes half of the time")
@@ -53,8 +52,8 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 	}
 	f.parts = [][]workload{workloads}
 	if f.before != "" {
-		if f.document != "" || f.readme != "" {
-			return errors.New("--before cannot be combined with --write or --readme")
+		if f.document != "" {
+			return errors.New("--before cannot be combined with --write")
 		}
 		f.contenders = []contender{issuingPinnace("Pinnace before", f.before, pathFor(*csr)), issuingPinnace("Pinnace", program, pathFor(*csr))}
 		return f.publish(ctx, issuanceCommand)
@@ -79,7 +78,6 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 	f.formatSummary = func(out *result) (string, error) {
 		return out.issuanceTable(peers, ours, f.workloads()) + "\n" + stored, nil
 	}
-	f.headline = func(out *result) string { return out.issuanceRatios(peers, ours) }
 	return f.publish(ctx, issuanceCommand)
 }
 
@@ -109,22 +107,6 @@ func (out *result) issuanceTable(peers, ours []contender, workloads []workload) 
 			}
 			for _, f := range []figure{requestRate, issuanceMedian, issuanceTail, anonymousMiB} {
 				row = append(row, digits(median(out.samples[point{w.name, f}][c.name])))
-			}
-			rows = append(rows, row)
-		}
-	}
-	return markdown(rows)
-}
-
-// issuanceRatios returns a table with a row for each of ours against each peer, and a column for each figure.
-func (out *result) issuanceRatios(peers, ours []contender) string {
-	rows := [][]string{{"With " + headlineIssuance, "Ratio to", "CPU per certificate", "Median wait", "Anonymous memory"}, nil}
-	for _, c := range ours {
-		for _, peer := range peers {
-			row := []string{c.name, peer.name}
-			for _, f := range []figure{cpuPerRequest, issuanceMedian, anonymousMiB} {
-				samples := out.samples[point{headlineIssuance, f}]
-				row = append(row, digits(median(samples[c.name])/median(samples[peer.name])))
 			}
 			rows = append(rows, row)
 		}

@@ -37,14 +37,8 @@ func TestIssuanceTables(t *testing.T) {
 |            |      b |                     10.0 |            |            |            100 |     50.0 |     90.0 |          400 |
 |            |    one |      5.00 (4.50 to 5.50) |       2.50 |       0.50 |            300 |     40.0 |     80.0 |          100 |
 |            |    two |                     1.00 |       0.50 |       0.10 |           2000 |     5.00 |     15.0 |         80.0 |
-| With 16 clients | Ratio to | CPU per certificate | Median wait | Anonymous memory |
-|-----------------|---------:|--------------------:|------------:|-----------------:|
-| one             |        a |                2.50 |        4.00 |             0.50 |
-| one             |        b |                0.50 |        0.80 |             0.25 |
-| two             |        a |                0.50 |        0.50 |             0.40 |
-| two             |        b |                0.10 |        0.10 |             0.20 |
 `
-	if diff := cmp.Diff(want, out.issuanceTable(peers, ours, issuanceWorkloads(nil))+out.issuanceRatios(peers, ours)); diff != "" {
+	if diff := cmp.Diff(want, out.issuanceTable(peers, ours, issuanceWorkloads(nil))); diff != "" {
 		t.Errorf("tables (-want +got):\n%s", diff)
 	}
 }

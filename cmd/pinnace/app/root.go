@@ -84,13 +84,13 @@ func newRoot(others []registry.Group) *cobra.Command { return newCommands(Option
 func newCommands(o Options) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "pinnace",
-		Short: "A Kubernetes API server and private CA",
-		Long: `Pinnace serves Kubernetes APIs and runs a private certificate authority (CA),
-either standalone with embedded etcd or as an extension API server in a cluster.
+		Short: "An API server for CertificateSigningRequests and DaemonSets",
+		Long: `Pinnace is an etcd-backed Kubernetes API server for CertificateSigningRequests
+and DaemonSets. It runs as an extension API server in a cluster, standalone, or
+in Go tests in place of the kube-apiserver and etcd of envtest.
 
-It issues, renews and revokes certificates through CertificateSigningRequests,
-enrollment tokens and ACME, and serves DaemonSets. In Go tests, it replaces the
-kube-apiserver and etcd of controller-runtime's envtest.`,
+It includes a private certificate authority (CA), which issues, renews and
+revokes certificates, also through enrollment tokens and ACME.`,
 		Example:                    rootExample(o),
 		Version:                    version.Get().Pinnace,
 		SilenceErrors:              true,
