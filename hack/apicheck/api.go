@@ -10,6 +10,7 @@ import (
 	"go/token"
 	"go/types"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -43,12 +44,22 @@ func loadPublicPackages(dir string) ([]*types.Package, error) {
 func incompatibleChanges(released, current []*types.Package) []string {
 	var messages []string
 	for _, change := range apidiff.ModuleChanges(&apidiff.Module{Packages: released}, &apidiff.Module{Packages: current}).Changes {
-		if !change.Compatible {
+		if !change.Compatible && !onlyMovesInternalTypes(change.Message) {
 			messages = append(messages, change.Message)
 		}
 	}
 	slices.Sort(messages)
 	return messages
+}
+
+var internalFolders = regexp.MustCompile(`/internal/(\w+/)*`)
+
+// onlyMovesInternalTypes reports whether two signatures differ only in the folder of an internal package. Other modules
+// cannot import that package, so their code does not depend on its path.
+func onlyMovesInternalTypes(message string) bool {
+	_, change, _ := strings.Cut(message, ": changed from ")
+	before, after, _ := strings.Cut(change, " to ")
+	return before != after && internalFolders.ReplaceAllString(before, "/internal/") == internalFolders.ReplaceAllString(after, "/internal/")
 }
 
 func writeBaseline(path string, pkgs []*types.Package) error {

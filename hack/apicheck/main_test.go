@@ -21,7 +21,8 @@ func writeModule(t *testing.T, replacements ...string) string {
 	for name, text := range map[string]string{
 		"go.mod":          "module example.com/m\ngo 1.26\n",
 		"public/p.go":     "package p\nconst Limit = 10\ntype Config struct{ Name string }\nfunc Start(Config) {}\n",
-		"internal/q/q.go": "package q\nfunc Hidden() {}\n",
+		"internal/q/q.go": "package q\nfunc Hidden() {}\ntype Handle struct{}\ntype Other struct{}\n",
+		"public/open.go":  "package p\nimport \"example.com/m/internal/q\"\nfunc Open(q.Handle) {}\n",
 	} {
 		files[edit(name)] = &fstest.MapFile{Data: []byte(edit(text))}
 	}
@@ -35,14 +36,16 @@ func TestDetectsIncompatibleChanges(t *testing.T) {
 	baseline := filepath.Join(t.TempDir(), "api.gz")
 	require.NoError(t, run(writeModule(t), baseline, true))
 	for name, tc := range map[string]struct{ from, to, wantErr string }{
-		"field added":           {"Name string", "Name, Other string", ""},
-		"internal name changed": {"Hidden", "Renamed", ""},
-		"function renamed":      {"Start", "Run", "public.Start: removed"},
-		"signature changed":     {"(Config)", "(*Config)", "Start: changed from"},
-		"constant changed":      {"= 10", "= 20", "Limit: value changed"},
-		"comparability lost":    {"Name string", "Name string; tags []string", "old is comparable, new is not"},
-		"package moved":         {"public/", "moved/", "example.com/m/public: removed"},
-		"does not compile":      {"Name string", "Name missing", "undefined: missing"},
+		"field added":            {"Name string", "Name, Other string", ""},
+		"internal name changed":  {"Hidden", "Renamed", ""},
+		"internal package moved": {"internal/q", "internal/group/q", ""},
+		"another internal type":  {"q.Handle", "q.Other", "Open: changed from"},
+		"function renamed":       {"Start", "Run", "public.Start: removed"},
+		"signature changed":      {"(Config)", "(*Config)", "Start: changed from"},
+		"constant changed":       {"= 10", "= 20", "Limit: value changed"},
+		"comparability lost":     {"Name string", "Name string; tags []string", "old is comparable, new is not"},
+		"package moved":          {"public/", "moved/", "example.com/m/public: removed"},
+		"does not compile":       {"Name string", "Name missing", "undefined: missing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
