@@ -8,11 +8,12 @@ import (
 	"time"
 )
 
-const (
-	// previousRelease is the commit that the upgrade steps start from.
-	previousRelease = "ca6d837"
-	buildTimeout    = time.Hour
-)
+const buildTimeout = time.Hour
+
+// previousRelease returns the commit that the upgrade steps start from.
+func previousRelease(sh *shell) string {
+	return sh.run(`tail -n 1 "$ROOT/hack/releases.txt"`)
+}
 
 func installTools(sh *shell) {
 	for _, program := range []string{"docker", "kind"} {
@@ -26,10 +27,10 @@ func installTools(sh *shell) {
 }
 
 func buildImages(sh *shell) {
-	if _, err := sh.try(`git cat-file -e ` + previousRelease); err != nil {
-		sh.Fatalf(`the upgrade steps need commit %s; run "git fetch --unshallow": %v`, previousRelease, err)
+	if _, err := sh.try(`git cat-file -e ` + previousRelease(sh)); err != nil {
+		sh.Fatalf(`the upgrade steps need commit %s; run "git fetch --unshallow": %v`, previousRelease(sh), err)
 	}
 	// Unset the caller's IMAGE variable, because the manifests refer to the image pinnace:dev.
 	sh.run(`cd "$ROOT"; unset IMAGE MAKEFLAGS; ` + sh.docs(mtlsPage, "Build the images", 1))
-	sh.run(`git -C "$ROOT" archive ` + previousRelease + ` | docker build --tag=pinnace:previous -`)
+	sh.run(`git -C "$ROOT" archive ` + previousRelease(sh) + ` | docker build --tag=pinnace:previous -`)
 }

@@ -75,7 +75,7 @@ func (sh *shell) try(script string) (string, error) {
 			cmd.Env = append(cmd.Env, variable)
 		}
 	}
-	cmd.Env = append(cmd.Env, "ROOT="+sh.root, "TOOLS="+tools, "PATH="+tools+":"+os.Getenv("PATH"), "CLUSTER=pinnace-e2e-"+filepath.Base(sh.dir),
+	cmd.Env = append(cmd.Env, "ROOT="+sh.root, "PATH="+tools+":"+os.Getenv("PATH"), "CLUSTER=pinnace-e2e-"+filepath.Base(sh.dir),
 		"KUBECONFIG="+filepath.Join(sh.dir, "kubeconfig"), "KUBECACHEDIR="+filepath.Join(sh.dir, "cache"), "KUBERC=off")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -14,7 +14,7 @@ import (
 
 func installPrevious(sh *shell, overlay string) {
 	sh.run(`kind load docker-image pinnace:previous
-		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease + ` artifacts | tar -xf -
+		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -
 		kubectl kustomize previous/artifacts/overlays/` + overlay + ` | sed s/pinnace:dev/pinnace:previous/ | kubectl apply -f -`)
 }
 
@@ -101,8 +101,8 @@ func enableFeatures(sh *shell) {
 
 func upgradeStandalone(sh *shell) {
 	installPrevious(sh, "standalone-nodeport")
-	// Read the kubeconfig from the volume, because the previous release has no command that prints it.
-	sh.run(awaitStandalone + `; in_volume pinnace-standalone data-pinnace-0 'cat pinnace/admin.kubeconfig' > standalone.kubeconfig`)
+	sh.run(awaitStandalone)
+	sh.retry(sh.docs(kindPage, "Standalone", 3))
 	underWrites(sh, "standalone", "apps", func() { sh.run(sh.docs(kindPage, "Standalone", 2)) })
 	sh.expect(`kubectl get pod pinnace-0 -n pinnace-standalone -o 'jsonpath={.spec.containers[0].image}'`, "pinnace:dev")
 	signStandalone(sh)

@@ -39,7 +39,7 @@ const (
 	devicesPKI = "data/pki/authorities/devices"
 )
 
-func TestReleasedDataDir(t *testing.T) { eachRelease(t, releases, testDataDir) }
+func TestReleasedDataDir(t *testing.T) { eachRelease(t, allReleases, testDataDir) }
 
 func testDataDir(t *testing.T, release string) {
 	for name, age := range map[string]time.Duration{
@@ -66,7 +66,7 @@ func testDataDir(t *testing.T, release string) {
 }
 
 // TestReleasedPKIFiles loads each release's certificate files unmodified. This needs a fake clock, so it starts no server.
-func TestReleasedPKIFiles(t *testing.T) { eachRelease(t, releases, testPKIFiles) }
+func TestReleasedPKIFiles(t *testing.T) { eachRelease(t, allReleases, testPKIFiles) }
 
 func testPKIFiles(t *testing.T, release string) {
 	dir := unpack(t, dataDirFixture(release))

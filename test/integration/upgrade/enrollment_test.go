@@ -6,9 +6,9 @@ package upgrade
 import (
 	"bytes"
 	"crypto/x509"
-	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +23,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
@@ -50,14 +49,8 @@ func recordEnrollment(t *testing.T) {
 	t.Helper()
 	r := newRecorder(t, *recordWith)
 	r.writeFile(t, "signers.yaml", []byte(enrollmentSigners))
-	for _, dir := range []string{serverPKI, webPKI} {
-		now := time.Now()
-		ca, err := pki.NewCA(pki.CertificateConfig{Name: dir, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(100, 0, 0)})
-		require.NoError(t, err)
-		require.NoError(t, os.MkdirAll(filepath.Join(r.dir, dir), 0o700))
-		r.writeFile(t, filepath.Join(dir, "ca.crt"), ca.CertPEM)
-		r.writeFile(t, filepath.Join(dir, "ca.key"), ca.KeyPEM)
-	}
+	r.writeLongLivedCA(t, serverPKI)
+	r.writeLongLivedCA(t, webPKI)
 	env := startStandalone(t, r.dir, *recordWith)
 	r.kubeconfig = env.KubeconfigPath
 	r.writeFile(t, "server-url", []byte(env.Config.Host))
@@ -95,6 +88,16 @@ func recordEnrollment(t *testing.T) {
 	pack(t, enrollmentFixture(*recordRelease), r.dir)
 }
 
+func (r *recorder) writeLongLivedCA(t *testing.T, dir string) {
+	t.Helper()
+	now := time.Now()
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: dir, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(100, 0, 0)})
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(filepath.Join(r.dir, dir), 0o700))
+	r.writeFile(t, filepath.Join(dir, "ca.crt"), ca.CertPEM)
+	r.writeFile(t, filepath.Join(dir, "ca.key"), ca.KeyPEM)
+}
+
 func (r *recorder) copyPair(t *testing.T, from, to string) {
 	t.Helper()
 	for _, extension := range []string{".crt", ".key"} {
@@ -118,7 +121,7 @@ type upgraded struct {
 func upgrade(t *testing.T, release, program string) upgraded {
 	t.Helper()
 	r := &recorder{dir: unpack(t, enrollmentFixture(release)), program: program}
-	extendTokens(t, filepath.Join(r.dir, "data", "etcd"))
+	r.extendExpiration(t, "enrollmenttokens")
 	env := startStandalone(t, r.dir, "")
 	// The server listens on another port than when it was recorded.
 	recorded := readFile(t, r.dir, "server-url")
@@ -132,22 +135,21 @@ func upgrade(t *testing.T, release, program string) upgraded {
 	return upgraded{r, env}
 }
 
-// extendTokens makes the stored tokens expire in a day, and changes nothing else in them. The API allows no long-lived token.
-func extendTokens(t *testing.T, dir string) {
+// extendExpiration makes the stored objects of a resource expire in a day, and changes nothing else in them. The API allows
+// no long-lived ones.
+func (r *recorder) extendExpiration(t *testing.T, resource string) {
 	t.Helper()
-	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: dir})
+	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: filepath.Join(r.dir, "data", "etcd")})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, database.Close(t.Context())) }()
-	stored, err := database.KV().Get(t.Context(), "/registry/pki.pinnace.dev/enrollmenttokens/", clientv3.WithPrefix())
+	stored, err := database.KV().Get(t.Context(), "/registry/pki.pinnace.dev/"+resource+"/", clientv3.WithPrefix())
 	require.NoError(t, err)
 	if len(stored.Kvs) == 0 {
-		t.Fatal("the fixture has no tokens")
+		t.Fatalf("the fixture has no %s", resource)
 	}
-	field := func(at time.Time) string { return `"expirationTime":"` + at.UTC().Format(time.RFC3339) }
+	field := regexp.MustCompile(`("expirationTime":")[^"]+`)
 	for _, kv := range stored.Kvs {
-		var token pkiv1alpha1.EnrollmentToken
-		require.NoError(t, json.Unmarshal(kv.Value, &token))
-		extended := strings.Replace(string(kv.Value), field(token.Spec.ExpirationTime.Time), field(time.Now().AddDate(0, 0, 1)), 1)
+		extended := field.ReplaceAllString(string(kv.Value), "${1}"+time.Now().AddDate(0, 0, 1).UTC().Format(time.RFC3339))
 		if extended == string(kv.Value) {
 			t.Fatalf("found no expiration time in %s", kv.Value)
 		}

@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,14 +22,23 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-var (
-	// releases are the released commits, oldest first.
-	releases = []string{"ca6d837", "09c8497", "ad434d12"}
-	// releasesWithRotation are the releases whose fixtures also have key rings, pki.pinnace.dev objects, backups and CLI files.
-	releasesWithRotation = releases[1:]
+// since is the position in hack/releases.txt of the first release that has some kind of data.
+type since int
+
+const (
+	allReleases since = iota
+	// releasesWithRotation also have key rings, pki.pinnace.dev objects, backups and CLI files.
+	releasesWithRotation
 	// releasesWithEnrollment also have tokens, self-renewing certificates, custom resources and a cluster backup.
-	releasesWithEnrollment = releases[2:]
+	releasesWithEnrollment
+	// releasesWithACME also have ACME objects, imported intermediates, keys in a device and holds.
+	releasesWithACME
 )
+
+func (s since) commits(t *testing.T) []string {
+	t.Helper()
+	return strings.Fields(string(readFile(t, "../../../hack/releases.txt")))[s:]
+}
 
 func dataDirFixture(release string) string { return filepath.Join("testdata", release, "data-dir.zip") }
 func secretsFixture(release string) string { return filepath.Join("testdata", release, "secrets.zip") }
@@ -41,9 +51,9 @@ func customResourcesFixture(release string) string {
 	return filepath.Join("testdata", release, "custom-resources.zip")
 }
 
-func eachRelease(t *testing.T, commits []string, test func(t *testing.T, release string)) {
+func eachRelease(t *testing.T, releases since, test func(t *testing.T, release string)) {
 	t.Helper()
-	for _, release := range commits {
+	for _, release := range releases.commits(t) {
 		t.Run(release, func(t *testing.T) { test(t, release) })
 	}
 }

@@ -30,9 +30,10 @@ var (
 	recordRelease = flag.String("record-release", "", "the commit of that binary")
 )
 
-// resourcesWithoutFixture are not in testdata/objects.yaml. The server manages the first two, and recordEnrollment covers tokens.
+// resourcesWithoutFixture are not in testdata/objects.yaml. The server manages the first two, and the others have their own fixtures.
 var resourcesWithoutFixture = []string{
 	"certificateauthorities.pki.pinnace.dev", "clustertrustbundles.certificates.k8s.io", "enrollmenttokens.pki.pinnace.dev",
+	"acmecredentials.pki.pinnace.dev", "acmeaccounts.pki.pinnace.dev", "acmeorders.pki.pinnace.dev",
 }
 
 // TestFixtures checks that the tests cover every recorded release. If recordWith is set, it first records a new fixture.
@@ -43,12 +44,13 @@ func TestFixtures(t *testing.T) {
 		recordHostObjects(t)
 		recordEnrollment(t)
 		recordCustomResources(t)
+		recordACME(t)
 	}
 	entries, err := os.ReadDir("testdata")
 	require.NoError(t, err)
 	for _, entry := range entries {
-		if entry.IsDir() && !slices.Contains(releases, entry.Name()) {
-			t.Errorf("add %s to releases", entry.Name())
+		if entry.IsDir() && !slices.Contains(allReleases.commits(t), entry.Name()) {
+			t.Errorf("add %s to hack/releases.txt", entry.Name())
 		}
 	}
 }

@@ -22,7 +22,7 @@ import (
 
 // TestReleasedCertificates checks certificates and CAs from a release that did not create IssuedCertificates.
 func TestReleasedCertificates(t *testing.T) {
-	dir := unpack(t, dataDirFixture(releases[0]))
+	dir := unpack(t, dataDirFixture(allReleases.commits(t)[0]))
 	setCertificateAge(t, filepath.Join(dir, serverPKI), time.Hour)
 	setCertificateAge(t, filepath.Join(dir, devicesPKI), time.Hour)
 	released := readFile(t, dir, serverPKI, "admin.crt")

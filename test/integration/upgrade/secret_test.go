@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 )
 
-func TestReleasedServingSecret(t *testing.T) { eachRelease(t, releases, testServingSecret) }
+func TestReleasedServingSecret(t *testing.T) { eachRelease(t, allReleases, testServingSecret) }
 
 func testServingSecret(t *testing.T, release string) {
 	var released corev1.Secret
