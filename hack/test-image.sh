@@ -16,4 +16,8 @@ trap 'docker rm --volumes "$container" >/dev/null; rm -rf "$work"' EXIT
 for file in pinnace licenses/LICENSE licenses/THIRD_PARTY_LICENSES; do
   run docker cp "$container:/$file" "$work"
 done
-hack/smoke-test.sh "$work/pinnace" "$(hack/version.sh version)"
+if [[ $(uname) == Linux ]]; then
+  hack/smoke-test.sh "$work/pinnace" "$(hack/version.sh version)"
+else
+  echo 'skipped the smoke test, because the binary runs only on Linux' >&2
+fi

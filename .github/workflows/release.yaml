@@ -14,7 +14,6 @@ permissions: {}
 
 env:
   VERSION: ${{ github.ref_name }}
-  GH_TOKEN: ${{ github.token }}
 
 jobs:
   draft:
@@ -47,6 +46,8 @@ jobs:
         docker inspect --format='{{index .RepoDigests 0}}' golang:1.26 >dist/go-image.txt
     - run: make test-image GO_IMAGE="$(cat dist/go-image.txt)"
     - run: gh release create "$VERSION" --verify-tag --draft --title "$VERSION" --notes "See CHANGELOG.md." dist/*
+      env:
+        GH_TOKEN: ${{ github.token }}
 
   publish:
     if: github.event_name == 'release'
@@ -65,7 +66,11 @@ jobs:
         cache: false
     - run: .ci/install helm kubectl
     - run: gh release download "$VERSION" --pattern go-image.txt --dir dist
+      env:
+        GH_TOKEN: ${{ github.token }}
     - name: Log in to the registry
+      env:
+        GH_TOKEN: ${{ github.token }}
       run: |
         echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >>"$GITHUB_ENV"
         echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
