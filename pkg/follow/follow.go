@@ -81,7 +81,8 @@ func (f *File) read(ctx context.Context) ([]byte, error) {
 			return nil, context.Cause(ctx)
 		}
 		before := content
-		if content, err = userfile.Read(f.Path); !bytes.Equal(content, before) {
+		content, err = userfile.Read(f.Path)
+		if !bytes.Equal(content, before) {
 			stable = -settleTime // restart the wait
 		}
 	}

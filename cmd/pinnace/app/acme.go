@@ -119,7 +119,8 @@ undone. Their certificates stay valid unless you add --revoke, which also works 
 			Withdrawn string   `json:"withdrawn,omitempty"`
 			Revoked   []string `json:"revoked,omitempty"`
 		}{}
-		if result.Withdrawn, err = withdrawACME(ctx, c, pki, args[0]); result.Withdrawn != "" && !c.json {
+		result.Withdrawn, err = withdrawACME(ctx, c, pki, args[0])
+		if result.Withdrawn != "" && !c.json {
 			c.printLine("Withdrew %s", result.Withdrawn)
 		}
 		var known bool

@@ -23,8 +23,8 @@ func durationFlag(flags *pflag.FlagSet, target *time.Duration, name string, valu
 	one := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	one.DurationVar(target, name, value, usage)
 	userfile.ExtendDurationFlags(one, userfile.RejectNegative)
-	// pflag omits a default of "0" from the help, but not one of "0s".
 	one.Lookup(name).DefValue = formatDuration(value)
+	// pflag omits a default of "0" from the help, but not one of "0s".
 	if value == 0 {
 		one.Lookup(name).DefValue = "0"
 	}

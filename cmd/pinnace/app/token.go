@@ -149,7 +149,9 @@ func deleteToken(ctx context.Context, c *clientCommand, client *caclient.Client,
 	if err == nil && token.Status.SerialNumber != "" {
 		c.report("Warning: token %s has been used, and its certificate %s stays valid unless you revoke it", name, token.Status.SerialNumber)
 	}
-	if err = pki.EnrollmentTokens().Delete(ctx, name, metav1.DeleteOptions{}); client.InCluster || (!apierrors.IsNotFound(err) && !apierrors.IsForbidden(err)) {
+	err = pki.EnrollmentTokens().Delete(ctx, name, metav1.DeleteOptions{})
+	mayBeBootstrapToken := !client.InCluster && (apierrors.IsNotFound(err) || apierrors.IsForbidden(err))
+	if !mayBeBootstrapToken {
 		return name, err
 	}
 	switch deleted, bootstrapErr := client.DeleteBootstrapToken(ctx, name); {

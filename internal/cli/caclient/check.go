@@ -43,7 +43,8 @@ func (c *Client) NewChecker(check enrollauth.Check) (Checker, error) {
 	if config.Proxy == nil {
 		transport.Proxy = utilnet.NewProxierWithNoProxyCIDR(http.ProxyFromEnvironment)
 	}
-	if transport.TLSClientConfig, err = rest.TLSConfigFor(config); transport.TLSClientConfig != nil {
+	transport.TLSClientConfig, err = rest.TLSConfigFor(config)
+	if transport.TLSClientConfig != nil {
 		// The handshake is most of the server's cost. A check has no secret that needs a post-quantum key exchange, and
 		// P-256 is faster in Go than X25519.
 		transport.TLSClientConfig.CurvePreferences = []tls.CurveID{tls.CurveP256, tls.CurveP384}

@@ -200,8 +200,10 @@ func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate, wa
 			}
 			// With the same key, each file is usable on its own. They can therefore be replaced one by one where a swap fails, such
 			// as on a file system without links.
-			if stores := s.keystoreFiles(key, chain, warn); len(stores) > 0 && s.swap(append(stores, certificate)) == nil {
-				return nil
+			if stores := s.keystoreFiles(key, chain, warn); len(stores) > 0 {
+				if err := s.swap(append(stores, certificate)); err == nil {
+					return nil
+				}
 			}
 		}
 		return replace(s.Certificate(), certificate.content)

@@ -82,7 +82,7 @@ func (r *Renewal) rememberReload(version certfiles.Version, command string) {
 
 func (r *Renewal) version() certfiles.Version { return r.Files.Version(r.kubeconfig) }
 
-// sleepWhileUnchanged is like sleep, but returns early if a file needs a reload.
+// sleepWhileUnchanged is like sleep.For, but returns early if a file needs a reload.
 func (r *Renewal) sleepWhileUnchanged(ctx context.Context, duration time.Duration) {
 	if len(r.ReloadCommands) == 0 {
 		sleep.For(ctx, duration)

@@ -107,8 +107,9 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 		return r.adviseEnrollment(err, "certificate enroll --new-key")
 	}
 	selfErr := err
+	state.client, err = login(ctx)
 	// Without a saved address, self-renewal was only a guess: a kubeconfig for an authenticating proxy has no credentials either.
-	if state.client, err = login(ctx); ctx.Err() == nil && (saved.URL != "" || err != nil) {
+	if ctx.Err() == nil && (saved.URL != "" || err != nil) {
 		r.warnOnce("trying your kubeconfig, because self-renewal failed: %v", selfErr)
 	}
 	if errors.As(err, new(x509.UnknownAuthorityError)) {
@@ -147,7 +148,8 @@ func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order o
 		if r.ViaCSR && state.login == nil {
 			return issued{}, fmt.Errorf("%w: --via-csr needs one", caclient.ErrNoConfig)
 		}
-		if state.login == nil || (!r.ViaCSR && !longer) {
+		needsLogin := r.ViaCSR || longer
+		if state.login == nil || !needsLogin {
 			options.Duration = cmp.Or(r.Duration, ptr.Deref(requested, 0)) // the default is the lifetime of the first grant
 			got, err := options.issue(ctx, state.group, order)
 			if state.login == nil || !apierrors.IsForbidden(err) {

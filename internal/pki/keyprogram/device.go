@@ -99,10 +99,12 @@ func (d *device) Err() error {
 
 func (d *device) Sign(digest []byte, hash crypto.Hash) ([]byte, error) {
 	busy := func() error { return fmt.Errorf("too many requests wait for key program %s", d.key.Program) }
+	calls := d.calls.Add(1)
 	defer d.calls.Add(-1)
-	if err := d.Err(); d.calls.Add(1) > maxRunning+maxWaiting {
+	if calls > maxRunning+maxWaiting {
 		return nil, busy()
-	} else if err != nil {
+	}
+	if err := d.Err(); err != nil {
 		return nil, err
 	}
 	select {

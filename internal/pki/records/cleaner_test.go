@@ -211,7 +211,7 @@ func TestRecordsReachASteadyNumber(t *testing.T) {
 				certificate, err := ca.Sign(template, ca.Signer.Public())
 				require.NoError(t, err)
 				record := newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "signer")
-				record.Spec.SelfRenewal = (&pkiv1alpha1.SelfRenewal{Origin: "01"})
+				record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{Origin: "01"}
 				if !test.earlierRelease {
 					record.Spec.SelfRenewal.ExpirationSeconds = int32(day.Seconds())
 				}

@@ -33,12 +33,12 @@ func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alph
 		ctx, cancel := context.WithTimeout(warning.WithWarningRecorder(context.WithoutCancel(ctx), warnings), relatedTimeout)
 		defer cancel()
 		if reason == pkiv1alpha1.ReasonKeyCompromise {
-			// Renewals for other keys are not known to be compromised.
 			keyErr = c.revokeKey(ctx, t)
-			reason = pkiv1alpha1.ReasonPrivilegeWithdrawn
 			if keyErr != nil && !apierrors.IsForbidden(keyErr) {
 				return keyErr
 			}
+			// Renewals for other keys are not known to be compromised.
+			reason = pkiv1alpha1.ReasonPrivilegeWithdrawn
 		}
 		return cmp.Or(c.revokeRenewals(ctx, reason), keyErr)
 	}

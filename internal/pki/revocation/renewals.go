@@ -104,7 +104,8 @@ func (c *creation) revokeRenewals(ctx context.Context, reason pkiv1alpha1.Revoca
 	records, err := c.config.Index.find(ctx, series...)
 	for i := 0; err == nil && i < len(records); i++ {
 		var note string
-		if note, err = c.revokeRenewal(ctx, records[i], reason); note != "" {
+		note, err = c.revokeRenewal(ctx, records[i], reason)
+		if note != "" {
 			warning.AddWarning(ctx, "", note)
 		}
 	}

@@ -82,7 +82,8 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	}
 	records, err := c.findSerial(ctx, spec.SerialNumber)
 	decimal, isDecimal := new(big.Int).SetString(spec.SerialNumber, 10)
-	if isDecimal = isDecimal && len(spec.SerialNumber) >= minDecimalDigits; err == nil && len(records) == 0 && isDecimal {
+	isDecimal = isDecimal && len(spec.SerialNumber) >= minDecimalDigits
+	if err == nil && len(records) == 0 && isDecimal {
 		records, err = c.findSerial(ctx, certid.Serial(decimal))
 	}
 	if err != nil {

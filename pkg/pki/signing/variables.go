@@ -93,7 +93,8 @@ func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
 			granted.extended[purpose] = true
 		}
 	}
-	if len(granted.extended) == 0 && (!requested.isCA() || s.usages.extended[x509.ExtKeyUsageAny]) {
+	emptyMeansAny := !requested.isCA() || s.usages.extended[x509.ExtKeyUsageAny]
+	if len(granted.extended) == 0 && emptyMeansAny {
 		granted.extended[x509.ExtKeyUsageAny] = true
 	}
 	if len(requested.extended) == 0 {

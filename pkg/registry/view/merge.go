@@ -133,8 +133,12 @@ func (m *merger) restore(at shape, stored, wanted, view any) any {
 		return stored
 	}
 	b, ok := at.split(viewed, view, other)
-	if _, isList := stored.([]any); isList && !m.viewIsOfWanted && ((!ok && view != nil) || (ok && b.positional && !keepsPositions(view, wanted))) {
-		m.err = errListChange
+	if _, isList := stored.([]any); isList && !m.viewIsOfWanted {
+		cannotMatchItems := !ok && view != nil
+		movesItems := ok && b.positional && !keepsPositions(view, wanted)
+		if cannotMatchItems || movesItems {
+			m.err = errListChange
+		}
 	}
 	if !ok {
 		m.ignored = true

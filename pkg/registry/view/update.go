@@ -109,7 +109,7 @@ func (u *update[T]) merge(ctx context.Context, sent, shown T) (T, error) {
 	if !u.old.partial && !hidesFieldsAfter {
 		return merged, nil
 	}
-	if after.visible && after.partial {
+	if hidesFieldsAfter {
 		m := merger{viewIsOfWanted: true}
 		wanted := c.tree(merged)
 		if tree := m.restore(u.shape, c.tree(u.old.whole), wanted, c.tree(after.seen)); !reflect.DeepEqual(tree, wanted) {

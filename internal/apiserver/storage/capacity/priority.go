@@ -91,5 +91,7 @@ func deletesDefinition(ctx context.Context, obj runtime.Object) bool {
 	_, isDefinition := obj.(*apiextensions.CustomResourceDefinition)
 	_, isCustom := obj.(runtime.Unstructured)
 	_, hasUser := request.UserFrom(ctx)
-	return (isDefinition && serveruser.In(ctx)) || (isCustom && !hasUser)
+	reportsProgress := isDefinition && serveruser.In(ctx)
+	deletesObject := isCustom && !hasUser
+	return reportsProgress || deletesObject
 }

@@ -98,9 +98,9 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 		w.user.watches.Release(w.reservedShare)
 		return nil, err
 	}
+	w.cached = s.cached
 	// Set a deadline after which events no longer count as initial events. Without a watch cache, live events look the same as
 	// initial events, and may follow them without a pause.
-	w.cached = s.cached
 	if opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
 		w.initialUntil = time.Now().Add(stallTimeout)
 	}
