@@ -67,8 +67,8 @@ func TestExecute(t *testing.T) {
 		// process is true if the command must run in a child process, because it configures process-wide logging.
 		process bool
 	}{
-		"no command: help": {stdout: `(?s)^Pinnace serves .*\n\nUsage:\n  pinnace.*\n  standalone +Run a standalone.*\n  version +Print the versions`},
-		"help":             {args: []string{"--help"}, stdout: `(?s)^Pinnace serves .*\n  standalone +Run a standalone`},
+		"no command: help": {stdout: `(?s)^Pinnace is an etcd-backed .*\n\nUsage:\n  pinnace.*\n  standalone +Run a standalone.*\n  version +Print the versions`},
+		"help":             {args: []string{"--help"}, stdout: `(?s)^Pinnace is an etcd-backed .*\n  standalone +Run a standalone`},
 		"help of a command": {
 			args: []string{"standalone", "--help-all"},
 			stdout: `(?s)^Run a standalone .*\n\nUsage:\n  pinnace standalone \[flags\]\n\nExamples:\n.*\nStorage flags:\n.*--data-dir string .*\nServing flags:\n.*--secure-port int .*` +
