@@ -122,7 +122,7 @@ func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 
 func (tc *testCluster) testNone(t *testing.T) {
 	tc.expect(t, target{}, lines(
-		`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
+		`ok       cluster       kube-apiserver v1\.37\.3 is reachable`,
 		`ok       host          kube-apiserver is ready`,
 		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so no request reaches Pinnace → apply it .*`,
 		`ok       front-proxy   Pinnace trusts front-proxy-client as the front proxy`,
@@ -163,7 +163,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 	tc.start(t)
 	healthy := func(permissions ...string) string {
 		return lines(append(append([]string{
-			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
+			`ok       cluster       kube-apiserver v1\.37\.3 is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`ok       registration  Service pinnace-system/pinnace is registered for v1\.apps\.pinnace\.dev, v1\.certificates\.pinnace\.dev and v1alpha1\.pki\.pinnace\.dev`,
 			`ok       availability  kube-apiserver reaches Pinnace`,
@@ -213,7 +213,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 		unprivileged, err := tc.cluster.User("stranger")
 		require.NoError(t, err)
 		tc.expect(t, target{as: unprivileged}, lines(
-			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
+			`ok       cluster       kube-apiserver v1\.37\.3 is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`skipped  takeover      you cannot list resource "apiservices" .*`,
 			`skipped  registration  you cannot list resource "apiservices" in API group "apiregistration\.k8s\.io" at the cluster scope`,
