@@ -90,6 +90,28 @@ groups:
         The key is in a device, and its program fails or does not finish. The server log has the program's error. Requests are
         retried, but the CA's CRL cannot be renewed. See docs/operations/intermediates.md#when-the-device-is-unavailable.
 
+  - alert: PinnaceGrantsSuspended
+    expr: >-
+      max by (job) (pinnace_renewal_hold{job=~"pinnace.*"}) > 0
+      or max by (job) (pinnace_grants{job=~"pinnace.*", state="Suspended"}) > 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: Some machines or ACME clients of {{ $labels.job }} cannot renew their certificates.
+      description: >-
+        They are suspended until an administrator resumes them. "pinnace doctor" names them and the cause.
+        See docs/operations/grants.md#resume.
+
+  - alert: PinnaceListenerUnhealthy
+    expr: min by (job, instance, listener) (pinnace_listener_healthy{job=~"pinnace.*"}) == 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: The {{ $labels.listener }} listener of {{ $labels.instance }} ({{ $labels.job }}) is unhealthy.
+      description: >-
+        The ACME listener cannot get its next certificate, or the CRL listener cannot confirm the revocations.
+        "pinnace doctor" and the server log have the cause.
+
   # Pinnace renews 122 days before expiry (30 in aggregated mode), and external tools typically 30. With a week left, renewal has
   # failed but there is time to do it manually. This is also the final alert for a CA.
   - alert: PinnaceCertificateEnds

@@ -98,6 +98,22 @@ tests:
     expr: count by (alertname, authority) (ALERTS{alertstate="firing"})
     exp_samples: [{labels: '{alertname="PinnaceKeyUnavailable", authority="web"}', value: 1}]
 
+- name: grants are suspended, and a listener fails
+  interval: 1m
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x10'}
+  - {series: 'pinnace_renewal_hold{job="pinnace", instance="a"}', values: '1x10'}
+  - {series: 'pinnace_grants{job="pinnace-2", instance="a", state="Suspended"}', values: '3x10'}
+  - {series: 'pinnace_grants{job="pinnace-3", instance="a", state="Withdrawn"}', values: '3x10'}
+  - {series: 'pinnace_listener_healthy{job="pinnace", instance="a", listener="acme"}', values: '0x10'}
+  promql_expr_test:
+  - {eval_time: 3m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 7m
+    expr: count by (alertname) (ALERTS{alertstate="firing"})
+    exp_samples:
+    - {labels: '{alertname="PinnaceGrantsSuspended"}', value: 2}
+    - {labels: '{alertname="PinnaceListenerUnhealthy"}', value: 1}
+
 # Test time starts at 0, so an expiry of 89 * 86400 is 89 days away.
 - name: certificates expire
   interval: 1m

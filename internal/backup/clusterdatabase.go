@@ -58,6 +58,9 @@ func (d Database) stateKey(name string) string {
 	return d.key("backup." + cmp.Or(d.GroupSuffix, "k8s.io") + "/" + name)
 }
 
+// StatePrefix starts the keys in which the installation keeps state that no archive has.
+func (d Database) StatePrefix() string { return d.stateKey("") }
+
 // keyRanges returns the sorted prefixes of the installation's keys. If another API server has the same etcd prefix, the keys of
 // native groups may be that server's, and are left out.
 func (d Database) keyRanges(ctx context.Context) ([]string, error) {

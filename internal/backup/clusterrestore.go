@@ -195,13 +195,8 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	}
 	cas := caComparison{current: m.restore.CurrentCAs, outdated: m.restore.OutdatedCAs}
 	switch {
-	// They may have been withdrawn since the backup, and aggregated mode has no hold.
 	case rollback.IsACMEGrant(key):
-		const note = "ACME credentials and accounts are not restored. Those in the database are kept."
-		if !slices.Contains(m.Notes, note) {
-			m.Notes = append(m.Notes, note)
-		}
-		return nil
+		return m.mergeGrant(key, archived, stored)
 	case resource == revocations || resource == records:
 		if archived == nil {
 			m.newer[resource]++
@@ -220,6 +215,28 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 			return nil
 		}
 		m.Warnings = append(m.Warnings, fmt.Sprintf("ClusterTrustBundle %s is back; if it was deleted on purpose, delete it again", path.Base(key)))
+	}
+	return m.write(key, archived)
+}
+
+// mergeGrant keeps the database's ACME credentials and accounts. Only a later state of the archived database shows which
+// ones were withdrawn since the backup. Otherwise they return, after a hold has begun.
+func (m *keyMerger) mergeGrant(key string, archived, stored []byte) error {
+	const (
+		kept      = "ACME credentials and accounts stay as they are in the database."
+		suspended = "ACME credentials are suspended, because some may have been withdrawn since the backup: " + rollback.Remedy
+	)
+	if stored != nil || m.restore.SameDatabase {
+		if !slices.Contains(m.Notes, kept) {
+			m.Notes = append(m.Notes, kept)
+		}
+		return nil
+	}
+	if !slices.Contains(m.Warnings, suspended) {
+		m.Warnings = append(m.Warnings, suspended)
+		if err := m.commit([]clientv3.Op{clientv3.OpPut(m.database.stateKey(rollback.HoldKey), rollback.Timestamp(time.Now()))}); err != nil {
+			return err
+		}
 	}
 	return m.write(key, archived)
 }

@@ -80,7 +80,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		}
 		if source == dataDir && needDatabase {
 			m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
-				`was replaced. Revoke them again. Machines that enrolled or renewed themselves after the backup need a new token`)
+				`was replaced. Revoke them again. Machines that enrolled or changed their key after the backup need a new token`)
 		} else if source == dataDir {
 			current = dataDir
 		}

@@ -31,7 +31,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	isRelevant := func(key string) bool {
 		isToken := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || rollback.IsACMEGrant(key)
 		isBuiltInToken := isToken && !custom.contains(key)
-		return key == rollback.HoldKey || isBuiltInToken
+		return key == rollback.HoldKey || key == rollback.EndedHoldKey || isBuiltInToken
 	}
 	restored, replaced := map[string]*mvccpb.KeyValue{}, map[string]*mvccpb.KeyValue{}
 	err := dbfile.Read(dir, isRelevant, func(kv *mvccpb.KeyValue) { restored[string(kv.Key)] = kv })
@@ -49,14 +49,15 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	}
 	if previous := restored[rollback.HoldKey]; current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil {
 		writer.Put(rollback.HoldKey, []byte(rollback.Timestamp(time.Now())), previous)
-		m.warnf("self-renewal of the certificates issued so far is on hold. Start the server, %s", rollback.Remedy)
+		m.warnf("self-renewal of the certificates issued so far is on hold, and ACME credentials are suspended. Start the server, %s", rollback.Remedy)
 	} else if previous != nil {
 		writer.Put(rollback.HoldKey, nil, previous)
 	}
 	// An account may have been withdrawn, or got another key, since the backup. Without the replaced database, the hold
 	// covers that.
 	for key, kv := range replaced {
-		if rollback.IsACMEGrant(key) && kv.ModRevision >= restored[key].GetModRevision() &&
+		isKept := rollback.IsACMEGrant(key) || key == rollback.EndedHoldKey
+		if isKept && kv.ModRevision >= restored[key].GetModRevision() &&
 			!bytes.Equal(kv.Value, restored[key].GetValue()) {
 			writer.Put(key, kv.Value, restored[key])
 		}

@@ -6,6 +6,7 @@
 package controllermanager
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
@@ -35,6 +37,8 @@ type Config struct {
 	Enabled func(name string) bool
 	// CustomKinds makes garbage collection and namespace deletion cover custom resources. It may be nil.
 	CustomKinds *customkinds.Catalog
+	// SteadyClock decides when expired bootstrap tokens are deleted. It defaults to the system clock.
+	SteadyClock clock.PassiveClock
 
 	// CSR holds the certificate controllers. It may be nil.
 	CSR *pkicontrollers.Controllers
@@ -67,7 +71,7 @@ func New(c Config) (*Manager, error) {
 		{namespace.Name, c.newNamespaceController},
 		{garbagecollection.Name, c.newGarbageCollector},
 		{roleaggregation.Name, c.newRoleAggregationController},
-		{bootstraptoken.CleanerName, newTokenCleaner},
+		{bootstraptoken.CleanerName, c.newTokenCleaner},
 	} {
 		if !c.Enabled(controller.name) {
 			continue
@@ -155,8 +159,10 @@ func (c Config) newRoleAggregationController(client kubernetes.Interface, _ meta
 	return roleaggregation.New(client.RbacV1().ClusterRoles(), c.Informers.Rbac().V1().ClusterRoles()).Run
 }
 
-func newTokenCleaner(client kubernetes.Interface, _ metadata.Interface) runFunc {
-	return func(ctx context.Context) { bootstraptoken.RunCleaner(ctx, client.CoreV1()) }
+func (c Config) newTokenCleaner(client kubernetes.Interface, _ metadata.Interface) runFunc {
+	return func(ctx context.Context) {
+		bootstraptoken.RunCleaner(ctx, client.CoreV1(), cmp.Or[clock.PassiveClock](c.SteadyClock, clock.RealClock{}))
+	}
 }
 
 // Empty reports whether no controller is enabled.

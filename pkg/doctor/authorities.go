@@ -6,6 +6,7 @@ package doctor
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,7 +28,7 @@ func authorities(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return nil, nil
 }
 
-// standaloneAuthorities is the only check of a standalone server.
+// standaloneAuthorities is like authorities, for a standalone server.
 func standaloneAuthorities(ctx context.Context, insp *inspection) ([]Finding, error) {
 	out, err := insp.checkAuthorities(ctx, schema.GroupVersion{Group: pkiv1alpha1.GroupName, Version: "v1alpha1"})
 	if err == nil && len(out) == 0 {
@@ -47,6 +48,9 @@ func (insp *inspection) checkAuthorities(ctx context.Context, servedAs schema.Gr
 			continue
 		}
 		finding := Finding{Status: Warning, Message: "CA " + authority.Name + ": " + authority.Status.Message}
+		if strings.Contains(authority.Status.Message, "the ACME listener cannot") {
+			finding.Status = Problem
+		}
 		for _, key := range authority.Status.Keys {
 			if key.Unavailable {
 				finding.Status, finding.Remedy = Problem, "check the device and its key program; requests are retried until it is back"

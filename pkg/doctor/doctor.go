@@ -109,6 +109,7 @@ func checks() []check {
 		{"backup", scheduledBackups},
 		{"signers", signersConfig},
 		{"authorities", authorities},
+		{"grants", grants},
 		{"signing", signing},
 		{"native-csrs", nativeCSRs},
 		{"clock", clocks},
@@ -126,7 +127,7 @@ func Examine(ctx context.Context, clients Clients, config Config) Report {
 	}
 	remaining := checks()
 	if insp.standalone {
-		remaining = []check{{"authorities", standaloneAuthorities}}
+		remaining = []check{{"authorities", standaloneAuthorities}, {"grants", standaloneGrants}}
 	}
 	for _, c := range remaining {
 		out = append(out, c.do(ctx, insp)...)
@@ -168,7 +169,7 @@ func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	insp.standalone = strings.Contains(version.GitVersion, "+pinnace-")
 	if insp.standalone {
 		return []Finding{{
-			Status: Skipped, Message: fmt.Sprintf("this is a standalone Pinnace (%s), so only its CAs are checked", version.GitVersion),
+			Status: Skipped, Message: fmt.Sprintf("this is a standalone Pinnace (%s), so only its CAs and grants are checked", version.GitVersion),
 			Remedy: "for an aggregated installation, point --kubeconfig or $KUBECONFIG at the host cluster",
 		}}, nil
 	}

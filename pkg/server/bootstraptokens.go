@@ -4,6 +4,7 @@
 package server
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/client-go/kubernetes"
 
@@ -16,7 +17,10 @@ func (m standaloneMode) bootstrapTokens(client kubernetes.Interface) authenticat
 	if !m.options.Authentication.BootstrapTokens {
 		return nil
 	}
-	return bootstraptoken.NewAuthenticator(client.CoreV1())
+	if m.certificates == nil {
+		return bootstraptoken.NewAuthenticator(client.CoreV1(), nil)
+	}
+	return bootstraptoken.NewAuthenticator(client.CoreV1(), m.certificates.EnableBootstrapTokens(client.CoreV1().Secrets(metav1.NamespaceSystem)))
 }
 
 // addNodeBindings adds the bindings for kubelets if bootstrap tokens are enabled. Other servers do not get them,

@@ -44,6 +44,13 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	hold, err := c.openHold(ctx)
+	if err != nil {
+		return err
+	}
+	if err := c.openSteadyClock(ctx, hold); err != nil {
+		return err
+	}
 	c.certificates, err = services.New(services.Config{
 		Group:             served.Group,
 		CSRGroup:          csrs.Group,
@@ -57,26 +64,29 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		ACMEURL:           acmeURL,
 		ACMEServingSigner: o.ACME.ServingSigner,
 		EtcdPrefix:        c.options.Etcd.StorageConfig.Prefix,
+		Hold:              hold,
 		Clock:             configClock{c},
+		SteadyClock:       c.steadyClock,
 		Scheme:            c.Scheme,
 	})
 	if err != nil {
 		return err
 	}
 	c.postStartHooks = append(c.postStartHooks, postStartHook{"load-certificate-revocations", c.certificates.PostStartHook})
-	c.tasks = append(c.tasks, c.certificates.RunCleaner, c.certificates.RunACMECleaner)
+	c.tasks = append(c.tasks, c.certificates.RunCleaner)
 
 	if o.CRLAddress != "" {
 		if c.crlListener, err = new(net.ListenConfig).Listen(ctx, "tcp", o.CRLAddress); err != nil {
 			return fmt.Errorf("--crl-address: %w", err)
 		}
-		c.tasks = append(c.tasks, func(ctx context.Context) { c.certificates.ServeCRLs(ctx, c.crlListener) })
+		c.serving.Listeners = append(c.serving.Listeners, c.certificates.CRLListener(c.crlListener))
 	}
 	if acmeURL != nil {
 		if c.acmeListener, err = new(net.ListenConfig).Listen(ctx, "tcp", acmeAddress); err != nil {
 			return fmt.Errorf("--acme-url: %w; to listen elsewhere, set --acme-address", err)
 		}
-		c.tasks = append(c.tasks, func(ctx context.Context) { c.certificates.ServeACME(ctx, c.acmeListener) })
+		c.serving.Listeners = append(c.serving.Listeners, c.certificates.ACMEListener(c.acmeListener))
+		c.tasks = append(c.tasks, c.certificates.RunACME)
 	}
 	return nil
 }

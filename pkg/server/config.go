@@ -84,8 +84,10 @@ type Config struct {
 	certificates *services.Services
 	// enrollment is nil in aggregated mode, and if certificates is.
 	enrollment *grants.Service
-	delegation delegation
-	testKinds  testkinds.Parts
+	// steadyClock is nil if certificates is.
+	steadyClock clock.PassiveClock
+	delegation  delegation
+	testKinds   testkinds.Parts
 	components
 	resources
 }
@@ -124,6 +126,8 @@ type components struct {
 	preShutdownHooks []preShutdownHook
 	// tasks are functions that run in the background while the server runs. They must return when their context is done.
 	tasks []func(context.Context)
+	// servingTasks are like tasks, but requests depend on them, so they also run during the shutdown delay.
+	servingTasks []func(context.Context)
 }
 
 type postStartHook struct {

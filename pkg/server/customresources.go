@@ -74,8 +74,12 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 	return o
 }
 
-// guardAdmission makes the admission chain and the webhooks of a standalone server heed a replacement of its CA.
+// guardAdmission adds the plugins that cannot be disabled. They record the approval of grants, and make the admission chain
+// and the webhooks of a standalone server heed a replacement of its CA.
 func (c *Config) guardAdmission() error {
+	if c.certificates != nil && c.Generic.AdmissionControl != nil {
+		c.Generic.AdmissionControl = genericadmission.NewChainHandler(c.Generic.AdmissionControl, c.certificates.GrantAdmission())
+	}
 	if c.pki == nil || c.Generic.AdmissionControl == nil {
 		return nil
 	}

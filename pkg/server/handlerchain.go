@@ -29,9 +29,6 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	limitMemory := func(next http.Handler) http.Handler { return c.capacity.Filter(next, config.Serializer) }
 	handler = filters.ExceptStreamedWrites(handler, limitMemory, streams)
-	if c.enrollment != nil {
-		handler = c.enrollment.Hold.WithEndpoint(handler, config.Serializer)
-	}
 	if c.certificates != nil {
 		handler = c.certificates.Filter(handler, config)
 	}

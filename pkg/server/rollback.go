@@ -7,19 +7,36 @@ import (
 	"context"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/pki/steadyclock"
 )
 
-// openRenewalHold returns the hold that a restore puts on self-renewal. It begins one if external etcd was restored.
-func (m standaloneMode) openRenewalHold(ctx context.Context) (rollback.Hold, error) {
-	hold := rollback.Hold{KV: m.backend.(revocation.Etcd).KV()}
-	if !m.options.Embedded() {
-		hold.Prefix = m.options.Etcd.StorageConfig.Prefix + "/"
-		if err := hold.DetectRestore(ctx, time.Now()); err != nil {
+// openHold returns the hold that a restore puts on grants. It begins one if external etcd was restored.
+func (c *Config) openHold(ctx context.Context) (rollback.Hold, error) {
+	hold, o := rollback.Hold{KV: c.backend.(revocation.Etcd).KV()}, c.options
+	if !o.Embedded() {
+		hold.Prefix = o.Etcd.StorageConfig.Prefix + "/"
+		if o.Cluster != nil { // the rest of the prefix can belong to kube-apiserver, with its bootstrap tokens
+			hold.Prefix = backup.Database{Prefix: o.Etcd.StorageConfig.Prefix, GroupSuffix: o.Cluster.GroupSuffix}.StatePrefix()
+		}
+		if err := hold.DetectRestore(ctx, time.Now(), false); err != nil {
 			return hold, err
 		}
 	}
-	hold.Announce(ctx)
+	if o.Cluster == nil {
+		hold.Announce(ctx)
+	}
 	return hold, nil
+}
+
+// openSteadyClock stores its time beside the hold.
+func (c *Config) openSteadyClock(ctx context.Context, hold rollback.Hold) error {
+	steady, err := steadyclock.Open(ctx, configClock{c}, hold.KV, hold.Prefix+"rollback.pinnace.dev/clock")
+	if err != nil {
+		return err
+	}
+	c.steadyClock, c.tasks = steady, append(c.tasks, steady.Run)
+	return nil
 }

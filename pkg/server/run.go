@@ -33,7 +33,12 @@ func (s *Server) Run(ctx context.Context) error {
 		wg.Go(func() { task(ctx) })
 	}
 
+	servingCtx, stopServingTasks := context.WithCancel(context.WithoutCancel(ctx))
+	for _, task := range s.servingTasks {
+		wg.Go(func() { task(servingCtx) })
+	}
 	err := serving.Run(ctx, cancel, s.Generic, s.serving)
+	stopServingTasks()
 	cause := context.Cause(ctx)
 	cancel(nil)
 	wg.Wait() // tasks write to the data directory, so they must stop before it is unlocked

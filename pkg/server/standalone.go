@@ -73,7 +73,7 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 	if m.pki, err = localca.New(ctx, config); err != nil {
 		return servingCert, err
 	}
-	m.tasks = append(m.tasks, m.pki.Run)
+	m.servingTasks = append(m.servingTasks, m.pki.Run)
 	if servingCert.CertKey.CertFile == "" {
 		bundle := m.pki.Bundle()
 		servingCert.CertKey = genericoptions.CertKey{CertFile: bundle.ServingCertFile, KeyFile: bundle.ServingKeyFile}
@@ -108,11 +108,7 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 		return err
 	}
 	if m.certificates != nil {
-		hold, err := m.openRenewalHold(ctx)
-		if err != nil {
-			return err
-		}
-		m.enrollment = m.certificates.EnableEnrollment(m.Generic, hold)
+		m.enrollment = m.certificates.EnableEnrollment(m.Generic)
 		m.tasks = append(m.tasks, m.enrollment.Run)
 	}
 	if err := m.addBootstrapHooks(client, closeIdle); err != nil {
@@ -272,7 +268,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 	}
 	config := controllermanager.Config{
 		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.runsController,
-		CSR: csr, LeaderElection: m.leaderElection("certificates"),
+		CSR: csr, LeaderElection: m.leaderElection("certificates"), SteadyClock: m.steadyClock,
 	}
 	if config.CustomKinds, err = m.newCustomKinds(); err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)

@@ -23,8 +23,8 @@ import (
 )
 
 func newACME(o Options) *cobra.Command {
-	return newCommandGroup("acme", "Create, list and withdraw the credentials of ACME clients",
-		newACMECreate(o), newACMEList(o), newACMEWithdraw(o))
+	return newCommandGroup("acme", "Manage the credentials of ACME clients",
+		newACMECreate(o), newACMEList(o), newACMEUpdate(o), newACMEResume(o), newACMEWithdraw(o))
 }
 
 func (c *clientCommand) pki(ctx context.Context) (pkiclient.Interface, error) {
@@ -40,7 +40,8 @@ func newACMEList(o Options) *cobra.Command {
 		Use:   "list",
 		Short: "List credentials and their accounts",
 		Long: `List the ACME accounts, with one line for each, and the credentials that have none.
-Secrets are not shown. "certificate list --acme" shows their certificates.`,
+STATE is Active, or Suspended or Withdrawn with the reason. Secrets are not shown.
+"certificate list --acme" shows their certificates.`,
 		Example: "  pinnace acme list",
 		Args:    noArgs,
 	}, 0, listACME)
@@ -72,7 +73,7 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 	for _, account := range accounts.Items {
 		byCredential[account.Spec.CredentialUID] = append(byCredential[account.Spec.CredentialUID], account)
 	}
-	rows := []string{tableRow("CREDENTIAL", "NAMES", "SIGNER", "CREATOR", "CREATED", "NEW-ACCOUNTS", "ACCOUNT", "CONTACT")}
+	rows := []string{tableRow("CREDENTIAL", "NAMES", "SIGNER", "CREATOR", "CREATED", "NEW-ACCOUNTS", "ACCOUNT", "CONTACT", "STATE")}
 	for _, credential := range credentials.Items {
 		spec, open := credential.Spec, "expired"
 		if credential.Status.Account != "" {
@@ -80,18 +81,20 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 		} else if time.Now().Before(spec.ExpirationTime.Time) {
 			open = "until " + formatTime(spec.ExpirationTime.Time)
 		}
-		addRow := func(account, contact string) {
+		addRow := func(account, contact string, state pkiv1alpha1.GrantStatus) {
 			rows = append(rows, tableRow(credential.Name, joinNames(spec.Names), spec.SignerName,
-				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact))
+				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact, describeGrant(state)))
 		}
 		if len(byCredential[credential.UID]) == 0 {
-			addRow("", "")
+			addRow("", "", credential.Status.Grant)
 		}
 		for _, account := range byCredential[credential.UID] {
+			state := credential.Status.Grant
 			if account.Spec.Deactivated {
+				state = pkiv1alpha1.GrantStatus{State: pkiv1alpha1.GrantWithdrawn}
 				account.Name += " (deactivated)"
 			}
-			addRow(account.Name, strings.Join(account.Spec.Contact, ","))
+			addRow(account.Name, strings.Join(account.Spec.Contact, ","), state)
 		}
 	}
 	if len(rows) == 1 {
@@ -124,9 +127,11 @@ undone. Their certificates stay valid unless you add --revoke, which also works 
 			c.printLine("Withdrew %s", result.Withdrawn)
 		}
 		var known bool
-		if err == nil && revoke {
-			if result.Revoked, known, err = revokeOrdered(ctx, c, pki, args[0]); err != nil {
-				err = fmt.Errorf("%w\nits other certificates stay valid: repeat the command as a user with the role pinnace:certificate-revoker", err)
+		if revoke { // end as much as possible, even if the withdrawal has failed
+			var revokeErr error
+			if result.Revoked, known, revokeErr = revokeOrdered(ctx, c, pki, args[0]); revokeErr != nil {
+				err = errors.Join(err, revokeErr,
+					errors.New("its other certificates stay valid: repeat the command as a user with the role pinnace:certificate-revoker"))
 			}
 		}
 		switch {

@@ -4,23 +4,36 @@
 package app
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
-	"net"
-	"net/netip"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 )
+
+// maxOrderedNames is the server's limit for one order.
+const maxOrderedNames = 100
 
 // acmeSettings is what an ACME client needs. It is the JSON output of "acme create". No value has a quote or a space.
 type acmeSettings struct {
 	DirectoryURL string `json:"directoryURL"`
 	KeyID        string `json:"keyID"`
-	// Secret is the MAC key in base64url.
-	Secret string   `json:"secret"`
+	// Secret is the MAC key in base64url. It is known only when the credential is created.
+	Secret string   `json:"secret,omitempty"`
 	Names  []string `json:"names"`
 	// Roots verify the directory URL. They are in PEM form.
 	Roots string `json:"roots"`
+
+	// previousNames is set if the settings change those of a client that already has its account.
+	previousNames []string
+	// certificateName is the name under which the client stores its certificate.
+	certificateName string
+	issuer          string
+	// lifetime is zero if the server does not report it.
+	lifetime time.Duration
 }
 
 func acmeClients() map[string]func(acmeSettings) string {
@@ -30,22 +43,62 @@ func acmeClients() map[string]func(acmeSettings) string {
 	}
 }
 
+// print prints the settings for a client, or the plain values, and says what the user must add.
+func (s acmeSettings) print(c *clientCommand, client string) error {
+	format := acmeSettings.plain
+	if client != "" {
+		format = acmeClients()[client]
+	}
+	switch client {
+	case "caddy", "certbot", "lego":
+		for _, name := range examplesOf(s.Names) {
+			if client != "caddy" && !slices.Contains(s.domains(), name) {
+				c.report("Add %s if your version of %s can order IP addresses.", name, client)
+			} else if !slices.Contains(s.Names, name) {
+				c.report("Replace the example name %s with yours.", name)
+			}
+		}
+		if len(s.Names) > maxOrderedNames {
+			c.report("Warning: a certificate has at most %d names, so order the others separately", maxOrderedNames)
+		}
+	case "cert-manager":
+		if !s.isUpdate() && !c.Flags().Changed("issuer") {
+			c.report("If the namespace already has an Issuer named %s, rename this one, or it takes that one's place.", s.issuer)
+		}
+	}
+	_, err := fmt.Fprint(c.OutOrStdout(), format(s))
+	return err
+}
+
+func (s acmeSettings) isUpdate() bool { return s.previousNames != nil }
+
 func (s acmeSettings) plain() string {
 	return fmt.Sprintf("Directory URL: %s\nEAB key ID:    %s\nEAB HMAC key:  %s\nRoots to trust:\n%s", s.DirectoryURL, s.KeyID, s.Secret, s.Roots)
 }
 
-// example returns one name that the credential allows. It prefers DNS names, because older clients cannot order addresses.
-func (s acmeSettings) example() string {
-	name := s.Names[max(0, slices.IndexFunc(s.Names, func(name string) bool {
-		address, _, _ := strings.Cut(name, "/")
-		return net.ParseIP(address) == nil
-	}))]
-	if network, err := netip.ParsePrefix(name); err == nil {
-		return network.Addr().String()
-	} else if strings.HasPrefix(name, ".") || strings.HasPrefix(name, "*.") {
-		return "www" + strings.TrimPrefix(name, "*")
+// examplesOf returns a name for each pattern, with DNS names first.
+func examplesOf(patterns []string) []string {
+	var domains, addresses []string
+	for _, pattern := range patterns {
+		switch name := acmecred.Example(pattern); {
+		case slices.Contains(domains, name), slices.Contains(addresses, name):
+		case acmecred.IsIP(name):
+			addresses = append(addresses, name)
+		default:
+			domains = append(domains, name)
+		}
 	}
-	return name
+	names := slices.Concat(domains, addresses)
+	return names[:min(len(names), maxOrderedNames)]
+}
+
+// domains omits IP addresses if there are other names, because older clients cannot order them.
+func (s acmeSettings) domains() []string {
+	names := examplesOf(s.Names)
+	if acmecred.IsIP(names[0]) {
+		return names
+	}
+	return slices.DeleteFunc(names, acmecred.IsIP)
 }
 
 // writeRoots returns shell commands that write the roots to a file in the current directory.
@@ -53,25 +106,59 @@ func (s acmeSettings) writeRoots() string {
 	return "cat > acme-roots.pem <<'EOF'\n" + s.Roots + "EOF\n"
 }
 
-// certbot needs an authenticator, but never starts it.
+// certbot needs an authenticator, but never starts it. Without --force-renewal, it would leave an existing certificate
+// with its earlier account.
 func (s acmeSettings) certbot() string {
+	var binding string
+	if !s.isUpdate() {
+		binding = fmt.Sprintf(" --eab-kid=%s --eab-hmac-key=%s", s.KeyID, s.Secret)
+	}
 	return s.writeRoots() + fmt.Sprintf(`# "certbot renew" needs this variable too. Set it for the timer with "systemctl edit certbot.service".
 export REQUESTS_CA_BUNDLE="$PWD/acme-roots.pem"
-certbot certonly --non-interactive --agree-tos --register-unsafely-without-email --standalone \
-  --server='%s' --eab-kid=%s --eab-hmac-key=%s --domain=%s
-`, s.DirectoryURL, s.KeyID, s.Secret, s.example())
+certbot certonly --non-interactive --agree-tos --register-unsafely-without-email --standalone --force-renewal \
+  --server='%s'%s \
+  --cert-name=%s --domain=%s
+`, s.DirectoryURL, binding, s.certificateName, strings.Join(s.domains(), " --domain="))
 }
 
+// lego keeps one account for each host and email address. It requires a secret even if it has the account.
 func (s acmeSettings) lego() string {
-	return s.writeRoots() + fmt.Sprintf(`# To renew, repeat these commands with "renew" in place of "run".
+	email := "admin+" + s.KeyID + "@example.com"
+	if !strings.Contains(s.DirectoryURL, "/"+s.KeyID+"/") { // the credential is from an earlier release
+		email = "admin@example.com"
+	}
+	return s.writeRoots() + fmt.Sprintf(`# To renew, repeat these commands. Before lego 5, put "renew" in place of the last "run".
 export LEGO_CA_CERTIFICATES="$PWD/acme-roots.pem"
-lego --accept-tos --email=admin@example.com --http \
-  --server='%s' --eab --kid=%s --hmac=%s --domains=%s run
-`, s.DirectoryURL, s.KeyID, s.Secret, s.example())
+if lego run --help | grep -q eab.kid; then
+  lego run --accept-tos --email=%[1]s --http \
+    --server='%[2]s' --eab --eab.kid=%[3]s --eab.hmac=%[4]s --domains=%[5]s
+else
+  lego --accept-tos --email=%[1]s --http \
+    --server='%[2]s' --eab --kid=%[3]s --hmac=%[4]s --domains=%[5]s run
+fi
+`, email, s.DirectoryURL, s.KeyID, cmp.Or(s.Secret, "unused"), strings.Join(s.domains(), " --domains="))
 }
 
 // caddy names the issuer in the site, because Caddy would otherwise use its own CA for a private name.
 func (s acmeSettings) caddy() string {
+	names := examplesOf(s.Names)
+	for i, name := range names {
+		if strings.Contains(name, ":") {
+			names[i] = "https://[" + name + "]"
+		}
+	}
+	site := strings.Join(names, ", ")
+	if s.isUpdate() {
+		// The first pass finds the one site that has the credential, and the second replaces its addresses.
+		return s.writeRoots() + fmt.Sprintf(`if edited=$(awk 'NR == FNR { if (/^[^ \t#].*[{] *$/) { start = FNR; named = !/^[(]/ }
+    if ($1 == "eab" && $2 == "%[1]s" && named) { site = start; sites++ }; next }
+  sites != 1 { exit 1 } FNR == site { $0 = "%[2]s {" } 1' Caddyfile Caddyfile); then
+  printf '%%s\n' "$edited" > Caddyfile && echo 'Changed the Caddyfile. Reload Caddy.'
+else
+  echo 'The Caddyfile does not have exactly one site with "eab %[1]s". Change the addresses by hand: %[2]s' >&2; false
+fi
+`, s.KeyID, site)
+	}
 	return s.writeRoots() + fmt.Sprintf(`(umask 077; cat >> Caddyfile) <<EOF
 %s {
 	tls {
@@ -84,26 +171,35 @@ func (s acmeSettings) caddy() string {
 	respond "Hello from Caddy"
 }
 EOF
-`, s.example(), s.DirectoryURL, s.KeyID, s.Secret)
+`, site, s.DirectoryURL, s.KeyID, s.Secret)
 }
 
+// traefik renews according to certificatesDuration, in hours, and not according to the certificate.
 func (s acmeSettings) traefik() string {
-	return s.writeRoots() + fmt.Sprintf(`# In a router, set tls.certResolver to private.
-(umask 077; cat >> traefik.yaml) <<EOF
-certificatesResolvers:
-  private:
+	if s.isUpdate() {
+		return "# Traefik needs no new settings. Use the names in the Host rule of a router.\n"
+	}
+	return s.writeRoots() + fmt.Sprintf(`resolver=private; grep -qs '^  private:' traefik.yaml && resolver=private-%[2]s
+grep -qs '^certificatesResolvers:' traefik.yaml || (umask 077; printf '\ncertificatesResolvers:\n' >> traefik.yaml)
+edited=$(sed '/^certificatesResolvers:/r /dev/stdin' traefik.yaml <<EOF
+  $resolver:
     acme:
       email: admin@example.com # without one, Traefik forgets its account when it restarts
-      caServer: %s
+      caServer: %[1]s
       caCertificates: ["$PWD/acme-roots.pem"]
-      eab: {kid: "%s", hmacEncoded: "%s"}
+      certificatesDuration: %[4]d
+      eab: {kid: "%[2]s", hmacEncoded: "%[3]s"}
       storage: "$PWD/acme.json"
       tlsChallenge: {}
 EOF
-`, s.DirectoryURL, s.KeyID, s.Secret)
+) && printf '%%s\n' "$edited" > traefik.yaml && echo "In a router, set tls.certResolver to $resolver."
+`, s.DirectoryURL, s.KeyID, s.Secret, max(1, int(cmp.Or(s.lifetime, 90*day).Hours())))
 }
 
 func (s acmeSettings) certManager() string {
+	if s.isUpdate() {
+		return "# The Issuer needs no change. Use the names in the dnsNames of a Certificate.\n"
+	}
 	return fmt.Sprintf(`apiVersion: v1
 kind: Secret
 metadata: {name: acme-%[2]s}
@@ -111,7 +207,7 @@ stringData: {secret: "%[3]s"}
 ---
 apiVersion: cert-manager.io/v1
 kind: Issuer
-metadata: {name: private}
+metadata: {name: %[5]s}
 spec:
   acme:
     server: %[1]s
@@ -120,5 +216,5 @@ spec:
     externalAccountBinding:
       keyID: "%[2]s"
       keySecretRef: {name: acme-%[2]s, key: secret}
-`, s.DirectoryURL, s.KeyID, s.Secret, base64.StdEncoding.EncodeToString([]byte(s.Roots)))
+`, s.DirectoryURL, s.KeyID, s.Secret, base64.StdEncoding.EncodeToString([]byte(s.Roots)), s.issuer)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -56,7 +57,7 @@ Running the command again prints a CSR for the same key, until it is imported.`,
 	})
 	flags := command.Flags()
 	flags.StringVar(&options.Subject, "subject", "",
-		"Subject in RFC 4514 form, such as 'CN=Issuing CA,O=Example'. Defaults to that of the last CSR, or to CN=NAME-ca-NUMBER.")
+		"Subject, such as 'CN=Issuing CA,O=Example' or '/O=Example/CN=Issuing CA'. Defaults to the last one, or to CN=NAME-ca-NUMBER.")
 	flags.Var(&keyType, "key-type", "Type of the key: "+strings.Join(enrollment.KeyTypes(), ", ")+". Defaults to that of the key that signs.")
 	flags.BoolVar(&options.NewKey, "new-key", false, "Discard the key of the last CSR. Its certificate can then no longer be imported.")
 	return command
@@ -64,12 +65,14 @@ Running the command again prints a CSR for the same key, until it is imported.`,
 
 func newCAImport(o Options) *cobra.Command {
 	var publishFor time.Duration
+	var allowLogins bool
 	command := newClientCommand(o, &cobra.Command{
 		Use:   "import NAME FILE...",
 		Short: "Add the certificate that your root has issued for a CA",
 		Long: `Add the certificate for the CSR of "ca csr", and rotate to its key. The files
 must also have each certificate up to the root, unless the CA has those already.
-They can be PEM, DER or PKCS #7, in any order. Use - for standard input.
+They can be PEM, DER, PKCS #7 or a CA's JSON reply, in any order. Use - for
+standard input. The key must first sign a trial certificate for each signer.
 
 The server publishes the root and the key's CRL, and signs with the key after
 --publish-for. The previous key stays trusted until its certificates expire.
@@ -94,7 +97,7 @@ While the key is pending, running the command again changes that wait.`,
 		if c.Flags().Changed("publish-for") {
 			chosen = &publishFor
 		}
-		authority, chain, err := authorities.Import(ctx, args[0], certificates, chosen)
+		authority, chain, err := authorities.Import(ctx, args[0], certificates, chosen, allowLogins)
 		if err != nil {
 			return err
 		} else if c.json {
@@ -111,8 +114,13 @@ While the key is pending, running the command again changes that wait.`,
 			}
 		}
 		warnAboutACMERoots(ctx, c, authorities, authority)
+		if allowLogins {
+			reportGrants(ctx, c, authorities, grantstate.GrantsLogins)
+		}
 		return nil
 	})
+	command.Flags().BoolVar(&allowLogins, "allow-logins", false,
+		"Accept a root that the server trusts for client authentication. The CA's client certificates then become logins.")
 	durationFlag(command.Flags(), &publishFor, "publish-for", day,
 		"How long clients have to load the root, and the CRL of the new key, before that signs.")
 	return command

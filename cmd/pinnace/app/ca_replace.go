@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -107,6 +108,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 			replaced = append(replaced, authority)
 		case all && kept.Program != "":
 			c.report("CA %s keeps key %s, which is in a device", name, kept.ID)
+			c.report("If it has certified the ACME listener, revoke that host's certificates: their keys can be derived from the leaked data.")
 		default:
 			remaining = append(remaining, errProvided(authority))
 		}
@@ -143,6 +145,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 	if own {
 		remaining = append(remaining, reviewWebhooks(ctx, c, authorities, removals))
 	}
+	reportGrants(ctx, c, authorities, grantstate.CAReplaced)
 	bundles, err := authorities.PublishedBundles(ctx)
 	remaining = append(remaining, err)
 	for _, removal := range removals {
@@ -253,7 +256,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	write(`- "pinnace certificate list --state=retired" shows the certificates to reissue. For certificate files, use "pinnace certificate renew".`)
 	if !inCluster {
 		write(`- Those certificates can no longer renew themselves. Enroll their machines again.`)
-		write(`- Delete the tokens in "pinnace token list" that are not yours. Replacing CA pinnace ends enrollment tokens, but not bootstrap tokens.`)
+		write(`- All tokens end with CA pinnace. Delete the ended ones in "pinnace token list", and any that are not yours.`)
 	}
 	write(`- ACME credentials end with their signer's CA, and with CA pinnace. Withdraw the ended ones in "pinnace acme list".`)
 	switch {

@@ -20,7 +20,8 @@ func newCertificateResumeRenewals(o Options) *cobra.Command {
 		Use:   "resume-renewals",
 		Short: "End the hold that a restore has put on self-renewal",
 		Long: `Let the certificates from before a restore renew themselves again. A restore
-that may have lost revocations puts their self-renewal on hold.
+that may have lost revocations puts their self-renewal on hold, and suspends
+ACME credentials. In aggregated mode, you become the creator of those.
 
 First repeat the revocations that were made after the backup. Otherwise whoever
 has the key of such a certificate can renew it again.`,
@@ -38,10 +39,13 @@ func resumeRenewals(ctx context.Context, c *clientCommand, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if client.InCluster {
+		return resumeRestoredCredentials(ctx, c, api)
+	}
 	var code int
 	switch err := api.RESTClient().Delete().AbsPath(rollback.HoldPath).Do(ctx).StatusCode(&code).Error(); {
 	case apierrors.IsNotFound(err):
-		return errors.New("this server never puts self-renewal on hold: it is in aggregated mode, or an older version")
+		return errors.New("this server never puts self-renewal on hold: it is an older version")
 	case err != nil:
 		return err
 	case c.json:

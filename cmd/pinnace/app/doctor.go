@@ -39,7 +39,7 @@ func newDoctor(o Options) *cobra.Command {
 		Use:   "doctor",
 		Short: "Diagnose an aggregated installation, or the CAs of any server",
 		Long: `Diagnose an aggregated installation and suggest fixes. It changes nothing.
-For a standalone server, it checks only the CAs.
+For a standalone server, it checks only the CAs and the state of grants.
 
 Each check reports ok, warning, problem, or skipped if it could not run. Users
 other than cluster administrators need these permissions:

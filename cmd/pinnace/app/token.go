@@ -22,7 +22,7 @@ import (
 
 func newToken(o Options) *cobra.Command {
 	return newCommandGroup("token", "Create, list and delete the tokens with which machines enroll",
-		newTokenCreate(o), newTokenList(o), withResourcePrefix(tokenPrefix, newTokenDelete(o)))
+		newTokenCreate(o), newTokenList(o), newTokenResume(o), withResourcePrefix(tokenPrefix, newTokenDelete(o)))
 }
 
 func newTokenList(o Options) *cobra.Command {
@@ -31,7 +31,8 @@ func newTokenList(o Options) *cobra.Command {
 		Short: "List tokens",
 		Long: `List the enrollment tokens, oldest first, followed by any bootstrap tokens. Their
 secrets are not shown. An enrollment token is Unused, Used or Expired, and is
-deleted an hour after it expires. SERIAL is the certificate that it yielded.`,
+deleted an hour after it expires. SERIAL is the certificate that it yielded.
+A token that the server refuses is Suspended or Withdrawn, with the reason.`,
 		Example: "  pinnace token list",
 		Args:    noArgs,
 	}, 0, listTokens)
@@ -75,6 +76,8 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 			state = "Used"
 		} else if time.Now().After(spec.ExpirationTime.Time) {
 			state = "Expired"
+		} else if token.Status.Grant.Reason != "" {
+			state = describeGrant(token.Status.Grant)
 		}
 		token.ManagedFields = nil
 		result.Items = append(result.Items, listedToken{token, state})
@@ -83,6 +86,9 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 	}
 	for _, token := range result.BootstrapTokens {
 		expires, state := "never", "Reusable"
+		if token.Grant.Reason != "" {
+			state = describeGrant(token.Grant)
+		}
 		if !token.Expires.IsZero() {
 			expires = formatTime(token.Expires)
 			if time.Now().After(token.Expires) {

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package replacement ends what a leaked key has set up in the request path, once the server's own CA is replaced. It
-// refuses the writes that were in flight, dates enrollment tokens, and suspends every webhook until an
-// administrator confirms it.
+// refuses the writes that were in flight, and suspends every webhook until an administrator confirms it.
 //
 // A webhook is called only if keyring.ReplacementAnnotation on its object names the latest replacement. Storing the new
 // keys therefore suspends all webhooks in the same atomic step, without a write that a webhook could block.
@@ -23,7 +22,6 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // Guard must be the last admission plugin, so that no webhook can undo its work or delay a request after it.
@@ -46,19 +44,9 @@ func (g Guard) Validate(ctx context.Context, _ admission.Attributes, _ admission
 }
 
 // Admit sets the annotation on an object with webhooks that is new, was confirmed, or is being confirmed. Otherwise it
-// removes it, so a replica that still trusts the leaked key stores no confirmation for a later replacement. An
-// enrollment token or an ACME credential keeps the annotation from its creation.
+// removes it, so a replica that still trusts the leaked key stores no confirmation for a later replacement.
 func (g Guard) Admit(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	id, _ := g.Latest()
-	if grant := grantOf(a.GetObject()); grant != nil {
-		if old := grantOf(a.GetOldObject()); old != nil {
-			id = old.Annotations[keyring.ReplacementAnnotation]
-		}
-		delete(grant.Annotations, keyring.ReplacementAnnotation)
-		if id != "" {
-			metav1.SetMetaDataAnnotation(grant, keyring.ReplacementAnnotation, id)
-		}
-	}
 	object, hasWebhooks := metadataOf(a.GetObject())
 	if object == nil {
 		return nil
@@ -72,17 +60,6 @@ func (g Guard) Admit(ctx context.Context, a admission.Attributes, _ admission.Ob
 		metav1.SetMetaDataAnnotation(object, keyring.ReplacementAnnotation, id)
 	case a.GetSubresource() == "":
 		warning.AddWarning(ctx, "", errSuspended.Error())
-	}
-	return nil
-}
-
-// grantOf returns nil unless the object yields certificates.
-func grantOf(object runtime.Object) *metav1.ObjectMeta {
-	switch o := object.(type) {
-	case *pkiv1alpha1.EnrollmentToken:
-		return &o.ObjectMeta
-	case *pkiv1alpha1.ACMECredential:
-		return &o.ObjectMeta
 	}
 	return nil
 }

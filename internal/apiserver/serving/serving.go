@@ -25,6 +25,8 @@ type Config struct {
 	GoAway *goaway.Config
 	// PreShutdownTimeout is the maximum time for which the pre-shutdown hooks can keep the server accepting requests.
 	PreShutdownTimeout time.Duration
+	// Listeners are served beside the API.
+	Listeners []Listener
 }
 
 // Run serves until ctx is done and all connections have been drained or closed. The cancel argument must be the cancel function
@@ -41,6 +43,12 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 	limit := max(server.ShutdownDelayDuration, c.PreShutdownTimeout) + server.ShutdownTimeout
 	go listener.closeAfter(ctx, limit, stopped)
 
+	stopListeners, err := startListeners(ctx, cancel, server, c.Listeners)
+	defer stopListeners()
+	defer cancel(nil) // a listener can wait for a task that ends with ctx
+	if err != nil {
+		return err
+	}
 	prepared := server.PrepareRun()
 	if c.GoAway == nil {
 		return prepared.RunWithContext(ctx)

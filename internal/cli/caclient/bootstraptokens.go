@@ -22,6 +22,8 @@ import (
 	secretutil "k8s.io/cluster-bootstrap/util/secrets"
 
 	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // BootstrapToken describes a Kubernetes bootstrap token, without its secret.
@@ -32,6 +34,8 @@ type BootstrapToken struct {
 	Expires     time.Time `json:"expires,omitzero"`
 	Groups      []string  `json:"groups,omitempty"`
 	Description string    `json:"description,omitempty"`
+	// Grant is set only for a user who may read the server's report on grants.
+	Grant pkiv1alpha1.GrantStatus `json:"grant,omitzero"`
 }
 
 func describeBootstrapToken(secret *corev1.Secret) BootstrapToken {
@@ -122,9 +126,18 @@ func (c *Client) BootstrapTokens(ctx context.Context) (tokens []BootstrapToken, 
 	} else if err != nil {
 		return nil, fmt.Errorf("listing bootstrap tokens: %w", err)
 	}
+	report, _ := c.Grants(ctx) // an older server has none
+	states := map[string]pkiv1alpha1.GrantStatus{}
+	for _, grant := range report.Grants {
+		if grant.Kind == string(grantstate.BootstrapToken) {
+			states[grant.Name] = grant.GrantStatus
+		}
+	}
 	for i := range list.Items {
 		if strings.HasPrefix(list.Items[i].Name, bootstrapapi.BootstrapTokenSecretPrefix) {
-			tokens = append(tokens, describeBootstrapToken(&list.Items[i]))
+			token := describeBootstrapToken(&list.Items[i])
+			token.Grant = states[token.ID]
+			tokens = append(tokens, token)
 		}
 	}
 	return tokens, nil

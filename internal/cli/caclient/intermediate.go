@@ -33,11 +33,14 @@ func (a *Authorities) CSR(ctx context.Context, name string, o CSROptions) ([]byt
 
 // Import sends the certificate for a CSR and its issuers, and waits until the root is published. If the key is to sign
 // at once, it waits for that too. It returns the CA and the stored chain.
-func (a *Authorities) Import(ctx context.Context, name string, certificates []*x509.Certificate, publishFor *time.Duration,
+func (a *Authorities) Import(ctx context.Context, name string, certificates []*x509.Certificate, publishFor *time.Duration, allowLogins bool,
 ) (*pkiv1alpha1.CertificateAuthority, []*x509.Certificate, error) {
 	response, err := a.post(ctx, name, "import", func(request *rest.Request) {
 		if publishFor != nil {
 			request.Param("publishFor", publishFor.String())
+		}
+		if allowLogins {
+			request.Param("allowLogins", "true")
 		}
 		request.SetHeader("Content-Type", "application/x-pem-file").Body(userfile.EncodeCertificates(certificates...))
 	})

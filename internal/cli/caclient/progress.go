@@ -6,15 +6,19 @@ package caclient
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/authentication/user"
 
+	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// Progress counts the machines of a CA. A machine is a private key, or the latest key of a series of self-renewals.
+// Progress counts the machines of a CA. It counts certificates as one machine if they have the same key, are in one series
+// of self-renewals, or were ordered by one ACME account for the same names.
 type Progress struct {
 	// Machines have a valid certificate, and Moved of them have one from the CA's newest key.
 	Machines int `json:"machines"`
@@ -39,9 +43,13 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 		series, state := record.Name, record.State(now)
 		if record.Spec.SelfRenewal != nil {
 			series = record.Spec.SelfRenewal.Origin
+		} else if account := record.Spec.Request.ACMEAccount; account != "" {
+			series = fmt.Sprint(account, slices.Sorted(slices.Values(record.Spec.SubjectAltNames)))
 		}
+		// The listener keeps its certificate from the previous key on purpose, and replaces it by itself.
+		isListener := record.Spec.Request.Name == acmecred.ListenerRequest && record.Spec.Requester == user.APIServerUser
 		lapsed := state == pkiv1alpha1.StateExpired && record.Spec.SelfRenewal == nil
-		if !fromCA || state == pkiv1alpha1.StateRevoked || lapsed {
+		if !fromCA || state == pkiv1alpha1.StateRevoked || lapsed || isListener {
 			return nil
 		}
 		found := certificate{newIssuance(record, state).key, record.CreationTimestamp.Time, state == pkiv1alpha1.StateValid, moved}

@@ -64,6 +64,8 @@ type issuance struct {
 	renews string
 	// fromToken is true if an enrollment token yielded this certificate or the first one of its renewals.
 	fromToken bool
+	// account is the ACME account that ordered the certificate, if any.
+	account string
 }
 
 func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.CertificateState) issuance {
@@ -71,6 +73,7 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 	i := issuance{
 		name: record.Name, serial: spec.SerialNumber, key: record.Name, requester: spec.Requester, request: spec.Request.Name,
 		issued: record.CreationTimestamp.Time, notAfter: spec.NotAfter.Time, valid: state == pkiv1alpha1.StateValid,
+		account: spec.Request.ACMEAccount,
 	}
 	if self := spec.SelfRenewal; self != nil {
 		i.renews, i.fromToken = self.Renews, self.Token != ""
@@ -133,6 +136,9 @@ var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
 // mayReplace reports whether certificate i, which has a new key, is likely to be a renewal of previous. If it is not, the two
 // certificates probably belong to different hosts.
 func (i issuance) mayReplace(previous issuance) bool {
+	if i.account != "" && previous.account != "" {
+		return i.account == previous.account
+	}
 	if i.requester != previous.requester {
 		return false
 	}

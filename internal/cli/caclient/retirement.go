@@ -15,10 +15,12 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -92,7 +94,7 @@ func (r Removal) rootsAndActive() (roots []*x509.Certificate, active *x509.Certi
 }
 
 // CutOff describes the machines that could no longer reach the server after a planned removal, in alphabetical order.
-// It omits certificates that are expired, revoked or already renewed.
+// It omits certificates that are revoked, already renewed, or expired and past their grace period.
 func (a *Authorities) CutOff(ctx context.Context, plan Removal) (machines []string, err error) {
 	if len(plan.Removed) == 0 {
 		return nil, nil
@@ -133,7 +135,8 @@ func (a *Authorities) ACMECredentialsWithoutNewRoot(ctx context.Context, authori
 		generated = time.Now() // nothing says when that root was published
 	}
 	for _, credential := range credentials.Items {
-		if UsesSigner(authority, credential.Status.ServingSignerName) && !credential.CreationTimestamp.After(generated) {
+		hasClients := credential.Status.Grant.State != pkiv1alpha1.GrantWithdrawn
+		if hasClients && UsesSigner(authority, credential.Status.ServingSignerName) && !credential.CreationTimestamp.After(generated) {
 			names = append(names, credential.Name)
 		}
 	}
@@ -144,8 +147,8 @@ func (a *Authorities) certificatesCutOff(ctx context.Context, plan Removal) (_ [
 	defer time.AfterFunc(firstPoll, func() {
 		a.report("Waiting for the server to list the certificate records, to find the machines that this cuts off")
 	}).Stop()
-	filter := Filter{State: pkiv1alpha1.StateValid}
-	if filter.Issuers, err = Issuers(ctx, a.pki); err != nil {
+	keys, err := ReadKeys(ctx, a.pki)
+	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	newRootSince, err := a.newServerRootSince(ctx, plan)
@@ -153,11 +156,21 @@ func (a *Authorities) certificatesCutOff(ctx context.Context, plan Removal) (_ [
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	now, machines, issuers := time.Now(), map[string]string{}, issuersOf(*plan.CertificateAuthority)
+	filter, renewed := Filter{Issuers: keys.Issuers()}, sets.New[string]()
 	err = EachRecord(ctx, a.pki, filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
+		inGrace := keys.isInGracePeriod(record, now) && len(filter.Issuers.OfRecord(record)) > 0
+		if !inGrace && filter.StateOf(record, now) != pkiv1alpha1.StateValid {
+			return nil
+		}
+		if spec.SelfRenewal != nil {
+			renewed.Insert(spec.SelfRenewal.Renews)
+		}
 		name, renews := cmp.Or(append(spec.SubjectAltNames, spec.Subject)...), spec.SelfRenewal != nil
 		removed := issuers.OfRecord(record).has(plan.RemovedIDs()...)
 		switch {
+		case removed && inGrace:
+			machines[record.Name] = name + ": its certificate is from the previous key, and has expired but is in its grace period"
 		case removed && (renews || plan.Name == signers.OwnAuthority):
 			machines[record.Name] = name + ": its certificate is from the previous key"
 		case renews && !record.CreationTimestamp.After(newRootSince):
@@ -173,10 +186,25 @@ func (a *Authorities) certificatesCutOff(ctx context.Context, plan Removal) (_ [
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	for name := range renewals {
+	for name := range renewed.Union(sets.KeySet(renewals)) {
 		delete(machines, name)
 	}
 	return slices.Collect(maps.Values(machines)), nil
+}
+
+// isInGracePeriod reports whether a certificate has expired, but can still renew itself.
+func (k Keys) isInGracePeriod(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
+	if record.Spec.SelfRenewal == nil || record.State(now) != pkiv1alpha1.StateExpired {
+		return false
+	}
+	for _, signer := range []string{record.Spec.SignerName, signername.Wildcard(record.Spec.SignerName)} {
+		for _, authority := range k.list.Items {
+			if slices.Contains(authority.Status.SignerNames, signer) {
+				return now.Sub(record.Spec.NotAfter.Time) <= authority.Status.RenewalGracePeriods[signer].Duration
+			}
+		}
+	}
+	return false
 }
 
 // newServerRootSince returns when the CA's Active key was generated, or the zero time if machines do not verify

@@ -6,8 +6,10 @@ package userfile
 import (
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/smallstep/pkcs7"
@@ -16,8 +18,10 @@ import (
 // maxIssuedBytes bounds the work of the BER parser.
 const maxIssuedBytes = 64 << 10
 
+var textAroundBlock = regexp.MustCompile(`(\w|-----)[ \t]+\[?(-----BEGIN )|(-----)(\])`)
+
 // IssuedCertificates returns the certificates in what a CA sends back for a CSR: certificates or PKCS #7 bundles, in
-// PEM, DER or bare base64. It goes by the content, because some CAs label a bundle as a certificate.
+// PEM, DER or bare base64, also inside a JSON reply. It goes by the content, because some CAs label a bundle as a certificate.
 func IssuedCertificates(content []byte) (certificates []*x509.Certificate, _ error) {
 	if len(content) > maxIssuedBytes {
 		return nil, fmt.Errorf("a certificate chain can have at most %d KiB", maxIssuedBytes>>10)
@@ -33,7 +37,11 @@ func IssuedCertificates(content []byte) (certificates []*x509.Certificate, _ err
 	if der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), "")); err == nil && len(der) > 0 {
 		return parseBinaryCertificates(der)
 	}
-	blocks, err := decodePEM(content)
+	if trimmed := strings.TrimSpace(text); strings.HasPrefix(trimmed, "{") || json.Valid([]byte(trimmed)) {
+		return certificatesInJSON(trimmed)
+	}
+	// In the tables of some tools, a block starts after a column heading or after the previous block.
+	blocks, err := decodePEM([]byte(textAroundBlock.ReplaceAllString(text, "$1$3\n$2$4")))
 	if err != nil {
 		return nil, err
 	}
@@ -70,4 +78,25 @@ func parseBinaryCertificates(der []byte) ([]*x509.Certificate, error) {
 		return nil, errors.New("the PKCS #7 bundle has no certificate")
 	}
 	return bundle.Certificates, nil
+}
+
+// certificatesInJSON reads every string that holds certificates, whatever its field.
+func certificatesInJSON(text string) (certificates []*x509.Certificate, _ error) {
+	if err := json.Unmarshal([]byte(text), new(json.RawMessage)); err != nil {
+		return nil, fmt.Errorf("invalid JSON: %w", err)
+	}
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.UseNumber()
+	for token, err := decoder.Token(); err == nil; token, err = decoder.Token() {
+		value, _ := token.(string)
+		found, err := IssuedCertificates([]byte(value))
+		if err != nil && strings.Contains(value, "BEGIN CERTIFICATE-") {
+			return nil, fmt.Errorf("in a JSON string: %w", err)
+		}
+		certificates = append(certificates, found...)
+	}
+	if len(certificates) == 0 {
+		return nil, errors.New("no string in this JSON holds a certificate")
+	}
+	return certificates, nil
 }

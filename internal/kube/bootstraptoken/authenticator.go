@@ -20,14 +20,19 @@ import (
 const readTimeout = 5 * time.Second
 
 // NewAuthenticator returns an authenticator that reads a token's Secret on each use. Unlike an informer, that holds no Secrets in
-// memory, and cannot miss a deletion: a replica that cannot reach etcd accepts no token.
-func NewAuthenticator(client corev1client.SecretsGetter) authenticator.Token {
+// memory, and cannot miss a deletion: a replica that cannot reach etcd accepts no token. check, if set, can reject a token
+// that upstream accepts.
+func NewAuthenticator(client corev1client.SecretsGetter, check func(context.Context, *corev1.Secret) error) authenticator.Token {
 	return authenticator.TokenFunc(func(ctx context.Context, token string) (*authenticator.Response, bool, error) {
 		authenticate := func(options metav1.GetOptions) (*authenticator.Response, bool, error) {
 			return bootstrap.NewTokenAuthenticator(secretGetter(func(name string) (*corev1.Secret, error) {
 				ctx, cancel := context.WithTimeout(ctx, readTimeout)
 				defer cancel()
-				return client.Secrets(metav1.NamespaceSystem).Get(ctx, name, options)
+				secret, err := client.Secrets(metav1.NamespaceSystem).Get(ctx, name, options)
+				if err == nil && check != nil && options.ResourceVersion == "" {
+					err = check(ctx, secret)
+				}
+				return secret, err
 			})).AuthenticateToken(ctx, token)
 		}
 		// Ask the watch cache first, so that a wrong token causes no load on etcd.

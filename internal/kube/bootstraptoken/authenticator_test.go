@@ -45,7 +45,7 @@ func TestAuthenticatorConfirmsTheCachedSecret(t *testing.T) {
 				}
 				return true, secret, test.etcdErr
 			})
-			if _, got, _ := NewAuthenticator(client).AuthenticateToken(t.Context(), test.token); got != test.want {
+			if _, got, _ := NewAuthenticator(client, nil).AuthenticateToken(t.Context(), test.token); got != test.want {
 				t.Errorf("authenticated is %t, want %t", got, test.want)
 			}
 			if diff := cmp.Diff(test.wantReads, reads); diff != "" {

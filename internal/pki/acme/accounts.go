@@ -23,6 +23,8 @@ import (
 const (
 	maxContacts     = 10
 	maxContactBytes = 320
+	// maxBindingBytes is enough for the largest RSA key.
+	maxBindingBytes = 8 << 10
 )
 
 func (s *Server) writeAccount(w http.ResponseWriter, status int, account *pkiv1alpha1.ACMEAccount) error {
@@ -32,10 +34,11 @@ func (s *Server) writeAccount(w http.ResponseWriter, status int, account *pkiv1a
 	}
 	w.Header().Set("Location", s.link("account", account.Name))
 	return writeJSON(w, status, struct {
-		Status  string   `json:"status"`
-		Contact []string `json:"contact,omitempty"`
-		Orders  string   `json:"orders"`
-	}{state, account.Spec.Contact, s.link("account", account.Name, "orders")})
+		Status  string          `json:"status"`
+		Contact []string        `json:"contact,omitempty"`
+		Orders  string          `json:"orders"`
+		Binding json.RawMessage `json:"externalAccountBinding,omitempty"`
+	}{state, account.Spec.Contact, s.link("account", account.Name, "orders"), account.Spec.ExternalAccountBinding})
 }
 
 func (s *Server) newAccount(w http.ResponseWriter, r *signedRequest) error {
@@ -54,15 +57,18 @@ func (s *Server) newAccount(w http.ResponseWriter, r *signedRequest) error {
 	switch {
 	case account != nil:
 		err = s.nonces.use(r.Context(), r.message.nonce)
-	case err != nil && (payload.OnlyReturnExisting || !hasBinding || problemOf(err).Status != http.StatusForbidden):
+	case err != nil && (payload.OnlyReturnExisting || !hasBinding || !problemOf(err).inactive):
 	case payload.OnlyReturnExisting:
 		err = badRequest(accountDoesNotExist, "no account has this key")
 	case !hasBinding:
 		err = badRequest(externalAccountRequired, "an account needs an external account binding: ask the administrator for a credential")
 	default:
 		status = http.StatusCreated
+		inactiveErr := err
 		if credential, err = s.verifyBinding(r, payload.Binding); err == nil {
-			account, err = s.createAccount(r, credential, payload.Contact)
+			account, err = s.createAccount(r, credential, payload.Contact, payload.Binding)
+		} else if inactiveErr != nil && problemOf(inactiveErr).Status != http.StatusForbidden {
+			err = inactiveErr // the client of a suspended account must keep trying, although its binding is used up
 		}
 	}
 	if err == nil {
@@ -82,7 +88,7 @@ func (s *Server) findAccount(r *signedRequest, key *jose.JSONWebKey) (*pkiv1alph
 		var credential *pkiv1alpha1.ACMECredential
 		if credential, err = s.credentialOf(r.Context(), account, fromEtcd); err == nil {
 			return account, credential, nil
-		} else if problemOf(err).Status != http.StatusForbidden {
+		} else if !problemOf(err).inactive {
 			break
 		}
 	}
@@ -96,6 +102,9 @@ func errWrongBinding() error {
 
 // verifyBinding returns the credential that has signed the request's key (RFC 8555, section 7.3.4).
 func (s *Server) verifyBinding(r *signedRequest, binding []byte) (*pkiv1alpha1.ACMECredential, error) {
+	if len(binding) > maxBindingBytes {
+		return nil, badRequest(malformed, "the external account binding exceeds %d bytes", maxBindingBytes)
+	}
 	m, err := parseMessage(binding, macAlgorithms())
 	if err != nil {
 		return nil, err
@@ -133,7 +142,7 @@ func errCredentialUsed(credential *pkiv1alpha1.ACMECredential) error {
 }
 
 func (s *Server) createAccount(
-	r *signedRequest, credential *pkiv1alpha1.ACMECredential, contact []string,
+	r *signedRequest, credential *pkiv1alpha1.ACMECredential, contact []string, binding []byte,
 ) (*pkiv1alpha1.ACMEAccount, error) {
 	key, err := x509.MarshalPKIXPublicKey(r.message.jwk.Key)
 	if err != nil {
@@ -154,7 +163,7 @@ func (s *Server) createAccount(
 		ObjectMeta: metav1.ObjectMeta{Name: hex.EncodeToString(name[:10])},
 		Spec: pkiv1alpha1.ACMEAccountSpec{
 			CredentialName: credential.Name, CredentialUID: credential.UID,
-			PublicKey: key, Thumbprint: thumbprintOf(r.message.jwk), Contact: contact,
+			PublicKey: key, Thumbprint: thumbprintOf(r.message.jwk), Contact: contact, ExternalAccountBinding: binding,
 		},
 	})
 	if apierrors.IsAlreadyExists(err) {
@@ -265,7 +274,7 @@ func (s *Server) changeKey(w http.ResponseWriter, r *signedRequest) error {
 		conflict := newProblem(http.StatusConflict, malformed, "an account already has the new key")
 		conflict.location = s.link("account", other.Name)
 		return conflict
-	} else if err != nil && problemOf(err).Status != http.StatusForbidden {
+	} else if err != nil && !problemOf(err).inactive {
 		return err
 	}
 	key, err := x509.MarshalPKIXPublicKey(inner.jwk.Key)

@@ -122,8 +122,12 @@ func (s *Server) revoke(w http.ResponseWriter, r *signedRequest) error {
 	} else if !found.Equal(sent) {
 		return errNoCertificate()
 	}
-	if err := s.authorizeRevocation(r, found, reason); err != nil {
+	if err := s.authorizeRevocation(r, found); err != nil {
 		return err
+	}
+	// Only the key can report its compromise, which revokes all its certificates: an account may have sent another's CSR.
+	if reason == pkiv1alpha1.ReasonKeyCompromise && r.account != nil {
+		reason = pkiv1alpha1.ReasonUnspecified
 	}
 	audit.AddAuditAnnotation(ctx, "pki.pinnace.dev/serial-number", found.record.Spec.SerialNumber)
 	spec := pkiv1alpha1.CertificateRevocationSpec{Certificate: string(userfile.EncodeCertificates(sent)), Reason: reason}
@@ -140,16 +144,12 @@ func (s *Server) revoke(w http.ResponseWriter, r *signedRequest) error {
 }
 
 // authorizeRevocation accepts the certificate's key, its account, and any account that could order the same one.
-// Only the key can report a compromise, which revokes all its certificates: an account may have sent another's CSR.
-func (s *Server) authorizeRevocation(r *signedRequest, found orderedCertificate, reason pkiv1alpha1.RevocationReason) error {
+func (s *Server) authorizeRevocation(r *signedRequest, found orderedCertificate) error {
 	if r.account == nil {
 		if thumbprintOf(r.message.jwk) != thumbprintOf(&jose.JSONWebKey{Key: found.PublicKey}) {
 			return forbidden("the request is signed with another key than that of the certificate")
 		}
 		return s.nonces.use(r.Context(), r.message.nonce)
-	}
-	if reason == pkiv1alpha1.ReasonKeyCompromise {
-		return forbidden("to report a key compromise, sign the request with the certificate's key")
 	}
 	var names []string
 	for _, san := range found.record.Spec.SubjectAltNames {

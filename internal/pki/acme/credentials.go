@@ -4,12 +4,13 @@
 package acme
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/ecdh"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,21 +20,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	"k8s.io/apiserver/pkg/authentication/user"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/warning"
-	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
-	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential"
 	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
 )
 
@@ -59,7 +54,12 @@ func (e *credentialEndpoint) Create(
 	s, credential := e.server, obj.(*pkiv1alpha1.ACMECredential)
 	credential.Status = pkiv1alpha1.ACMECredentialStatus{}
 	if s.URL != nil {
-		credential.Status.DirectoryURL, credential.Status.ServingSignerName = s.link("directory"), s.ServingSigner
+		// Clients keep one account for each directory, so a host with two credentials needs two.
+		id := cmp.Or(credential.Name, strings.ToLower(rand.Text()))
+		credential.Status.DirectoryURL, credential.Status.ServingSignerName = s.link("credential", id, "directory"), s.ServingSigner
+	}
+	if signer := s.FindSigner(credential.Spec.SignerName); signer != nil {
+		credential.Status.CertificateSeconds = int64(signer.Lifetime(credential.Spec.ExpirationSeconds).Seconds())
 	}
 	authority, _ := s.authorityOf(credential.Spec.SignerName)
 	if key, err := s.serverKey(authority); err == nil {
@@ -78,19 +78,75 @@ func (e *credentialEndpoint) Update(
 	ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc,
 	validateUpdate rest.ValidateObjectUpdateFunc, _ bool, options *metav1.UpdateOptions,
 ) (runtime.Object, bool, error) {
-	return e.REST.Update(ctx, name, info, validateCreate, validateUpdate, false, options)
+	return e.REST.Update(ctx, name, info, validateCreate, func(ctx context.Context, obj, old runtime.Object) error {
+		if err := e.server.checkUpdate(ctx, obj.(*pkiv1alpha1.ACMECredential), old.(*pkiv1alpha1.ACMECredential)); err != nil || validateUpdate == nil {
+			return err
+		}
+		return validateUpdate(ctx, obj, old)
+	}, false, options)
+}
+
+// Get implements rest.Getter.
+func (e *credentialEndpoint) Get(ctx context.Context, name string, options *metav1.GetOptions) (runtime.Object, error) {
+	obj, err := e.REST.Get(ctx, name, options)
+	if err != nil {
+		return nil, err
+	}
+	credentials := []pkiv1alpha1.ACMECredential{*obj.(*pkiv1alpha1.ACMECredential)}
+	e.server.setStates(ctx, credentials)
+	return &credentials[0], nil
+}
+
+// List implements rest.Lister.
+func (e *credentialEndpoint) List(ctx context.Context, options *metainternalversion.ListOptions) (runtime.Object, error) {
+	list, err := e.REST.List(ctx, options)
+	if err == nil {
+		e.server.setStates(ctx, list.(*pkiv1alpha1.ACMECredentialList).Items)
+	}
+	return list, err
+}
+
+func (s *Server) checkUpdate(ctx context.Context, credential, old *pkiv1alpha1.ACMECredential) error {
+	if !acmecredential.IsApprovedAgain(credential, old) {
+		return nil
+	}
+	if err := s.checkApprover(ctx, credential); err != nil {
+		return err
+	}
+	if status := s.State.Cached().StateOf(s.factsOf(old)); status.State == pkiv1alpha1.GrantWithdrawn {
+		return s.refuse(credential, status.Message)
+	}
+	return s.invalid(credential, s.tryNames(ctx, credential, old.Spec.Names))
+}
+
+func (s *Server) checkApprover(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {
+	certrecords.AuditNames(ctx, credential.Spec.SignerName, "", credential.Spec.Names)
+	approver, _ := request.UserFrom(ctx) // every request has one after authentication
+	if lacks, err := s.permissions().Lacked(ctx, approver, credential.Spec.SignerName); err != nil {
+		return apierrors.NewServiceUnavailable(err.Error())
+	} else if lacks != "" {
+		return s.refuse(credential, "a credential approves its certificates: "+lacks)
+	}
+	return nil
+}
+
+func (s *Server) refuse(credential *pkiv1alpha1.ACMECredential, reason string) error {
+	return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: credentialsResource}, credential.Name, errors.New(reason))
+}
+
+// invalid returns nil if there are no errors.
+func (s *Server) invalid(credential *pkiv1alpha1.ACMECredential, errs field.ErrorList) error {
+	if len(errs) == 0 {
+		return nil
+	}
+	return apierrors.NewInvalid(schema.GroupKind{Group: s.Group, Kind: "ACMECredential"}, credential.Name, errs)
 }
 
 func (s *Server) checkNewCredential(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {
-	spec, path := credential.Spec, field.NewPath("spec")
-	certrecords.AuditNames(ctx, spec.SignerName, "", spec.Names)
-	creator, _ := request.UserFrom(ctx) // every request has one after authentication
-	if lacks, err := s.lackedPermission(ctx, creator, spec.SignerName); err != nil {
-		return apierrors.NewServiceUnavailable(err.Error())
-	} else if lacks != "" {
-		return apierrors.NewForbidden(schema.GroupResource{Group: s.Group, Resource: credentialsResource}, credential.Name,
-			errors.New("a credential approves its certificates: "+lacks))
+	if err := s.checkApprover(ctx, credential); err != nil {
+		return err
 	}
+	spec, path := credential.Spec, field.NewPath("spec")
 	var errs field.ErrorList
 	if !spec.ExpirationTime.After(s.Clock.Now()) {
 		errs = append(errs, field.Invalid(path.Child("expirationTime"), spec.ExpirationTime, "must be in the future"))
@@ -103,106 +159,11 @@ func (s *Server) checkNewCredential(ctx context.Context, credential *pkiv1alpha1
 		warning.AddWarning(ctx, "", fmt.Sprintf("signer %s does not allow that lifetime, so its certificates will last %s",
 			spec.SignerName, duration.HumanDuration(signer.Lifetime(seconds))))
 	}
-	if len(errs) > 0 {
-		return apierrors.NewInvalid(schema.GroupKind{Group: s.Group, Kind: "ACMECredential"}, credential.Name, errs)
+	if len(errs) == 0 {
+		errs = s.tryNames(ctx, credential, nil)
+		s.warnAboutListener(ctx)
 	}
-	return nil
-}
-
-// lackedPermission says why a user may not have a credential for a signer, or returns "".
-func (s *Server) lackedPermission(ctx context.Context, creator user.Info, signerName string) (string, error) {
-	a := s.backend.Authorizer
-	decision, _, err := a.Authorize(ctx, issuance.Creation(creator, s.Group, credentialsResource))
-	if decision == authorizer.DecisionNoOpinion && err != nil {
-		return "", fmt.Errorf("checking whether user %q may create credentials: %w", creator.GetName(), err)
-	} else if decision != authorizer.DecisionAllow {
-		return fmt.Sprintf("user %q may not create ACME credentials", creator.GetName()), nil
-	}
-	if lacks, err := issuance.MayApprove(ctx, a, creator, s.CSRGroup, signerName); lacks != "" {
-		return lacks, err
-	}
-	return issuance.Denial(ctx, a, creator, s.CSRGroup, s.Group)
-}
-
-// credentialOf reads an account's credential, and fails if the account or the credential has ended.
-func (s *Server) credentialOf(ctx context.Context, account *pkiv1alpha1.ACMEAccount, source string) (*pkiv1alpha1.ACMECredential, error) {
-	if account.Spec.Deactivated || account.DeletionTimestamp != nil {
-		return nil, forbidden("account %s is deactivated", account.Name)
-	}
-	credential, err := s.credentials.getAt(ctx, account.Spec.CredentialName, source)
-	nameReused := err == nil && credential.UID != account.Spec.CredentialUID
-	if apierrors.IsNotFound(err) || nameReused {
-		return nil, forbidden("credential %s was withdrawn", account.Spec.CredentialName)
-	} else if err != nil {
-		return nil, err
-	}
-	if source == fromCache { // the rest reads etcd
-		return credential, s.checkNotEnded(credential)
-	}
-	return credential, s.checkCredential(ctx, credential)
-}
-
-// checkCredential fails if a leaked key or a revoked login may have created a credential, or a restore revived it.
-func (s *Server) checkCredential(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {
-	if err := s.Revocations.Confirm(ctx); err != nil {
-		return err
-	}
-	if err := s.checkNotEnded(credential); err != nil || s.backend.CheckHold == nil {
-		return err
-	}
-	if err := s.backend.CheckHold(ctx, credential); err != nil {
-		return unavailable(`the account may be on hold after a restore; if so, an administrator ends the hold with "certificate resume-renewals"`)
-	}
-	return nil
-}
-
-// checkNotEnded uses only what this replica has in memory.
-func (s *Server) checkNotEnded(credential *pkiv1alpha1.ACMECredential) error {
-	authority, found := s.authorityOf(credential.Spec.SignerName)
-	if !found {
-		return unavailable("the server does not run signer %q now", credential.Spec.SignerName)
-	}
-	key, err := s.serverKey(authority)
-	if err := cmp.Or(err, s.backend.CheckKeys()); err != nil {
-		return err
-	}
-	switch own := s.Catalog.Own; {
-	case !bytes.Equal(key.PublicKey().Bytes(), credential.Status.ServerKey):
-		return forbidden("credential %s is from before the CA of its signer was replaced", credential.Name)
-	case own != nil && own().Replacement != "" && own().Replacement != credential.Annotations[keyring.ReplacementAnnotation]:
-		return forbidden("credential %s is from before the server's CA was replaced", credential.Name)
-	case s.Revocations.LoginRevoked(issuance.UserOf(credential.Status.Creator)):
-		return forbidden("credential %s was created with a login that is now revoked", credential.Name)
-	}
-	return nil
-}
-
-// Run deletes the credentials whose creator's login is revoked, until ctx is done. They must not outlive that
-// revocation, which is deleted some time after the login expires.
-func (s *Server) Run(ctx context.Context) {
-	for s.credentials.storage != nil {
-		if !sleep.For(ctx, time.Minute) {
-			return
-		}
-		if err := s.deleteRevoked(ctx); err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Failed to delete the ACME credentials of revoked logins; will retry")
-		}
-	}
-}
-
-func (s *Server) deleteRevoked(ctx context.Context) error {
-	list, err := s.credentials.storage.List(serveruser.Context(ctx), &metainternalversion.ListOptions{ResourceVersion: "0"})
-	if err != nil {
-		return err
-	}
-	for _, credential := range list.(*pkiv1alpha1.ACMECredentialList).Items {
-		if s.Revocations.LoginRevoked(issuance.UserOf(credential.Status.Creator)) {
-			if err := s.credentials.delete(ctx, credential.Name); err != nil && !apierrors.IsNotFound(err) {
-				return err
-			}
-		}
-	}
-	return nil
+	return s.invalid(credential, errs)
 }
 
 // secretOf returns the MAC key of a credential.

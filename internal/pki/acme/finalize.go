@@ -24,6 +24,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
@@ -33,9 +34,15 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
+// grantsLogins reports whether a signer's certificates could log in, or could pass for those of the API server.
+func grantsLogins(signer *signing.Signer, forClients bool) bool {
+	isForAPIServer := signers.IsKubernetes(signer.Name()) || signer.Authority() == signers.OwnAuthority
+	return isForAPIServer || (forClients && signer.MayGrantLogins())
+}
+
 // checkSigner refuses a signer whose certificates could log in, or are not for TLS.
 func checkSigner(signer *signing.Signer) error {
-	if signer.MayGrantLogins() {
+	if grantsLogins(signer, signer.AllowsUsage(certificatesv1.UsageClientAuth)) {
 		return errors.New("its CA grants logins, which an ACME account must not get")
 	}
 	if !signer.AllowsUsage(certificatesv1.UsageServerAuth) && !signer.AllowsUsage(certificatesv1.UsageClientAuth) {
@@ -82,11 +89,14 @@ func (s *Server) finalize(w http.ResponseWriter, r *signedRequest) error {
 		},
 	}
 	g := &grant{server: s, account: r.account, credential: r.credential, order: order}
+	if der, err = normalizeRequest(der); err != nil {
+		return badRequest(badCSR, "parsing the CSR: %v", err)
+	}
+	g.checked = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 	// Check does this again if admission changes the CSR. Doing it now gives a wrong CSR its own problem type.
-	if err := g.checkRequest(requested.Spec.Request); err != nil {
+	if err := g.checkRequest(g.checked); err != nil {
 		return err
 	}
-	g.checked = bytes.Clone(requested.Spec.Request)
 	ctx := issuance.WithGrant(request.WithNamespace(r.Context(), metav1.NamespaceNone), g)
 	if _, err := s.backend.Issuances.Create(ctx, requested, nil, &metav1.CreateOptions{}); err != nil {
 		return g.explain(err)
@@ -102,7 +112,7 @@ type grant struct {
 	order      *pkiv1alpha1.ACMEOrder
 	// failure is the grant's own error, which the issuance endpoint would turn into an API error.
 	failure error
-	// checked is the CSR that checkRequest has accepted.
+	// checked is the normalized CSR that checkRequest has accepted.
 	checked []byte
 }
 
@@ -130,6 +140,9 @@ func (g *grant) Requester() pkiv1alpha1.Requester { return g.credential.Status.C
 
 func (*grant) Approved() bool { return false }
 
+// EditedRequest implements issuance.RequestEditor.
+func (g *grant) EditedRequest() []byte { return g.checked }
+
 // Previous returns nothing, because a client that has lost the response reads the order.
 func (*grant) Previous(context.Context, *pkiv1alpha1.CertificateIssuance) (*pkiv1alpha1.IssuedCertificate, []byte, error) {
 	return nil, nil, nil
@@ -147,9 +160,10 @@ func (g *grant) Check(ctx context.Context, spec certificatesv1.CertificateSignin
 	if spec.SignerName != allowed {
 		return g.fail(forbidden("the credential is for signer %q", allowed))
 	}
-	lacks, err := g.server.lackedPermission(ctx, issuance.UserOf(g.Requester()), allowed)
-	if err == nil && lacks != "" {
-		err = forbidden("the creator of credential %s has lost a permission: %s", g.credential.Name, lacks)
+	facts := g.server.factsOf(g.credential)
+	var err error
+	if facts.LostPermission, err = g.server.permissions().Lost(ctx, g.Requester(), allowed); err == nil {
+		err = g.server.check(g.server.State.Cached(), facts)
 	}
 	if err == nil && !bytes.Equal(spec.Request, g.checked) {
 		err = g.checkRequest(spec.Request)
@@ -183,7 +197,7 @@ func (g *grant) checkNames(rawSubject []byte, extensions []pkix.Extension) error
 		got.Insert(name)
 	}
 	if err != nil || !got.Equal(want) {
-		return badRequest(badCSR, "the CSR has the alternative names %q, but the order has %q", sets.List(got), sets.List(want))
+		return badRequest(badCSR, "the CSR has the names %q, but the order has %q", sets.List(got), sets.List(want))
 	}
 	subject, err := x509name.ParseDN(rawSubject)
 	if err != nil {
@@ -200,8 +214,10 @@ func (g *grant) checkNames(rawSubject []byte, extensions []pkix.Extension) error
 // Complete checks the certificate itself, because admission and the signer can add to what was requested.
 func (g *grant) Complete(signed issuance.Signed) error {
 	certificate, limit := signed.Certificate, g.credential.Spec.ExpirationSeconds
-	if err := checkSigner(signed.Signer); err != nil {
-		return g.fail(forbidden("signer %s cannot be used: %v", signed.Signer.Name(), err))
+	facts := g.server.factsOf(g.credential)
+	facts.UnapprovedLogin = grantsLogins(signed.Signer, certid.AllowsClientAuth(certificate))
+	if err := g.server.check(g.server.State.Cached(), facts); err != nil {
+		return g.fail(err)
 	}
 	isOtherPurpose := func(usage x509.ExtKeyUsage) bool {
 		return usage != x509.ExtKeyUsageServerAuth && usage != x509.ExtKeyUsageClientAuth
@@ -225,7 +241,11 @@ func (g *grant) Complete(signed issuance.Signed) error {
 
 // Commit runs after the record is stored. A concurrent withdrawal therefore either finds that record, or is seen here.
 func (g *grant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
-	if _, err := g.server.confirmAccount(ctx, g.account); err != nil {
+	credential, err := g.server.confirmAccount(ctx, g.account)
+	if err == nil {
+		err = checkNames(credential, g.order.Spec.Names) // they may just have changed
+	}
+	if err != nil {
 		return g.fail(err)
 	}
 	order, err := g.server.orders.update(ctx, g.order.Name, func(stored *pkiv1alpha1.ACMEOrder) error {

@@ -52,6 +52,13 @@ type problem struct {
 	// location and retryAfter are optional headers.
 	location   string
 	retryAfter time.Duration
+	// inactive is true if the cause is the state of one account or its credential.
+	inactive bool
+}
+
+func inactive(p *problem) *problem {
+	p.inactive = true
+	return p
 }
 
 func (p *problem) Error() string { return p.Detail }

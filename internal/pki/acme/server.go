@@ -8,6 +8,7 @@ package acme
 import (
 	"context"
 	"crypto/x509"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -15,7 +16,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -26,6 +26,7 @@ import (
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -38,7 +39,6 @@ type Revocations interface {
 	// Confirm waits until the copy has every revocation that was acknowledged before the call.
 	Confirm(ctx context.Context) error
 	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
-	LoginRevoked(user.Info) bool
 }
 
 // Config configures a Server.
@@ -51,6 +51,7 @@ type Config struct {
 	Group, CSRGroup string
 	Catalog         *cacontroller.Catalog
 	Revocations     Revocations
+	State           *grantstate.Server
 	// FindSigner returns nil for a signer that this server does not run.
 	FindSigner func(name string) *signing.Signer
 	// Client is a loopback client.
@@ -58,7 +59,12 @@ type Config struct {
 	// SharedEtcd records the used nonces under NoncePrefix. It is nil if there is only one replica.
 	SharedEtcd  func() clientv3.KV
 	NoncePrefix string
-	Clock       clock.PassiveClock
+	// Etcd stores the listener's certificate at ListenerKey.
+	Etcd        clientv3.KV
+	ListenerKey string
+	// ListenerChanged is called when the result of ListenerProblem changes.
+	ListenerChanged func()
+	Clock           clock.PassiveClock
 }
 
 // Backend is what a Server needs of the API server. It exists only once the storage does.
@@ -72,8 +78,6 @@ type Backend struct {
 	AuditPolicy audit.PolicyRuleEvaluator
 	// CheckKeys fails if this replica may have missed the replacement of a CA.
 	CheckKeys func() error
-	// CheckHold, if set, fails for an object that a restore may have brought back.
-	CheckHold func(context.Context, metav1.Object) error
 }
 
 // Server implements ACME.
@@ -87,11 +91,14 @@ type Server struct {
 	limits      limits
 	// serverKeys maps the sharing key of a CA to its *ecdh.PrivateKey.
 	serverKeys sync.Map
+	// address is that of the listener, or nil.
+	address net.Addr
+	serving servingState
 }
 
-// New returns a Server. The caller must call Attach and install its result, and then start Run and any Serve.
+// New returns a Server. The caller must call Attach and install its result, and to serve ACME, use Listener and start Run.
 func New(c Config) *Server {
-	s := &Server{Config: c, limits: newLimits()}
+	s := &Server{Config: c, limits: newLimits(), serving: servingState{settled: make(chan struct{})}}
 	s.nonces = newNonces(c.SharedEtcd, c.NoncePrefix, func() []byte {
 		authority, _ := s.authorityOf(c.ServingSigner)
 		return authority.Ring.SharingKey
@@ -130,7 +137,7 @@ func (s *Server) routes() http.Handler {
 	mux := http.NewServeMux()
 	for pattern, serve := range map[string]func(http.ResponseWriter, *http.Request) error{
 		"GET /directory": s.directory, "GET /new-nonce": s.newNonce, "GET /roots.pem": s.roots,
-		"GET /renewal-info/{id}": s.renewalInfo,
+		"GET /renewal-info/{id}": s.renewalInfo, "GET /credential/{id}/directory": s.directory,
 		"/": func(http.ResponseWriter, *http.Request) error {
 			return newProblem(http.StatusNotFound, malformed, "no such resource; the directory is %s", s.link("directory"))
 		},
@@ -142,6 +149,7 @@ func (s *Server) routes() http.Handler {
 		handler
 	}{
 		"/directory":                    {anAccount, func(w http.ResponseWriter, r *signedRequest) error { return s.directory(w, r.Request) }},
+		"/credential/{id}/directory":    {anAccount, func(w http.ResponseWriter, r *signedRequest) error { return s.directory(w, r.Request) }},
 		"/new-nonce":                    {anAccount, func(w http.ResponseWriter, r *signedRequest) error { return s.newNonce(w, r.Request) }},
 		"/new-account":                  {anyKey, s.newAccount},
 		"/account/{id}":                 {anAccount, s.updateAccount},

@@ -10,8 +10,11 @@ import (
 	"net/netip"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
+
+// ListenerRequest is the name of the request in the record of the ACME listener's own certificate.
+const ListenerRequest = "acme-listener"
 
 // IsIP reports whether a name is an IP address in the form that RFC 8738 requires.
 func IsIP(name string) bool {
@@ -21,14 +24,22 @@ func IsIP(name string) bool {
 
 // IsDNSName reports whether a name is a lowercase DNS name, which may start with a wildcard label.
 func IsDNSName(name string) bool {
-	labels := strings.Split(strings.TrimPrefix(name, "*."), ".")
-	for _, label := range labels {
-		if len(validation.IsDNS1123Label(label)) > 0 {
-			return false
-		}
+	// Use the syntax that the signers accept. A backslash would start an escape sequence.
+	if _, err := x509name.ParseSANText(x509name.DNS + ":" + name); err != nil || name != strings.ToLower(name) || strings.Contains(name, `\`) {
+		return false
 	}
 	// Resolvers take a name that ends in a number for an IPv4 address.
-	return len(name) <= validation.DNS1123SubdomainMaxLength && strings.Trim(labels[len(labels)-1], "0123456789") != ""
+	return strings.Trim(name[strings.LastIndex(name, ".")+1:], "0123456789") != ""
+}
+
+// Example returns one name that a pattern allows.
+func Example(pattern string) string {
+	if network, err := netip.ParsePrefix(pattern); err == nil {
+		return network.Addr().String()
+	} else if strings.HasPrefix(pattern, ".") || strings.HasPrefix(pattern, "*.") {
+		return "www" + strings.TrimPrefix(pattern, "*")
+	}
+	return pattern
 }
 
 // ValidatePattern checks an entry of a credential's spec.names.

@@ -24,6 +24,8 @@ type Device interface {
 	Sign(digest []byte, hash crypto.Hash) ([]byte, error)
 	// Err returns why the device cannot sign now, or nil.
 	Err() error
+	// Program returns the key program in use, which can have been renamed since the key was stored.
+	Program() string
 }
 
 // ExternalKey refers to a private key in a device. It is a crypto.Signer.

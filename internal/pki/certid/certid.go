@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
+	"slices"
 )
 
 const (
@@ -79,4 +80,11 @@ func SubjectKeyID(public crypto.PublicKey) ([]byte, error) {
 	}
 	sum := sha256.Sum256(info.PublicKey.Bytes)
 	return sum[:20], nil
+}
+
+// AllowsClientAuth reports whether a TLS server that trusts a certificate's issuer accepts it from a client.
+func AllowsClientAuth(certificate *x509.Certificate) bool {
+	usages := certificate.ExtKeyUsage
+	isUnrestricted := len(usages)+len(certificate.UnknownExtKeyUsage) == 0
+	return isUnrestricted || slices.Contains(usages, x509.ExtKeyUsageClientAuth) || slices.Contains(usages, x509.ExtKeyUsageAny)
 }

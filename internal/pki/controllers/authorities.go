@@ -5,11 +5,14 @@ package controllers
 
 import (
 	"context"
+	"crypto/x509"
+	"errors"
 	"time"
 
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/record"
+	"k8s.io/utils/clock"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
@@ -18,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // The maximum time for a CA change to reach every replica and its serving certificate, for each type of deployment.
@@ -68,8 +72,15 @@ type AuthoritiesConfig struct {
 	Serve func(*issuance.Signers)
 	// Programs signs with external keys. If it is nil, there are none.
 	Programs *keyprogram.Programs
-	// Manage, if set, receives the store through which any replica can change a CA.
-	Manage func(cacontroller.Store)
+	// Manage, if set, receives the store through which any replica can change a CA, and a function that updates their status.
+	Manage func(_ cacontroller.Store, update func())
+	// TryListeners, if set, fails if the named CA of a candidate configuration could not certify the server's listeners.
+	// ListenerProblem returns why it cannot do that now.
+	TryListeners    func(candidate *signing.Signers, authority string) error
+	ListenerProblem func(authority string) error
+	// LastUse and SteadyClock are passed to the CA controller.
+	LastUse     func(context.Context, *x509.Certificate) (time.Time, error)
+	SteadyClock clock.PassiveClock
 }
 
 // addAuthorities adds the controller that publishes and rotates the CAs, and lets this replica sign CertificateIssuances. In the
@@ -79,7 +90,7 @@ func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(st
 		config.Serve(&issuance.Signers{Current: c.signers.current.Load, Refresh: c.signers.Refresh, AutoApprove: c.approves})
 	}
 	if config.Manage != nil {
-		config.Manage(c.signers)
+		config.Manage(c.signers, c.signers.notify)
 	}
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err
@@ -91,6 +102,10 @@ func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(st
 	controller.TrustBundles = certificatesclient.New(certificates).ClusterTrustBundles()
 	controller.Catalog, controller.Store, controller.Changed = config.Catalog, c.signers, c.signers.subscribe()
 	controller.Clock, controller.FileKeyID = c.signers.clock(), c.signers.fileKeyID
+	controller.LastUse, controller.SteadyClock, controller.Problem = config.LastUse, config.SteadyClock, c.signers.fileProblem
+	if config.ListenerProblem != nil {
+		controller.Problem = func(name string) error { return errors.Join(c.signers.fileProblem(name), config.ListenerProblem(name)) }
+	}
 	c.controllers = append(c.controllers, func(ctx context.Context, _ record.EventBroadcaster) { controller.Run(ctx) })
 	return nil
 }

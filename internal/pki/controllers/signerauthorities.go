@@ -48,6 +48,8 @@ type opened struct {
 	stored []string
 	// fileCAs holds what the files of each CA contain. That can differ from its Active key.
 	fileCAs map[string]certgen.CA
+	// rejectedFiles says why it differs, if the files have failed a check.
+	rejectedFiles map[string]error
 }
 
 // open loads the signers of a configuration and the key ring of each CA. Unless readFiles is set, it reuses what the CA files
@@ -77,10 +79,11 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 		return o, err
 	}
 	active, differs := map[string]certgen.CA{}, false
-	for name, ring := range o.rings {
+	for _, authority := range config.Authorities {
+		name, ring := authority.Name, o.rings[authority.Name]
 		ring.Keys = slices.Clone(ring.Keys)
 		for i := range ring.Keys {
-			ring.Keys[i].CA = s.programs.Bind(ctx, ring.Keys[i].CA)
+			ring.Keys[i].CA = s.programs.Bind(ctx, ring.Keys[i].CA, authority.ExternalKey)
 		}
 		chain, key := o.signers.AuthorityKey(name)
 		o.rings[name], active[name] = ring, ring.Active().CA
@@ -118,15 +121,21 @@ func (s *signerLoader) signingOptions(given map[string]certgen.CA) signing.Optio
 
 // loadRings completes o. It returns the writes that bring the store up to date with the configuration.
 func (s *signerLoader) loadRings(ctx context.Context, config *apissigners.Configuration, o *opened) (writes []func() error, _ error) {
-	o.rings, o.fileCAs = map[string]keyring.Ring{}, map[string]certgen.CA{}
+	o.rings, o.fileCAs, o.rejectedFiles = map[string]keyring.Ring{}, map[string]certgen.CA{}, map[string]error{}
+	check := func(authority cacontroller.Authority, key keyring.Key) error {
+		return s.checkNewKey(ctx, config, o.signers, authority, key)
+	}
 	for _, authority := range cacontroller.Describe(config, nil)[1:] {
 		var loaded certgen.CA
 		loaded.Chain, loaded.Signer = o.signers.AuthorityKey(authority.Name)
-		load := s.generatedRing
+		var result loadedRing
+		var err error
 		if authority.FromFiles() {
-			load, o.fileCAs[authority.Name] = s.providedRing, loaded
+			o.fileCAs[authority.Name] = loaded
+			result, err = s.providedRing(ctx, authority, loaded, check)
+		} else {
+			result, err = s.generatedRing(ctx, authority, loaded)
 		}
-		result, err := load(ctx, authority, loaded)
 		if authority.Config.ExternalKey != nil && !s.programs.Enabled() {
 			err = errors.New("externalKey needs the server's --key-program-dir")
 		}
@@ -134,6 +143,9 @@ func (s *signerLoader) loadRings(ctx context.Context, config *apissigners.Config
 			return nil, fmt.Errorf("authority %q: %w", authority.Name, err)
 		}
 		o.rings[authority.Name] = result.Ring
+		if result.rejected != nil {
+			o.rejectedFiles[authority.Name] = result.rejected
+		}
 		if result.stored {
 			o.stored = append(o.stored, authority.Name)
 		}
@@ -149,6 +161,8 @@ type loadedRing struct {
 	keyring.Ring
 	stored bool
 	write  func() error
+	// rejected is why the ring lacks the CA's changed files.
+	rejected error
 }
 
 func (s *signerLoader) generatedRing(ctx context.Context, authority cacontroller.Authority, loaded certgen.CA) (loadedRing, error) {
@@ -197,7 +211,7 @@ func (s *signerLoader) Update(ctx context.Context, authority string, ring keyrin
 	if current, _ := s.catalog.Get(authority); current.Ring.Revision != ring.Revision-1 {
 		return keyring.ErrConflict
 	}
-	if err := s.checkUsable(ctx, authority, ring); err != nil {
+	if err := s.checkImported(ctx, authority, ring); err != nil {
 		return err
 	}
 	if err := s.store.Update(ctx, authority, ring); err != nil {

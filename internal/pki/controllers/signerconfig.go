@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
@@ -27,6 +28,7 @@ import (
 
 const (
 	expiryCheckPeriod = 12 * time.Hour
+	fileRetryPeriod   = 15 * time.Second
 	// maxOpenAttempts allows for a change that is stored and read back, and for a replica that does the same.
 	maxOpenAttempts = 4
 )
@@ -45,6 +47,8 @@ type signerLoader struct {
 	catalog     *cacontroller.Catalog
 	subscribers []chan struct{}
 	programs    *keyprogram.Programs
+	// tryListeners is AuthoritiesConfig.TryListeners.
+	tryListeners func(*signing.Signers, string) error
 
 	current atomic.Pointer[signing.Signers]
 	// mu serializes reloads and guards the fields below.
@@ -53,8 +57,9 @@ type signerLoader struct {
 	config *apissigners.Configuration
 	files  map[string][]byte
 	stale  bool
-	// fileCAs holds what the files of each CA contained.
-	fileCAs map[string]certgen.CA
+	// fileCAs holds what the files of each CA contained, and rejectedFiles why some of them are not in use.
+	fileCAs       map[string]certgen.CA
+	rejectedFiles map[string]error
 }
 
 // subscribe returns a channel that is signaled after each reload. Call it before Run.
@@ -128,6 +133,7 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 	s.current.Store(o.signers)
 	certificaterequests.GlobalMetrics().InitSigners(o.signers)
 	s.config, s.files, s.fileCAs = config, files, o.fileCAs
+	s.setRejectedFiles(ctx, o.rejectedFiles)
 	s.notify()
 	return nil
 }
@@ -150,6 +156,7 @@ func (s *signerLoader) Run(ctx context.Context) {
 		}
 	})
 	wg.Go(func() { s.pollCAs(ctx) })
+	wg.Go(func() { wait.UntilWithContext(ctx, s.retryRejectedFiles, fileRetryPeriod) })
 	// A signal updates the CA's status, and retries the CSRs that have waited for a device.
 	wg.Go(func() { s.programs.Monitor(ctx, s.externalKeys, s.notify) })
 	defer wg.Wait()

@@ -4,9 +4,8 @@
 package controllers
 
 import (
-	"cmp"
 	"context"
-	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -21,20 +20,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// checkUsable fails if the configuration would be invalid once a ring's keys sign. The caller holds mu.
-func (s *signerLoader) checkUsable(ctx context.Context, name string, ring keyring.Ring) error {
-	given := map[string]certgen.CA{}
-	for _, authority := range s.catalog.All() {
-		given[authority.Name] = authority.Ring.Active().CA
-	}
+var errGrantsLogins = errors.New("the server trusts this root for client authentication, so the CA's client certificates would become logins, " +
+	`also when they renew themselves, and ACME would stop issuing them; if you intend that, use "ca import --allow-logins", or add another authority`)
+
+// checkImported checks each imported key that is new in a ring, or that starts to sign. The caller holds mu.
+func (s *signerLoader) checkImported(ctx context.Context, name string, ring keyring.Ring) error {
 	current, _ := s.catalog.Get(name)
 	for _, key := range ring.Keys {
 		old, known := current.Ring.Key(key.ID())
 		isNew := !known || old.Phase != key.Phase || !old.Equal(key.CA)
-		given[name] = key.CA
 		if isNew && key.Source == keyring.Imported && key.Phase != keyring.Retiring {
-			_, err := signing.New(klog.NewContext(ctx, logr.Discard()), s.config, s.signingOptions(given))
-			if err = cmp.Or(err, checkPurposes(s.config, name, key.Chain)); err != nil {
+			if err := s.checkNewKey(ctx, s.config, s.current.Load(), current, key); err != nil {
 				return fmt.Errorf("%w: %w", cacontroller.ErrUnusable, err)
 			}
 		}
@@ -42,24 +38,41 @@ func (s *signerLoader) checkUsable(ctx context.Context, name string, ring keyrin
 	return nil
 }
 
-// checkPurposes fails if the extended key usages in a chain would make a TLS signer refuse every request.
-func checkPurposes(config *apissigners.Configuration, authority string, chain []*x509.Certificate) error {
-	tlsPurposes := map[certificatesv1.KeyUsage]x509.ExtKeyUsage{
-		certificatesv1.UsageServerAuth: x509.ExtKeyUsageServerAuth, certificatesv1.UsageClientAuth: x509.ExtKeyUsageClientAuth,
+// checkNewKey fails unless a key can take over from the Active key of a CA. Every key that the server did not generate passes
+// it before it replaces another. others has the remaining CAs of the configuration.
+func (s *signerLoader) checkNewKey(
+	ctx context.Context, config *apissigners.Configuration, others *signing.Signers, authority cacontroller.Authority, key keyring.Key,
+) error {
+	if err := authority.CheckChain(key, s.clock().Now()); err != nil {
+		return err
 	}
-	for _, signer := range apissigners.WithDefaults(config).Signers {
-		var purposes []x509.ExtKeyUsage
-		for _, usage := range signer.Usages {
-			if purpose, found := tlsPurposes[usage]; found && signer.Authority == authority {
-				purposes = append(purposes, purpose)
-			}
-		}
-		for _, ca := range chain {
-			allowed := func(purpose x509.ExtKeyUsage) bool { return slices.Contains(ca.ExtKeyUsage, purpose) }
-			if len(purposes) > 0 && len(ca.ExtKeyUsage)+len(ca.UnknownExtKeyUsage) > 0 && !slices.ContainsFunc(purposes, allowed) {
-				return fmt.Errorf("the extended key usages of %q allow none of the purposes of signer %s: %v", ca.Subject, signer.SignerName, purposes)
-			}
-		}
+	given := map[string]certgen.CA{}
+	for _, other := range config.Authorities {
+		chain, signer := others.AuthorityKey(other.Name)
+		given[other.Name] = certgen.CA{Chain: chain, Signer: signer}
 	}
-	return nil
+	given[authority.Name] = s.programs.BindForTrial(ctx, key.CA, authority.Config.ExternalKey)
+	candidate, err := signing.New(klog.NewContext(ctx, logr.Discard()), config, s.signingOptions(given))
+	if err != nil {
+		return err
+	}
+	addsLogins := candidate.GrantsLogins(key.Chain) && !candidate.GrantsLogins(authority.Ring.Active().Chain)
+	if addsLogins && !key.AllowLogins && signsForClients(config, authority.Name) {
+		return errGrantsLogins
+	}
+	if err := candidate.Try(authority.Name); err != nil {
+		return fmt.Errorf("a trial certificate failed: %w", err)
+	}
+	if s.tryListeners == nil {
+		return nil
+	}
+	return s.tryListeners(candidate, authority.Name)
+}
+
+// signsForClients reports whether a CA issues client certificates. Those of the Kubernetes signers are meant to be logins.
+func signsForClients(config *apissigners.Configuration, authority string) bool {
+	return slices.ContainsFunc(apissigners.WithDefaults(config).Signers, func(signer apissigners.Signer) bool {
+		forClients := slices.Contains(signer.Usages, certificatesv1.UsageClientAuth) || slices.Contains(signer.Usages, certificatesv1.UsageAny)
+		return signer.Authority == authority && forClients && !apissigners.IsKubernetes(signer.SignerName)
+	})
 }

@@ -47,8 +47,8 @@ type holder struct {
 	secret *enrollauth.Token
 	proof  *enrollauth.Proof
 	err    error
-	// issuerKeyID identifies the CA key that signed the certificate of a proof.
-	issuerKeyID string
+	// issuer is the CA key that signed the certificate of a proof.
+	issuer keyring.Key
 	// Filter sets the remaining fields, once it has found that the credential is still valid. A used token has all three.
 	token       *pkiv1alpha1.EnrollmentToken
 	record      *pkiv1alpha1.IssuedCertificate
@@ -125,7 +125,7 @@ func (s *Service) authenticateProof(r *http.Request, bearer string) (*holder, er
 		return nil, fmt.Errorf("self-renewal: %w", err)
 	}
 	name := certificateUserPrefix + certid.Serial(proof.Certificate.SerialNumber)
-	return &holder{DefaultInfo: user.DefaultInfo{Name: name}, proof: &proof, issuerKeyID: issuer.ID()}, nil
+	return &holder{DefaultInfo: user.DefaultInfo{Name: name}, proof: &proof, issuer: issuer}, nil
 }
 
 // Authorizer alone decides the requests of holders, and passes those of other users to next.
@@ -207,10 +207,10 @@ func (s *Service) stillValid(ctx context.Context, h *holder) bool {
 	if h.token != nil {
 		token, err := s.getToken(ctx, *h.secret, "0")
 		// Once the token is used, a new watch must check its certificate.
-		return err == nil && s.checkUnexpired(token) == nil && (token.Status.UseTime == nil || h.record != nil)
+		return err == nil && s.check(s.State.Cached(), tokenFacts(token)) == nil && (token.Status.UseTime == nil || h.record != nil)
 	}
 	return slices.ContainsFunc(s.Catalog.All(), func(authority cacontroller.Authority) bool {
-		return slices.ContainsFunc(authority.Ring.Keys, func(key keyring.Key) bool { return key.ID() == h.issuerKeyID })
+		return authority.Ring.Has(h.issuer.ID())
 	})
 }
 

@@ -14,18 +14,17 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // renewableRecord returns the record of a proof's certificate, if that certificate may renew itself now.
@@ -36,57 +35,26 @@ func (s *Service) renewableRecord(ctx context.Context, proof enrollauth.Proof) (
 	}
 	certificate := proof.Certificate
 	record, err := s.Records.Find(ctx, certificate)
-	if err == nil {
-		err = s.Revocations.Confirm(ctx)
+	if err != nil {
+		return nil, unavailable(err)
 	}
+	if record == nil {
+		if record, err = s.recoverRecord(ctx, certificate); err != nil {
+			return nil, err
+		}
+	}
+	view, err := s.State.Current(ctx)
 	if err != nil {
 		return nil, unavailable(err)
 	}
 	if err := s.checkCertificate(certificate, record); err != nil {
 		return nil, err
 	}
-	grant := record.Spec.SelfRenewal
-	if grant == nil || record.Spec.IssuedBy != user.APIServerUser || certificate.IsCA {
+	if record.Spec.SelfRenewal == nil || record.Spec.IssuedBy != user.APIServerUser || certificate.IsCA {
 		return nil, s.forbidden("certificate %s was not issued with the right to renew itself", record.Spec.SerialNumber)
 	}
-	if err := s.checkSignerRuns(ctx, record); err != nil {
-		return nil, err
-	}
-	if signer := s.FindSigner(record.Spec.SignerName); grant.Token == "" && (signer == nil || !signer.SelfRenewal()) {
-		return nil, s.forbidden("signer %q no longer allows self-renewal", record.Spec.SignerName)
-	}
-	return record, s.Hold.Check(ctx, record)
-}
-
-// checkCertificate fails if a certificate is past its grace period, is revoked or has no record. The caller must have
-// confirmed the revocations.
-func (s *Service) checkCertificate(certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
-	serial := certid.Serial(certificate.SerialNumber)
-	var signer *signing.Signer
-	var grace time.Duration
-	expiredFor := s.Clock.Now().Sub(certificate.NotAfter)
-	if expiredFor > 0 && record != nil && record.Spec.SelfRenewal != nil {
-		signer, grace = s.FindSigner(record.Spec.SignerName), signers.MaxRenewalGracePeriod
-		if signer != nil {
-			grace = signer.RenewalGracePeriod()
-		}
-	}
-	switch {
-	case expiredFor > grace:
-		return unauthorized("certificate %s expired at %s", serial, formatTime(certificate.NotAfter))
-	// The revocation of an expired certificate can be deleted, but its record keeps the time.
-	case s.Revocations.Lookup(certificate) != nil, expiredFor > 0 && record.Status.RevocationTime != nil:
-		return unauthorized("certificate %s is revoked", serial)
-	case s.Revocations.Compromised(certificate.PublicKey):
-		return unauthorized("the key of certificate %s is revoked", serial)
-	case record == nil:
-		return unauthorized("certificate %s has no record", serial)
-	case record.Spec.SelfRenewal != nil && s.Revocations.OriginRevoked(record.Spec.SelfRenewal.Origin):
-		return unauthorized("certificate %s is revoked together with an earlier or later renewal", serial)
-	case expiredFor > 0 && signer == nil: // it may have a grace period once it is back
-		return errMissingSigner(record.Spec.SignerName)
-	}
-	return nil
+	info, ok := request.RequestInfoFrom(ctx)
+	return record, s.check(view, s.seriesFacts(certificate, record, ok && info.Verb == "create"))
 }
 
 // renewalGrant yields a certificate that allows no more than the first one of its series.
@@ -94,8 +62,8 @@ type renewalGrant struct {
 	*Service
 	old    *x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
-	// issuerKeyID identifies the CA key that signed the old certificate.
-	issuerKeyID string
+	// issuer is the CA key that signed the old certificate.
+	issuer keyring.Key
 }
 
 func (g *renewalGrant) Requester() pkiv1alpha1.Requester { return g.record.Spec.SelfRenewal.Requester }
@@ -140,7 +108,7 @@ func (g *renewalGrant) checkOldNames(got names) error {
 // Complete compares the certificates themselves, because a signer can add to what was requested.
 func (g *renewalGrant) Complete(signed issuance.Signed) error {
 	certificate := signed.Certificate
-	ownCRL := hasOwnCRL(g.old, g.issuerKeyID) && !signed.Signer.CopiesExtension(oidCRLDistribution)
+	ownCRL := hasOwnCRL(g.old, g.issuer.ID()) && !signed.Signer.CopiesExtension(oidCRLDistribution)
 	switch {
 	case certificate.IsCA || gainsUsage(certificate, g.old):
 		return g.forbidden("a self-renewal cannot have a usage that the old certificate lacks")
@@ -148,6 +116,11 @@ func (g *renewalGrant) Complete(signed issuance.Signed) error {
 		return g.forbidden("a self-renewal must have the same extensions as the old certificate")
 	case certrecords.RequestedSeconds(certificate) > g.maxSeconds():
 		return g.forbidden("a self-renewal cannot have a longer lifetime than the first certificate, but the signer's minDuration is longer")
+	}
+	facts := g.certificateFacts(g.old, g.record)
+	facts.UnapprovedLogin = g.becomesLogin(g.issuer, signed)
+	if err := g.check(g.State.Cached(), facts); err != nil {
+		return err
 	}
 	inherited := *g.record.Spec.SelfRenewal
 	inherited.Renews, inherited.ExpirationSeconds = g.record.Spec.SerialNumber, g.maxSeconds()

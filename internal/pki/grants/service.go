@@ -19,7 +19,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -29,9 +28,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
@@ -52,7 +51,6 @@ type Revocations interface {
 	Compromised(key crypto.PublicKey) bool
 	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
 	OriginRevoked(origin string) bool
-	LoginRevoked(user.Info) bool
 }
 
 // Config configures a Service. All fields are required.
@@ -63,16 +61,19 @@ type Config struct {
 	Records         certrecords.Client
 	// RecordsWithName returns up to limit records that have one of the names.
 	RecordsWithName func(_ context.Context, subject string, sans []string, limit int) ([]*pkiv1alpha1.IssuedCertificate, error)
+	RecordsWithKey  func(context.Context, *x509.Certificate) ([]*pkiv1alpha1.IssuedCertificate, error)
 	Revocations     Revocations
 	// EndWhen cancels a watch once invalid returns true or the revocations are out of date, until stop is called.
 	EndWhen func(ctx context.Context, invalid func() bool) (_ context.Context, stop func())
-	// Hold stops the renewal of certificates from before a restore.
-	Hold rollback.Hold
+	State   *grantstate.Server
+	// GrantsLogins reports whether client certificates from the CA with a chain may log in.
+	GrantsLogins func(chain []*x509.Certificate) bool
 	// FindSigner returns nil for a signer that this server does not run.
 	FindSigner func(name string) *signing.Signer
 	// SingleReplica is true if no other process can change a CA.
 	SingleReplica bool
-	Clock         clock.PassiveClock
+	// SteadyClock decides when expired tokens are deleted.
+	Clock, SteadyClock clock.PassiveClock
 }
 
 // Service authenticates and authorizes the holders of tokens and certificates, and limits what they are issued.
@@ -105,7 +106,7 @@ func (s *Service) Endpoint(generated *tokenstorage.REST, authorities rest.Getter
 	if config.AdmissionControl != nil {
 		config.AdmissionControl = admission.NewChainHandler(lifetimePlugin{s}, config.AdmissionControl)
 	}
-	return &tokenEndpoint{REST: generated, check: s.checkNewToken}
+	return &tokenEndpoint{REST: generated, check: s.checkNewToken, setStates: s.setStates}
 }
 
 // Find implements issuance.Grants.
@@ -116,7 +117,7 @@ func (s *Service) Find(ctx context.Context) (issuance.Grant, error) {
 	case h.token != nil:
 		return &tokenGrant{Service: s, token: h.token}, nil
 	case h.record != nil:
-		return &renewalGrant{Service: s, old: h.certificate, record: h.record, issuerKeyID: h.issuerKeyID}, nil
+		return &renewalGrant{Service: s, old: h.certificate, record: h.record, issuer: h.issuer}, nil
 	}
 	return nil, errors.New("the credential has not been checked")
 }

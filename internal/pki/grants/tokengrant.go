@@ -5,7 +5,6 @@ package grants
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -18,7 +17,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
@@ -104,15 +102,12 @@ func (g *tokenGrant) Check(ctx context.Context, spec certificatesv1.CertificateS
 	if !isSubset(spec.Usages, allowed.Usages) {
 		return g.forbidden("the token allows only the usages %q", allowed.Usages)
 	}
-	creator := issuance.UserOf(g.Requester())
-	decision, _, err := g.authorizer.Authorize(ctx, issuance.Creation(creator, g.Group, tokensResource))
-	if decision == authorizer.DecisionNoOpinion && err != nil {
-		return fmt.Errorf("checking the permissions of the token's creator: %w", err)
-	} else if decision != authorizer.DecisionAllow {
-		return g.forbidden("the token's creator, %q, may no longer create tokens", creator.GetName())
+	facts, err := g.allTokenFacts(ctx, g.token, g.permissions())
+	if err != nil {
+		return err
 	}
-	if lacks, err := issuance.MayApprove(ctx, g.authorizer, creator, g.CSRGroup, allowed.SignerName); lacks != "" {
-		return cmp.Or(err, g.forbidden("the token's creator has lost a permission: %s", lacks))
+	if err := g.check(g.State.Cached(), facts); err != nil {
+		return err
 	}
 	request, err := certificates.ParseRequest(spec.Request)
 	if err != nil {
@@ -141,7 +136,7 @@ func (g *tokenGrant) Complete(signed issuance.Signed) error {
 		return g.forbidden("the signer's minDuration exceeds the lifetime that the token allows, %s", seconds(*limit))
 	}
 	if allowed.SelfRenewal {
-		certrecords.AllowSelfRenewal(signed.Record, certificate, signed.CSR)
+		certrecords.AllowSelfRenewal(signed.Record, certificate, signed.CSR, signed.Signer.Lifetime(nil))
 		signed.Record.Spec.SelfRenewal.Token = g.token.Name
 	}
 	return nil
@@ -151,8 +146,8 @@ func (g *tokenGrant) Complete(signed issuance.Signed) error {
 // known. That continues if the client goes away.
 func (g *tokenGrant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) (err error) {
 	// The check of the certificate's key has just confirmed the revocations.
-	if creator := issuance.UserOf(g.Requester()); g.Revocations.LoginRevoked(creator) {
-		return g.forbidden("the token was created with a login that is now revoked, by %q", creator.GetName())
+	if err := g.check(g.State.Cached(), tokenFacts(g.token)); err != nil {
+		return err
 	}
 	for attempt := range commitAttempts {
 		err = g.use(context.WithoutCancel(serveruser.Context(ctx)), record.Spec.SerialNumber)
@@ -185,7 +180,7 @@ func (g *tokenGrant) use(ctx context.Context, serial string) error {
 			return nil, errUsed(token)
 		}
 		token.Status.UseTime, token.Status.SerialNumber = new(metav1.NewTime(g.Clock.Now())), serial
-		return token, g.checkUnexpired(token)
+		return token, g.check(g.State.Cached(), tokenFacts(token))
 	}
 	_, _, err := g.tokens.Update(ctx, g.token.Name, rest.DefaultUpdatedObjectInfo(nil, mark), nil, nil, false, &metav1.UpdateOptions{})
 	if apierrors.IsNotFound(err) {

@@ -27,9 +27,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -59,6 +57,28 @@ func RefuseTokens(generated *tokenstorage.REST) rest.Storage {
 type tokenEndpoint struct {
 	*tokenstorage.REST
 	check func(context.Context, *pkiv1alpha1.EnrollmentToken) error
+	// setStates is nil on a server that has no tokens.
+	setStates func(context.Context, []pkiv1alpha1.EnrollmentToken)
+}
+
+// Get implements rest.Getter.
+func (e *tokenEndpoint) Get(ctx context.Context, name string, options *metav1.GetOptions) (runtime.Object, error) {
+	obj, err := e.REST.Get(ctx, name, options)
+	if err != nil || e.setStates == nil {
+		return obj, err
+	}
+	tokens := []pkiv1alpha1.EnrollmentToken{*obj.(*pkiv1alpha1.EnrollmentToken)}
+	e.setStates(ctx, tokens)
+	return &tokens[0], nil
+}
+
+// List implements rest.Lister.
+func (e *tokenEndpoint) List(ctx context.Context, options *metainternalversion.ListOptions) (runtime.Object, error) {
+	list, err := e.REST.List(ctx, options)
+	if err == nil && e.setStates != nil {
+		e.setStates(ctx, list.(*pkiv1alpha1.EnrollmentTokenList).Items)
+	}
+	return list, err
 }
 
 // Create implements rest.Creater.
@@ -87,10 +107,7 @@ func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.Enrollme
 	spec, path := token.Spec, field.NewPath("spec")
 	certrecords.AuditNames(ctx, spec.SignerName, spec.Subject, spec.SubjectAltNames)
 	creator, _ := request.UserFrom(ctx) // every request has one after authentication
-	lacks, err := issuance.MayApprove(ctx, s.authorizer, creator, s.CSRGroup, spec.SignerName)
-	if lacks == "" {
-		lacks, err = issuance.Denial(ctx, s.authorizer, creator, s.CSRGroup, s.Group)
-	}
+	lacks, err := s.permissions().Lacked(ctx, creator, spec.SignerName)
 	if err != nil {
 		return apierrors.NewServiceUnavailable(err.Error())
 	} else if lacks != "" {
@@ -158,7 +175,7 @@ func (s *Service) getToken(ctx context.Context, secret enrollauth.Token, resourc
 	return nil, errUnknownToken
 }
 
-// validToken reads a token from etcd, and fails if it was deleted, has expired or predates a replacement. It may have been used.
+// validToken reads a token from etcd, and fails unless it is active. It may have been used.
 func (s *Service) validToken(ctx context.Context, secret enrollauth.Token) (*pkiv1alpha1.EnrollmentToken, error) {
 	token, err := s.getToken(ctx, secret, "")
 	if errors.Is(err, errUnknownToken) {
@@ -166,18 +183,11 @@ func (s *Service) validToken(ctx context.Context, secret enrollauth.Token) (*pki
 	} else if err != nil {
 		return nil, unavailable(err)
 	}
-	// The leaked key may have created the token, and its creator's group would still allow everything.
-	if id := s.Catalog.Own().Replacement; id != "" && token.Annotations[keyring.ReplacementAnnotation] != id {
-		return nil, unauthorized("the enrollment token is from before the server's CA was replaced")
+	view, err := s.State.Current(ctx)
+	if err != nil {
+		return nil, unavailable(err)
 	}
-	return token, s.checkUnexpired(token)
-}
-
-func (s *Service) checkUnexpired(token *pkiv1alpha1.EnrollmentToken) error {
-	if expiry := token.Spec.ExpirationTime.Time; !s.Clock.Now().Before(expiry) {
-		return unauthorized("the enrollment token expired at %s", formatTime(expiry))
-	}
-	return nil
+	return token, s.check(view, tokenFacts(token))
 }
 
 // Run deletes expired tokens until ctx is done. Call it after Endpoint. Deletion is idempotent, so every replica does it.
@@ -186,7 +196,7 @@ func (s *Service) Run(ctx context.Context) {
 		if !sleep.For(ctx, cleanupPeriod) {
 			return
 		}
-		if err := deleteExpired(serveruser.Context(ctx), s.tokens, s.Clock.Now()); err != nil && ctx.Err() == nil {
+		if err := deleteExpired(serveruser.Context(ctx), s.tokens, s.SteadyClock.Now()); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete expired enrollment tokens; will retry")
 		}
 	}

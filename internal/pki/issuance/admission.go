@@ -52,6 +52,11 @@ func (c Admission) validate(ctx context.Context, a admission.Attributes) error {
 // admitCreate returns the CSR as the server would have stored it.
 func (a *attempt) admitCreate(ctx context.Context) (*certificatesv1.CertificateSigningRequest, error) {
 	validated := certificateissuance.CSR(a.request).DeepCopy()
+	if editor, ok := a.grant.(RequestEditor); ok {
+		// Validation has checked the signature. The guards must see the names that the certificate will have.
+		a.edited = editor.EditedRequest()
+		a.request.Spec.Request = bytes.Clone(a.edited)
+	}
 	if a.grant != nil {
 		// Admission has seen the CertificateIssuance only as a request of the grant's holder.
 		issuance := write{by: a.requester, kind: a.pkiKind("CertificateIssuance"), resource: issuanceResource, name: a.request.Name, object: a.request}
@@ -61,8 +66,12 @@ func (a *attempt) admitCreate(ctx context.Context) (*certificatesv1.CertificateS
 	}
 	csr := certificateissuance.CSR(a.request).DeepCopy()
 	return csr, a.admit(ctx, a.csrWrite(a.requester, "", csr, nil), &csr.Spec.ExpirationSeconds, func() error {
-		if !reflect.DeepEqual(csr.Spec, validated.Spec) {
-			if err := certificateissuance.ValidateCSR(ctx, a.request.Name, csr); err != nil {
+		admitted := *csr
+		if a.edited != nil && bytes.Equal(csr.Spec.Request, a.edited) {
+			admitted.Spec.Request = validated.Spec.Request
+		}
+		if !reflect.DeepEqual(admitted.Spec, validated.Spec) {
+			if err := certificateissuance.ValidateCSR(ctx, a.request.Name, &admitted); err != nil {
 				return err
 			}
 		}

@@ -122,3 +122,51 @@ func (a *attempt) matchRule(ctx context.Context, csr *certificatesv1.Certificate
 	}
 	return "no approval rule of signer " + a.signer.Name() + " matches" + verdict.Explanation(), err
 }
+
+// Permissions finds what the creators of tokens or ACME credentials lack. It caches its results, so use it for one request.
+type Permissions struct {
+	Authorizer authorizer.UnconditionalAuthorizer
+	// Resource is that of the tokens or credentials.
+	Group, CSRGroup, Resource string
+
+	cache map[string]string
+}
+
+// Lacked says why a user may not create a grant for a signer, or returns "".
+func (p *Permissions) Lacked(ctx context.Context, creator user.Info, signerName string) (string, error) {
+	key := fmt.Sprintf("%q %q %q %q %q", signerName, creator.GetName(), creator.GetUID(), creator.GetGroups(), creator.GetExtra())
+	if lacks, found := p.cache[key]; found {
+		return lacks, nil
+	}
+	lacks, err := p.check(ctx, creator, signerName)
+	if err != nil {
+		return "", err
+	}
+	if p.cache == nil {
+		p.cache = map[string]string{}
+	}
+	p.cache[key] = lacks
+	return lacks, nil
+}
+
+// Lost is like Lacked, for the creator of an existing grant.
+func (p *Permissions) Lost(ctx context.Context, creator pkiv1alpha1.Requester, signerName string) (string, error) {
+	lacks, err := p.Lacked(ctx, UserOf(creator), signerName)
+	if lacks == "" {
+		return "", err
+	}
+	return "its creator has lost a permission: " + lacks, nil
+}
+
+func (p *Permissions) check(ctx context.Context, creator user.Info, signerName string) (string, error) {
+	decision, _, err := p.Authorizer.Authorize(ctx, Creation(creator, p.Group, p.Resource))
+	if decision == authorizer.DecisionNoOpinion && err != nil {
+		return "", fmt.Errorf("checking whether user %q may create %s: %w", creator.GetName(), p.Resource, err)
+	} else if decision != authorizer.DecisionAllow {
+		return fmt.Sprintf("user %q may not create %s", creator.GetName(), p.Resource), nil
+	}
+	if lacks, err := MayApprove(ctx, p.Authorizer, creator, p.CSRGroup, signerName); lacks != "" {
+		return lacks, err
+	}
+	return Denial(ctx, p.Authorizer, creator, p.CSRGroup, p.Group)
+}

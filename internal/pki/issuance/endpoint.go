@@ -99,6 +99,8 @@ type attempt struct {
 	signer    *signing.Signer
 	rule      string
 	result    signing.Result
+	// edited is the request with the names that a grant has chosen, or nil. Its signature does not match.
+	edited []byte
 	// repeated is true if the response has the certificate of an earlier request.
 	repeated bool
 }
@@ -128,7 +130,10 @@ func (a *attempt) run(ctx context.Context) error {
 	if err := a.sign(ctx, csr); err != nil {
 		return err
 	}
-	record := certrecords.Direct(a.result.Certificate, csr, a.request.Name, a.signer.SelfRenewal())
+	record := certrecords.Direct(a.result.Certificate, csr, a.request.Name)
+	if a.signer.SelfRenewal() {
+		certrecords.AllowSelfRenewal(record, a.result.Certificate, csr, a.signer.Lifetime(nil))
+	}
 	if a.grant != nil {
 		if err := a.grant.Complete(Signed{CSR: csr, Signer: a.signer, Certificate: a.result.Certificate, Record: record}); err != nil {
 			return err
@@ -235,10 +240,14 @@ func UserOf(r pkiv1alpha1.Requester) user.Info {
 }
 
 func (a *attempt) sign(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) (err error) {
+	signer := a.signer
+	if a.edited != nil {
+		signer = signer.WithVerifiedRequest(a.edited)
+	}
 	if a.dryRun {
-		a.result, err = a.signer.DryRun(csr)
+		a.result, err = signer.DryRun(csr)
 	} else {
-		a.result, err = a.signer.Issue(csr)
+		a.result, err = signer.Issue(csr)
 	}
 	if err != nil {
 		return err

@@ -40,6 +40,12 @@ type Grant interface {
 	Commit(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error
 }
 
+// RequestEditor is a Grant whose protocol decides the names, so that spec.request only has to prove the key.
+type RequestEditor interface {
+	// EditedRequest returns spec.request with those names, and the same key.
+	EditedRequest() []byte
+}
+
 type grantKey struct{}
 
 // WithGrant returns a context in which the endpoint applies a grant that the caller has already authenticated.

@@ -5,6 +5,7 @@ package issuance
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"time"
@@ -41,6 +42,11 @@ func (s *Signers) Find(name string) *signing.Signer {
 		return nil
 	}
 	return s.Current().Find(name)
+}
+
+// GrantsLogins reports whether client certificates from the CA with a chain may log in. The receiver may be nil.
+func (s *Signers) GrantsLogins(chain []*x509.Certificate) bool {
+	return s != nil && s.Current().GrantsLogins(chain)
 }
 
 // refresh calls Refresh, and returns early if ctx is done. Concurrent requests share one call, so none of them can cancel it.

@@ -6,10 +6,10 @@ package keyprogram
 import (
 	"context"
 	"crypto"
-	"crypto/ed25519"
-	"crypto/sha256"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,9 +17,11 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 const (
@@ -43,6 +45,8 @@ type Programs struct {
 
 	mu      sync.Mutex
 	devices map[string]*device
+	// logins maps each key's signers.ExternalKey to its *login.
+	logins sync.Map
 }
 
 // New returns the programs in dir. If dir is empty, every external key is unavailable.
@@ -56,26 +60,40 @@ func New(dir string) *Programs {
 func (p *Programs) Enabled() bool { return p.dir != "" }
 
 // Bind returns the CA with an external key that can sign. Monitor must then cover that key. Other CAs are unchanged.
-func (p *Programs) Bind(ctx context.Context, ca certgen.CA) certgen.CA {
+// configured is the CA's entry in the signers configuration, or nil.
+func (p *Programs) Bind(ctx context.Context, ca certgen.CA, configured *signers.ExternalKey) certgen.CA {
 	if ca.External() == nil {
 		return ca
 	}
 	key := *ca.External()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	id := fmt.Sprintf("%s %q %q", ca.ID(), key.Program, key.Name)
+	id := fmt.Sprintf("%s %q %q %q", ca.ID(), key.Program, key.Name, ptr.Deref(configured, signers.ExternalKey{}))
 	if p.devices[id] == nil {
-		p.devices[id] = p.newDevice(ctx, ca.External())
+		p.devices[id] = p.newDevice(ctx, ca.External(), configured)
 	}
 	key.Device, ca.Signer = p.devices[id], &key
 	return ca
+}
+
+// BindForTrial is like Bind, for a key that is not monitored. The result knows nothing of earlier failures.
+func (p *Programs) BindForTrial(ctx context.Context, ca certgen.CA, configured *signers.ExternalKey) certgen.CA {
+	if ca.External() == nil {
+		return ca
+	}
+	key := *ca.External()
+	key.Device = p.newDevice(ctx, ca.External(), configured)
+	return certgen.CA{Chain: ca.Chain, Signer: &key}
 }
 
 // device is the state of one key. After a failure it refuses to sign at once, until a probe succeeds. So no request
 // waits for a device that is known to be unavailable.
 type device struct {
 	programs *Programs
-	key      *certgen.ExternalKey
+	// key starts as the stored reference. relocate can replace it with one from the configuration.
+	key        atomic.Pointer[certgen.ExternalKey]
+	configured *signers.ExternalKey
+	firstProbe sync.Once
 	// ctx has the logger. It is never canceled, because requests in flight sign during shutdown.
 	ctx     context.Context
 	running chan struct{}
@@ -87,9 +105,31 @@ type device struct {
 	lastCall time.Time
 }
 
-func (p *Programs) newDevice(ctx context.Context, key *certgen.ExternalKey) *device {
-	return &device{programs: p, key: key, ctx: context.WithoutCancel(ctx), running: make(chan struct{}, maxRunning)}
+func (p *Programs) newDevice(ctx context.Context, key *certgen.ExternalKey, configured *signers.ExternalKey) *device {
+	d := &device{programs: p, configured: configured, ctx: context.WithoutCancel(ctx), running: make(chan struct{}, maxRunning)}
+	d.key.Store(key)
+	return d
 }
+
+// relocate follows a renamed program or key. The configuration can also name the CA's next key, so the public key decides.
+func (d *device) relocate(ctx context.Context) {
+	key := d.key.Load()
+	if d.configured == nil {
+		return
+	}
+	for _, name := range slices.Compact([]string{d.configured.Name, key.Name}) {
+		if d.configured.Program == key.Program && name == key.Name {
+			return
+		}
+		public, err := d.programs.publicKey(ctx, d.configured.Program, name)
+		if err == nil && public.(interface{ Equal(crypto.PublicKey) bool }).Equal(key.Public()) {
+			d.key.Store(certgen.NewExternalKey(d.configured.Program, name, public))
+			return
+		}
+	}
+}
+
+func (d *device) Program() string { return d.key.Load().Program }
 
 func (d *device) Err() error {
 	d.mu.Lock()
@@ -98,7 +138,7 @@ func (d *device) Err() error {
 }
 
 func (d *device) Sign(digest []byte, hash crypto.Hash) ([]byte, error) {
-	busy := func() error { return fmt.Errorf("too many requests wait for key program %s", d.key.Program) }
+	busy := func() error { return fmt.Errorf("too many requests wait for key program %s", d.Program()) }
 	calls := d.calls.Add(1)
 	defer d.calls.Add(-1)
 	if calls > maxRunning+maxWaiting {
@@ -120,7 +160,14 @@ func (d *device) Sign(digest []byte, hash crypto.Hash) ([]byte, error) {
 }
 
 func (d *device) call(ctx context.Context, digest []byte, hash crypto.Hash) ([]byte, error) {
-	signature, err := d.programs.sign(ctx, d.key, digest, hash)
+	key, began := d.key.Load(), time.Now()
+	signature, err := d.programs.sign(ctx, key, digest, hash)
+	if err != nil && time.Since(began) < d.programs.timeout {
+		d.relocate(ctx)
+		if moved := d.key.Load(); moved != key {
+			signature, err = d.programs.sign(ctx, moved, digest, hash)
+		}
+	}
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return nil, ctx.Err()
 	}
@@ -129,7 +176,7 @@ func (d *device) call(ctx context.Context, digest []byte, hash crypto.Hash) ([]b
 	if logger := klog.FromContext(ctx); err != nil && (d.err == nil || d.err.Error() != err.Error()) {
 		logger.Error(nil, "An external CA key is unavailable; will retry", "cause", Describe(err))
 	} else if err == nil && d.err != nil {
-		logger.Info("An external CA key is available again", "program", d.key.Program)
+		logger.Info("An external CA key is available again", "program", d.Program())
 	}
 	d.err, d.lastCall = err, time.Now()
 	return signature, err
@@ -143,13 +190,27 @@ func (d *device) probeIsDue() bool {
 }
 
 func (d *device) probe(ctx context.Context) {
-	message := []byte(probeMessage)
-	if _, signsMessage := d.key.Public().(ed25519.PublicKey); signsMessage {
-		_, _ = d.call(ctx, message, 0) // Err has the result
-		return
+	d.firstProbe.Do(func() { d.relocate(ctx) })
+	input, hash := []byte(probeMessage), hashOf(d.key.Load().Public())
+	if hash != 0 {
+		digest := hash.New()
+		digest.Write(input)
+		input = digest.Sum(nil)
 	}
-	digest := sha256.Sum256(message)
-	_, _ = d.call(ctx, digest[:], crypto.SHA256)
+	_, _ = d.call(ctx, input, hash) // Err has the result
+}
+
+// hashOf returns the hash with which crypto/x509 signs for a key. A cloud KMS refuses any other.
+func hashOf(public crypto.PublicKey) crypto.Hash {
+	switch key := certgen.KeyTypeOf(public); {
+	case key.Algorithm == x509.Ed25519:
+		return 0
+	case key.Algorithm == x509.ECDSA && key.Bits == 384:
+		return crypto.SHA384
+	case key.Algorithm == x509.ECDSA && key.Bits == 521:
+		return crypto.SHA512
+	}
+	return crypto.SHA256
 }
 
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates

@@ -39,7 +39,7 @@ func selfSign(t *testing.T, p *Programs, program, name string) certgen.CA {
 	require.NoError(t, err)
 	ca.Signer, _, err = userfile.PrivateKey(reference)
 	require.NoError(t, err)
-	return p.Bind(t.Context(), ca)
+	return p.Bind(t.Context(), ca, nil)
 }
 
 func sign(ca certgen.CA) error {

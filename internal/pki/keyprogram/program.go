@@ -28,13 +28,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
-const maxOutputBytes = 16 << 10
-
 // Failure is an error of a key program.
 type Failure struct {
 	message string
 	// Stderr may hold secrets, so it is not part of the message, which reaches clients.
 	Stderr string
+	// refused is true if the program has exited with exitRefused.
+	refused bool
 }
 
 func (f *Failure) Error() string { return f.message }
@@ -47,14 +47,6 @@ func Describe(err error) string {
 	return err.Error()
 }
 
-// boundedBuffer discards what exceeds maxOutputBytes.
-type boundedBuffer struct{ content []byte }
-
-func (b *boundedBuffer) Write(p []byte) (int, error) {
-	b.content = append(b.content, p[:min(len(p), maxOutputBytes-len(b.content))]...)
-	return len(p), nil
-}
-
 // run returns the standard output of a program in p.dir.
 func (p *Programs) run(ctx context.Context, program string, input []byte, args ...string) ([]byte, error) {
 	switch {
@@ -63,31 +55,40 @@ func (p *Programs) run(ctx context.Context, program string, input []byte, args .
 	case !filepath.IsLocal(program) || strings.Contains(program, "/"): // stored references are not validated elsewhere
 		return nil, fmt.Errorf("key program %q is not a file name", program)
 	}
-	ctx, cancel := context.WithTimeout(ctx, p.timeout)
-	defer cancel()
-	var stdout, stderr boundedBuffer
 	// filepath.Join would reduce "./program" to a name that is searched in $PATH.
 	command := exec.CommandContext(ctx, p.dir+"/"+program, args...)
-	command.Stdin, command.Stdout, command.Stderr = bytes.NewReader(input), &stdout, &stderr
+	command.Stdin = bytes.NewReader(input)
 	// End the children of a script too.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
 	command.WaitDelay = time.Second
-	err := command.Run()
+	stdout, stderr, err := runWithOutput(command)
 	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 		err = pathErr.Err
 	} else if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		err = fmt.Errorf("no result within %s", p.timeout)
 	}
 	if err != nil {
-		return nil, &Failure{fmt.Sprintf("key program %s: %v", program, err), string(bytes.TrimSpace(stderr.content))}
+		return nil, &Failure{fmt.Sprintf("key program %s: %v", program, err), string(bytes.TrimSpace(stderr)), command.ProcessState.ExitCode() == exitRefused}
 	}
-	return stdout.content, nil
+	return stdout, nil
 }
 
-// Open asks a program for a public key, and returns a key that can sign.
+// Open asks a program for a public key, and returns a key that can sign. It is an administrator's request, so it also
+// ends a refusal.
 func (p *Programs) Open(ctx context.Context, program, name string) (*certgen.ExternalKey, error) {
-	output, err := p.run(ctx, program, nil, "public-key", name)
+	p.loginOf(program, name).refusal.Store(nil)
+	public, err := p.publicKey(ctx, program, name)
+	if err != nil {
+		return nil, err
+	}
+	opened := certgen.NewExternalKey(program, name, public)
+	opened.Device = p.newDevice(ctx, opened, nil)
+	return opened, nil
+}
+
+func (p *Programs) publicKey(ctx context.Context, program, name string) (crypto.PublicKey, error) {
+	output, err := p.runUnlessRefused(ctx, program, nil, "public-key", name)
 	if err != nil {
 		return nil, err
 	}
@@ -98,9 +99,7 @@ func (p *Programs) Open(ctx context.Context, program, name string) (*certgen.Ext
 	if err != nil || certgen.KeyTypeOf(public) == (certgen.KeyType{}) {
 		return nil, fmt.Errorf("key program %s did not print an RSA, ECDSA or Ed25519 public key in PEM or DER form", program)
 	}
-	key := certgen.NewExternalKey(program, name, public)
-	key.Device = p.newDevice(ctx, key)
-	return key, nil
+	return public, nil
 }
 
 // sign runs a program, and returns its signature only if that is valid.
@@ -109,7 +108,7 @@ func (p *Programs) sign(ctx context.Context, key *certgen.ExternalKey, digest []
 	if hash != 0 {
 		algorithm += "-" + strings.ReplaceAll(hash.String(), "-", "")
 	}
-	signature, err := p.run(ctx, key.Program, digest, "sign", key.Name, algorithm)
+	signature, err := p.runUnlessRefused(ctx, key.Program, digest, "sign", key.Name, algorithm)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ const (
 	batchSize  = 500
 	batchPause = 250 * time.Millisecond
 	// After startup, the cleaner deletes no revocations for maxRevocationDelay, or for Retention if that is shorter. This leaves
-	// time to correct a wrong system clock, which could make the revoked certificates look expired.
+	// time to correct a wrong system clock even if Clock has no earlier run to compare it with.
 	maxRevocationDelay = 24 * time.Hour
 )
 
@@ -62,21 +62,17 @@ type Cleaner struct {
 	// It returns false if the signer is not configured.
 	GracePeriod func(signerName string) (time.Duration, bool)
 	// Scan yields all records in order of name. It ends after an error.
-	Scan  func(context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error]
+	Scan func(context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error]
+	// Clock must ignore jumps of the system clock, because deletion cannot be undone.
 	Clock clock.PassiveClock
 }
 
 // Run cleans up periodically until ctx is done.
 func (c Cleaner) Run(ctx context.Context) {
-	started, startedAt := time.Now(), c.Clock.Now().Round(0)
+	started := time.Now()
 	period := min(max(c.Retention, minCleanupPeriod), maxCleanupPeriod)
 	for delay := min(period, firstCleanupDelay); sleep.For(ctx, wait.Jitter(delay, 0.1)); {
-		// Ignore forward jumps of the wall clock. They would make valid certificates look expired, and deletion cannot be undone.
-		uptime, now := time.Since(started), c.Clock.Now().Round(0)
-		if steady := startedAt.Add(uptime); steady.Before(now) {
-			now = steady
-		}
-		scanned, err := c.clean(ctx, now, uptime >= min(c.Retention, maxRevocationDelay))
+		scanned, err := c.clean(ctx, c.Clock.Now(), time.Since(started) >= min(c.Retention, maxRevocationDelay))
 		if err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
 		}

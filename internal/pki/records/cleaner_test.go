@@ -42,12 +42,11 @@ func TestCleanerKeepsRevocations(t *testing.T) {
 		jump = 1000 * 24 * time.Hour
 	)
 	for name, c := range map[string]struct {
-		offsetAtStart, offsetLater, runFor time.Duration
-		wantDeleted                        []string
+		offsetAtStart, runFor time.Duration
+		wantDeleted           []string
 	}{
 		"correct clock":          {runFor: 2 * day, wantDeleted: []string{"expired"}},
-		"clock jumps forward":    {offsetLater: jump, runFor: 2 * day, wantDeleted: []string{"expired"}},
-		"clock wrong at startup": {offsetAtStart: jump, offsetLater: jump, runFor: day / 2, wantDeleted: []string{}},
+		"clock wrong at startup": {offsetAtStart: jump, runFor: day / 2, wantDeleted: []string{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -59,7 +58,6 @@ func TestCleanerKeepsRevocations(t *testing.T) {
 				}
 				client, clock := fake.NewSimpleClientset(), &wallClock{}
 				clock.offset.Store(int64(c.offsetAtStart))
-				time.AfterFunc(time.Second, func() { clock.offset.Store(int64(c.offsetLater)) })
 				ctx, cancel := context.WithTimeout(t.Context(), c.runFor)
 				defer cancel()
 				cleaner := newCleaner(Client{API: client.PKIV1alpha1().IssuedCertificates()},

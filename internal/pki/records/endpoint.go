@@ -72,8 +72,10 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 	}
 	record := newRecord(certificates[0], csr, issuedBy)
 	// An external signer can store any certificate, so only the server's own signers grant self-renewal.
-	if allows := e.recorder.SelfRenewal; issuedBy == user.APIServerUser && allows != nil && allows(csr.Spec.SignerName) {
-		AllowSelfRenewal(record, certificates[0], csr)
+	if issuedBy == user.APIServerUser && e.recorder.SelfRenewal != nil {
+		if lifetime, allowed := e.recorder.SelfRenewal(csr.Spec.SignerName); allowed {
+			AllowSelfRenewal(record, certificates[0], csr, lifetime)
+		}
 	}
 	if err := e.recorder.Record(ctx, certificates[0], record, nil); err != nil {
 		// Always return 503. If an error such as NotFound were passed on, the client would assume that it refers to the CSR.

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -93,7 +94,7 @@ func TestRecordingGrantsSelfRenewal(t *testing.T) {
 		status := validatingEndpoint{csr: &certificatesv1.CertificateSigningRequest{}, old: &certificatesv1.CertificateSigningRequest{}}
 		status.csr.Spec.SignerName, status.csr.Status.Certificate = test.signer, userfile.EncodeCertificates(test.certificate)
 		_, _, err := WithRecording(status, Recorder{
-			Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return nil }, SelfRenewal: func(name string) bool { return name == "renewing" },
+			Records: c, CheckKey: func(context.Context, *x509.Certificate) error { return nil }, SelfRenewal: func(name string) (time.Duration, bool) { return 0, name == "renewing" },
 		}).Update(request.WithUser(t.Context(), &test.writer), "", nil, nil, nil, false, &metav1.UpdateOptions{})
 		require.NoError(t, err)
 		record, err := c.Find(t.Context(), test.certificate)

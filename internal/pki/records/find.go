@@ -55,19 +55,29 @@ func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1
 	return nil, nil
 }
 
-// LastExpiry returns the latest expiry among the unrevoked certificates that the CA signed, or the zero time if there are none.
-func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time.Time, _ error) {
+// LastUse returns until when an unrevoked certificate of a CA is valid or can renew itself, or the zero time if there
+// is none.
+func LastUse(
+	records iter.Seq2[*pkiv1alpha1.IssuedCertificate, error], ca *x509.Certificate, gracePeriod func(signerName string) time.Duration,
+) (last time.Time, _ error) {
 	issuer := Name(ca.RawSubject)
-	for record, err := range c.Scan(ctx, fields.Everything()) {
+	for record, err := range records {
 		if err != nil {
 			return time.Time{}, err
 		}
-		if record.Spec.Issuer != issuer || record.Status.RevocationTime != nil || !record.Spec.NotAfter.After(last) {
+		end := record.Spec.NotAfter.Time
+		if end.After(ca.NotAfter) {
+			end = ca.NotAfter
+		}
+		if record.Spec.SelfRenewal != nil {
+			end = end.Add(gracePeriod(record.Spec.SignerName))
+		}
+		if record.Spec.Issuer != issuer || record.Status.RevocationTime != nil || !end.After(last) {
 			continue
 		}
 		// Verify the signature, because an external signer can store a certificate with any issuer name.
 		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil && certificate.CheckSignatureFrom(ca) == nil {
-			last = record.Spec.NotAfter.Time
+			last = end
 		}
 	}
 	return last, nil

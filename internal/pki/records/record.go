@@ -87,17 +87,17 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 }
 
 // Direct returns the record of a certificate that was issued for the CertificateIssuance with the given name.
-func Direct(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, name string, selfRenewal bool) *pkiv1alpha1.IssuedCertificate {
+func Direct(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, name string) *pkiv1alpha1.IssuedCertificate {
 	record := newRecord(certificate, csr, user.APIServerUser)
 	record.Spec.Request = pkiv1alpha1.RequestReference{Name: truncate(name), Direct: true}
-	if selfRenewal {
-		AllowSelfRenewal(record, certificate, csr)
-	}
 	return record
 }
 
-// AllowSelfRenewal makes a certificate the first of a series of renewals, unless it is a CA.
-func AllowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest) {
+// AllowSelfRenewal makes a certificate the first of a series of renewals, unless it is a CA. A CSR that requests no
+// lifetime was granted defaultLifetime, even if the CA's expiry has shortened this certificate.
+func AllowSelfRenewal(
+	record *pkiv1alpha1.IssuedCertificate, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, defaultLifetime time.Duration,
+) {
 	if certificate.IsCA {
 		return
 	}
@@ -105,8 +105,17 @@ func AllowSelfRenewal(record *pkiv1alpha1.IssuedCertificate, certificate *x509.C
 		Origin:    record.Spec.SerialNumber,
 		Requester: pkiv1alpha1.Requester{Username: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: csr.Spec.Extra},
 		// The signer can have shortened or extended the lifetime that was approved.
-		ExpirationSeconds: max(ptr.Deref(csr.Spec.ExpirationSeconds, 0), RequestedSeconds(certificate)),
+		ExpirationSeconds: max(ptr.Deref(csr.Spec.ExpirationSeconds, int32(min(defaultLifetime/time.Second, math.MaxInt32))), RequestedSeconds(certificate)),
 	}
+}
+
+// Recover stores a record for a renewal whose own record a restore has lost. earlier is a record of its series.
+func (c Client) Recover(ctx context.Context, certificate *x509.Certificate, earlier *pkiv1alpha1.IssuedCertificate) error {
+	spec := certificatesv1.CertificateSigningRequestSpec{SignerName: earlier.Spec.SignerName, Username: earlier.Spec.Requester}
+	record := Direct(certificate, &certificatesv1.CertificateSigningRequest{Spec: spec}, earlier.Spec.Request.Name)
+	record.Spec.SelfRenewal = earlier.Spec.SelfRenewal.DeepCopy()
+	record.Spec.SelfRenewal.Renews = earlier.Spec.SerialNumber
+	return c.create(ctx, certificate, record)
 }
 
 // RequestedSeconds returns the spec.expirationSeconds that yields a certificate with the same validity, or the minimum

@@ -98,8 +98,8 @@ func TestSearches(t *testing.T) {
 	revoked := issue(t, c, ca, forger, 5, 5*time.Hour)
 	require.NoError(t, c.MarkRevoked(ctx, certid.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
 
-	if last, err := c.LastExpiry(ctx, ca.Certificate()); err != nil || !last.Equal(sameKey.NotAfter) {
-		t.Errorf("LastExpiry = %s, %v; want %s", last, err, sameKey.NotAfter)
+	if last, err := LastUse(c.Scan(ctx, fields.Everything()), ca.Certificate(), nil); err != nil || !last.Equal(sameKey.NotAfter) {
+		t.Errorf("LastUse = %s, %v; want %s", last, err, sameKey.NotAfter)
 	}
 	short, long := sha1.Sum(sameKey.Raw), sha256.Sum256(sameKey.Raw)
 	for sum, want := range map[string]bool{string(short[:]): true, string(long[:]): true, "other": false} {

@@ -29,8 +29,8 @@ type Recorder struct {
 	// CheckKey is called for certificates from the server's own signers, and can reject them. It runs after the record is written. If
 	// the key is revoked concurrently, then either the revocation finds the record, or CheckKey sees the revocation.
 	CheckKey func(context.Context, *x509.Certificate) error
-	// SelfRenewal, if set, reports whether a signer lets its certificates renew themselves.
-	SelfRenewal func(signerName string) bool
+	// SelfRenewal, if set, reports whether a signer lets its certificates renew themselves, and returns their default lifetime.
+	SelfRenewal func(signerName string) (time.Duration, bool)
 }
 
 // RecordNative records a certificate that one of the server's signers issued for a CSR of the host cluster. The certificate must

@@ -4,15 +4,14 @@
 package revocation
 
 import (
-	"context"
 	"errors"
 	"net"
 	"net/http"
 	"time"
 
 	"golang.org/x/net/netutil"
-	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
@@ -24,16 +23,13 @@ const (
 	maxCRLHeaderBytes = 8 << 10
 )
 
-// Serve serves the CRL of each CA key as /<key ID>.crl until ctx is done. It uses plain HTTP, which clients expect of a CRL
+// Listener serves the CRL of each CA key as /<key ID>.crl. It uses plain HTTP, which clients expect of a CRL
 // distribution point. This is safe because a CRL is public and signed.
-func (c *CRLs) Serve(ctx context.Context, listener net.Listener) {
+func (c *CRLs) Listener(listener net.Listener) serving.Listener {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{file}", c.serveFile)
 	server := &http.Server{Handler: mux, ReadTimeout: crlReadTimeout, WriteTimeout: crlWriteTimeout, MaxHeaderBytes: maxCRLHeaderBytes}
-	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	if err := server.Serve(netutil.LimitListener(listener, maxCRLConnections)); !errors.Is(err, http.ErrServerClosed) && ctx.Err() == nil {
-		klog.FromContext(ctx).Error(err, "Stopped serving CRLs", "address", listener.Addr())
-	}
+	return serving.Listener{Name: "crl", Listener: netutil.LimitListener(listener, maxCRLConnections), Server: server, Check: c.Mirror.Check}
 }
 
 func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {

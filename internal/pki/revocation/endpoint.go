@@ -5,6 +5,7 @@ package revocation
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"strings"
@@ -42,7 +43,8 @@ const (
 	// compromiseSuffix is appended to the name of a second revocation, which adds keyCompromise to a certificate that was
 	// already revoked for another reason.
 	compromiseSuffix = ".key-compromise"
-	// renewalsSuffix is appended to the name of a second revocation, which reaches the renewals of a superseded certificate.
+	// renewalsSuffix is appended to the name of a second revocation, which reaches the renewals of a superseded certificate,
+	// and the grants of its user.
 	renewalsSuffix = ".renewals"
 )
 
@@ -59,6 +61,10 @@ type Config struct {
 	ClientCA   dynamiccertificates.CAContentProvider
 	Authorizer authorizer.Authorizer
 	Clock      clock.PassiveClock
+	// GrantsLogins reports whether client certificates from the CA with a chain may log in.
+	GrantsLogins func(chain []*x509.Certificate) bool
+	// StoppedBy describes the grants that the named revocations suspend or withdraw.
+	StoppedBy func(ctx context.Context, revocations ...string) ([]string, error)
 }
 
 // Endpoint wraps the generated storage, so that a create request looks up the certificate and checks that the user has the revoke
@@ -97,6 +103,7 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	c := &creation{endpoint: e, validate: validate, options: options, origins: sets.New[string]()}
 	defer func() {
 		if len(c.names) > 0 {
+			c.warnAboutGrants(ctx)
 			audit.AddAuditAnnotation(ctx, auditAnnotation, strings.Join(c.names, ","))
 		}
 	}()
@@ -136,11 +143,14 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 		revocation.Name += compromiseSuffix
 		return c.revoke(ctx, revocation, t)
 	}
-	if origin := revocation.Status.Origin; origin != "" {
-		if stored.Status.Origin != origin && !strings.HasSuffix(revocation.Name, renewalsSuffix) {
-			revocation.Name += renewalsSuffix
-			return c.revoke(ctx, revocation, t)
-		}
+	origin := revocation.Status.Origin
+	addsSeries := origin != "" && stored.Status.Origin != origin
+	addsGrants := revocation.Status.Login && stored.Spec.Reason == pkiv1alpha1.ReasonSuperseded && revocation.Spec.Reason != stored.Spec.Reason
+	if (addsSeries || addsGrants) && !strings.HasSuffix(revocation.Name, renewalsSuffix) {
+		revocation.Name += renewalsSuffix
+		return c.revoke(ctx, revocation, t)
+	}
+	if origin != "" {
 		c.origins.Insert(origin)
 	}
 	unmarked := t.record != nil && t.record.Status.RevocationTime == nil
@@ -208,6 +218,7 @@ func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.Certificat
 	revocation.Name, revocation.GenerateName = name, ""
 	revocation.Status = t.status
 	revocation.Status.RevokedBy = user.GetName()
+	revocation.Status.Login = c.isLogin(t)
 	if t.chain != nil {
 		// Store the certificate in the spec, so that an exported revocation can be recreated without its IssuedCertificate.
 		// Re-encoding the chain drops any private key that was in the same PEM file.

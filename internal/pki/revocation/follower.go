@@ -45,6 +45,11 @@ type follower struct {
 	exclusive bool
 	// checkRequested is signaled to request an immediate confirmation.
 	checkRequested chan struct{}
+	// BeforeRelist, if set, is called when etcd's history no longer continues that of the cache. The cache is not confirmed
+	// until a call succeeds. wentBack is true if etcd had an older revision.
+	BeforeRelist func(ctx context.Context, wentBack bool) error
+	// Only the goroutine of follow and its watch use wentBack and compacted.
+	wentBack, compacted bool
 
 	statusMu sync.RWMutex
 	status   status

@@ -194,6 +194,12 @@ func (x *Index) decode(ctx context.Context, kv *mvccpb.KeyValue) (record pkiv1al
 
 var errUnreadableRecord = errors.New("the record cannot be decoded")
 
+// isTemporary reports whether an error of decode is that of a KMS plugin or a timeout, and not that of the record.
+func isTemporary(ctx context.Context, err error) bool {
+	_, fromKMS := grpcstatus.FromError(err)
+	return fromKMS || ctx.Err() != nil
+}
+
 // SeriesRecord returns the record of a certificate that is in a series, or nil. It works while the index loads. It reads
 // etcd directly, because the API responds alike to a value that it cannot decode and to a failure of etcd.
 func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
@@ -203,7 +209,7 @@ func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate)
 		return nil, err
 	}
 	record, err := x.decode(ctx, response.Kvs[0])
-	if _, fromKMS := grpcstatus.FromError(err); err != nil && (fromKMS || ctx.Err() != nil) {
+	if err != nil && isTemporary(ctx, err) {
 		return nil, err
 	} else if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnreadableRecord, err)
@@ -232,6 +238,14 @@ func (x *Index) WithName(
 	ctx context.Context, subject string, sans []string, limit int,
 ) ([]*pkiv1alpha1.IssuedCertificate, error) {
 	return x.findSome(ctx, limit, namesOf(subject, sans)...)
+}
+
+// WithKey returns the records that have a certificate's key.
+func (x *Index) WithKey(ctx context.Context, certificate *x509.Certificate) ([]*pkiv1alpha1.IssuedCertificate, error) {
+	if err := x.awaitLoaded(ctx); err != nil {
+		return nil, err
+	}
+	return x.find(ctx, hasKey(certificate))
 }
 
 // waitListed returns an error if ctx is done while the index loads, at startup or after it has fallen behind.

@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
+	"k8s.io/klog/v2"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -20,6 +21,9 @@ import (
 // storage metrics, and for each page of a list. The periodic tasks use the methods in this file instead.
 
 const countPeriod = 10 * time.Second
+
+// maxLoggedRecords limits the log lines of one scan.
+const maxLoggedRecords = 10
 
 // publishCount reports the number of records to the storage metrics and to flow control.
 func (x *Index) publishCount(context.Context) {
@@ -34,18 +38,25 @@ func (x *Index) publishCount(context.Context) {
 	}
 }
 
-// Scan yields all records in order of name. It ends after an error.
+// Scan yields all records in order of name. It logs and skips those that cannot be decoded, and ends after any other error.
 func (x *Index) Scan(ctx context.Context) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
 	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		wanted := true
+		wanted, skipped := true, 0
 		_, err := x.store.listRanges(ctx, x.store.prefix, x.store.rangeEnd(x.store.prefix), false, func(kv *mvccpb.KeyValue) {
 			if !wanted {
 				return
 			}
 			record, err := x.decode(ctx, kv)
-			if err != nil {
+			if err != nil && !isTemporary(ctx, err) {
+				skipped++
+				if skipped <= maxLoggedRecords {
+					klog.FromContext(ctx).Error(err, "Skipping a certificate record that cannot be read; restore its encryption key, or delete it",
+						"record", x.store.name(kv))
+				}
+				return
+			} else if err != nil {
 				err = fmt.Errorf("reading record %s: %w", x.store.name(kv), err)
 			}
 			if wanted = yield(&record, err) && err == nil; !wanted {

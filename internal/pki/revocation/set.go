@@ -7,13 +7,11 @@ package revocation
 import (
 	"bytes"
 	"crypto"
-	"crypto/sha256"
 	"crypto/x509"
-	"encoding/pem"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/client-go/util/cert"
@@ -28,7 +26,7 @@ type Set struct {
 	// byName holds all entries. The secondary indexes refer to the same entries.
 	byName                    map[string]*entry
 	bySerial, byKey, byOrigin index
-	byLogin                   index
+	byLogin, byUser           index
 	// The changed channel is closed and replaced after each change.
 	changed chan struct{}
 }
@@ -38,8 +36,11 @@ type entry struct {
 	*pkiv1alpha1.CertificateRevocation
 	// keyID identifies the certificate's public key. It is set only if the revocation applies to other certificates for that key.
 	keyID string
-	// loginID is the credential ID of requests that logged in with the certificate. It is empty if that is only superseded.
-	loginID string
+	// loginID and user are the credential ID and the user name of requests that logged in with the certificate. They are
+	// empty if that is only superseded.
+	loginID, user string
+	// loadedAt is when the Set first had an entry of this name.
+	loadedAt time.Time
 	// revision is the etcd revision of the stored value.
 	revision int64
 	// unreadable is the error from decoding the stored value, if any. In that case only the name and the serial number are
@@ -49,13 +50,11 @@ type entry struct {
 
 func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
 	e := &entry{CertificateRevocation: revocation, keyID: revocation.Status.AdminKeyID}
-	if e.compromised() {
-		if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
+	if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
+		e.identifyLogin(chain[0])
+		if e.compromised() {
 			e.keyID = certid.Key(chain[0])
 		}
-	}
-	if block, _ := pem.Decode([]byte(e.Spec.Certificate)); block != nil && e.Spec.Reason != pkiv1alpha1.ReasonSuperseded {
-		e.loginID = fmt.Sprintf("X509SHA256=%x", sha256.Sum256(block.Bytes))
 	}
 	revocation.Spec.Certificate = ""
 	return e
@@ -92,7 +91,7 @@ func (i index) remove(key string, e *entry) {
 func newSet() *Set {
 	return &Set{
 		changed: make(chan struct{}), byName: map[string]*entry{},
-		bySerial: index{}, byKey: index{}, byOrigin: index{}, byLogin: index{},
+		bySerial: index{}, byKey: index{}, byOrigin: index{}, byLogin: index{}, byUser: index{},
 	}
 }
 
@@ -191,13 +190,6 @@ func (s *Set) OriginRevoked(origin string) bool {
 	return len(s.byOrigin[origin]) > 0
 }
 
-// LoginRevoked reports whether a user logged in with a certificate that has since been revoked, and not only superseded.
-func (s *Set) LoginRevoked(u user.Info) bool {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return slices.ContainsFunc(u.GetExtra()[user.CredentialIDKey], func(id string) bool { return len(s.byLogin[id]) > 0 })
-}
-
 func (s *Set) anyOriginRevoked() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -207,6 +199,12 @@ func (s *Set) anyOriginRevoked() bool {
 func (s *Set) update(stored []*entry, removed []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	for _, e := range stored {
+		e.loadedAt = time.Now()
+		if old := s.byName[e.Name]; old != nil {
+			e.loadedAt = old.loadedAt
+		}
+	}
 	for _, name := range removed {
 		s.remove(name)
 	}
@@ -217,6 +215,7 @@ func (s *Set) update(stored []*entry, removed []string) {
 		s.byKey.add(e.keyID, e)
 		s.byOrigin.add(e.Status.Origin, e)
 		s.byLogin.add(e.loginID, e)
+		s.byUser.add(e.user, e)
 	}
 	close(s.changed)
 	s.changed = make(chan struct{})
@@ -229,5 +228,6 @@ func (s *Set) remove(name string) {
 		s.byKey.remove(old.keyID, old)
 		s.byOrigin.remove(old.Status.Origin, old)
 		s.byLogin.remove(old.loginID, old)
+		s.byUser.remove(old.user, old)
 	}
 }

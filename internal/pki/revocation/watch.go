@@ -24,6 +24,14 @@ var (
 )
 
 func (f *follower) list(ctx context.Context) error {
+	if f.BeforeRelist != nil && (f.wentBack || f.compacted) {
+		ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+		defer cancel()
+		if err := f.BeforeRelist(ctx, f.wentBack); err != nil {
+			return err
+		}
+	}
+	f.wentBack, f.compacted = false, false
 	began := time.Now()
 	revision, err := f.cache.load(ctx)
 	if err != nil {
@@ -98,6 +106,7 @@ func (f *follower) listAndWatch(ctx context.Context) error {
 		select {
 		case r := <-reads:
 			if errors.Is(r.err, errRolledBack) {
+				f.wentBack = true
 				return f.forceRelist(cancel, watchEnded, r.err)
 			} else if r.err != nil {
 				f.failed(r.err)
@@ -172,6 +181,7 @@ func (f *follower) watch(ctx context.Context, watcher clientv3.Watcher) error {
 	from := clientv3.WithRev(f.currentStatus().revision + 1)
 	for response := range watcher.Watch(ctx, f.store.prefix, clientv3.WithPrefix(), clientv3.WithPrevKV(), from) {
 		if response.CompactRevision != 0 {
+			f.compacted = true
 			f.setStatus(func(s *status) { s.revision = 0 })
 			return nil
 		}

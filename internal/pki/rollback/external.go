@@ -28,15 +28,15 @@ const (
 )
 
 // DetectRestore removes the tokens and begins the hold if external etcd was restored since the last startup. Pinnace
-// takes no part in such a restore, but sees its revision bump. Call it before the server serves. It can be repeated
-// after an interruption.
-func (h Hold) DetectRestore(ctx context.Context, now time.Time) error {
+// takes no part in such a restore, but sees its revision bump. Call it before the server serves, and whenever it has
+// lost track of etcd. wentBack says that it has seen a later revision. The call can be repeated after an interruption.
+func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) error {
 	last, err := h.KV.Get(ctx, h.Prefix+startupKey)
 	if err != nil {
 		return fmt.Errorf("reading etcd: %w", err)
 	}
 	startup := clientv3.OpPut(h.Prefix+startupKey, Timestamp(now))
-	if !wasBumped(last.Kvs, last.Header.Revision, now) {
+	if !wentBack && !wasBumped(last.Kvs, last.Header.Revision, now) {
 		// A full database rejects the write, and the server must start so that space can be freed.
 		if _, err := h.KV.Do(ctx, startup); err != nil {
 			klog.FromContext(ctx).Error(err, "Failed to record the startup in etcd")
@@ -50,8 +50,8 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("etcd was restored, so its tokens must be removed and self-renewal put on hold: %w", err)
 	}
-	klog.FromContext(ctx).Error(nil, "WARNING: etcd was restored; removed its enrollment and bootstrap tokens",
-		"count", removed)
+	klog.FromContext(ctx).Error(nil, "WARNING: etcd was restored, so its tokens are removed and renewals are on hold; "+Remedy,
+		"removedTokens", removed)
 	return nil
 }
 

@@ -26,6 +26,8 @@ const (
 	// HoldKey is the etcd key that exists during a hold. Its value is the Timestamp of the restore. In embedded etcd it
 	// has no prefix, because a restore does not know the server's flags.
 	HoldKey = "rollback.pinnace.dev/renewal-hold"
+	// EndedHoldKey has the value of the last hold that has ended.
+	EndedHoldKey = "rollback.pinnace.dev/ended-hold"
 	// HoldPath is the URL path at which a DELETE ends the hold.
 	HoldPath = "/pki/renewal-hold"
 	// Remedy tells an administrator how to end the hold.
@@ -35,45 +37,68 @@ const (
 // Timestamp encodes a time as the value of an etcd key.
 func Timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// Hold stops the self-renewal of certificates that were issued before a restore.
+// Hold suspends the grants that are from before a restore.
 type Hold struct {
 	KV clientv3.KV
-	// Prefix is empty for embedded etcd. For external etcd it is --etcd-prefix, followed by a slash.
+	// Prefix starts the keys that belong to this installation, but are no API objects. It is empty for embedded etcd.
 	Prefix string
 }
 
-// since returns when the hold began, and at which revision. The revision is 0 if there is no hold.
-func (h Hold) since(ctx context.Context) (_ time.Time, revision int64, _ error) {
-	response, err := h.KV.Get(ctx, h.Prefix+HoldKey)
-	if err != nil || len(response.Kvs) == 0 {
-		return time.Time{}, 0, err
-	}
-	began, _ := time.Parse(time.RFC3339, string(response.Kvs[0].Value)) // the revision is enough to enforce the hold
-	return began, response.Kvs[0].ModRevision, nil
+// Restore is a restore that has caused a hold. The zero value means that there is none.
+type Restore struct {
+	Time     time.Time
+	Revision int64
 }
 
-// Check returns a 503 error if a certificate's record is from before the hold, so that its machine keeps retrying.
-func (h Hold) Check(ctx context.Context, record metav1.Object) error {
-	began, revision, err := h.since(ctx)
+// Exists reports whether r is not the zero value.
+func (r Restore) Exists() bool { return r.Revision != 0 }
+
+// Covers reports whether an object may be from before the restore.
+func (r Restore) Covers(object metav1.Object) bool {
+	// The revision does not depend on clocks, and the creation time survives a later update of the object.
+	written, _ := strconv.ParseInt(object.GetResourceVersion(), 10, 64)
+	return r.Exists() && (written < r.Revision || !object.GetCreationTimestamp().After(r.Time))
+}
+
+// Current returns the restore whose hold is in effect.
+func (h Hold) Current(ctx context.Context) (Restore, error) { return h.read(ctx, HoldKey) }
+
+// Latest returns the last restore that has caused a hold, even if the hold has ended.
+func (h Hold) Latest(ctx context.Context) (Restore, error) {
+	if current, err := h.Current(ctx); err != nil || current.Exists() {
+		return current, err
+	}
+	return h.read(ctx, EndedHoldKey)
+}
+
+func (h Hold) read(ctx context.Context, key string) (Restore, error) {
+	response, err := h.KV.Get(ctx, h.Prefix+key)
 	if err != nil {
-		return apierrors.NewServiceUnavailable("reading the hold on self-renewal: " + err.Error())
+		return Restore{}, fmt.Errorf("reading the hold on renewals: %w", err)
+	} else if len(response.Kvs) == 0 {
+		return Restore{}, nil
 	}
-	// The revision does not depend on clocks, and the creation time survives a later update of the record.
-	written, _ := strconv.ParseInt(record.GetResourceVersion(), 10, 64)
-	if written >= revision && record.GetCreationTimestamp().After(began) {
-		return nil
+	began, _ := time.Parse(time.RFC3339, string(response.Kvs[0].Value)) // the revision is enough to enforce the hold
+	return Restore{Time: began, Revision: response.Kvs[0].ModRevision}, nil
+}
+
+// end reports whether there was a hold.
+func (h Hold) end(ctx context.Context) (bool, error) {
+	current, err := h.Current(ctx)
+	if err != nil || !current.Exists() {
+		return false, err
 	}
-	return apierrors.NewServiceUnavailable(fmt.Sprintf("self-renewal is on hold, because the server was restored "+
-		"at %s and may have lost revocations; its administrator must %s", Timestamp(began), Remedy))
+	_, err = h.KV.Txn(ctx).Then(clientv3.OpDelete(h.Prefix+HoldKey), clientv3.OpPut(h.Prefix+EndedHoldKey, Timestamp(current.Time))).Commit()
+	return err == nil, err
 }
 
 // Announce logs that self-renewal is on hold, if it is. It returns after the second in which the hold began, because
 // creation times have whole seconds, and must tell new records from restored ones.
 func (h Hold) Announce(ctx context.Context) {
-	if began, revision, _ := h.since(ctx); revision != 0 {
+	if restore, _ := h.Current(ctx); restore.Exists() {
 		klog.FromContext(ctx).Error(nil,
-			"WARNING: A restore may have undone revocations, so self-renewal is on hold; "+Remedy, "restoredAt", Timestamp(began))
-		time.Sleep(min(time.Until(began.Add(time.Second)), time.Second))
+			"WARNING: A restore may have undone revocations, so self-renewal is on hold; "+Remedy, "restoredAt", Timestamp(restore.Time))
+		time.Sleep(min(time.Until(restore.Time.Add(time.Second)), time.Second))
 	}
 }
 
@@ -84,11 +109,11 @@ func (h Hold) WithEndpoint(next http.Handler, serializer runtime.NegotiatedSeria
 			next.ServeHTTP(w, r)
 			return
 		}
-		switch response, err := h.KV.Delete(r.Context(), h.Prefix+HoldKey); {
+		switch ended, err := h.end(r.Context()); {
 		case err != nil:
 			err = apierrors.NewServiceUnavailable("ending the hold on self-renewal: " + err.Error())
 			responsewriters.ErrorNegotiated(err, serializer, schema.GroupVersion{Version: "v1"}, w, r)
-		case response.Deleted == 0:
+		case !ended:
 			w.WriteHeader(http.StatusNoContent)
 		default:
 			klog.FromContext(r.Context()).Info("Ended the hold on self-renewal")

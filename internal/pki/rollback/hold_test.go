@@ -11,7 +11,6 @@ import (
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -31,10 +30,14 @@ func TestHoldCoversTheSecondOfTheRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hold := Hold{KV: heldKV{began: time.Now()}}
 		updated := &metav1.ObjectMeta{ResourceVersion: "2", CreationTimestamp: metav1.Now().Rfc3339Copy()}
-		if err := hold.Check(t.Context(), updated); !apierrors.IsServiceUnavailable(err) {
-			t.Errorf("a restored record that was updated: got %v, want 503", err)
+		restore, err := hold.Current(t.Context())
+		require.NoError(t, err)
+		if !restore.Covers(updated) {
+			t.Error("the hold omits a restored record that was updated")
 		}
 		hold.Announce(t.Context())
-		require.NoError(t, hold.Check(t.Context(), &metav1.ObjectMeta{ResourceVersion: "3", CreationTimestamp: metav1.Now().Rfc3339Copy()}))
+		if restore.Covers(&metav1.ObjectMeta{ResourceVersion: "3", CreationTimestamp: metav1.Now().Rfc3339Copy()}) {
+			t.Error("the hold covers a new record")
+		}
 	})
 }

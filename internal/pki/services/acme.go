@@ -11,6 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
@@ -24,7 +25,8 @@ func (s *Services) newACME() (*acme.Server, error) {
 	c := s.config
 	config := acme.Config{
 		URL: c.ACMEURL, ServingSigner: c.ACMEServingSigner, Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog,
-		Revocations: s.revocations, FindSigner: s.findSigner, Client: client, Clock: c.Clock,
+		Revocations: s.revocations, FindSigner: s.findSigner, Client: client, Clock: c.Clock, State: s.grants.Server,
+		Etcd: c.Hold.KV, ListenerKey: c.Hold.Prefix + "acme-listener." + c.Group, ListenerChanged: func() { s.updateAuthorities() },
 	}
 	if !c.EmbeddedEtcd {
 		// This is outside the group's keys, so that backups omit it.
@@ -49,15 +51,28 @@ func (s *Services) extendACME(storage map[string]rest.Storage, config *genericap
 	}
 	if s.enrollment != nil {
 		ready := s.ReadyCheck()
-		backend.CheckHold, backend.CheckKeys = s.enrollment.Hold.Check, func() error { return ready.Check(nil) }
+		backend.CheckKeys = func() error { return ready.Check(nil) }
 	}
 	return extend(storage, "acmecredentials", func(generated *credentialstorage.REST) rest.Storage {
 		return s.acme.Attach(generated, backend)
 	})
 }
 
-// RunACMECleaner deletes the credentials of revoked logins until ctx is done. It runs even if ACME is off.
-func (s *Services) RunACMECleaner(ctx context.Context) { s.acme.Run(ctx) }
+// listenerProblem returns what the status of a CA says about the ACME listener. All CAs report that its signer is missing.
+func (s *Services) listenerProblem(authority string) error {
+	if signer := s.findSigner(s.config.ACMEServingSigner); signer != nil && signer.Authority() != authority {
+		return nil
+	}
+	return s.acme.ListenerProblem()
+}
 
-// ServeACME serves ACME until ctx is done.
-func (s *Services) ServeACME(ctx context.Context, listener net.Listener) { s.acme.Serve(ctx, listener) }
+// ACMEListener returns the listener for ACME. The caller must also start RunACME.
+func (s *Services) ACMEListener(listener net.Listener) serving.Listener {
+	return s.acme.Listener(listener)
+}
+
+// RunACME maintains that listener until ctx is done.
+func (s *Services) RunACME(ctx context.Context) {
+	s.revocations.WaitLoaded(ctx)
+	s.acme.Run(ctx)
+}

@@ -8,6 +8,7 @@ package services
 import (
 	"context"
 	"crypto"
+	"crypto/x509"
 	"net"
 	"net/http"
 	"net/url"
@@ -19,16 +20,19 @@ import (
 	restclient "k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -53,8 +57,10 @@ type Config struct {
 	// KeyProgramDir holds the programs that sign with external keys. It may be empty.
 	KeyProgramDir string
 	EtcdPrefix    string
-	Clock         clock.PassiveClock
-	Scheme        *scheme.Scheme
+	Hold          rollback.Hold
+	// SteadyClock decides when expired objects and retiring keys are removed.
+	Clock, SteadyClock clock.PassiveClock
+	Scheme             *scheme.Scheme
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -77,11 +83,21 @@ type Services struct {
 	signers *issuance.Signers
 	// enrollment is nil in aggregated mode.
 	enrollment *grants.Service
+	// bootstrapTokens is nil unless the server accepts those.
+	bootstrapTokens *grantstate.BootstrapTokens
+	grants          *grantstate.Inventory
+	// updateAuthorities makes the leader update the status of the CAs.
+	updateAuthorities func()
 }
 
 // New creates the services. The caller must also call ExtendEndpoints, register PostStartHook and start RunCleaner.
 func New(c Config) (*Services, error) {
 	s := &Services{config: c, catalog: &cacontroller.Catalog{}, revocations: revocation.NewMirror(c.EmbeddedEtcd)}
+	s.updateAuthorities = func() {}
+	s.grants = &grantstate.Inventory{Server: &grantstate.Server{Catalog: s.catalog, Revocations: s.revocations, Hold: c.Hold, Clock: c.Clock}}
+	if !c.EmbeddedEtcd {
+		s.revocations.BeforeRelist = func(ctx context.Context, wentBack bool) error { return c.Hold.DetectRestore(ctx, time.Now(), wentBack) }
+	}
 	client, err := s.client("certificate-records")
 	if err != nil {
 		return nil, err
@@ -92,12 +108,13 @@ func New(c Config) (*Services, error) {
 	s.checker = &grants.Checker{Catalog: s.catalog, Revocations: s.revocations, CRLLifetime: c.CRLLifetime, Clock: c.Clock}
 	s.cleaner = certrecords.Cleaner{
 		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Scan: s.index.Scan,
-		Retention: c.Retention, ShortenRenewed: c.ShortenRenewed, GracePeriod: s.gracePeriod, Clock: c.Clock,
+		Retention: c.Retention, ShortenRenewed: c.ShortenRenewed, GracePeriod: s.gracePeriod, Clock: c.SteadyClock,
 	}
 	s.intermediates = cacontroller.Intermediates{
 		Group: c.Group, Catalog: s.catalog, Programs: keyprogram.New(c.KeyProgramDir), Clock: c.Clock,
 	}
 	s.acme, err = s.newACME()
+	s.grants.Listers = append(s.grants.Listers, s.acme.ListCredentials)
 	return s, err
 }
 
@@ -109,16 +126,27 @@ func (s *Services) client(userAgent string) (pkiclient.Interface, error) {
 func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
 	return pkicontrollers.AuthoritiesConfig{
 		Catalog: s.catalog, Client: s.client, Recorder: s.recorder(), Serve: func(signers *issuance.Signers) { s.signers = signers },
-		Programs: s.intermediates.Programs, Manage: func(store cacontroller.Store) { s.intermediates.Store = store },
+		Programs: s.intermediates.Programs, Manage: func(store cacontroller.Store, update func()) {
+			s.intermediates.Store, s.updateAuthorities = store, update
+		},
+		TryListeners: s.acme.TryAuthority, ListenerProblem: s.listenerProblem, LastUse: s.lastUse, SteadyClock: s.config.SteadyClock,
 	}
 }
 
 func (s *Services) recorder() certrecords.Recorder {
-	return certrecords.Recorder{Records: s.records, CheckKey: s.revocations.CheckKey, SelfRenewal: func(name string) bool {
-		signer := s.findSigner(name)
-		return signer != nil && signer.SelfRenewal()
+	return certrecords.Recorder{Records: s.records, CheckKey: s.revocations.CheckKey, SelfRenewal: func(name string) (time.Duration, bool) {
+		if signer := s.findSigner(name); signer != nil {
+			return signer.Lifetime(nil), signer.SelfRenewal()
+		}
+		return 0, false
 	}}
 }
+
+func (s *Services) lastUse(ctx context.Context, ca *x509.Certificate) (time.Time, error) {
+	return certrecords.LastUse(s.index.Scan(ctx), ca, func(signer string) time.Duration { return s.findSigner(signer).RenewalGracePeriod() })
+}
+
+func (s *Services) grantsLogins(chain []*x509.Certificate) bool { return s.signers.GrantsLogins(chain) }
 
 // findSigner returns nil if this server does not run the named signer.
 func (s *Services) findSigner(name string) *signing.Signer { return s.signers.Find(name) }
@@ -152,10 +180,14 @@ func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager,
 // Enforce first.
 func (s *Services) ReadyCheck() healthz.HealthChecker { return s.enforcer.ReadyCheck() }
 
-// Filter wraps handler in the revocation check if Enforce was called.
+// Filter adds the revocation check and the routes for grants, if Enforce was called. It must run after authorization.
 func (s *Services) Filter(handler http.Handler, config *genericapiserver.Config) http.Handler {
 	if s.enforcer == nil {
 		return handler
+	}
+	handler = s.grants.Filter(s.config.Hold.WithEndpoint(handler, config.Serializer))
+	if s.bootstrapTokens != nil {
+		handler = s.bootstrapTokens.Filter(handler, s.enforcer.EndWhen)
 	}
 	return s.enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
 }
@@ -165,6 +197,7 @@ func (s *Services) Filter(handler http.Handler, config *genericapiserver.Config)
 func (s *Services) PostStartHook(ctx genericapiserver.PostStartHookContext) error {
 	go s.revocations.Run(ctx)
 	go s.index.Run(ctx)
+	go s.grants.ExportMetrics(ctx)
 	if s.enforcer != nil {
 		go s.enforcer.Run(ctx)
 	}
@@ -175,5 +208,7 @@ func (s *Services) PostStartHook(ctx genericapiserver.PostStartHookContext) erro
 // RunCleaner deletes expired records and revocations until ctx is done.
 func (s *Services) RunCleaner(ctx context.Context) { s.cleaner.Run(ctx) }
 
-// ServeCRLs serves the CRLs over plain HTTP until ctx is done.
-func (s *Services) ServeCRLs(ctx context.Context, listener net.Listener) { s.crls.Serve(ctx, listener) }
+// CRLListener returns the listener that serves the CRLs over plain HTTP.
+func (s *Services) CRLListener(listener net.Listener) serving.Listener {
+	return s.crls.Listener(listener)
+}

@@ -67,6 +67,8 @@ type EnrollmentToken = v1alpha1.EnrollmentToken
 // +pinnace:garbageCollection=Unsupported
 // +pinnace:printColumn=Signer,path=spec.signerName
 // +pinnace:printColumn=Creator,path=status.creator.username
+// +pinnace:printColumn=State,path=status.grant.state
+// +pinnace:printColumn=Reason,path=status.grant.reason
 type ACMECredential = v1alpha1.ACMECredential
 
 // ACMEAccount is the account of an ACME client.

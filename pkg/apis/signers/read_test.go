@@ -42,6 +42,8 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"final separator":       {signer + "\n---\n", loads},
 		"curve name":            {"authorities: [{name: a, keySize: P-384}]", `authorities[0].keySize: Invalid value: "P-384": must be an unquoted number of bits: 256, 384 or 521`},
 		"scalar for a list":     {signer + "usages: server auth", `signers[0].usages: Invalid value: "server auth": must be a list`},
+		"numeric key name":      {"authorities: [{name: a, externalKey: {program: p, name: 01}}]", "externalKey.name: Invalid value: 1: must be a string; quote it"},
+		"scalar for a key":      {"authorities: [{name: a, externalKey: p}]", "must be a mapping"},
 		"boolean expression":    {approval + "true", "expression: Invalid value: true: must be a string; quote it"},
 		"list of DNS names":     {pod + "dnsNames: [web.shop.svc]", `podSigners[0].dnsNames: Invalid value: ["web.shop.svc"]: must be one quoted CEL expression`},
 		"folded DNS names":      {pod + "dnsNames: >\n    ['a'] // web\n    .filter(n, false)\n", "line 6: YAML joins"},

@@ -17,6 +17,9 @@ import (
 // field path.
 func checkSchema(value json.RawMessage, t reflect.Type, path *field.Path) []error {
 	var errs []error
+	if t.Kind() == reflect.Pointer && !t.Implements(reflect.TypeFor[json.Unmarshaler]()) {
+		t = t.Elem()
+	}
 	switch t.Kind() {
 	case reflect.Struct:
 		var fields map[string]json.RawMessage

@@ -92,7 +92,7 @@ clusterRoles:
   - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [approve]}
 - metadata: {name: "pinnace:acme-credential-issuer"}
   rules:
-  - {apiGroups: [pki.pinnace.dev], resources: [acmecredentials], verbs: [create, delete, get, list, watch]}
+  - {apiGroups: [pki.pinnace.dev], resources: [acmecredentials], verbs: [create, delete, get, list, patch, watch]}
   - {apiGroups: [pki.pinnace.dev], resources: [acmeaccounts], verbs: [delete, get, list, patch, watch]}
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests/approval], verbs: [update]}
   - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [approve]}

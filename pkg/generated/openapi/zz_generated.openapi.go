@@ -55,6 +55,7 @@ func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenA
 		v1alpha1.EnrollmentTokenList{}.OpenAPIModelName():                      schema_pkg_apis_pki_v1alpha1_EnrollmentTokenList(ref),
 		v1alpha1.EnrollmentTokenSpec{}.OpenAPIModelName():                      schema_pkg_apis_pki_v1alpha1_EnrollmentTokenSpec(ref),
 		v1alpha1.EnrollmentTokenStatus{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_EnrollmentTokenStatus(ref),
+		v1alpha1.GrantStatus{}.OpenAPIModelName():                              schema_pkg_apis_pki_v1alpha1_GrantStatus(ref),
 		v1alpha1.IssuedCertificate{}.OpenAPIModelName():                        schema_pkg_apis_pki_v1alpha1_IssuedCertificate(ref),
 		v1alpha1.IssuedCertificateList{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_IssuedCertificateList(ref),
 		v1alpha1.IssuedCertificateSpec{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_IssuedCertificateSpec(ref),
@@ -429,6 +430,13 @@ func schema_pkg_apis_pki_v1alpha1_ACMEAccountSpec(ref common.ReferenceCallback) 
 							Format:      "",
 						},
 					},
+					"externalAccountBinding": {
+						SchemaProps: spec.SchemaProps{
+							Description: "externalAccountBinding is the JWS with which the client created the account. It holds no secret.",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
 				},
 				Required: []string{"credentialName", "credentialUID", "publicKey", "thumbprint"},
 			},
@@ -466,7 +474,7 @@ func schema_pkg_apis_pki_v1alpha1_ACMECredential(ref common.ReferenceCallback) c
 					},
 					"spec": {
 						SchemaProps: spec.SchemaProps{
-							Description: "spec describes the credential and its certificates. It is immutable.",
+							Description: "spec describes the credential and its certificates. Only names can be changed, which needs the permissions of a creator.",
 							Default:     map[string]interface{}{},
 							Ref:         ref(v1alpha1.ACMECredentialSpec{}.OpenAPIModelName()),
 						},
@@ -616,7 +624,7 @@ func schema_pkg_apis_pki_v1alpha1_ACMECredentialStatus(ref common.ReferenceCallb
 				Properties: map[string]spec.Schema{
 					"creator": {
 						SchemaProps: spec.SchemaProps{
-							Description: "creator is the user who created the credential. Each certificate is requested and approved as this user.",
+							Description: "creator is the user who created the credential, or who last resumed it or changed its names. Each certificate is requested and approved as this user.",
 							Default:     map[string]interface{}{},
 							Ref:         ref(v1alpha1.Requester{}.OpenAPIModelName()),
 						},
@@ -649,11 +657,25 @@ func schema_pkg_apis_pki_v1alpha1_ACMECredentialStatus(ref common.ReferenceCallb
 							Format:      "",
 						},
 					},
+					"certificateSeconds": {
+						SchemaProps: spec.SchemaProps{
+							Description: "certificateSeconds is the lifetime of its certificates under the signer's limits when the credential was created.",
+							Type:        []string{"integer"},
+							Format:      "int64",
+						},
+					},
+					"grant": {
+						SchemaProps: spec.SchemaProps{
+							Description: "grant says whether the credential's accounts can get certificates.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.GrantStatus{}.OpenAPIModelName()),
+						},
+					},
 				},
 			},
 		},
 		Dependencies: []string{
-			v1alpha1.Requester{}.OpenAPIModelName()},
+			v1alpha1.GrantStatus{}.OpenAPIModelName(), v1alpha1.Requester{}.OpenAPIModelName()},
 	}
 }
 
@@ -850,7 +872,7 @@ func schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref common.ReferenceCallback) com
 					},
 					"phase": {
 						SchemaProps: spec.SchemaProps{
-							Description: "phase is the key's role in a rotation.\n\nPossible enum values:\n - `\"Active\"` signs certificates. A CA has exactly one such key.\n - `\"Pending\"` is trusted, but does not sign yet.\n - `\"Retiring\"` no longer signs certificates, and is trusted until the last one expires.",
+							Description: "phase is the key's role in a rotation.\n\nPossible enum values:\n - `\"Active\"` signs certificates. A CA has exactly one such key.\n - `\"Pending\"` is trusted, but does not sign yet.\n - `\"Retiring\"` no longer signs certificates, and is trusted until the last one has expired and is past its grace period.",
 							Default:     "",
 							Type:        []string{"string"},
 							Format:      "",
@@ -1161,6 +1183,20 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 							},
 						},
 					},
+					"renewalGracePeriods": {
+						SchemaProps: spec.SchemaProps{
+							Description: "renewalGracePeriods has the renewalGracePeriod of each entry of signerNames that sets one.",
+							Type:        []string{"object"},
+							AdditionalProperties: &spec.SchemaOrBool{
+								Allows: true,
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(metav1.Duration{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
 					"keys": {
 						VendorExtensible: spec.VendorExtensible{
 							Extensions: spec.Extensions{
@@ -1240,7 +1276,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 			},
 		},
 		Dependencies: []string{
-			v1alpha1.AuthorityKey{}.OpenAPIModelName()},
+			v1alpha1.AuthorityKey{}.OpenAPIModelName(), metav1.Duration{}.OpenAPIModelName()},
 	}
 }
 
@@ -1609,6 +1645,13 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.Referen
 							Format:      "",
 						},
 					},
+					"login": {
+						SchemaProps: spec.SchemaProps{
+							Description: "login is true if the certificate could log in. Unless the reason is \"superseded\", the revocation then also stops the tokens and ACME credentials that its user had created, and cannot be deleted while it stops any.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
 				},
 			},
 		},
@@ -1843,11 +1886,55 @@ func schema_pkg_apis_pki_v1alpha1_EnrollmentTokenStatus(ref common.ReferenceCall
 							Format:      "",
 						},
 					},
+					"grant": {
+						SchemaProps: spec.SchemaProps{
+							Description: "grant says whether the server accepts the token. A used token only returns its certificate again.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.GrantStatus{}.OpenAPIModelName()),
+						},
+					},
 				},
 			},
 		},
 		Dependencies: []string{
-			v1alpha1.Requester{}.OpenAPIModelName(), metav1.Time{}.OpenAPIModelName()},
+			v1alpha1.GrantStatus{}.OpenAPIModelName(), v1alpha1.Requester{}.OpenAPIModelName(), metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_GrantStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "GrantStatus is the state of a right to get certificates. The server computes it for each get and list. It is not stored, so watches do not show it.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"state": {
+						SchemaProps: spec.SchemaProps{
+							Description: "state says whether the grant can be used.\n\nPossible enum values:\n - `\"Active\"` yields certificates.\n - `\"Suspended\"` yields no certificates until an administrator resumes it or removes the cause.\n - `\"Withdrawn\"` has ended, and cannot be resumed.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+							Enum:        []interface{}{"Active", "Suspended", "Withdrawn"},
+						},
+					},
+					"reason": {
+						SchemaProps: spec.SchemaProps{
+							Description: "reason is the cause of any state other than Active, such as CreatorRevoked, Restored or CAReplaced.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"message": {
+						SchemaProps: spec.SchemaProps{
+							Description: "message explains the reason.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+				Required: []string{"state"},
+			},
+		},
 	}
 }
 

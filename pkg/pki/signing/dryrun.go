@@ -15,12 +15,20 @@ import (
 // DryRun gives the same verdict as Issue without using the CA's key. Some checks need a signed certificate, so a key that is
 // generated for this call signs it. No client accepts that certificate.
 func (s *Signer) DryRun(csr *certificatesv1.CertificateSigningRequest) (Result, error) {
-	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
+	standIn, err := s.authority.withStandInKey()
 	if err != nil {
 		return Result{}, err
 	}
-	standIn, certificate := *s.authority, *s.authority.Certificate()
+	return s.issue(csr, standIn)
+}
+
+func (a *authority) withStandInKey() (*authority, error) {
+	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
+	if err != nil {
+		return nil, err
+	}
+	standIn, certificate := *a, *a.Certificate()
 	certificate.PublicKey, certificate.PublicKeyAlgorithm = key.Public(), x509.Ed25519
-	standIn.CA = certgen.CA{Chain: slices.Concat([]*x509.Certificate{&certificate}, s.authority.Chain[1:]), Signer: key}
-	return s.issue(csr, &standIn)
+	standIn.CA = certgen.CA{Chain: slices.Concat([]*x509.Certificate{&certificate}, a.Chain[1:]), Signer: key}
+	return &standIn, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -38,6 +39,12 @@ func (s *Signer) MayGrantLogins() bool {
 	roots := s.clientCAs()
 	return signers.IsKubernetes(s.Name()) || s.config.Authority == signers.OwnAuthority ||
 		s.authority.chainsTo(roots, s.clock.Now()) || s.authority.mayChainTo(roots)
+}
+
+// GrantsLogins reports whether this server or its cluster may accept client certificates from the CA with a chain.
+func (s *Signers) GrantsLogins(chain []*x509.Certificate) bool {
+	a, roots := &authority{CA: certgen.CA{Chain: chain}, complete: isRoot(chain[len(chain)-1])}, s.clientCAs()
+	return a.chainsTo(roots, s.clock.Now()) || a.mayChainTo(roots)
 }
 
 // chainsTo reports whether a client that trusts roots accepts the CA's certificates.

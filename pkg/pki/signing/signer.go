@@ -4,6 +4,7 @@
 package signing
 
 import (
+	"bytes"
 	"crypto/x509"
 	"fmt"
 	"slices"
@@ -32,6 +33,8 @@ type Signer struct {
 	clock     clock.PassiveClock
 
 	compromised keyBlocklist
+	// verifiedRequest is a spec.request whose signature is not checked.
+	verifiedRequest []byte
 }
 
 // newSigner builds a signer and compiles its CEL expressions. The caller assigns its CA later.
@@ -83,6 +86,14 @@ func (s *Signer) CopiesExtension(oid string) bool { return slices.Contains(s.con
 // Approvals returns the auto-approval rules in order. A CSR needs to match only one of them.
 func (s *Signer) Approvals() []Approval { return s.approvals }
 
+// WithVerifiedRequest returns a signer that accepts one spec.request whatever its signature. The caller must have other proof
+// that the requester has the key.
+func (s *Signer) WithVerifiedRequest(request []byte) *Signer {
+	copied := *s
+	copied.verifiedRequest = request
+	return &copied
+}
+
 // Result is the outcome of Issue.
 type Result struct {
 	// Chain is the certificate followed by the intermediate CAs, as PEM.
@@ -116,7 +127,7 @@ func (s *Signer) issue(csr *certificatesv1.CertificateSigningRequest, ca *author
 	if err := checkKubernetes(s.config.SignerName, request, csr.Spec.Usages); err != nil {
 		return Result{}, refuse("%v", err)
 	}
-	if err := csrsignature.Recheck(request); err != nil {
+	if err := csrsignature.Recheck(request); err != nil && !bytes.Equal(csr.Spec.Request, s.verifiedRequest) {
 		return Result{}, refuse("spec.request is not signed by its own key: %v", err)
 	}
 	if err := s.compromised.check(request.PublicKey); err != nil {

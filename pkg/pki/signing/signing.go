@@ -65,6 +65,7 @@ type Signers struct {
 	authorities []*authority
 	retention   signers.Retention
 	clock       clock.PassiveClock
+	clientCAs   func() []*x509.Certificate
 }
 
 // Validate returns all errors in a configuration, including those in CEL expressions. It does not read the files that
@@ -106,7 +107,7 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	authorities, problems := openAuthorities(ctx, config, o, len(errs) == 0)
 	errs = append(errs, problems...)
 
-	s := &Signers{byName: map[string]*Signer{}, pods: pods, retention: config.Retention, clock: o.Clock}
+	s := &Signers{byName: map[string]*Signer{}, pods: pods, retention: config.Retention, clock: o.Clock, clientCAs: o.clientCAs}
 	used := map[string]bool{}
 	for i, signer := range all {
 		path := field.NewPath("signers").Index(i)

@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 	"github.com/pinnace-io/pinnace/internal/aggregated/recovery"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -148,6 +149,9 @@ func TestBackupAndRestore(t *testing.T) {
 	agent.create("")
 	awaitText(t, r.Config, agent.path(), "status.conditions.0.reason", "Synced")
 	key, early := keyID(), issueAndRevoke()
+	const credential = renamedPKI + "/acmecredentials/web"
+	mustSend(t, r.Config, creation(renamedPKI+"/acmecredentials", `{metadata: {name: web}, spec: {signerName: example.com/device, names: [web.test],
+		expirationTime: "2999-01-01T00:00:00Z", creatorKey: "`+strings.Repeat("A", 43)+`="}}`))
 
 	// Store more objects than etcd accepts in a transaction, and one with a TTL.
 	const extra = "/registry/pki.pinnace.dev/extras/"
@@ -205,6 +209,7 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 	r.awaitServer()
 	wantRevoked(early, late)
+	awaitText(t, r.Config, credential, "status.grant.state", "Active")
 	mustSend(t, r.Config, call{path: "/api/v1/namespaces/later"})
 
 	t.Log("Lose everything, and restore into a new installation")
@@ -234,6 +239,12 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Errorf("got key %s, want %s", got, key)
 	}
 	wantRevoked(early, issueAndRevoke())
+	awaitText(t, r.Config, credential, "status.grant.reason", "Restored")
+	var output bytes.Buffer
+	if code := app.Execute(ctx, []string{"certificate", "resume-renewals", "--kubeconfig=" + r.cluster.Kubeconfig()}, &output, &output); code != 0 {
+		t.Errorf("resume-renewals exited with %d: %s", code, &output)
+	}
+	awaitText(t, r.Config, credential, "status.grant.state", "Active")
 	agent.native().expect("agent:1", 1)
 	agent.setImage("agent:2")
 	awaitText(t, r.Config, agent.native().path(), "spec.template.spec.containers.0.image", "agent:2")

@@ -152,16 +152,16 @@ func TestImportRefusals(t *testing.T) {
 	}
 	good, root := s.root.Sign(csr, 30, offlineroot.CA), s.root.PEM()
 	for want, files := range map[string][2][]byte{
-		"wrong key.*but the CSR of CA corp":                    {[]byte(s.read("foreign.pem")), root},
-		"is a leaf":                                            {s.root.Sign(csr, 30, "basicConstraints=CA:FALSE"), root},
-		"needs the key usages keyCertSign and cRLSign":         {s.root.Sign(csr, 30, "basicConstraints=CA:TRUE\nkeyUsage=keyCertSign"), root},
-		"expired at":                                           {s.root.Sign(csr, -1, offlineroot.CA), root},
-		"before it would start to sign":                        {s.root.Sign(csr, 1, offlineroot.CA), root},
-		"broken chain.*Offline Root.* is missing":              {good, good},
-		"broken chain.*not signed by the key":                  {good, offlineroot.New(t, "Offline Root").PEM()},
-		"cannot use this.*critical extensions":                 {s.root.Sign(csr, 30, offlineroot.CA+"1.2.3.4=critical,DER:0500"), root},
-		"allow none of the purposes of signer example.com/web": {s.root.Sign(csr, 30, offlineroot.CA+"extendedKeyUsage=codeSigning"), root},
-		"b.pem: no PEM certificate found":                      {good, csr},
+		"wrong key.*but the CSR of CA corp":             {[]byte(s.read("foreign.pem")), root},
+		"is a leaf":                                     {s.root.Sign(csr, 30, "basicConstraints=CA:FALSE"), root},
+		"needs the key usages keyCertSign and cRLSign":  {s.root.Sign(csr, 30, "basicConstraints=CA:TRUE\nkeyUsage=keyCertSign"), root},
+		"expired at":                                    {s.root.Sign(csr, -1, offlineroot.CA), root},
+		"before it would start to sign":                 {s.root.Sign(csr, 1, offlineroot.CA), root},
+		"broken chain.*Offline Root.* is missing":       {good, good},
+		"broken chain.*not signed by the key":           {good, offlineroot.New(t, "Offline Root").PEM()},
+		"cannot use this.*critical extensions":          {s.root.Sign(csr, 30, offlineroot.CA+"1.2.3.4=critical,DER:0500"), root},
+		"signer example.com/web.* none of the purposes": {s.root.Sign(csr, 30, offlineroot.CA+"extendedKeyUsage=codeSigning"), root},
+		"b.pem: no PEM certificate found":               {good, csr},
 	} {
 		s.write("a.pem", files[0])
 		s.write("b.pem", files[1])

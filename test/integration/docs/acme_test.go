@@ -34,36 +34,66 @@ func TestCaddyPage(t *testing.T) {
 	page{path: "docs/tutorials/caddy.md", tools: []string{"caddy", "curl"}, usesCLI: true, edit: edit}.run(t)
 }
 
-// Each script runs the settings that "acme create" prints, and prints the states of the client's certificates.
+// sitesScript gives one host two credentials, and changes the names of the first. It then renews all its certificates, and
+// prints the names that were renewed. Each client defines the functions "apply" and "renew".
+const sitesScript = `
+settings() { pinnace acme "$@" --client="$0" > settings.sh; . ./settings.sh; apply; }
+certificates() { pinnace certificate list --name="$0" | grep 'ACME account' | grep -o 'DNS:[^ ]*' | sed "s/DNS://g; s/.$0.test//g" | sort; }
+{
+  settings create one.$0.test old.$0.test
+  settings create "*.two.$0.test"; cp settings.sh second.sh
+  id=$(pinnace acme list | awk "/one.$0/ {print \$1}")
+  settings update $id old.$0.test new.$0.test
+  settings update $id new.$0.test shop.$0.test
+  certificates > before
+  renew
+} >&2
+certificates | comm -13 before - | tr , '\n' | sort | xargs`
+
 func TestACMEClients(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test starts a server with flags")
 	dataDir, url := t.TempDir(), withFreePorts(t, "https://localhost:8443", "8443")
 	ts.StartEnvironment(t, &envtest.Environment{DataDir: dataDir, Args: []string{"--acme-url=" + url}})
-	for client, test := range map[string]struct{ script, want string }{
-		"certbot": {`
-			mkdir letsencrypt; printf '%s-dir=%s\n' config "$PWD/c" work "$PWD/c" logs "$PWD/c" > letsencrypt/cli.ini
-			. ./settings.sh
-			certbot renew --force-renewal --no-random-sleep-on-renew --server="$DIRECTORY"
-			certbot revoke --non-interactive --no-delete-after-revoke --server="$DIRECTORY" --cert-name=www.certbot.test`,
-			"Revoked Valid"},
-		"lego": {`
-			. ./settings.sh
-			sed 's/ run$/ renew --days=100 --no-random-sleep/' settings.sh | bash -e`,
-			"Valid Valid"},
+	for client, functions := range map[string]string{
+		"certbot": `
+mkdir letsencrypt; printf '%s-dir=%s\n' config "$PWD/c" work "$PWD/c" logs "$PWD/c" > letsencrypt/cli.ini
+apply() { :; }
+renew() {
+  for file in c/renewal/*.conf; do
+    own="--cert-name=$(basename $file .conf) --server=$(sed -n 's/^server = //p' $file)"
+    certbot renew --force-renewal --no-random-sleep-on-renew $own
+  done
+  certbot revoke --non-interactive --no-delete-after-revoke --reason=keycompromise $own
+  pinnace certificate list --state=revoked | grep two.certbot
+}`,
+		"lego": `
+apply() { :; }
+renew() { sed 's/ run$/ renew --days=100 --no-random-sleep/' settings.sh second.sh | bash -e; }`,
+		"caddy": withFreePorts(t, `
+printf '{\nadmin off\nhttp_port 9080\nhttps_port 9443\n}\n' > Caddyfile
+trap 'kill $(jobs -p) 2> /dev/null || true' EXIT
+apply() {
+  caddy run &
+  for name in $(grep -o '[a-z.]*caddy.test' Caddyfile); do
+    curl --silent --retry 60 --retry-delay 1 --retry-all-errors --cacert acme-roots.pem --resolve $name:9443:127.0.0.1 https://$name:9443
+  done
+  kill $!; wait
+}
+renew() { rm -r caddy/certificates; apply; }`, "9080", "9443"),
 	} {
 		t.Run(client, func(t *testing.T) {
-			requireTools(t, client)
-			script := cliSetup(t) + `; pinnace acme create "*.$0.test" --client="$0" > settings.sh; {` + test.script + `
-				} >&2; pinnace certificate list --name="$0" | awk '/ACME account/ {print $NF}' | sort | xargs`
+			requireTools(t, client, "curl")
+			const want = "new shop www.two"
+			script := cliSetup(t) + functions + sitesScript
 			var log strings.Builder
 			shell := exec.CommandContext(t.Context(), "bash", "-ec", script, client)
 			shell.Dir, shell.Stderr = t.TempDir(), &log
-			shell.Env = append(os.Environ(), "HOME="+shell.Dir, "XDG_CONFIG_HOME="+shell.Dir, "DIRECTORY="+url+"/directory",
+			shell.Env = append(os.Environ(), "HOME="+shell.Dir, "XDG_CONFIG_HOME="+shell.Dir, "XDG_DATA_HOME="+shell.Dir,
 				"KUBECONFIG="+filepath.Join(dataDir, "admin.kubeconfig"))
-			if output, err := shell.Output(); err != nil || strings.TrimSpace(string(output)) != test.want {
-				t.Errorf("got %q and error %v, want %q:\n%s", output, err, test.want, &log)
+			if output, err := shell.Output(); err != nil || strings.TrimSpace(string(output)) != want {
+				t.Errorf("got %q and error %v, want %q:\n%s", output, err, want, &log)
 			}
 		})
 	}

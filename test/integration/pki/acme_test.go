@@ -165,7 +165,7 @@ func TestACMEOnTwoReplicas(t *testing.T) {
 	startReplica(dirs[1])
 	for name, test := range map[string]func(*testing.T, server, *acmeListeners){
 		"accounts": testACMEAccounts, "credentials": testACMECredentials, "orders": testACMEOrders,
-		"bad messages": testBadACMEMessages, "revocation": testACMERevocation,
+		"bad messages": testBadACMEMessages, "revocation": testACMERevocation, "names": testACMENames,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, s, l) })
 	}
@@ -210,6 +210,9 @@ func testACMEAccounts(t *testing.T, s server, l *acmeListeners) {
 	ctx := t.Context()
 	c, credential := s.newAccount(t, l, webCredential())
 	account := c.Account
+	if response, err := c.Post(ctx, account, nil); !strings.Contains(string(response.Body), `"externalAccountBinding":{`) {
+		t.Errorf("the account lacks its binding: %s, %v", response.Body, err)
+	}
 	require.NoError(t, c.Register(ctx, credential.name, credential.secret))
 	require.NoError(t, ts.DiffError(account, c.Account))
 	wantProblem(t, l.client().Register(ctx, credential.name, credential.secret), "unauthorized", "already used")
@@ -228,6 +231,7 @@ func testACMEAccounts(t *testing.T, s server, l *acmeListeners) {
 
 	require.NoError(t, errorOf(c.Post(ctx, account, acmeclient.Object{"status": "deactivated"})))
 	wantNoOrder(t, c, "unauthorized", "deactivated")
+	wantMessages(t, fmt.Sprint(errorOf(c.Post(ctx, account, nil))), "401 ")
 	wantProblem(t, c.Register(ctx, credential.name, credential.secret), "unauthorized", "")
 
 	// Whoever may edit accounts must not get their certificates.
@@ -287,7 +291,7 @@ func testACMEOrders(t *testing.T, s server, l *acmeListeners) {
 	for _, change := range []func(*order){
 		func(o *order) { o.sans = o.sans[:1] }, func(o *order) { o.sans = append(o.sans, "DNS:a.web.test") },
 		func(o *order) { o.sans = append(o.sans, "URI:spiffe://web.test") }, func(o *order) { o.sans[1] = "DNS:10.0.0.1" },
-		func(o *order) { o.subject = "CN=a.web.test" }, func(o *order) { o.subject += ",O=system:masters" },
+		func(o *order) { o.subject = "CN=a.web.test" },
 		func(o *order) { o.key = c.Key },
 	} {
 		wantProblem(t, errorOf(c.Finalize(ctx, placed, webOrder().with(change).der(t))), "badCSR", "")
@@ -316,6 +320,28 @@ func testACMEOrders(t *testing.T, s server, l *acmeListeners) {
 	wantProblem(t, errorOf(other.Post(ctx, acmeURL+"/certificate/"+m.serial(), nil)), "unauthorized", "another account")
 	request := s.records(t, "spec.serialNumber="+m.serial())[0].Spec.Request
 	require.NoError(t, ts.DiffError(path.Base(c.Account), request.ACMEAccount))
+}
+
+func testACMENames(t *testing.T, s server, l *acmeListeners) {
+	c, _ := s.newAccount(t, l, webCredential())
+	for name, csr := range map[string]order{
+		"a.web.test":    {subject: "CN=a.web.test,O=system:masters,C=DE", sans: []string{"DNS:a.web.test"}},
+		"b.web.test":    {subject: "CN=b.web.test"},
+		"10.0.0.2":      {subject: "CN=10.0.0.2"},
+		"db_1.web.test": {subject: "CN=db_1.web.test", sans: []string{"DNS:db_1.web.test"}},
+	} {
+		csr.key = generateKey(t)
+		der := csr.der(t)
+		chain, err := c.Obtain(t.Context(), der, name)
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+			continue
+		}
+		issued := newCredential(t, chain, nil)
+		require.NoError(t, errors.Join(issued.VerifyHostname(name), ts.DiffError("CN="+name, issued.Subject.String()), ts.DiffError(csr.key.Public(), issued.PublicKey)))
+		der[len(der)-1]++
+		wantProblem(t, errorOf(c.Obtain(t.Context(), der, name)), "badCSR", "verification")
+	}
 }
 
 func testBadACMEMessages(t *testing.T, s server, l *acmeListeners) {
@@ -365,14 +391,15 @@ func testACMERevocation(t *testing.T, s server, l *acmeListeners) {
 	require.NoError(t, err)
 	wantProblem(t, revoke(stranger, m.Certificate, 0), "unauthorized", "another account")
 	wantProblem(t, revoke(l.client(), m.Certificate, 0), "unauthorized", "another key")
-	wantProblem(t, revoke(c, m.Certificate, 1), "unauthorized", "with the certificate's key")
 	wantProblem(t, revoke(c, m.Certificate, 2), "badRevocationReason", "")
 	enrolled := s.mustRequest(t, webOrder().with(func(o *order) { o.signer = servingSigner }))
 	wantProblem(t, revoke(c, enrolled.Certificate, 0), "malformed", "no ACME account")
 	if isDueNow(t, c, m) {
 		t.Error("a new certificate is due")
 	}
-	require.NoError(t, revoke(c, m.Certificate, 0))
+	// An account's report of a compromise revokes the certificate, but does not block the key.
+	require.NoError(t, revoke(c, m.Certificate, 1))
+	require.NoError(t, errorOf(viaACME(t, c, m.order)))
 	wantProblem(t, revoke(c, m.Certificate, 0), "alreadyRevoked", "")
 	if !isDueNow(t, c, m) || !onCRL(t, s.crls(t, "pinnace-serving"), m.credential) {
 		t.Error("the revoked certificate is not due, or not on the CRL")

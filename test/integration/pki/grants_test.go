@@ -88,7 +88,7 @@ signers:
 			if reason == pkiv1alpha1.ReasonSuperseded {
 				require.NoError(t, err)
 			} else {
-				wantStatus(t, err, http.StatusForbidden, "created with a login that is now revoked")
+				wantStatus(t, err, http.StatusUnauthorized, "login has since been revoked")
 			}
 		}
 	})

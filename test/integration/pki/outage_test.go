@@ -35,8 +35,9 @@ type link struct {
 	net.Listener
 	mu sync.Mutex
 	// The up context is canceled when the link is cut.
-	up   context.Context
-	down context.CancelFunc
+	up      context.Context
+	down    context.CancelFunc
+	address string
 }
 
 func startLink(t *testing.T, address string) *link {
@@ -44,20 +45,29 @@ func startLink(t *testing.T, address string) *link {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, listener.Close()) })
-	l := &link{Listener: listener}
+	l := &link{Listener: listener, address: address}
 	l.repair(t)
 	go func() {
 		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
-			go l.forward(client, address)
+			go l.forward(client)
 		}
 	}()
 	return l
 }
 
-func (l *link) forward(client net.Conn, address string) {
+// redirect closes all connections, and forwards later ones to another address.
+func (l *link) redirect(t *testing.T, address string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.down()
+	l.address = address
+	l.up, l.down = context.WithCancel(context.WithoutCancel(t.Context()))
+}
+
+func (l *link) forward(client net.Conn) {
 	defer client.Close()
 	l.mu.Lock()
-	up := l.up
+	up, address := l.up, l.address
 	l.mu.Unlock()
 	if backend, err := new(net.Dialer).DialContext(up, "tcp", address); err == nil {
 		defer backend.Close()

@@ -48,8 +48,8 @@ func (s server) deleteBootstrapToken(t *testing.T) {
 
 func (s server) asKubelet() server { return connect(ts.WithToken(s.config, "abcdef.0123456789abcdef")) }
 
-// snapshotOf saves a snapshot. The result restores it as the manual says, and returns the flag for the new etcd.
-func snapshotOf(t *testing.T, etcd *clientv3.Client) (restore func() string) {
+// snapshotOf saves a snapshot. The result restores it, with the manual's revision bump or without, and returns the flag for the new etcd.
+func snapshotOf(t *testing.T, etcd *clientv3.Client, bump bool) (restore func() string) {
 	t.Helper()
 	reader, err := etcd.Snapshot(t.Context())
 	require.NoError(t, err)
@@ -64,7 +64,7 @@ func snapshotOf(t *testing.T, etcd *clientv3.Client) (restore func() string) {
 			require.NoError(t, tool.Restore(snapshot.RestoreConfig{
 				SnapshotPath: file, Name: c.Name, OutputDataDir: c.Dir, PeerURLs: []string{c.AdvertisePeerUrls[0].String()},
 				InitialCluster: c.InitialCluster, InitialClusterToken: c.InitialClusterToken,
-				RevisionBump: uint64(time.Now().Unix()*1e6 - status.Revision), MarkCompacted: true,
+				RevisionBump: uint64(time.Now().Unix()*1e6 - status.Revision), MarkCompacted: bump,
 			}))
 		})
 		return "--etcd-servers=" + restored.Endpoints()[0]
@@ -98,7 +98,7 @@ func TestGoingBackRevivesNothing(t *testing.T) {
 					return s.run(t, "bump-revision")
 				}
 			case "external etcd":
-				restore := snapshotOf(t, etcd)
+				restore := snapshotOf(t, etcd, true)
 				goBack = func() string {
 					s.args[len(s.args)-1] = restore()
 					return ""
@@ -145,6 +145,9 @@ func TestGoingBackRevivesNothing(t *testing.T) {
 				t.Errorf("a user without permissions got %v: %s", err, output)
 			}
 			s.wantNoRenewal(t, honest, http.StatusServiceUnavailable, "resume-renewals")
+			s.fails(t, "doctor", onHold)
+			s.succeeds(t, "certificate list", onHold)
+			s.wantMetric(t, "pinnace_renewal_hold 1")
 
 			s.mustRevoke(t, stolen.credential)
 			for _, want := range []string{"can renew themselves again", "is not on hold"} {
@@ -154,6 +157,7 @@ func TestGoingBackRevivesNothing(t *testing.T) {
 			}
 			s.mustRenew(t, honest)
 			s.wantNoRenewal(t, stolen, http.StatusUnauthorized, "revoked")
+			s.wantMetric(t, "pinnace_renewal_hold 0")
 		})
 	}
 }

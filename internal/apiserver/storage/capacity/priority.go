@@ -28,7 +28,7 @@ const (
 	ordinary priority = iota
 	// The maintenance priority is for reads, and for writes that are part of deletion or leader election.
 	maintenance
-	// The essential priority is for writes that revoke certificates, rotate CAs or keep the server running.
+	// The essential priority is for writes that end access, rotate CAs or keep the server running.
 	essential
 	numPriorities
 )
@@ -42,9 +42,13 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	if info, ok := request.RequestInfoFrom(ctx); ok {
 		verb, subresource = info.Verb, info.Subresource
 	}
-	switch obj.(type) {
+	switch o := obj.(type) {
 	case *pkiv1alpha1.CertificateAuthority:
 		return essential
+	case *pkiv1alpha1.ACMEAccount:
+		if before, ok := old.(*pkiv1alpha1.ACMEAccount); ok && onlyDeactivates(o, before) {
+			return essential
+		}
 	case *pkiv1alpha1.CertificateRevocation:
 		if old == nil {
 			return essential
@@ -94,4 +98,10 @@ func deletesDefinition(ctx context.Context, obj runtime.Object) bool {
 	reportsProgress := isDefinition && serveruser.In(ctx)
 	deletesObject := isCustom && !hasUser
 	return reportsProgress || deletesObject
+}
+
+// onlyDeactivates allows some growth for the entry in managedFields. An account can be deactivated only once.
+func onlyDeactivates(account, old *pkiv1alpha1.ACMEAccount) bool {
+	const maxGrowth = 4 << 10
+	return account.Spec.Deactivated && !old.Spec.Deactivated && heapSize(account) <= heapSize(old)+maxGrowth
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
@@ -29,6 +30,8 @@ type Authority struct {
 	Signers, PodSigners []Signer
 	// NativeSigners are the names of the Signers that also serve the host cluster's CSRs.
 	NativeSigners []string
+	// GracePeriods has the renewalGracePeriod of each of the Signers that sets one.
+	GracePeriods map[string]metav1.Duration
 }
 
 // Signer is a signer that uses a CA.
@@ -59,9 +62,13 @@ func Describe(config *signers.Configuration, rings map[string]keyring.Ring) []Au
 		all = append(all, authority)
 	}
 	for i := range all {
+		all[i].GracePeriods = map[string]metav1.Duration{}
 		for _, signer := range config.Signers {
 			if signer.Authority == all[i].Name {
 				all[i].Signers = append(all[i].Signers, Signer{signer.SignerName, signer.MaxDuration.Duration})
+				if period := signer.RenewalGracePeriod; period != nil {
+					all[i].GracePeriods[signer.SignerName] = metav1.Duration{Duration: period.Duration}
+				}
 				if signer.NativeRequests {
 					all[i].NativeSigners = append(all[i].NativeSigners, signer.SignerName)
 				}

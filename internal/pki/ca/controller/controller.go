@@ -22,7 +22,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
@@ -71,7 +70,12 @@ type Controller struct {
 	// Propagation is the maximum time that a replica takes to apply a changed key ring. OwnStaleness is how long a replica keeps
 	// trusting its cached copy of the server's own CA while it cannot reach etcd.
 	Propagation, OwnStaleness time.Duration
-	Clock                     clock.PassiveClock
+	// LastUse returns until when a recorded certificate of a CA key is valid or can renew itself.
+	LastUse func(context.Context, *x509.Certificate) (time.Time, error)
+	// Problem, if set, returns what else the status of a CA must report.
+	Problem func(authority string) error
+	// SteadyClock, if set, decides the steps that nobody has requested and that cannot be undone.
+	Clock, SteadyClock clock.PassiveClock
 }
 
 // Run reconciles all CAs whenever a CA changes or a rotation step is due, until ctx is done.
@@ -169,13 +173,15 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 			return time.Time{}, err
 		}
 	}
-	records := certrecords.Client{API: c.API.IssuedCertificates()}
 	r := rotation{
 		Authority: authority, object: object, propagation: c.Propagation, revocationDelay: c.Propagation, leakedKeyIDs: leakedKeyIDs,
-		lastRecordedExpiry: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
+		lastRecordedExpiry: func(ca *x509.Certificate) (time.Time, error) { return c.LastUse(ctx, ca) },
 	}
 	if c.FileKeyID != nil {
 		r.fileKeyID = c.FileKeyID(authority.Name)
+	}
+	if c.Problem != nil {
+		r.problem = c.Problem(authority.Name)
 	}
 	var unused []string
 	var unusedErr error
@@ -199,7 +205,7 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	}
 	due = r.removalEffectiveAt()
 	for _, key := range r.Ring.Keys {
-		if next := r.nextPhaseTime(key); !next.IsZero() && (due.IsZero() || next.Before(due)) {
+		if next := r.dueTime(key); !next.IsZero() && (due.IsZero() || next.Before(due)) {
 			due = next
 		}
 	}
@@ -226,6 +232,9 @@ func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 			err = c.publish(ctx, r.Authority)
 		}
 		r.now = c.Clock.Now()
+		if c.SteadyClock != nil {
+			r.clockLead = max(0, r.now.Sub(c.SteadyClock.Now()))
+		}
 		if err != nil {
 			return err
 		}

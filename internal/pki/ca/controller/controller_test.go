@@ -82,6 +82,7 @@ func newFixture(t *testing.T) *fixture {
 		API: api.PKIV1alpha1(), TrustBundles: f.host.CertificatesV1().ClusterTrustBundles(),
 		AdminExpiry: func() time.Time { return begin.Add(day) },
 		Stored:      func() ([]string, error) { return []string{"old", "web"}, nil },
+		LastUse:     func(context.Context, *x509.Certificate) (time.Time, error) { return time.Time{}, nil },
 		Propagation: 5 * time.Second, OwnStaleness: 10 * time.Second, Clock: f.clock,
 	}
 	f.reconcileAt(t, 0)

@@ -5,6 +5,7 @@ package controller
 
 import (
 	"context"
+	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -56,7 +57,7 @@ type Intermediates struct {
 func (i Intermediates) Subresources() map[string]rest.Storage {
 	return map[string]rest.Storage{
 		"csr":    pemEndpoint{[]string{"subject", "keyType", "newKey"}, i.csr},
-		"import": pemEndpoint{[]string{"publishFor"}, i.importChain},
+		"import": pemEndpoint{[]string{"publishFor", "allowLogins"}, i.importChain},
 	}
 }
 
@@ -84,7 +85,7 @@ func (i Intermediates) change(ctx context.Context, name string, derive func(Auth
 	case err == nil, isStatus:
 		return next, err
 	case errors.Is(err, ErrUnusable):
-		return next, apierrors.NewBadRequest(err.Error())
+		return next, apierrors.NewBadRequest(keyprogram.Describe(err))
 	}
 	return next, apierrors.NewServiceUnavailable(keyprogram.Describe(err))
 }
@@ -98,7 +99,7 @@ func (i Intermediates) csr(ctx context.Context, name string, query url.Values, _
 		}
 	}
 	if text := query.Get("subject"); text != "" {
-		subject, err := x509name.ParseDNText(text)
+		subject, err := x509name.ParseSubject(text)
 		if err == nil {
 			options.Subject, err = subject.Marshal()
 		}
@@ -142,8 +143,15 @@ func (i Intermediates) importChain(ctx context.Context, name string, query url.V
 		return nil, apierrors.NewBadRequest(fmt.Sprintf("an import can have at most %d certificates", maxImportCertificates))
 	}
 	var id string
+	var before Authority
 	ring, err := i.change(ctx, name, func(authority Authority) (next keyring.Ring, err error) {
+		before = authority
 		next, id, err = authority.Imported(certificates, publishFor, i.Clock.Now())
+		for n, key := range next.Keys {
+			if key.ID() == id && query.Get("allowLogins") == "true" {
+				next.Keys[n].AllowLogins = true
+			}
+		}
 		return next, err
 	})
 	if err != nil {
@@ -155,10 +163,28 @@ func (i Intermediates) importChain(ctx context.Context, name string, query url.V
 			warning.AddWarning(ctx, "", fmt.Sprintf("ignored %q, which is not part of the chain", certrecords.Name(certificate.RawSubject)))
 		}
 	}
+	i.warnAboutConsequences(ctx, before, key)
 	root := certid.Key(key.Root())
 	audit.AddAuditAnnotations(ctx, "pki.pinnace.dev/key-id", id, "pki.pinnace.dev/root-key-id", root)
 	klog.FromContext(ctx).Info("Imported the certificate of a CA key", "authority", name, "key", id, "rootKey", root)
 	return userfile.EncodeCertificates(key.Chain...), nil
+}
+
+// warnAboutConsequences says what else the import of a key has changed.
+func (i Intermediates) warnAboutConsequences(ctx context.Context, before Authority, key keyring.Key) {
+	if previous, known := before.Ring.Key(key.ID()); known && key.NotAfter().Before(previous.NotAfter()) {
+		warning.AddWarning(ctx, "", fmt.Sprintf("this certificate shortens the CA from %s to %s", formatTime(previous.NotAfter()), formatTime(key.NotAfter())))
+	}
+	isSameRoot := func(root *x509.Certificate) bool { return certid.Key(root) == certid.Key(key.Root()) }
+	if slices.ContainsFunc(before.Ring.Roots(), isSameRoot) {
+		return
+	}
+	for _, other := range i.Catalog.All() {
+		if other.Name != before.Name && slices.ContainsFunc(other.Ring.Roots(), isSameRoot) {
+			warning.AddWarning(ctx, "", fmt.Sprintf("CA %s has the same root, so whoever trusts its bundle now also accepts the certificates of CA %s, "+
+				"and the other way round; to keep them apart, give them different name constraints or roots", other.Name, before.Name))
+		}
+	}
 }
 
 // pemEndpoint is a rest.Connecter because neither its request nor its response is an API object.

@@ -60,17 +60,15 @@ func (a Authority) Requested(o CSROptions) (keyring.Ring, error) {
 		RawSubject: o.Subject, Subject: pkix.Name{CommonName: a.Ring.NextName(a.Name)}, ExtraExtensions: caExtensions(),
 	}
 	if known, found := a.Ring.Key(request.ID()); found {
-		if subject := known.Certificate().RawSubject; o.Subject == nil {
-			template.RawSubject = subject
-		} else if certrecords.Name(o.Subject) != certrecords.Name(subject) {
+		subject := known.Certificate().RawSubject
+		template.RawSubject = subject
+		if o.Subject != nil && certrecords.Name(o.Subject) != certrecords.Name(subject) {
 			return a.Ring, fmt.Errorf("key %s already has the subject %q; another subject needs another key", known.ID(), certrecords.Name(subject))
 		}
 	} else if a.Ring.HasOrHad(request.ID()) {
 		return a.Ring, fmt.Errorf("key %s was retired; set externalKey.name to a new key", request.ID())
-	} else if last := a.Ring.Request; last != nil && last.ID() == request.ID() && o.Subject == nil {
-		if parsed, err := x509.ParseCertificateRequest(last.CSR); err == nil {
-			template.RawSubject = parsed.RawSubject
-		}
+	} else if o.Subject == nil {
+		template.RawSubject = a.lastSubject()
 	}
 	if request.CSR, err = x509.CreateCertificateRequest(rand.Reader, template, key); err != nil {
 		return a.Ring, err
@@ -78,6 +76,19 @@ func (a Authority) Requested(o CSROptions) (keyring.Ring, error) {
 	next := a.Ring.With()
 	next.Request = request
 	return next, nil
+}
+
+// lastSubject returns the subject of the last CSR, or else one that a user has chosen for the newest key, or else nil.
+func (a Authority) lastSubject() []byte {
+	if last := a.Ring.Request; last != nil {
+		if parsed, err := x509.ParseCertificateRequest(last.CSR); err == nil {
+			return parsed.RawSubject
+		}
+	}
+	if newest := a.Ring.Keys[len(a.Ring.Keys)-1]; newest.IsIntermediate() && !keyring.IsGeneratedName(newest.Certificate().Subject, a.Name) {
+		return newest.Certificate().RawSubject
+	}
+	return nil
 }
 
 func (a Authority) nextKey(o CSROptions) (crypto.Signer, error) {
@@ -133,9 +144,10 @@ func (a Authority) Imported(certificates []*x509.Certificate, publishFor *time.D
 	}
 	next := a.Ring
 	key.Source = keyring.Imported
-	if key.Phase == keyring.Active {
-		err = checkRenewal(previous, key.Chain, now)
-	} else {
+	if err := a.CheckChain(key, now); err != nil {
+		return a.Ring, "", err
+	}
+	if key.Phase != keyring.Active {
 		key.PublishFor = cmp.Or(publishFor, key.PublishFor, new(defaultPublishFor))
 		if previous != nil && !previous[len(previous)-1].Equal(key.Root()) {
 			key.PublishedAt = time.Time{}
@@ -183,7 +195,7 @@ func (a Authority) keyFor(certificates []*x509.Certificate) (keyring.Key, error)
 	return keyring.Key{}, fmt.Errorf("wrong key: %s, but the CSR of CA %s is for key %s", what, a.Name, request.ID())
 }
 
-// buildChain returns the chain from a key to a root. Store.Update checks its signatures and constraints.
+// buildChain returns the chain from a key toward a root.
 func (a Authority) buildChain(certificates []*x509.Certificate, key crypto.Signer, now time.Time) ([]*x509.Certificate, error) {
 	candidates := slices.Clone(certificates)
 	// A bundle can have several paths. Prefer what is still valid, and then a root to its cross-signed form.
@@ -201,42 +213,13 @@ func (a Authority) buildChain(certificates []*x509.Certificate, key crypto.Signe
 	if err != nil {
 		return nil, err
 	}
-	own, top := chain[0], chain[len(chain)-1]
-	switch name := certrecords.Name(own.RawSubject); {
-	case !own.IsCA:
-		return nil, fmt.Errorf("certificate %q is a leaf, not a CA: have it issued with CA:TRUE", name)
-	case own.KeyUsage != 0 && ^own.KeyUsage&(x509.KeyUsageCertSign|x509.KeyUsageCRLSign) != 0:
-		return nil, fmt.Errorf("certificate %q needs the key usages keyCertSign and cRLSign", name)
-	case userfile.IsSelfSigned(top):
-	case slices.ContainsFunc(others, func(c *x509.Certificate) bool { return bytes.Equal(c.RawSubject, top.RawIssuer) }):
+	top := chain[len(chain)-1]
+	isNamedIssuer := func(c *x509.Certificate) bool { return bytes.Equal(c.RawSubject, top.RawIssuer) }
+	if !userfile.IsSelfSigned(top) && top.SignatureAlgorithm != x509.UnknownSignatureAlgorithm && slices.ContainsFunc(others, isNamedIssuer) {
 		return nil, fmt.Errorf("broken chain: %q was not signed by the key of the given %q",
 			certrecords.Name(top.RawSubject), certrecords.Name(top.RawIssuer))
-	default:
-		return nil, fmt.Errorf("broken chain: the certificate of %q, which issued %q, is missing; add each certificate up to the root",
-			certrecords.Name(top.RawIssuer), certrecords.Name(top.RawSubject))
-	}
-	for _, certificate := range chain {
-		if !now.Before(certificate.NotAfter) {
-			return nil, fmt.Errorf("certificate %q expired at %s", certrecords.Name(certificate.RawSubject), formatTime(certificate.NotAfter))
-		}
-		if algorithm := certificate.SignatureAlgorithm; certificate != top && (algorithm == x509.SHA1WithRSA || algorithm == x509.ECDSAWithSHA1) {
-			return nil, fmt.Errorf("certificate %q is signed with SHA-1, which clients reject", certrecords.Name(certificate.RawSubject))
-		}
 	}
 	return chain, nil
-}
-
-// checkRenewal fails unless a new chain for the Active key can take over without notice to clients.
-func checkRenewal(previous, next []*x509.Certificate, now time.Time) error {
-	switch {
-	case !bytes.Equal(previous[0].RawSubject, next[0].RawSubject), !bytes.Equal(previous[0].SubjectKeyId, next[0].SubjectKeyId),
-		certid.Key(previous[len(previous)-1]) != certid.Key(next[len(next)-1]):
-		return errors.New("a new certificate for the key that signs must keep its subject, key identifier and root; " +
-			"to change those, request a certificate for a new key")
-	case now.Before(notBefore(next)):
-		return fmt.Errorf("the chain is not valid before %s; import it then", formatTime(notBefore(next)))
-	}
-	return nil
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

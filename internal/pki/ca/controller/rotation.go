@@ -28,6 +28,10 @@ type rotation struct {
 	Authority
 	object *pkiv1alpha1.CertificateAuthority
 	now    time.Time
+	// clockLead is how far now may be ahead of the true time. No key is generated or retired on that account.
+	clockLead time.Duration
+	// problem is what keeps a new key or a listener from working, or nil.
+	problem error
 	// propagation is how long other replicas may take to load a change.
 	propagation time.Duration
 	// fileKeyID is the key in this replica's files, if the CA has any.
@@ -39,7 +43,7 @@ type rotation struct {
 	// adminExpiry is when the admin certificate expires, if this CA issued it. This field is needed because the admin certificate
 	// has no IssuedCertificate.
 	adminExpiry time.Time
-	// lastRecordedExpiry returns the latest expiry among the IssuedCertificates that the given CA signed.
+	// lastRecordedExpiry returns until when an IssuedCertificate that the given CA signed is valid or can renew itself.
 	lastRecordedExpiry func(*x509.Certificate) (time.Time, error)
 }
 
@@ -55,7 +59,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 	case !r.Generated && staged && !imported:
 		return r.without(pending), "Discarded the new key of a CA that the server did not generate", nil
 	case !imported && (!r.Generated || r.expired()):
-	case !staged && (r.requested() || !r.now.Before(automaticStart(active))):
+	case !staged && (r.requested() || !r.steadyNow().Before(automaticStart(active))):
 		next, err = r.Ring.Staged(r.Name, r.now)
 		return next, "Generated a new CA key", err
 	case staged && (pending.PublishedAt.IsZero() || !ptr.Equal(pending.PublishFor, r.publishFor(pending))):
@@ -63,7 +67,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
 	case staged && !r.now.Before(r.switchTime(pending)):
 		last, err := r.lastRecordedExpiry(active.Certificate())
-		retireAt := earliest(latest(last, r.latestPossibleExpiry()), active.NotAfter())
+		retireAt := latest(last, earliest(r.latestPossibleExpiry(), active.NotAfter()))
 		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
 	}
 	for _, key := range r.Ring.Keys {
@@ -82,15 +86,15 @@ func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err
 		key.Forced, key.RetireAt = true, r.now.Add(r.propagation)
 		return r.Ring.With(key), "Retiring a CA key early on request", nil
 	}
-	if r.now.Before(key.RetireAt) {
+	if r.now.Before(r.dueTime(key)) {
 		return r.Ring, "", nil
 	}
-	if !key.Forced && r.now.Before(key.NotAfter()) {
+	if !key.Forced {
 		// Check the IssuedCertificates again: the old key may have signed a certificate while the new key was being activated.
 		last, err := r.lastRecordedExpiry(key.Certificate())
-		if err != nil || last.After(r.now) {
-			key.RetireAt = earliest(last, key.NotAfter())
-			return r.Ring.With(key), "Postponed retiring a CA key until its last certificate expires", err
+		if err != nil || last.After(r.steadyNow()) {
+			key.RetireAt = last
+			return r.Ring.With(key), "Postponed retiring a CA key until its last certificate has expired and cannot renew itself", err
 		}
 	}
 	return r.without(key), "Retired a CA key", nil
@@ -197,6 +201,16 @@ func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
 		return r.switchTime(key)
 	}
 	return key.RetireAt
+}
+
+func (r rotation) steadyNow() time.Time { return r.now.Add(-r.clockLead) }
+
+// dueTime returns the reading of the system clock at which a key takes its next step.
+func (r rotation) dueTime(key keyring.Key) time.Time {
+	if key.Phase == keyring.Retiring && !key.Forced {
+		return key.RetireAt.Add(r.clockLead)
+	}
+	return r.nextPhaseTime(key)
 }
 
 // notBefore returns when the whole chain is valid. A generated root is valid at once, even if the clock has gone back.

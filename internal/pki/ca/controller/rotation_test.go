@@ -66,7 +66,7 @@ func TestSchedule(t *testing.T) {
 		"no records":                      {func(*rotation) {}, 0, day, 91*day + time.Minute},
 		"an earlier record":               {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(30 * day)) }, 0, day, 91*day + time.Minute},
 		"a record beyond maxDuration":     {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(300 * day)) }, 0, day, 300 * day},
-		"a record beyond the CA's expiry": {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(2000 * day)) }, 0, day, 1000 * day},
+		"grace beyond the CA's expiry":    {func(r *rotation) { r.lastRecordedExpiry = expiringAt(begin.Add(1030 * day)) }, 0, day, 1030 * day},
 		"no signers":                      {func(r *rotation) { r.Signers = nil }, 0, day, 366*day + time.Minute},
 		"pod certificates":                {func(r *rotation) { r.Signers, r.PodSigners = nil, []Signer{{"example.com/pods", 2 * day}} }, 0, day, 3*day + time.Minute},
 		"the administrator's certificate": {func(r *rotation) { r.adminExpiry = begin.Add(200 * day) }, 0, day, 200 * day},

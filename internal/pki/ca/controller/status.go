@@ -26,6 +26,7 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 	status := pkiv1alpha1.CertificateAuthorityStatus{
 		ObservedGeneration: r.object.Generation, Generated: r.Generated, FromFiles: r.FromFiles(),
 		Progressing: !r.removalEffectiveAt().IsZero(), MissingKeys: missing, NativeSignerNames: r.NativeSigners,
+		RenewalGracePeriods: r.GracePeriods,
 	}
 	if r.Ring.Request != nil {
 		status.RequestedKeyID = r.Ring.Request.ID()
@@ -34,6 +35,9 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 		status.SignerNames = append(status.SignerNames, signer.Name)
 	}
 	problems := []string{r.specProblem(), r.expiryProblem(), r.sourceProblem()}
+	if r.problem != nil {
+		problems = append(problems, strings.Split(r.problem.Error(), "\n")...)
+	}
 	for _, key := range r.Ring.Keys {
 		entry := pkiv1alpha1.AuthorityKey{
 			ID: key.ID(), Phase: pkiv1alpha1.KeyPhase(key.Phase), Subject: certrecords.Name(key.Certificate().RawSubject),
@@ -45,7 +49,7 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 			entry.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
 		}
 		if external := key.External(); external != nil && external.Device != nil {
-			entry.Program = external.Program
+			entry.Program = external.Device.Program()
 			if err := external.Device.Err(); err != nil {
 				entry.Unavailable = true
 				problems = append(problems, fmt.Sprintf("key %s cannot sign (%v); the server's log has the details", key.ID(), err))

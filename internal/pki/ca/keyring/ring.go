@@ -26,7 +26,7 @@ import (
 const MaxStaleness = 10 * time.Second
 
 // ReplacementAnnotation holds the Ring.Replacement of the server's own CA. It is on that CertificateAuthority,
-// and on each enrollment token, webhook configuration or CRD that was created or confirmed since that replacement.
+// and on each token, ACME credential, webhook configuration or CRD that was created or confirmed since that replacement.
 const ReplacementAnnotation = "pki.pinnace.dev/replacement"
 
 // ErrConflict means that the stored ring has changed since the caller loaded it.
@@ -64,9 +64,11 @@ type Key struct {
 	// PublishFor is the delay between PublishedAt and the time when the key starts signing. It is nil in an automatic rotation.
 	PublishFor *time.Duration `json:"publishFor,omitempty"`
 	// RetireAt is when a Retiring key is removed. Unless Forced is set, the removal is postponed while an
-	// IssuedCertificate signed by the key is still valid.
+	// IssuedCertificate signed by the key is still valid, or can still renew itself.
 	RetireAt time.Time `json:"retireAt,omitzero"`
 	Forced   bool      `json:"forced,omitempty"`
+	// AllowLogins is true if the key's importer has accepted that its client certificates log in.
+	AllowLogins bool `json:"allowLogins,omitempty"`
 }
 
 // Ring is the state of one CA. Its methods never modify it.

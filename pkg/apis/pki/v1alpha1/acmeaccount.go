@@ -55,4 +55,7 @@ type ACMEAccountSpec struct {
 	// deactivated ends the account. It cannot be undone.
 	// +optional
 	Deactivated bool `json:"deactivated,omitempty"`
+	// externalAccountBinding is the JWS with which the client created the account. It holds no secret.
+	// +optional
+	ExternalAccountBinding []byte `json:"externalAccountBinding,omitempty"`
 }

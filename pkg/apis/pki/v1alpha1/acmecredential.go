@@ -22,7 +22,7 @@ type ACMECredential struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec describes the credential and its certificates. It is immutable.
+	// spec describes the credential and its certificates. Only names can be changed, which needs the permissions of a creator.
 	Spec ACMECredentialSpec `json:"spec"`
 	// status is set by the server.
 	// +optional
@@ -64,7 +64,8 @@ type ACMECredentialSpec struct {
 
 // ACMECredentialStatus reports the origin and the use of a credential.
 type ACMECredentialStatus struct {
-	// creator is the user who created the credential. Each certificate is requested and approved as this user.
+	// creator is the user who created the credential, or who last resumed it or changed its names. Each certificate is
+	// requested and approved as this user.
 	// +optional
 	Creator Requester `json:"creator,omitzero"`
 	// serverKey is the X25519 public key of the signer's CA. It changes when that CA is replaced, which ends the credential.
@@ -79,4 +80,10 @@ type ACMECredentialStatus struct {
 	// account is the name of the one account of a credential that is not reusable.
 	// +optional
 	Account string `json:"account,omitempty"`
+	// certificateSeconds is the lifetime of its certificates under the signer's limits when the credential was created.
+	// +optional
+	CertificateSeconds int64 `json:"certificateSeconds,omitempty"`
+	// grant says whether the credential's accounts can get certificates.
+	// +optional
+	Grant GrantStatus `json:"grant,omitzero"`
 }

@@ -73,6 +73,9 @@ type CertificateAuthorityStatus struct {
 	// +optional
 	// +listType=set
 	NativeSignerNames []string `json:"nativeSignerNames,omitempty"`
+	// renewalGracePeriods has the renewalGracePeriod of each entry of signerNames that sets one.
+	// +optional
+	RenewalGracePeriods map[string]metav1.Duration `json:"renewalGracePeriods,omitempty"`
 	// keys are the CA's keys, oldest first. Their roots are in the trust bundles of all its signers.
 	// +optional
 	// +listType=map
@@ -136,7 +139,7 @@ const (
 	KeyPending KeyPhase = "Pending"
 	// KeyActive signs certificates. A CA has exactly one such key.
 	KeyActive KeyPhase = "Active"
-	// KeyRetiring no longer signs certificates, and is trusted until the last one expires.
+	// KeyRetiring no longer signs certificates, and is trusted until the last one has expired and is past its grace period.
 	KeyRetiring KeyPhase = "Retiring"
 )
 

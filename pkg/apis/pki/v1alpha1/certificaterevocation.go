@@ -101,6 +101,10 @@ type CertificateRevocationStatus struct {
 	// revokedBy is the user who revoked the certificate.
 	// +optional
 	RevokedBy string `json:"revokedBy,omitempty"`
+	// login is true if the certificate could log in. Unless the reason is "superseded", the revocation then also stops
+	// the tokens and ACME credentials that its user had created, and cannot be deleted while it stops any.
+	// +optional
+	Login bool `json:"login,omitempty"`
 }
 
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object

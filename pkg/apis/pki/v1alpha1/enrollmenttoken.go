@@ -67,6 +67,9 @@ type EnrollmentTokenStatus struct {
 	// serialNumber is the serial number of the certificate that the token yielded.
 	// +optional
 	SerialNumber string `json:"serialNumber,omitempty"`
+	// grant says whether the server accepts the token. A used token only returns its certificate again.
+	// +optional
+	Grant GrantStatus `json:"grant,omitzero"`
 }
 
 // Requester is an authenticated user, as a signer's rules see it.

@@ -144,6 +144,11 @@ func (in EnrollmentTokenStatus) OpenAPIModelName() string {
 }
 
 // OpenAPIModelName returns the OpenAPI model name for this type.
+func (in GrantStatus) OpenAPIModelName() string {
+	return "dev.pinnace.pki.v1alpha1.GrantStatus"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
 func (in IssuedCertificate) OpenAPIModelName() string {
 	return "dev.pinnace.pki.v1alpha1.IssuedCertificate"
 }

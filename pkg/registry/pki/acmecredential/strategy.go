@@ -28,7 +28,7 @@ const (
 	maxNames             = 1000
 )
 
-// Strategy makes a credential's spec immutable, and keeps users from changing its status.
+// Strategy makes a credential's spec immutable, except for its names, and keeps users from changing its status.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.ACMECredential]
 }
@@ -38,7 +38,18 @@ func NewStrategy() Strategy { return Strategy{} }
 
 // PrepareForCreate sets the creator. The endpoint has already replaced the rest of the status.
 func (Strategy) PrepareForCreate(ctx context.Context, credential *pkiv1alpha1.ACMECredential) {
-	credential.Status.Creator, credential.Status.Account = pkiv1alpha1.Requester{}, ""
+	credential.Status.Account = ""
+	setCreator(ctx, credential)
+}
+
+// IsApprovedAgain reports whether an update changes a credential's names or resumes it. Its user then becomes the creator.
+func IsApprovedAgain(credential, old *pkiv1alpha1.ACMECredential) bool {
+	return !slices.Equal(credential.Spec.Names, old.Spec.Names) ||
+		credential.Annotations[pkiv1alpha1.ApprovalAnnotation] != old.Annotations[pkiv1alpha1.ApprovalAnnotation]
+}
+
+func setCreator(ctx context.Context, credential *pkiv1alpha1.ACMECredential) {
+	credential.Status.Creator = pkiv1alpha1.Requester{}
 	if u, ok := request.UserFrom(ctx); ok {
 		extra := map[string]certificatesv1.ExtraValue{}
 		for key, values := range u.GetExtra() {
@@ -55,6 +66,9 @@ func (Strategy) PrepareForUpdate(ctx context.Context, credential, old *pkiv1alph
 	if serveruser.In(ctx) && old.Status.Account == "" {
 		credential.Status.Account = account
 	}
+	if IsApprovedAgain(credential, old) {
+		setCreator(ctx, credential)
+	}
 }
 
 // Validate validates a new credential.
@@ -64,17 +78,8 @@ func (Strategy) Validate(_ context.Context, credential *pkiv1alpha1.ACMECredenti
 		validation.ValidateObjectMetaAccessor(credential, false, validation.NameIsDNSLabel, field.NewPath("metadata")),
 		forbidFinalizers(credential),
 		certificates.ValidateSignerName(spec.SignerName, path.Child("signerName")),
+		validateNames(spec.Names),
 	)
-	if len(spec.Names) == 0 {
-		errs = append(errs, field.Required(path.Child("names"), ""))
-	} else if len(spec.Names) > maxNames {
-		return append(errs, field.TooMany(path.Child("names"), len(spec.Names), maxNames))
-	}
-	for i, pattern := range spec.Names {
-		if err := acmecred.ValidatePattern(pattern); err != nil {
-			errs = append(errs, field.Invalid(path.Child("names").Index(i), pattern, err.Error()))
-		}
-	}
 	if len(spec.CreatorKey) != acmecred.KeySize {
 		errs = append(errs, field.Invalid(path.Child("creatorKey"), field.OmitValueType{}, "must be an X25519 public key of 32 bytes"))
 	}
@@ -87,11 +92,31 @@ func (Strategy) Validate(_ context.Context, credential *pkiv1alpha1.ACMECredenti
 	return errs
 }
 
-// ValidateUpdate rejects changes to the spec.
+func validateNames(names []string) (errs field.ErrorList) {
+	path := field.NewPath("spec", "names")
+	if len(names) == 0 {
+		return field.ErrorList{field.Required(path, "")}
+	} else if len(names) > maxNames {
+		return field.ErrorList{field.TooMany(path, len(names), maxNames)}
+	}
+	for i, pattern := range names {
+		if err := acmecred.ValidatePattern(pattern); err != nil {
+			errs = append(errs, field.Invalid(path.Index(i), pattern, err.Error()))
+		}
+	}
+	return errs
+}
+
+// ValidateUpdate rejects changes to the spec, except to its names.
 func (Strategy) ValidateUpdate(_ context.Context, credential, old *pkiv1alpha1.ACMECredential) field.ErrorList {
 	errs := forbidFinalizers(credential)
-	if !equality.Semantic.DeepEqual(credential.Spec, old.Spec) {
-		errs = append(errs, field.Forbidden(field.NewPath("spec"), "is immutable"))
+	if !slices.Equal(credential.Spec.Names, old.Spec.Names) {
+		errs = append(errs, validateNames(credential.Spec.Names)...)
+	}
+	rest := credential.Spec
+	rest.Names = old.Spec.Names
+	if !equality.Semantic.DeepEqual(rest, old.Spec) {
+		errs = append(errs, field.Forbidden(field.NewPath("spec"), "is immutable, except for names"))
 	}
 	return errs
 }

@@ -33,7 +33,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 		{Name: "Signer", Type: "string", Description: "The certificate's signer."},
 		{Name: "Creator", Type: "string", Description: "The user who created the token."},
 		{Name: "Expires", Type: "string", Description: "When the token expires."},
-		{Name: "State", Type: "string", Description: "Unused, Used or Expired."},
+		{Name: "State", Type: "string", Description: "Unused, Used, Expired, or Suspended or Withdrawn with the reason."},
 		{Name: "Age", Type: "string", Description: "The time since creation."},
 		{Name: "Serial", Type: "string", Priority: 1, Description: "The serial number of the certificate that the token yielded."},
 	}
@@ -47,6 +47,8 @@ func (c Columns) Cells(token *pkiv1alpha1.EnrollmentToken) []any {
 		state = "Used"
 	} else if !c.clock.Now().Before(spec.ExpirationTime.Time) {
 		state = "Expired"
+	} else if grant := token.Status.Grant; grant.Reason != "" {
+		state = fmt.Sprintf("%s (%s)", grant.State, grant.Reason)
 	}
 	names := strings.Join(spec.SubjectAltNames[:min(len(spec.SubjectAltNames), maxShownSANs)], ",")
 	if more := len(spec.SubjectAltNames) - maxShownSANs; more > 0 {

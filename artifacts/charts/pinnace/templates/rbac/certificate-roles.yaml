@@ -96,7 +96,7 @@ kind: ClusterRole
 rules:
 - apiGroups: [{{ $pki }}]
   resources: [acmecredentials]
-  verbs: [create, delete, get, list, watch]
+  verbs: [create, delete, get, list, patch, watch]
 - apiGroups: [{{ $pki }}]
   resources: [acmeaccounts]
   verbs: [delete, get, list, patch, watch]

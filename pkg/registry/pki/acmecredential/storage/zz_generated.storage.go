@@ -259,5 +259,17 @@ func printColumns() []table.Field[*pkiv1alpha1.ACMECredential] {
 				return string(obj.Status.Creator.Username)
 			},
 		},
+		{
+			Definition: metav1.TableColumnDefinition{Name: "State", Type: "string", Description: "state says whether the grant can be used."},
+			Value: func(obj *pkiv1alpha1.ACMECredential) any {
+				return string(obj.Status.Grant.State)
+			},
+		},
+		{
+			Definition: metav1.TableColumnDefinition{Name: "Reason", Type: "string", Description: "reason is the cause of any state other than Active, such as CreatorRevoked, Restored or CAReplaced."},
+			Value: func(obj *pkiv1alpha1.ACMECredential) any {
+				return string(obj.Status.Grant.Reason)
+			},
+		},
 	}
 }

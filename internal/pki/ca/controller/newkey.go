@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"bytes"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+)
+
+// CheckChain fails if a key's chain is unfit to join the CA's key ring, whether it was imported or is from files.
+func (a Authority) CheckChain(key keyring.Key, now time.Time) error {
+	own, top, active := key.Certificate(), key.Root(), a.Ring.Active()
+	// Files may lack a root or CRLs from the start, but a change must not take them away.
+	imported := key.Source == keyring.Imported
+	needsCRLs, needsRoot := imported || signsCRLs(active.Certificate()), imported || userfile.IsSelfSigned(active.Root())
+	switch name := certrecords.Name(own.RawSubject); {
+	case !own.IsCA:
+		return fmt.Errorf("certificate %q is a leaf, not a CA: have it issued with CA:TRUE", name)
+	case needsCRLs && !signsCRLs(own):
+		return fmt.Errorf("certificate %q needs the key usages keyCertSign and cRLSign", name)
+	case !needsRoot || userfile.IsSelfSigned(top):
+	case top.SignatureAlgorithm == x509.UnknownSignatureAlgorithm:
+		return fmt.Errorf("certificate %q has a signature algorithm that Go programs cannot check; "+
+			"RSA-PSS needs SHA-256, SHA-384 or SHA-512, the same hash for MGF1, and a salt as long as the hash", certrecords.Name(top.RawSubject))
+	default:
+		return fmt.Errorf("broken chain: the certificate of %q, which issued %q, is missing; add each certificate up to the root",
+			certrecords.Name(top.RawIssuer), certrecords.Name(top.RawSubject))
+	}
+	for _, certificate := range key.Chain {
+		if !now.Before(certificate.NotAfter) {
+			return fmt.Errorf("certificate %q expired at %s", certrecords.Name(certificate.RawSubject), formatTime(certificate.NotAfter))
+		}
+		if algorithm := certificate.SignatureAlgorithm; certificate != top && (algorithm == x509.SHA1WithRSA || algorithm == x509.ECDSAWithSHA1) {
+			return fmt.Errorf("certificate %q is signed with SHA-1, which clients reject", certrecords.Name(certificate.RawSubject))
+		}
+	}
+	if previous, known := a.Ring.Key(key.ID()); known {
+		if err := checkSameKey(previous, key); err != nil {
+			return err
+		}
+	}
+	if start := latest(own.NotBefore, notBefore(key.Chain)); key.Phase == keyring.Active && now.Before(start) {
+		return fmt.Errorf("the chain is not valid before %s", formatTime(start))
+	}
+	return nil
+}
+
+func signsCRLs(ca *x509.Certificate) bool {
+	const needed = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
+	return ca.KeyUsage == 0 || ca.KeyUsage&needed == needed
+}
+
+// checkSameKey fails unless another chain for a key can take over without notice to clients.
+func checkSameKey(previous, next keyring.Key) error {
+	before, after := previous.Certificate(), next.Certificate()
+	keepsIdentity := bytes.Equal(before.RawSubject, after.RawSubject) && bytes.Equal(before.SubjectKeyId, after.SubjectKeyId)
+	keepsRoot := certid.Key(previous.Root()) == certid.Key(next.Root()) || !userfile.IsSelfSigned(previous.Root())
+	switch {
+	case previous.Phase != keyring.Pending && (!keepsIdentity || !keepsRoot):
+		return errors.New("a new certificate for a key that has signed must keep its subject, key identifier and root; " +
+			"to change those, request a certificate for a new key")
+	case keepsRoot && next.NotAfter().Before(previous.NotAfter()) && !after.NotBefore.After(before.NotBefore):
+		return fmt.Errorf("this is an earlier certificate of key %s, which would shorten the CA from %s to %s",
+			next.ID(), formatTime(previous.NotAfter()), formatTime(next.NotAfter()))
+	}
+	return nil
+}

@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package grantreport is the format in which a standalone server reports the state of its grants to the commands.
+package grantreport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// Path is where a GET returns a Report as JSON.
+const Path = "/pki/grants"
+
+// maxNames keeps a list within the size of a Warning header.
+const maxNames = 50
+
+// Report has the states that no API object shows, together with those that one does.
+type Report struct {
+	// Hold describes the hold on self-renewal, if there is one.
+	Hold   string  `json:"hold,omitempty"`
+	Grants []Grant `json:"grants"`
+}
+
+// Grant is a token or an ACME credential.
+type Grant struct {
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	pkiv1alpha1.GrantStatus
+}
+
+// OfCredentials returns the report of an aggregated server, which has no other grants.
+func OfCredentials(credentials []pkiv1alpha1.ACMECredential) (r Report) {
+	for _, credential := range credentials {
+		r.Grants = append(r.Grants, Grant{Kind: "ACME credential", Name: credential.Name, GrantStatus: credential.Status.Grant})
+	}
+	return r
+}
+
+// Group is a Grant, and the names of all grants that have its kind and reason.
+type Group struct {
+	Grant
+	Names []string
+}
+
+func (g Group) String() string {
+	if len(g.Names) == 1 {
+		return g.Kind + " " + g.Name
+	}
+	return g.Kind + "s " + JoinNames(g.Names)
+}
+
+// Stopped returns the grants that are not active.
+func (r Report) Stopped() (groups []Group) {
+	for _, grant := range r.Grants {
+		if i := slices.IndexFunc(groups, func(g Group) bool { return g.Kind == grant.Kind && g.Reason == grant.Reason }); i >= 0 {
+			groups[i].Names = append(groups[i].Names, grant.Name)
+		} else if grant.Reason != "" {
+			groups = append(groups, Group{grant, []string{grant.Name}})
+		}
+	}
+	return groups
+}
+
+// JoinNames lists the first names in alphabetical order, and counts the others.
+func JoinNames(names []string) string {
+	names = slices.Sorted(slices.Values(names))
+	if more := len(names) - maxNames; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package grantstate
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// adaRevoked has one revoked login, of the user "ada".
+type adaRevoked struct {
+	Revocations
+	at time.Time
+}
+
+func (r adaRevoked) LoginsOf(users, _ []string) []revocation.Login {
+	if !slices.Contains(users, "ada") {
+		return nil
+	}
+	return []revocation.Login{{Revocation: "r", RevokedAt: r.at}}
+}
+
+// The events of these cases happen at one time. A grant without an approval is from an earlier release.
+func TestOrderOfGrantsAndEvents(t *testing.T) {
+	event := time.Now().Truncate(time.Second)
+	key, err := certgen.GenerateKey()
+	require.NoError(t, err)
+	root, err := certgen.NewRoot(certgen.DefaultRoot("ca", event, 0), key)
+	require.NoError(t, err)
+	for name, test := range map[string]struct {
+		kind              Kind
+		creator, approval string
+		createdAfter      time.Duration
+		held, replaced    bool
+		want              string
+	}{
+		"in the second of a revocation":    {creator: "ada", want: CreatorRevoked},
+		"after a revocation":               {creator: "ada", createdAfter: time.Second},
+		"approved with a clock ahead":      {approval: `{"users": ["ada"]}`, createdAfter: time.Hour, want: CreatorRevoked},
+		"approved with a clock behind":     {approval: `{"users": ["ada"], "revocations": ["r"]}`, createdAfter: -time.Hour},
+		"a damaged approval":               {creator: "ada", approval: `{}`, want: CreatorRevoked},
+		"before a hold":                    {held: true, want: Restored},
+		"resumed during this hold":         {held: true, approval: `{"users": ["bob"], "hold": 7}`},
+		"resumed during an earlier hold":   {held: true, approval: `{"users": ["bob"], "hold": 6}`, want: Restored},
+		"a record with a forged approval":  {kind: Series, held: true, approval: `{"users": ["bob"], "hold": 7}`, want: Restored},
+		"a token before a replacement":     {kind: BootstrapToken, replaced: true, want: CAReplaced},
+		"a token after a replacement":      {kind: BootstrapToken, replaced: true, createdAfter: time.Second},
+		"a suspension hides no withdrawal": {creator: "ada", held: true, replaced: true, want: CAReplaced},
+	} {
+		view := View{Server: &Server{Catalog: &cacontroller.Catalog{}, Revocations: adaRevoked{at: event}, Clock: clock.RealClock{}}}
+		if test.held {
+			view.hold = rollback.Restore{Time: event, Revision: 7}
+		}
+		if test.replaced {
+			view.Catalog.Own = func() keyring.Ring { return keyring.Ring{Replacement: root.ID(), Keys: []keyring.Key{{CA: root}}} }
+		}
+		object := &metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(event.Add(test.createdAfter))}
+		setAnnotation(object, pkiv1alpha1.ApprovalAnnotation, test.approval)
+		if got := view.StateOf(Grant{Kind: test.kind, Object: object, Creator: &pkiv1alpha1.Requester{Username: test.creator}}); got.Reason != test.want {
+			t.Errorf("%s: got %+v, want the reason %q", name, got, test.want)
+		}
+	}
+}
