@@ -9,6 +9,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -63,14 +64,21 @@ func (r *run) newAccount() (*account, error) {
 	if !r.servesACME {
 		return nil, nil
 	}
+	p := r.anyReplica()
+	return r.newAccountOf(p, p.observer)
+}
+
+func (r *run) newAccountOf(p *replica, creator *client) (*account, error) {
 	key, err := ecdh.X25519().GenerateKey(rand.Reader)
 	r.check(err)
-	p, a := r.anyReplica(), &account{Client: acmeclient.New(nil, acmeURL), name: fmt.Sprint("acme-", len(r.accounts))}
+	a := &account{Client: acmeclient.New(nil, acmeURL), name: fmt.Sprint("acme-", len(r.accounts))}
 	credential := pkiv1alpha1.ACMECredential{ObjectMeta: metav1.ObjectMeta{Name: a.name}, Spec: pkiv1alpha1.ACMECredentialSpec{
 		SignerName: servingCA().signer, Names: []string{a.name}, CreatorKey: key.PublicKey().Bytes(),
 		ExpirationTime: metav1.NewTime(time.Now().Add(time.Hour)),
 	}}
-	if err := r.create(p, "acmecredentials", credential); err != nil {
+	body, err := json.Marshal(credential)
+	r.check(err)
+	if err := r.post(creator, pkiPath+"acmecredentials", string(body)); err != nil {
 		return nil, err
 	}
 	r.accounts = append(r.accounts, a)

@@ -36,6 +36,7 @@ func checks() []check {
 		{name: "enrollment", run: checkEnrollment, always: true},
 		{name: "readiness", run: checkReadiness, always: true},
 		{name: "accounts", run: checkAccounts},
+		{name: "lockout", run: checkNobodyLockedOut},
 		{name: "roots", run: checkRoots},
 		{name: "openssl", run: checkOpenSSL},
 		{name: "records", run: checkRecords},

@@ -26,21 +26,28 @@ type subordinate struct {
 	root offlineroot.Root
 }
 
+func (r *run) newSubordinate() subordinate {
+	name := r.newName("corp")
+	return subordinate{r, authority{name, "example.test/" + name}, offlineroot.New(r.t, "Offline Root")}
+}
+
+func (s subordinate) remove() {
+	s.removeCA(s.ca.name)
+	// The server keeps the bundle of a removed CA, and "ca replace --all" fails while it exists.
+	s.check(s.delete(s.anyReplica(), s.ca.bundlePath()))
+	for _, p := range s.replicas {
+		s.check(os.RemoveAll(filepath.Join(p.DataDir, s.ca.dir())))
+	}
+}
+
 // rotateIntermediate moves a CA from one key in a device to another while a replica is killed, and then unplugs the device.
 func rotateIntermediate(r *run) error {
 	if r.device == nil {
 		return nil
 	}
-	name := r.newName("corp")
-	s := subordinate{r, authority{name, "example.test/" + name}, offlineroot.New(r.t, "Offline Root")}
-	defer func() {
-		r.removeCA(name)
-		// The server keeps the bundle of a removed CA, and "ca replace --all" fails while it exists.
-		r.check(r.delete(r.anyReplica(), s.ca.bundlePath()))
-		for _, p := range r.replicas {
-			r.check(os.RemoveAll(filepath.Join(p.DataDir, s.ca.dir())))
-		}
-	}()
+	s := r.newSubordinate()
+	defer s.remove()
+	name := s.ca.name
 	first, err := s.switchTo("first", func() {})
 	if err != nil {
 		return err

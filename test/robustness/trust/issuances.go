@@ -43,6 +43,8 @@ type order struct {
 	// token or renews is set if that is the credential.
 	token  *token
 	renews *certificate
+	// dryRun makes submit return no certificate.
+	dryRun bool
 }
 
 func bearer(token string) transport.WrapperFunc {
@@ -78,6 +80,10 @@ func (p *replica) submit(o order) (_ *certificate, err error) {
 		return nil, err
 	}
 	body, err := json.Marshal(issuance)
+	if err == nil && o.dryRun {
+		_, err = p.as(o.credential).do(http.MethodPost, pkiPath+"certificateissuances?dryRun=All", string(body))
+		return nil, err
+	}
 	if err == nil {
 		body, err = p.as(o.credential).do(http.MethodPost, pkiPath+"certificateissuances", string(body))
 	}

@@ -154,7 +154,7 @@ func (r *run) importLike(old *certificate, renews bool, notAfter time.Time) (*ce
 		if err != nil || active < 0 {
 			return errors.Join(errors.New("the CA has no Active key"), err, keysErr)
 		}
-		issuer, err = tls.X509KeyPair([]byte(keys[active].Root), key)
+		issuer, err = tls.X509KeyPair([]byte(keys[active].Intermediates+keys[active].Root), key)
 		return errors.Join(err, p.observer.get(pkiPath+"issuedcertificates/"+old.serial(), &record))
 	}); err != nil {
 		return nil, err
@@ -170,7 +170,7 @@ func (r *run) importLike(old *certificate, renews bool, notAfter time.Time) (*ce
 	record.ObjectMeta = metav1.ObjectMeta{Name: c.serial()}
 	record.Spec.SerialNumber, record.Spec.Certificate = c.serial(), c.Leaf.Raw
 	record.Spec.NotBefore, record.Spec.NotAfter = metav1.NewTime(c.Leaf.NotBefore), metav1.NewTime(c.Leaf.NotAfter)
-	record.Spec.SelfRenewal.Renews = old.serial()
+	record.Spec.Issuer, record.Spec.SelfRenewal.Renews = c.Leaf.Issuer.String(), old.serial()
 	if !renews {
 		c.order.renews, record.Spec.SelfRenewal.Renews, record.Spec.SelfRenewal.Origin = nil, "", c.serial()
 	}

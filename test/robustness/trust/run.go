@@ -60,6 +60,8 @@ type run struct {
 	// enrolls is false for a release without CertificateIssuances, enrollment tokens and self-renewal.
 	enrolls    bool
 	servesACME bool
+	// finished is set after the last step.
+	finished bool
 	// device is nil for a release without external keys.
 	device *offlineroot.Device
 	// trace has the steps and commands so far.
@@ -82,6 +84,8 @@ func Run(t *testing.T, config Config) {
 	for _, name := range r.plan() {
 		r.do(name)
 	}
+	r.finished = true
+	r.verify()
 	r.checkLogs()
 }
 

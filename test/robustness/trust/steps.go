@@ -33,6 +33,10 @@ func steps() []step {
 		{name: "expire", run: expire},
 		// Steps defined in acme.go.
 		{name: "order with ACME", run: orderWithACME},
+		// Steps defined in grants.go.
+		{name: "revoke a creator", run: revokeCreator},
+		{name: "outlast a rotation", run: outlastRotation},
+
 		// Steps defined in thief.go and webhooks.go.
 		{name: "steal a key", run: stealKey},
 		{name: "steal a token", run: stealToken},
