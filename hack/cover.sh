@@ -4,10 +4,12 @@
 
 # Prints the coverage of hand-written code by package, from the profile that hack/test.sh writes, and fails if a tree is
 # below its minimum. A statement counts as covered if the unit tests of any of these trees reach it.
+# For ACME, grants and issuance, some tests with a server count too.
 
 source "$(dirname "$0")/lib.sh"
 
 minimums="pkg/apis,pkg/registry=${MINIMUM:-90} internal/pki/ca=75 internal/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
+minimums+=" internal/pki/acme=75 internal/pki/grants=75 internal/pki/grantstate=75 internal/pki/issuance=75"
 
 # A line of the profile is "file:from,to statements count". Every test binary repeats all of them.
 awk -v minimums="$minimums" -v module="$(go list -m)/" '

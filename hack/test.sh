@@ -18,6 +18,8 @@ status=0
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...)
 # With -race, "all" detects races in this suite, which runs all PKI components together, and in concurrent_packages.
 race_suites=(./test/integration/pki)
+# ACME, grants and issuance work only inside a server, so the gate also counts these tests, which run one in their process.
+in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
 # This test runs by itself. On a busy machine, its requests exceed the server's fixed timeout.
 alone='^TestHostileInput$'
 
@@ -57,7 +59,11 @@ build_binary() {
 }
 
 test_covered() {
-  go_test cover -coverprofile=bin/cover.out -coverpkg="$(IFS=, && echo "${covered[*]}")" "${covered[@]}" "$@"
+  local counted
+  counted=-coverpkg=$(IFS=, && echo "${covered[*]}")
+  go_test cover -coverprofile=bin/cover.out "$counted" "${covered[@]}" "$@"
+  go_test cover-server -coverprofile=bin/cover-server.out "$counted" ./test/integration/pki "$@" -run="$in_process"
+  grep -E '/internal/pki/(acme|grants|grantstate|issuance)/' bin/cover-server.out >>bin/cover.out || status=1
   hack/cover.sh bin/cover.out || status=1
 }
 
@@ -112,7 +118,10 @@ all)
   build_binary
   test_all "$@"
   ;;
-cover) test_covered "$@" ;;
+cover)
+  build_binary
+  test_covered "$@"
+  ;;
 *)
   # shellcheck disable=SC2086 # several patterns
   go_test selected $mode "$@"
