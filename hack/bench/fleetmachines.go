@@ -64,19 +64,14 @@ func (m fleetMachine) renewal() *machinecli.Renewal {
 	}
 }
 
-// renew does what Watch does for one renewal, and then reads everything once more.
-func (m fleetMachine) renew(ctx context.Context) error {
-	for _, force := range []bool{true, false} {
-		renewal := m.renewal()
-		renewal.Force = force
-		passCtx, attempt := caclient.NewAttempt(ctx)
-		_, err := renewal.Run(passCtx, nil)
-		attempt.End()
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+// pass renews the certificate if force is set. Otherwise it reads everything, as Watch does at startup and once a day.
+func (m fleetMachine) pass(ctx context.Context, force bool) error {
+	renewal := m.renewal()
+	renewal.Force = force
+	ctx, attempt := caclient.NewAttempt(ctx)
+	defer attempt.End()
+	_, err := renewal.Run(ctx, nil)
+	return err
 }
 
 func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs fleetCosts, err error) {
@@ -114,18 +109,20 @@ func (f pinnaceFleet) measure(ctx context.Context, dir string, size int) (costs 
 	if err != nil {
 		return costs, err
 	}
-	cpu, err := cpuDuring(s.server, func() error {
-		return forEach(renewalSample, func(i int) error { return machine(i).renew(ctx) })
-	})
+	passes := func(force bool) (time.Duration, error) {
+		return cpuDuring(s.server, func() error { return forEach(renewalSample, func(i int) error { return machine(i).pass(ctx, force) }) })
+	}
+	fullReads, readErr := passes(false)
+	cpu, err := passes(true)
 	filled, sizeErr := s.databaseBytes(ctx)
-	if err := errors.Join(err, sizeErr); err != nil {
+	if err := errors.Join(readErr, err, sizeErr); err != nil {
 		return costs, err
 	}
 	costs.renewal, costs.bytesPerRecord = cpu/renewalSample, (filled-empty)/float64(size+renewalSample)
 	if err := f.measureIdle(ctx, s.server, machine, &costs); err != nil {
 		return costs, err
 	}
-	costs.idle += costs.renewal / 2 // the daily read of everything costs less than that
+	costs.idle += fullReads / renewalSample
 	if text := problem.Load(); text != nil {
 		return costs, fmt.Errorf("a machine reported: %s", *text)
 	}

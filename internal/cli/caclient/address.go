@@ -112,14 +112,17 @@ func (a Address) Discover(ctx context.Context, fingerprints []string) (Address, 
 }
 
 // Refresh returns the address with the current roots of the server's CA. After an error it returns the address unchanged.
-func (a Address) Refresh(ctx context.Context) (Address, error) {
+func (c *Client) Refresh(ctx context.Context, a Address) (Address, error) {
 	if a.Roots == "" {
 		return a, nil
 	}
 	roots, err := a.server().CurrentRoots(ctx)
 	if err != nil {
-		updateAttempt(ctx, func(attempt *Attempt) { attempt.outcome.RootsUnread = true })
+		c.rootsUnread.Store(true)
 		return a, fmt.Errorf("reading the roots of %s: %w", a.URL, err)
 	}
 	return a.withRoots(roots), nil
 }
+
+// RootsUnread reports whether Refresh has failed, which callers treat only as a warning.
+func (c *Client) RootsUnread() bool { return c.rootsUnread.Load() }

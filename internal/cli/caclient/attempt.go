@@ -27,8 +27,6 @@ type Attempt struct {
 type Outcome struct {
 	// RetryAfter is the longest delay that a response has asked for.
 	RetryAfter time.Duration
-	// RootsUnread is true if Address.Refresh has failed, which callers treat only as a warning.
-	RootsUnread bool
 }
 
 type attemptKey struct{}

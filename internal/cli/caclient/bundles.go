@@ -33,6 +33,11 @@ type Bundles struct {
 	forbidden error
 }
 
+// BundlesOf returns bundles in which one signer has the given roots.
+func BundlesOf(signer string, roots []*x509.Certificate) Bundles {
+	return Bundles{roots: map[string][]*x509.Certificate{signer: roots}}
+}
+
 // Bundles reads the group's ClusterTrustBundles. The result is empty if the server does not serve that kind, or if the user may
 // not list it.
 func (g *Group) Bundles(ctx context.Context) (Bundles, error) {

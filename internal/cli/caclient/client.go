@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -43,8 +44,9 @@ type Client struct {
 	// groups are the API groups that serve CSRs. If --api-group is set, the list contains only that group.
 	groups []*Group
 	// pkiGroups are the PKI groups of all installations, regardless of --api-group.
-	pkiGroups []string
-	report    Reporter
+	pkiGroups   []string
+	report      Reporter
+	rootsUnread atomic.Bool
 }
 
 // New discovers a server's API groups. If csrGroup is not empty, the client uses only that group for CSRs.

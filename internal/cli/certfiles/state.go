@@ -57,6 +57,7 @@ type stateFile struct {
 	Extras  Extras   `json:"extras,omitzero"`
 	// Server is not part of State, because it must survive an interruption between writing the certificate and its state.
 	Server Server `json:"server,omitzero"`
+	Sync   Sync   `json:"sync,omitzero"`
 }
 
 func (f stateFile) stateOf(certificate *x509.Certificate) State {

@@ -111,6 +111,8 @@ type process struct {
 	// stepsLeft counts down with each request, and before and after each reload. At zero the process is killed.
 	stepsLeft int
 	output    []string
+	// beforeIssuance, if set, runs when the request for a certificate arrives.
+	beforeIssuance func()
 }
 
 func newModel(s *fakeServer, seed uint64, kubeconfig bool) *model {
@@ -314,30 +316,31 @@ func (p *process) renewal(withAddress bool) *Renewal {
 	return renewal
 }
 
-func (p *process) steps(renewal *Renewal) (*Renewal, renewer) {
+func (p *process) steps(renewal *Renewal) (*renewer, target) {
 	if p.kubeconfig == "" {
 		noLogin := func(context.Context) (*caclient.Client, error) { return nil, caclient.ErrNoConfig }
-		return renewal, fileRenewal{renewal, noLogin}
+		r := &renewer{Renewal: *renewal}
+		return r, fileTarget{r, noLogin}
 	}
-	k := &KubeconfigRenewal{Renewal: *renewal, Path: p.kubeconfig}
-	return &k.Renewal, inMemoryKubeconfig{k, p}
+	k := (&KubeconfigRenewal{Renewal: *renewal, Path: p.kubeconfig}).newTarget()
+	return k.renewer, inMemoryKubeconfig{k, p}
 }
 
 type inMemoryKubeconfig struct {
-	*KubeconfigRenewal
+	*kubeconfigTarget
 	transport http.RoundTripper
 }
 
 func (k inMemoryKubeconfig) readServer(ctx context.Context, state *renewalState) error {
 	k.config.Transport, k.config.QPS = k.transport, -1
-	return k.KubeconfigRenewal.readServer(ctx, state)
+	return k.kubeconfigTarget.readServer(ctx, state)
 }
 
 func (p *process) run(renewal *Renewal) error {
 	ctx, cancel := context.WithTimeout(p.t.Context(), time.Minute)
 	defer cancel()
-	renewal, steps := p.steps(renewal)
-	_, err := renewal.run(ctx, steps)
+	renewer, steps := p.steps(renewal)
+	_, err := renewer.run(ctx, steps)
 	if err != nil {
 		p.report("error: %v", err)
 	}
@@ -382,6 +385,13 @@ func (p *process) reload(service string) (err error) {
 }
 
 func (p *process) RoundTrip(r *http.Request) (*http.Response, error) {
+	if path.Base(r.URL.Path) == "certificateissuances" {
+		var hook func()
+		p.locked(func() { hook, p.beforeIssuance = p.beforeIssuance, nil })
+		if hook != nil {
+			hook()
+		}
+	}
 	recorder := httptest.NewRecorder()
 	recorder.Header().Set("Content-Type", "application/json")
 	var fault int
@@ -488,7 +498,7 @@ func (m *model) certificate() *x509.Certificate {
 	if m.kubeconfig == "" {
 		return m.installed()
 	}
-	state, err := (&KubeconfigRenewal{Path: m.kubeconfig}).readFiles(m.t.Context())
+	state, err := (&KubeconfigRenewal{Path: m.kubeconfig}).newTarget().readFiles(m.t.Context())
 	require.NoError(m.t, err)
 	return state.chain[0]
 }

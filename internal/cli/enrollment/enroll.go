@@ -161,11 +161,12 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 		return Result{}, err
 	}
 	connect := func(context.Context) (*caclient.Client, error) { return session.client, nil }
+	files := fileTarget{&renewer{Renewal: Renewal{Options: r.Options, Files: r.Files, Key: r.Key, Extras: r.Extras}}, connect}
+	files.Key.New = false
 	if session.enrolled {
 		// Complete the other files, in case the earlier run was interrupted, but do not renew.
-		r.Key.New = false
-		renewal := Renewal{Options: r.Options, Files: r.Files, Key: r.Key, Extras: r.Extras, holdUntil: previous[0].NotAfter}
-		result, err := renewal.Run(ctx, connect)
+		files.schedule.holdUntil = previous[0].NotAfter
+		result, err := files.run(ctx, files)
 		result.SelfRenewal = session.renewsItself
 		if result.SelfRenewal {
 			err = errors.Join(err, r.saveServer(ctx, r.Files, session.client, true))
@@ -181,7 +182,12 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 	}
 	r.Template, r.Usages = session.template, session.token.Spec.Usages
 	r.guardsPrevious = !r.Force && session.yielded == nil
+	// With this record, even the first renewal needs no other request.
+	state := renewalState{client: session.client, check: files.startCheck(ctx, session.client, "")}
 	result, err := r.Run(ctx, connect)
+	if err == nil {
+		files.recordSync(ctx, files, state, result)
+	}
 	if extras := r.Files.Extras(); result.Issued && !result.SelfRenewal && (extras.CRL || len(extras.PeerSigners) > 0) {
 		r.Report("Warning: the CRLs expire, by default within a day, and refreshing them needs a kubeconfig, because the certificate does not renew itself")
 	}
@@ -218,7 +224,7 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 	if errors.Is(err, fs.ErrNotExist) {
 		err = certfiles.CanEdit(path)
 	}
-	file := KubeconfigRenewal{Path: path}
+	file := (&KubeconfigRenewal{Path: path}).newTarget()
 	existing, invalid := file.readFiles(ctx)
 	if invalid != nil {
 		existing, err = renewalState{key: &loadedKey{}}, errors.Join(err, refuseExisting(content))
@@ -280,7 +286,7 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 		return Result{}, u.explainTokenError(err, session.token.Name)
 	}
 	if _, err := file.readFiles(ctx); err == nil {
-		u.warnIfUnsaved(file.Renewal.Files.RecordFirstVersion(file.Renewal.version()))
+		u.warnIfUnsaved(file.Files.RecordFirstVersion(file.version()))
 	}
 	return result, nil
 }

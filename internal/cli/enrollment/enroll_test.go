@@ -157,9 +157,9 @@ func TestMergeRoots(t *testing.T) {
 func TestReplaceData(t *testing.T) {
 	t.Parallel()
 	// The encoding of "old" is b2xk, with which the other value starts.
-	got, err := new(KubeconfigRenewal).replaceData([]byte(`{"a": "b2xk", "b": "b2xkZXI="} # b`), []byte("old"), []byte("new"))
+	got, err := new(KubeconfigRenewal).newTarget().replaceData([]byte(`{"a": "b2xk", "b": "b2xkZXI="} # b`), []byte("old"), []byte("new"))
 	require.NoError(t, err)
 	wantEqual(t, "content", string(got), `{"a": "bmV3", "b": "b2xkZXI="} # b`)
-	_, err = new(KubeconfigRenewal).replaceData(got, []byte("old"), nil)
+	_, err = new(KubeconfigRenewal).newTarget().replaceData(got, []byte("old"), nil)
 	wantError(t, err, "has changed")
 }

@@ -147,6 +147,8 @@ type extrasWriter struct {
 	warn   certfiles.Warn
 	// If unattended is true, a problem with a keystore that was selected earlier does not stop the run before the certificate is renewed.
 	unattended bool
+	// hasCRLs is true if the files with CRLs and the peers' roots are known to be current.
+	hasCRLs bool
 }
 
 func (w extrasWriter) keyPath() string { return cmp.Or(w.key.KeyFile, w.files.Key()) }
@@ -209,7 +211,7 @@ func (w extrasWriter) updateTrustStores(ctx context.Context, extras certfiles.Ex
 }
 
 func (w extrasWriter) updateCRL(ctx context.Context, client *caclient.Client, selected bool) (updated []string, err error) {
-	if selected {
+	if selected && !w.hasCRLs {
 		update, err := w.fetchCRLs(ctx, client, w.signer)
 		if err != nil {
 			return nil, fmt.Errorf("cannot update %s: %w", w.files.CRL(), err)
@@ -225,7 +227,7 @@ func (w extrasWriter) updateCRL(ctx context.Context, client *caclient.Client, se
 }
 
 func (w extrasWriter) updatePeers(ctx context.Context, client *caclient.Client, signers []string) (updated []string, err error) {
-	if len(signers) > 0 {
+	if len(signers) > 0 && !w.hasCRLs {
 		update, err := w.fetchCRLs(ctx, client, signers...)
 		if err != nil {
 			return nil, fmt.Errorf("cannot update %s: %w", w.files.PeerCRL(), err)

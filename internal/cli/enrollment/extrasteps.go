@@ -38,21 +38,23 @@ func (r *Request) extrasWriter() extrasWriter {
 }
 
 // selectExtras checks and saves the flags that need no server.
-func (r *Renewal) selectExtras(ctx context.Context) error {
+func (r *renewer) selectExtras(ctx context.Context) error {
 	_, err := r.extrasWriter().selectKeystores(ctx)
 	return err
 }
 
-func (r *Renewal) updateExtras(ctx context.Context, client *caclient.Client, result *Result) error {
-	return r.extrasWriter().update(ctx, client, result)
+func (r *renewer) updateExtras(ctx context.Context, state renewalState, result *Result) error {
+	writer := r.extrasWriter()
+	writer.hasCRLs = state.unchanged
+	return writer.update(ctx, state.client, result)
 }
 
-func (r *Renewal) extrasWriter() extrasWriter {
+func (r *renewer) extrasWriter() extrasWriter {
 	return extrasWriter{flags: r.Extras, files: r.Files, key: r.Key, signer: r.Signer, warn: r.warnOnce, unattended: true}
 }
 
 // checkPeriod returns the longest time between two checks of Watch.
-func (r *Renewal) checkPeriod() time.Duration {
+func (r *renewer) checkPeriod() time.Duration {
 	period := cmp.Or(r.CheckInterval, DefaultCheckInterval)
 	if extras, _ := r.Extras.applyTo(r.Files.Extras()); extras.CRL || len(extras.PeerSigners) > 0 {
 		return min(period, cmp.Or(r.Extras.crlInterval, defaultCRLInterval))

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // startIdleMachine returns a machine whose --watch has nothing to do for most of an hour.
@@ -69,6 +71,44 @@ func TestIdleMachine(t *testing.T) {
 				t.Errorf("the last message is %q, want the recovery", last)
 			}
 		})
+	})
+}
+
+func TestRenewalIsOneRequest(t *testing.T) {
+	t.Parallel()
+	for name, kubeconfig := range map[string]bool{"files": false, "a kubeconfig": true} {
+		withServer(t, "watching "+name, func(t *testing.T, s *fakeServer) {
+			m := startIdleMachine(s, kubeconfig)
+			defer m.stopWatch()
+			requests := slices.DeleteFunc(m.requestsDuring(130*time.Minute), func(request string) bool { return request == "renewal-check" })
+			wantEqual(t, "API requests", requests, []string{"certificateissuances", "certificateissuances"})
+			m.watcher.wantCurrent(nil)
+		})
+		withServer(t, "a timer for "+name, func(t *testing.T, s *fakeServer) {
+			p := &process{model: newModel(s, 0, kubeconfig), stepsLeft: -1}
+			p.hasCheck = true
+			require.NoError(t, p.run(p.renewal(false)))
+			for range 2 {
+				p.requestsDuring(time.Hour)
+				require.NoError(t, p.run(p.renewal(false)))
+				wantEqual(t, "requests", p.requests, []string{"renewal-check", "certificateissuances"})
+				p.wantCurrent(nil)
+			}
+		})
+	}
+	withServer(t, "with a rotation and a revocation in flight", func(t *testing.T, s *fakeServer) {
+		m := startIdleMachine(s, false)
+		defer m.stopWatch()
+		m.locked(func() {
+			m.watcher.beforeIssuance = func() {
+				m.rotate()
+				m.rotate()
+				m.locked(func() { m.revocations++ })
+			}
+		})
+		m.requestsDuring(time.Hour)
+		wantEqual(t, "keys", len(m.cas), 2)
+		m.watcher.wantCurrent(nil)
 	})
 }
 
@@ -148,7 +188,7 @@ func TestMachineComesBackInTheGracePeriod(t *testing.T) {
 }
 
 func TestRetryAfterDoesNotOutlastTheCertificate(t *testing.T) {
-	renewal := &Renewal{expiry: time.Now().Add(20 * time.Minute)}
+	renewal := &watcher{renewer: &renewer{schedule: schedule{expiry: time.Now().Add(20 * time.Minute)}}}
 	if got := renewal.retryDelay(time.Second, time.Hour); got > 10*time.Minute {
 		t.Errorf("got a delay of %s, want at most half of the remaining 20 minutes", got)
 	}

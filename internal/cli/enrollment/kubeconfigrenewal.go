@@ -32,43 +32,55 @@ type KubeconfigRenewal struct {
 	Path    string
 	// Context selects the user and the cluster. The default is the current context.
 	Context string
+}
 
-	config *rest.Config
+// kubeconfigTarget is the target for a kubeconfig.
+type kubeconfigTarget struct {
+	*renewer
+	context string
+	config  *rest.Config
+}
+
+func (k *KubeconfigRenewal) newTarget() *kubeconfigTarget {
+	return &kubeconfigTarget{renewer: &renewer{Renewal: k.Renewal, kubeconfig: k.Path}, context: k.Context}
 }
 
 // Run renews the certificate if it is due.
 func (k *KubeconfigRenewal) Run(ctx context.Context) (Result, error) {
-	return k.Renewal.run(ctx, k)
+	t := k.newTarget()
+	defer k.Renewal.remember(t.renewer)
+	return t.run(ctx, t)
 }
 
 // Watch is like Renewal.Watch.
 func (k *KubeconfigRenewal) Watch(ctx context.Context, onChange func(Result)) error {
-	return k.Renewal.watch(ctx, k, onChange)
+	t := k.newTarget()
+	return t.watch(ctx, t, onChange)
 }
 
-func (k *KubeconfigRenewal) readFiles(context.Context) (state renewalState, _ error) {
-	if userfile.IsPipe(k.Path) {
-		return state, fmt.Errorf("%s is not a regular file", k.Path)
+func (k *kubeconfigTarget) readFiles(context.Context) (state renewalState, _ error) {
+	if userfile.IsPipe(k.kubeconfig) {
+		return state, fmt.Errorf("%s is not a regular file", k.kubeconfig)
 	}
-	file, err := kubeconfig.LoadWithOverrides(&clientcmd.ConfigOverrides{CurrentContext: k.Context}, k.Path)
+	file, err := kubeconfig.LoadWithOverrides(&clientcmd.ConfigOverrides{CurrentContext: k.context}, k.kubeconfig)
 	if err != nil {
 		return state, err
 	}
 	user := file.Config.AuthInfos[file.Context().AuthInfo]
 	switch {
 	case user == nil:
-		return state, fmt.Errorf("%s has no user for the context %q: set --context", k.Path, cmp.Or(k.Context, file.Config.CurrentContext))
+		return state, fmt.Errorf("%s has no user for the context %q: set --context", k.kubeconfig, cmp.Or(k.context, file.Config.CurrentContext))
 	case user.ClientCertificate != "":
-		return state, fmt.Errorf("%s refers to the certificate %s: renew that with \"%s certificate renew\"", k.Path, user.ClientCertificate, k.Renewal.Program)
+		return state, fmt.Errorf("%s refers to the certificate %s: renew that with \"%s certificate renew\"", k.kubeconfig, user.ClientCertificate, k.Program)
 	case len(user.ClientCertificateData) == 0:
-		return state, fmt.Errorf("user %q in %s has no client certificate", file.Context().AuthInfo, k.Path)
+		return state, fmt.Errorf("user %q in %s has no client certificate", file.Context().AuthInfo, k.kubeconfig)
 	}
 	// Files locates only the hidden files with the state, which is separate for each user in the kubeconfig.
-	k.Renewal.Files, k.Renewal.kubeconfig = certfiles.Set(k.Path+"."+objectName(file.Context().AuthInfo)), k.Path
+	k.Files = certfiles.Set(k.kubeconfig + "." + objectName(file.Context().AuthInfo))
 	if k.config, err = file.RESTConfig(); err != nil {
-		return state, fmt.Errorf("%s: %w", k.Path, err)
+		return state, fmt.Errorf("%s: %w", k.kubeconfig, err)
 	}
-	state.key = &loadedKey{path: k.Path}
+	state.key = &loadedKey{path: k.kubeconfig}
 	if user.ClientKey != "" {
 		state.key.private, err = certfiles.ReadKey(user.ClientKey)
 	} else {
@@ -78,27 +90,27 @@ func (k *KubeconfigRenewal) readFiles(context.Context) (state renewalState, _ er
 		state.chain, _, err = userfile.Certificates(user.ClientCertificateData)
 	}
 	if err != nil {
-		return state, fmt.Errorf("%s: %w", k.Path, err)
+		return state, fmt.Errorf("%s: %w", k.kubeconfig, err)
 	}
 	// Fail now if the certificate could not be replaced later.
-	content, err := userfile.Read(k.Path)
+	content, err := userfile.Read(k.kubeconfig)
 	if err == nil {
 		_, err = k.replaceData(content, k.config.CertData, k.config.CertData)
 	}
-	return state, cmp.Or(err, certfiles.CanEdit(k.Path))
+	return state, cmp.Or(err, certfiles.CanEdit(k.kubeconfig))
 }
 
-func (k *KubeconfigRenewal) readServer(ctx context.Context, state *renewalState) error {
-	r := &k.Renewal
+func (k *kubeconfigTarget) readServer(ctx context.Context, state *renewalState) error {
+	r := k.renewer
 	login := func(ctx context.Context) (*caclient.Client, error) { return caclient.New(ctx, k.config, "", r.Report) }
 	if r.ViaCSR {
 		state.login = login
 	}
-	client, record, err := r.connectAsHolder(ctx, k.config, state.chain[0], state.key.private)
+	signer, err := r.connectWithKey(ctx, k.config, state.key.private, state)
 	// Do not log in after any other error. That would hide the error, and the new certificate might not renew itself.
 	switch {
 	case err == nil:
-		state.client, r.Signer = client, record.Spec.SignerName
+		r.Signer = signer
 	case errors.Is(err, errNoGrant), hasNoRecord(err),
 		apierrors.IsUnauthorized(err) && caclient.RejectionReason(err) == "":
 		var loginErr error
@@ -109,7 +121,7 @@ func (k *KubeconfigRenewal) readServer(ctx context.Context, state *renewalState)
 		}
 		r.Signer = loginSigner(ctx, state.client, state.chain[0])
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Errorf("%w\nif the server's CA has changed, put its new root in %s; if the old key is gone, enroll again", err, k.Path)
+		return fmt.Errorf("%w\nif the server's CA has changed, put its new root in %s; if the old key is gone, enroll again", err, k.kubeconfig)
 	default:
 		return r.adviseEnrollment(err, "kubeconfig enroll")
 	}
@@ -126,15 +138,14 @@ func loginSigner(ctx context.Context, client *caclient.Client, certificate *x509
 	return certificatesv1.KubeAPIServerClientSignerName
 }
 
-func (k *KubeconfigRenewal) update(ctx, renewalCtx context.Context, state renewalState) (result Result, err error) {
-	r, old := &k.Renewal, state.chain[0]
-	defer func() { err = errors.Join(err, r.reload()) }()
+func (k *kubeconfigTarget) update(ctx, renewalCtx context.Context, state renewalState) (result Result, err error) {
+	r, old := k.renewer, state.chain[0]
 	result = Result{SignerName: r.Signer, SelfRenewal: state.group.HasNoLogin()}
-	result.describeKubeconfig(k.Path, old, r.renewBefore(old))
-	if result.CAUpdated, err = k.updateRoots(ctx, state.client); err != nil {
+	result.describeKubeconfig(k.kubeconfig, old, r.renewBefore(old))
+	if result.CAUpdated, err = k.updateRoots(ctx, state); err != nil {
 		return result, err
 	} else if result.CAUpdated {
-		result.CAFile = k.Path
+		result.CAFile = k.kubeconfig
 	}
 	if !r.isDue(state, nil) {
 		return result, nil
@@ -155,24 +166,24 @@ func (k *KubeconfigRenewal) update(ctx, renewalCtx context.Context, state renewa
 	}
 	r.saveIssued(ctx, r.Files, got, request)
 	r.Force, result.Issued, result.CSR, result.SelfRenewal = false, true, got.csr, got.selfRenewal
-	result.describeKubeconfig(k.Path, got.chain[0], r.renewBefore(got.chain[0]))
+	result.describeKubeconfig(k.kubeconfig, got.chain[0], r.renewBefore(got.chain[0]))
 	return result, nil
 }
 
 // updateRoots replaces the embedded roots with the current ones of a standalone server, and reports whether they changed.
-func (k *KubeconfigRenewal) updateRoots(ctx context.Context, client *caclient.Client) (bool, error) {
+func (k *kubeconfigTarget) updateRoots(ctx context.Context, state renewalState) (bool, error) {
 	stored, err := caclient.AddressOf(k.config)
-	if err != nil || client.InCluster {
+	if err != nil || state.client.InCluster || state.unchanged {
 		return false, nil
 	}
-	current, err := stored.Refresh(ctx)
+	current, err := state.client.Refresh(ctx, stored)
 	roots, changed := mergeRoots(stored.Roots, current.Roots)
 	switch {
 	case err != nil:
-		k.Renewal.warnOnce("%v", err)
+		k.warnOnce("%v", err)
 	case !changed:
 	case k.config.CAFile != "":
-		k.Renewal.warnOnce("the server's roots have changed, but %s is not updated: embed it with \"kubectl config view --flatten\"", k.config.CAFile)
+		k.warnOnce("the server's roots have changed, but %s is not updated: embed it with \"kubectl config view --flatten\"", k.config.CAFile)
 	default:
 		err = k.replace(ctx, k.config.CAData, userfile.EncodeCertificates(roots...))
 		return err == nil, err
@@ -194,17 +205,17 @@ func mergeRoots(storedPEM, currentPEM string) (roots []*x509.Certificate, change
 	return roots, changed
 }
 
-func (k *KubeconfigRenewal) replace(ctx context.Context, old, replacement []byte) error {
-	return certfiles.Edit(ctx, k.Path, func(content []byte) ([]byte, error) { return k.replaceData(content, old, replacement) })
+func (k *kubeconfigTarget) replace(ctx context.Context, old, replacement []byte) error {
+	return certfiles.Edit(ctx, k.kubeconfig, func(content []byte) ([]byte, error) { return k.replaceData(content, old, replacement) })
 }
 
 var base64Text = regexp.MustCompile(`[A-Za-z0-9+/=]+`)
 
 // replaceData replaces embedded data in the text of the kubeconfig. Unlike encoding it again, that keeps its comments and its format.
-func (k *KubeconfigRenewal) replaceData(content, old, replacement []byte) ([]byte, error) {
+func (k *kubeconfigTarget) replaceData(content, old, replacement []byte) ([]byte, error) {
 	text, err := userfile.Text(content)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", k.Path, err)
+		return nil, fmt.Errorf("%s: %w", k.kubeconfig, err)
 	}
 	encoded, found := base64.StdEncoding.EncodeToString(old), false
 	text = base64Text.ReplaceAllStringFunc(text, func(word string) string {
@@ -215,7 +226,7 @@ func (k *KubeconfigRenewal) replaceData(content, old, replacement []byte) ([]byt
 		return base64.StdEncoding.EncodeToString(replacement)
 	})
 	if !found {
-		return nil, fmt.Errorf("%s has changed, or its certificates are not each on one line: rewrite it with \"kubectl config view --flatten\"", k.Path)
+		return nil, fmt.Errorf("%s has changed, or its certificates are not each on one line: rewrite it with \"kubectl config view --flatten\"", k.kubeconfig)
 	}
 	return []byte(text), nil
 }

@@ -17,8 +17,15 @@ import (
 // filePollPeriod is how often Watch checks whether another process has changed the files.
 const filePollPeriod = 3 * time.Second
 
+// reloads is what this process knows about the services.
+type reloads struct {
+	// loaded holds the version that each reload command is known to have loaded, and seen the one that was last checked.
+	loaded map[string]certfiles.Version
+	seen   certfiles.Version
+}
+
 // reload runs each reload command that has not yet succeeded with the files as they are now, whoever wrote them.
-func (r *Renewal) reload() error {
+func (r *renewer) reload() error {
 	// The second pass is for changes that were made while a command ran.
 	for range 2 {
 		var errs []error
@@ -26,19 +33,19 @@ func (r *Renewal) reload() error {
 			errs = append(errs, r.reloadIfNeeded(command))
 		}
 		if err := errors.Join(errs...); err != nil {
-			r.seen = r.version() // Watch retries on its own schedule
+			r.reloads.seen = r.version() // Watch retries on its own schedule
 			return err
 		}
 	}
-	r.seen = r.version()
-	if slices.ContainsFunc(r.ReloadCommands, func(command string) bool { return !r.isReloaded(r.seen, command) }) {
+	r.reloads.seen = r.version()
+	if slices.ContainsFunc(r.ReloadCommands, func(command string) bool { return !r.isReloaded(r.reloads.seen, command) }) {
 		r.warn("the files keep changing while the reload command runs, so it will run again next time")
 	}
 	return nil
 }
 
 // reloadBeforeApproval reloads any new roots and reports the problems so far, if approval may take days.
-func (r *Renewal) reloadBeforeApproval(state renewalState, problems error) {
+func (r *renewer) reloadBeforeApproval(state renewalState, problems error) {
 	if r.Approve || state.group.HasNoLogin() {
 		return
 	}
@@ -47,7 +54,7 @@ func (r *Renewal) reloadBeforeApproval(state renewalState, problems error) {
 	}
 }
 
-func (r *Renewal) reloadIfNeeded(command string) error {
+func (r *renewer) reloadIfNeeded(command string) error {
 	if version := r.version(); !r.isReloaded(version, command) {
 		if err := r.Reload(command); err != nil {
 			return fmt.Errorf("the files are updated, but the reload command failed and will be tried again: %q: %w",
@@ -64,8 +71,8 @@ func (r *Renewal) reloadIfNeeded(command string) error {
 }
 
 // isReloaded also uses what this process has seen, because the record can be unwritable, or removed with the files.
-func (r *Renewal) isReloaded(version certfiles.Version, command string) bool {
-	last, known := r.reloaded[command]
+func (r *renewer) isReloaded(version certfiles.Version, command string) bool {
+	last, known := r.reloads.loaded[command]
 	if last.Includes(version) || r.Files.IsReloaded(version, command) || (!known && r.Files.IsFirstVersion(version)) {
 		r.rememberReload(version, command)
 		return true
@@ -73,24 +80,24 @@ func (r *Renewal) isReloaded(version certfiles.Version, command string) bool {
 	return false
 }
 
-func (r *Renewal) rememberReload(version certfiles.Version, command string) {
-	if r.reloaded == nil {
-		r.reloaded = map[string]certfiles.Version{}
+func (r *renewer) rememberReload(version certfiles.Version, command string) {
+	if r.reloads.loaded == nil {
+		r.reloads.loaded = map[string]certfiles.Version{}
 	}
-	r.reloaded[command] = version
+	r.reloads.loaded[command] = version
 }
 
-func (r *Renewal) version() certfiles.Version { return r.Files.Version(r.kubeconfig) }
+func (r *renewer) version() certfiles.Version { return r.Files.Version(r.kubeconfig) }
 
 // sleepWhileUnchanged is like sleep.For, but returns early if a file needs a reload.
-func (r *Renewal) sleepWhileUnchanged(ctx context.Context, duration time.Duration) {
+func (r *renewer) sleepWhileUnchanged(ctx context.Context, duration time.Duration) {
 	if len(r.ReloadCommands) == 0 {
 		sleep.For(ctx, duration)
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
-	for ctx.Err() == nil && r.seen.Includes(r.version()) {
+	for ctx.Err() == nil && r.reloads.seen.Includes(r.version()) {
 		sleep.For(ctx, filePollPeriod)
 	}
 }

@@ -14,25 +14,42 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 )
 
-func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
+// schedule is what one pass leaves for the decisions of the next.
+type schedule struct {
+	// holdUntil is the earliest time for the next renewal attempt.
+	holdUntil time.Time
+	// expiry is that of the certificate that was last read.
+	expiry time.Time
+	// moveAt is when the certificate is renewed because its CA has a new key. It is chosen at random within moveWithin.
+	moveAt     time.Time
+	moveWithin time.Duration
+}
+
+// isDueByTime reports whether a certificate is due whatever the server says.
+func (r *renewer) isDueByTime(certificate *x509.Certificate) bool {
+	now := time.Now()
+	return !now.Before(r.schedule.holdUntil) && (r.Force || !now.Before(dueAt(certificate, r.renewBefore(certificate))))
+}
+
+func (r *renewer) isDue(state renewalState, roots []*x509.Certificate) bool {
 	chain := state.chain
 	retiring := state.keys.IsRetiring(chain[0])
 	if !retiring {
-		r.moveAt = time.Time{}
+		r.schedule.moveAt = time.Time{}
 	}
 	switch now := time.Now(); {
-	case now.Before(r.holdUntil):
+	case now.Before(r.schedule.holdUntil):
 		return false
-	case r.Force, !now.Before(dueAt(chain[0], r.renewBefore(chain[0]))):
+	case r.isDueByTime(chain[0]):
 		return true
 	case isUntrusted(chain, roots):
 		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.path(), r.Signer)
 		return true
-	case retiring && r.moveAt.IsZero() && r.moveWithin > 0:
+	case retiring && r.schedule.moveAt.IsZero() && r.schedule.moveWithin > 0:
 		// All machines see the new key within one check interval.
-		r.moveAt = now.Add(between(0, r.moveWithin)).Round(0)
-		r.Report("Renewing %s at %s, because its CA has a new key", r.path(), r.moveAt.UTC().Format(time.RFC3339))
-	case retiring && !now.Before(r.moveAt):
+		r.schedule.moveAt = now.Add(between(0, r.schedule.moveWithin)).Round(0)
+		r.Report("Renewing %s at %s, because its CA has a new key", r.path(), r.schedule.moveAt.UTC().Format(time.RFC3339))
+	case retiring && !now.Before(r.schedule.moveAt):
 		// Do not wait until the key is retired, because its certificates can then no longer renew themselves.
 		r.Report("Renewing %s, because its CA has a new key", r.path())
 		return true
@@ -41,13 +58,13 @@ func (r *Renewal) isDue(state renewalState, roots []*x509.Certificate) bool {
 }
 
 // nextRenewal returns when isDue next becomes true, unless something changes on the server.
-func (r *Renewal) nextRenewal(result Result) time.Time {
+func (r *renewer) nextRenewal(result Result) time.Time {
 	next := result.RenewAfter
-	if !result.Issued && !r.moveAt.IsZero() && r.moveAt.Before(next) {
-		next = r.moveAt
+	if !result.Issued && !r.schedule.moveAt.IsZero() && r.schedule.moveAt.Before(next) {
+		next = r.schedule.moveAt
 	}
-	if next.Before(r.holdUntil) {
-		return r.holdUntil
+	if next.Before(r.schedule.holdUntil) {
+		return r.schedule.holdUntil
 	}
 	return next
 }
@@ -70,11 +87,11 @@ func between(shortest, longest time.Duration) time.Duration {
 }
 
 // path returns the file that holds the certificate.
-func (r *Renewal) path() string { return cmp.Or(r.kubeconfig, r.Files.Certificate()) }
+func (r *renewer) path() string { return cmp.Or(r.kubeconfig, r.Files.Certificate()) }
 
 // renewBefore returns r.Before. If that value would make a new certificate due immediately, it warns and returns zero (the
 // default). It does not fail, because a signer can shorten the lifetime while renewals run unattended.
-func (r *Renewal) renewBefore(certificate *x509.Certificate) time.Duration {
+func (r *renewer) renewBefore(certificate *x509.Certificate) time.Duration {
 	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
 	if r.Before == 0 || r.Before < lifetime-backdate {
 		return r.Before
@@ -85,7 +102,7 @@ func (r *Renewal) renewBefore(certificate *x509.Certificate) time.Duration {
 }
 
 // warnAboutLogin warns if the kubeconfig's credentials expire before the next renewal.
-func (r *Renewal) warnAboutLogin(state renewalState, result Result) {
+func (r *renewer) warnAboutLogin(state renewalState, result Result) {
 	expiry := state.client.LoginExpiry()
 	if expiry.IsZero() || result.SelfRenewal || result.RenewAfter.IsZero() || state.chain[0].Equal(state.client.LoginCertificate()) {
 		return

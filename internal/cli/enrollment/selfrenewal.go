@@ -68,8 +68,21 @@ func (o Options) connectAsHolder(
 	return client, record, nil
 }
 
+// connectWithKey connects as the holder of the installed certificate, and returns its signer.
+func (r *renewer) connectWithKey(ctx context.Context, config *rest.Config, key crypto.Signer, state *renewalState) (signer string, _ error) {
+	if err := r.connectIfUnchanged(ctx, config, key, state); err != nil || state.unchanged {
+		return r.Files.State(state.chain[0]).SignerName, err
+	}
+	client, record, err := r.connectAsHolder(ctx, config, state.chain[0], key)
+	if err != nil {
+		return "", err
+	}
+	state.client = client
+	return record.Spec.SignerName, nil
+}
+
 // connect connects as the holder of the certificate if that renews itself, and otherwise with the user's login.
-func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalState) (err error) {
+func (r *renewer) connect(ctx context.Context, login Connector, state *renewalState) (err error) {
 	server := r.Files.Server()
 	saved := caclient.Address{URL: server.URL, Name: server.Name, Roots: server.Roots}
 	var config *rest.Config
@@ -93,7 +106,7 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 	case !certfiles.SameKey(key.Public(), state.chain[0].PublicKey):
 		err = fmt.Errorf("%s is for another key than %s, so %w", r.Files.Certificate(), r.Files.Key(), errNoKey)
 	default:
-		state.client, _, err = r.connectAsHolder(ctx, config, state.chain[0], key)
+		_, err = r.connectWithKey(ctx, config, key, state)
 	}
 	switch {
 	case err == nil:
@@ -122,7 +135,7 @@ func (r *Renewal) connect(ctx context.Context, login Connector, state *renewalSt
 }
 
 // adviseEnrollment adds advice to an error of connectAsHolder, if only a new token helps. command uses that token.
-func (r *Renewal) adviseEnrollment(err error, command string) error {
+func (r *renewer) adviseEnrollment(err error, command string) error {
 	if !errors.Is(err, errEnded) && !errors.Is(err, errNoKey) && !hasNoRecord(err) {
 		return err
 	}
@@ -138,7 +151,7 @@ func hasNoRecord(err error) bool {
 }
 
 // issueRenewal requests the successor of the installed certificate. It prefers self-renewal, which needs no approval.
-func (r *Renewal) issueRenewal(ctx context.Context, state *renewalState, order order) (issued, error) {
+func (r *renewer) issueRenewal(ctx context.Context, state *renewalState, order order) (issued, error) {
 	// Repeat the earlier request, not its result, so that one shortened certificate does not shorten all later ones.
 	options := r.Options
 	requested := r.Files.State(state.chain[0]).Duration
@@ -203,7 +216,7 @@ func (o Options) saveServer(ctx context.Context, files certfiles.Set, client *ca
 		o.Report("Warning: not saving the server's address for self-renewal, because %v", err)
 		return nil
 	}
-	if address, err = address.Refresh(ctx); err != nil {
+	if address, err = client.Refresh(ctx, address); err != nil {
 		o.Report("Warning: %v", err)
 	}
 	// The proxy is not saved, because its URL can hold a password.

@@ -42,19 +42,30 @@ const (
 // Watch fails only on invalid files or flags at startup, a revoked certificate or key, or an expired certificate that
 // has no login to renew it. It retries all other errors, even 401 and 403, which a fault of the server can cause.
 func (r *Renewal) Watch(ctx context.Context, connect Connector, onChange func(Result)) error {
-	return r.watch(ctx, fileRenewal{r, connect}, onChange)
+	renewer := &renewer{Renewal: *r}
+	defer r.remember(renewer)
+	return renewer.watch(ctx, fileTarget{renewer, connect}, onChange)
 }
 
-func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result)) error {
+// watcher repeats the passes of a renewer, and waits between them.
+type watcher struct {
+	*renewer
+	nextFullRead time.Time
+}
+
+func (r *renewer) watch(ctx context.Context, steps target, onChange func(Result)) error {
 	if _, err := steps.readFiles(ctx); err != nil {
 		return err
 	}
-	r.watching = true
+	return (&watcher{renewer: r}).repeat(ctx, steps, onChange)
+}
+
+func (r *watcher) repeat(ctx context.Context, steps target, onChange func(Result)) error {
 	var idle *idleState
 	first, retry, failures := true, time.Second, 0
 	succeeded := func() {
 		// During a hold, an iteration succeeds without trying to renew.
-		if failures > 0 && !time.Now().Before(r.holdUntil) {
+		if failures > 0 && !time.Now().Before(r.schedule.holdUntil) {
 			r.Report("Recovered: attempt %d succeeded", failures+1)
 			failures = 0
 		}
@@ -70,15 +81,12 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 				if first || result.Issued || result.CAUpdated || result.ExtrasUpdated() {
 					onChange(result)
 				}
-				first, r.moveWithin = false, moveIntervals*cmp.Or(r.CheckInterval, DefaultCheckInterval)
+				first, r.schedule.moveWithin = false, moveIntervals*cmp.Or(r.CheckInterval, DefaultCheckInterval)
 			})
 		} else if err == nil {
 			succeeded()
 		}
 		outcome := attempt.End()
-		if outcome.RootsUnread && idle != nil {
-			idle.tag = ""
-		}
 		isUsageError := errors.Is(err, errUnknownSigner) || errors.Is(err, errNoKey) ||
 			errors.Is(err, caclient.ErrAmbiguous) || errors.Is(err, caclient.ErrNoConfig)
 		switch period := r.checkPeriod(); {
@@ -109,8 +117,8 @@ func (r *Renewal) watch(ctx context.Context, steps renewer, onChange func(Result
 
 // AwaitNewCertificate waits until NAME.crt is replaced, and returns false if ctx is done first.
 func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
-	for old, _ := os.ReadFile(r.path()); ctx.Err() == nil; sleep.For(ctx, filePollPeriod) {
-		if current, _ := os.ReadFile(r.path()); !bytes.Equal(old, current) {
+	for old, _ := os.ReadFile(r.Files.Certificate()); ctx.Err() == nil; sleep.For(ctx, filePollPeriod) {
+		if current, _ := os.ReadFile(r.Files.Certificate()); !bytes.Equal(old, current) {
 			return true
 		}
 	}
@@ -119,19 +127,19 @@ func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
 
 // maxRetryDelay returns the longest backoff. It spreads the requests to a server that returns after an outage, except
 // those of machines that are short of time.
-func (r *Renewal) maxRetryDelay() time.Duration {
-	return min(r.checkPeriod(), recheckPeriod, max(urgentRetryDelay, time.Until(r.expiry).Abs()/60))
+func (r *watcher) maxRetryDelay() time.Duration {
+	return min(r.checkPeriod(), recheckPeriod, max(urgentRetryDelay, time.Until(r.schedule.expiry).Abs()/60))
 }
 
 // retryDelay adds jitter to a backoff and to a Retry-After. It does not let the latter outlast the certificate.
-func (r *Renewal) retryDelay(backoff, retryAfter time.Duration) time.Duration {
-	if left := time.Until(r.expiry); left > 0 {
+func (r *watcher) retryDelay(backoff, retryAfter time.Duration) time.Duration {
+	if left := time.Until(r.schedule.expiry); left > 0 {
 		retryAfter = min(retryAfter, max(urgentRetryDelay, left/3))
 	}
 	return max(between(backoff/2, backoff), between(retryAfter, retryAfter*3/2))
 }
 
-func (r *Renewal) reportRetry(delay time.Duration, err error) {
+func (r *watcher) reportRetry(delay time.Duration, err error) {
 	for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", delay.Round(time.Second), err), "\n") {
 		r.Report("%s", line)
 	}
@@ -139,8 +147,7 @@ func (r *Renewal) reportRetry(delay time.Duration, err error) {
 
 // runIteration runs one iteration of Watch: it updates the files, and calls done. Unless it returns an idleState, it then
 // watches for a change until the next check. Each call reconnects, so that changes to the kubeconfig take effect.
-func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Result, error)) (*idleState, error) {
-	files := r.fingerprint()
+func (r *watcher) runIteration(ctx context.Context, steps target, done func(Result, error)) (*idleState, error) {
 	ctx, cancelIteration := context.WithTimeout(ctx, iterationTimeout)
 	defer cancelIteration()
 	readCtx, cancelRead := context.WithTimeout(ctx, readTimeout)
@@ -154,14 +161,14 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 	defer cancel()
 	defer time.AfterFunc(min(r.checkPeriod(), recheckPeriod), cancel).Stop()
 	var watchErr error
-	if state.idle == nil {
+	if state.check == nil {
 		watchErr = cancelOnChange(unchanged, state, cancel)
 	}
 	renewalCtx := unchanged
 	if state.group.HasNoLogin() && state.login == nil {
 		renewalCtx = ctx // nothing waits for approval, and canceling would only lose the response
 	}
-	result, err := steps.update(ctx, renewalCtx, state)
+	result, err := r.write(ctx, renewalCtx, steps, state)
 	// Without the watches, the files are still updated, and the backoff takes the place of waiting for a change.
 	if err == nil && unchanged.Err() == nil {
 		err = watchErr
@@ -176,23 +183,22 @@ func (r *Renewal) runIteration(ctx context.Context, steps renewer, done func(Res
 		return nil, err
 	case refused:
 		r.Report("Next attempt in %s: %v", recheckPeriod, err)
-		r.holdUntil = time.Now().Add(recheckPeriod)
+		r.schedule.holdUntil = time.Now().Add(recheckPeriod)
 	case errors.Is(err, context.Canceled) && unchanged.Err() != nil:
 		return nil, nil
 	case result.Issued && (time.Now().After(result.RenewAfter) || result.untrusted):
 		r.Report("Warning: the new certificate is already due; next renewal in %s", recheckPeriod)
-		r.holdUntil = time.Now().Add(recheckPeriod)
+		r.schedule.holdUntil = time.Now().Add(recheckPeriod)
 	}
 	if err != nil && !refused {
 		return nil, err
 	}
-	r.expiry = result.NotAfter
-	if state.idle != nil {
-		state.idle.files, state.idle.until = files, r.nextRenewal(result)
-	} else {
-		r.sleepWhileUnchanged(unchanged, time.Until(r.nextRenewal(result)))
+	r.schedule.expiry = result.NotAfter
+	if state.check != nil {
+		return r.idleAfter(state, result), nil
 	}
-	return state.idle, nil
+	r.sleepWhileUnchanged(unchanged, time.Until(r.nextRenewal(result)))
+	return nil, nil
 }
 
 // cancelOnChange calls cancel when a trust bundle or a CA changes. The watches end with ctx.

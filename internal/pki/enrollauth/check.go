@@ -13,16 +13,18 @@ const CheckPath = "/pki/renewal-check"
 type Check struct {
 	// Serial identifies the machine's certificate.
 	Serial string
+	// Seed is a random value that the machine keeps. With it, the ETag changes neither with a renewal nor daily.
+	Seed string
 	// Roots and CRLs name the signers whose roots and CRLs the machine keeps in files.
 	Roots, CRLs []string
 }
 
 // Query encodes the check.
 func (c Check) Query() url.Values {
-	return url.Values{"serial": {c.Serial}, "roots": c.Roots, "crl": c.CRLs}
+	return url.Values{"serial": {c.Serial}, "seed": {c.Seed}, "roots": c.Roots, "crl": c.CRLs}
 }
 
 // ParseCheck decodes the result of Query.
 func ParseCheck(query url.Values) Check {
-	return Check{Serial: query.Get("serial"), Roots: query["roots"], CRLs: query["crl"]}
+	return Check{Serial: query.Get("serial"), Seed: query.Get("seed"), Roots: query["roots"], CRLs: query["crl"]}
 }

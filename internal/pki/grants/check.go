@@ -4,6 +4,7 @@
 package grants
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -28,9 +29,9 @@ import (
 )
 
 const (
-	// snapshotLifetime is how long one reading of the watch caches serves all checks.
+	// snapshotLifetime is how long one reading of the watch caches serves all checks, unless a CA or a revocation changes.
 	snapshotLifetime = time.Second
-	// A machine's ETag changes once per fullReadPeriod, so that it also notices what the ETag does not cover. If the
+	// An ETag without a seed changes once per fullReadPeriod, because its machine has no timer for a full read. If the
 	// machine keeps CRLs, it changes crlReadsPerLifetime times before one expires.
 	fullReadPeriod      = 24 * time.Hour
 	crlReadsPerLifetime = 12
@@ -47,6 +48,8 @@ type CheckedRevocations interface {
 	Check() error
 	SerialRevoked(serial string) bool
 	LastRevision(issuer []byte) int64
+	// Changed returns a channel that is closed by the next change.
+	Changed() <-chan struct{}
 }
 
 // Checker tells idle machines whether anything that they keep in files has changed. It reads only memory, and reveals
@@ -65,6 +68,13 @@ type Checker struct {
 	// readAt is when the last attempt to update current ended, and err is its result.
 	readAt time.Time
 	err    error
+	// sources are the versions that were read then.
+	sources sources
+}
+
+type sources struct {
+	catalog     int64
+	revocations <-chan struct{}
 }
 
 // snapshot holds the versions of what machines read. They derive from content, so that all replicas agree on them.
@@ -85,7 +95,9 @@ func (c *Checker) Handler(next http.Handler) http.Handler {
 			return
 		}
 		w.Header().Set("Cache-Control", "no-cache, private")
-		w.Header().Set("Connection", "close") // as for anonymous HTTP/2 clients
+		if r.ProtoMajor > 1 { // as for other anonymous requests. With HTTP/1.1, the renewal can follow on this connection.
+			w.Header().Set("Connection", "close")
+		}
 		check := enrollauth.ParseCheck(r.URL.Query())
 		switch tag, err := c.tag(r.Context(), check); {
 		case err != nil: // omit the cause, which can have etcd's address
@@ -115,9 +127,13 @@ func (c *Checker) tag(ctx context.Context, check enrollauth.Check) (string, erro
 		period = min(period, c.CRLLifetime/crlReadsPerLifetime)
 	}
 	// Each machine's periods start at another time.
-	offset := time.Duration(crc32.ChecksumIEEE([]byte(check.Serial))) * time.Millisecond
+	offset := time.Duration(crc32.ChecksumIEEE([]byte(cmp.Or(check.Seed, check.Serial)))) * time.Millisecond
 	now := c.Clock.Now()
-	content := fmt.Appendln(nil, s.keys, now.Sub(s.keysChangedAt) < settlingTime, now.Add(offset).Truncate(period).Unix())
+	var periodStart int64
+	if check.Seed == "" || len(check.CRLs) > 0 {
+		periodStart = now.Add(offset).Truncate(period).Unix()
+	}
+	content := fmt.Appendln(nil, s.keys, now.Sub(s.keysChangedAt) < settlingTime, periodStart)
 	for _, signer := range check.Roots {
 		content = fmt.Appendln(content, s.roots[signer], s.roots[signername.Wildcard(signer)])
 	}
@@ -130,7 +146,8 @@ func (c *Checker) tag(ctx context.Context, check enrollauth.Check) (string, erro
 func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.readAt) >= snapshotLifetime {
+	if latest := (sources{c.Catalog.Version(), c.Revocations.Changed()}); latest != c.sources || time.Since(c.readAt) >= snapshotLifetime {
+		c.sources = latest
 		c.err = c.update(context.WithoutCancel(ctx))
 		c.readAt = time.Now()
 	}

@@ -22,7 +22,6 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
@@ -209,9 +208,8 @@ func (s *Service) stillValid(ctx context.Context, h *holder) bool {
 		// Once the token is used, a new watch must check its certificate.
 		return err == nil && s.check(s.State.Cached(), tokenFacts(token)) == nil && (token.Status.UseTime == nil || h.record != nil)
 	}
-	return slices.ContainsFunc(s.Catalog.All(), func(authority cacontroller.Authority) bool {
-		return authority.Ring.Has(h.issuer.ID())
-	})
+	_, trusted := s.Catalog.AuthorityOf(h.issuer.ID())
+	return trusted
 }
 
 func (s *Service) admit(ctx context.Context, h *holder) (err error) {

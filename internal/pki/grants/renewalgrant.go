@@ -134,7 +134,8 @@ func (g *renewalGrant) Commit(ctx context.Context, _ *pkiv1alpha1.IssuedCertific
 	if err := g.checkCertificate(g.old, g.record); err != nil {
 		return err
 	}
-	authority, key, trusted := g.Catalog.Issuer(g.old)
+	key := g.issuer
+	authority, trusted := g.Catalog.AuthorityOf(key.ID())
 	if !trusted {
 		return unauthorized("the CA key of certificate %s was retired", g.record.Spec.SerialNumber)
 	} else if g.SingleReplica {

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/time/rate"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -26,12 +27,14 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
@@ -101,12 +104,29 @@ func New(c Config) *Service {
 }
 
 // Endpoint returns the endpoint of EnrollmentTokens, and adds the grants' lifetime limits to the admission chain.
-func (s *Service) Endpoint(generated *tokenstorage.REST, authorities rest.Getter, config *genericapiserver.Config) rest.Storage {
+func (s *Service) Endpoint(generated *tokenstorage.REST, authorities, records rest.Getter, config *genericapiserver.Config) rest.Storage {
+	if records != nil {
+		s.Records.API = directRecords{s.Records.API, records}
+	}
 	s.tokens, s.authorities, s.authorizer = generated, authorities, config.Authorization.Authorizer
 	if config.AdmissionControl != nil {
 		config.AdmissionControl = admission.NewChainHandler(lifetimePlugin{s}, config.AdmissionControl)
 	}
 	return &tokenEndpoint{REST: generated, check: s.checkNewToken, setStates: s.setStates}
+}
+
+// directRecords reads a record from its storage, which saves a request for each request of a holder.
+type directRecords struct {
+	typed.IssuedCertificateInterface
+	storage rest.Getter
+}
+
+func (d directRecords) Get(ctx context.Context, name string, options metav1.GetOptions) (*pkiv1alpha1.IssuedCertificate, error) {
+	record, err := d.storage.Get(serveruser.Context(ctx), name, &options)
+	if err != nil {
+		return nil, err
+	}
+	return record.(*pkiv1alpha1.IssuedCertificate), nil
 }
 
 // Find implements issuance.Grants.

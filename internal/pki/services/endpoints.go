@@ -85,8 +85,9 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 	tokens := grants.RefuseTokens
 	if s.enrollment != nil {
 		issuances.Grants = s.enrollment
+		getter, _ := records.(rest.Getter)
 		tokens = func(generated *tokenstorage.REST) rest.Storage {
-			return s.enrollment.Endpoint(generated, authorities, config)
+			return s.enrollment.Endpoint(generated, authorities, getter, config)
 		}
 	}
 	revocations := revocation.Config{

@@ -6,7 +6,11 @@ package pki
 import (
 	"fmt"
 	"net/http"
+	"os/exec"
+	"path/filepath"
 	"regexp"
+	"strconv"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -122,4 +126,51 @@ func TestRenewalGracePeriod(t *testing.T) {
 	for range 20 {
 		s.wantNoRenewal(t, expired, http.StatusUnauthorized, "revoked")
 	}
+}
+
+func TestRenewalIsOneRequestOnOneConnection(t *testing.T) {
+	t.Parallel()
+	s, name := startRestorableServer(t), filepath.Join(t.TempDir(), "web")
+	for _, authority := range []string{"pinnace", "pinnace-serving", "pinnace-client", "pinnace-peer"} {
+		s.awaitKeys(t, authority, active)
+	}
+	link := startLink(t, strings.TrimPrefix(s.config.Host, "https://"))
+	machine := func(script string) (string, error) {
+		command := exec.CommandContext(t.Context(), "sh", "-c", `pinnace() { "$0" "$@"; }; `+script, ts.Binary(t))
+		command.Env = []string{"HOME=" + filepath.Dir(name)}
+		output, err := command.CombinedOutput()
+		return string(output), err
+	}
+	printed := s.succeeds(t, "token create --dns=web.test --path="+name+" --server=https://"+link.Addr().String())
+	require.NoError(t, errorOf(machine(regexp.MustCompile(`(?m)^.*pinnace certificate enroll.*$`).FindString(printed))))
+
+	count := func(pattern string) (sum int) {
+		metrics, err := s.get(t, "/metrics")
+		require.NoError(t, err)
+		for _, match := range regexp.MustCompile(`(?m)^`+pattern+`.* (\d+)$`).FindAllStringSubmatch(string(metrics), -1) {
+			n, _ := strconv.Atoi(match[1])
+			sum += n
+		}
+		return sum
+	}
+	costs := func() [3]int {
+		return [3]int{
+			int(link.connections.Load()), count(`apiserver_request_total.*resource="(?:certificateissuances|issuedcertificates)"`),
+			count(`etcd_requests_total.*operation="get",resource="issuedcertificates"`),
+		}
+	}
+	for _, flags := range []string{"", " --new-key"} {
+		before := costs()
+		require.NoError(t, errorOf(machine("pinnace certificate renew --force "+name+flags)))
+		require.Eventually(t, func() error { return ts.DiffError([3]int{before[0] + 1, before[1] + 1, before[2] + 1}, costs()) })
+	}
+
+	s.succeeds(t, "ca rotate pinnace-serving")
+	require.NoError(t, errorOf(machine("pinnace certificate renew --force "+name)))
+	require.NoError(t, ts.DiffError(2, strings.Count(string(readFile(t, name+"-ca.crt")), "BEGIN")))
+	// The check does not cover this, so the renewal itself must.
+	serial := newCredential(t, readFile(t, name+".crt"), nil).serial()
+	require.NoError(t, s.pki.IssuedCertificates().Delete(t.Context(), serial, metav1.DeleteOptions{}))
+	output, _ := machine("pinnace certificate renew --force " + name)
+	wantMessages(t, output, "has no record", "get a new token")
 }

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -35,9 +36,10 @@ type link struct {
 	net.Listener
 	mu sync.Mutex
 	// The up context is canceled when the link is cut.
-	up      context.Context
-	down    context.CancelFunc
-	address string
+	up          context.Context
+	down        context.CancelFunc
+	address     string
+	connections atomic.Int64
 }
 
 func startLink(t *testing.T, address string) *link {
@@ -49,6 +51,7 @@ func startLink(t *testing.T, address string) *link {
 	l.repair(t)
 	go func() {
 		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
+			l.connections.Add(1)
 			go l.forward(client)
 		}
 	}()

@@ -47,6 +47,7 @@ type Catalog struct {
 	Own func() keyring.Ring
 
 	described atomic.Pointer[[]Authority]
+	version   atomic.Int64
 }
 
 // FromFiles reports whether the signers configuration names the CA's certificate file.
@@ -86,6 +87,20 @@ func Describe(config *signers.Configuration, rings map[string]keyring.Ring) []Au
 // Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
 func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
 	c.described.Store(new(Describe(config, rings)))
+	c.version.Add(1)
+}
+
+// Version changes with each call of Set.
+func (c *Catalog) Version() int64 { return c.version.Load() }
+
+// AuthorityOf returns the name of the CA that has a key.
+func (c *Catalog) AuthorityOf(keyID string) (_ string, found bool) {
+	for _, authority := range c.All() {
+		if authority.Ring.Has(keyID) {
+			return authority.Name, true
+		}
+	}
+	return "", false
 }
 
 func (c *Catalog) configured() []Authority {
