@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -48,7 +49,7 @@ func (insp *inspection) checkAuthorities(ctx context.Context, servedAs schema.Gr
 			continue
 		}
 		finding := Finding{Status: Warning, Message: "CA " + authority.Name + ": " + authority.Status.Message}
-		if strings.Contains(authority.Status.Message, "the ACME listener cannot") {
+		if strings.Contains(authority.Status.Message, acmecred.ListenerFailure) {
 			finding.Status = Problem
 		}
 		for _, key := range authority.Status.Keys {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -49,6 +50,10 @@ func grantFindings(report grantreport.Report) (out []Finding) {
 		}
 		if group.State == pkiv1alpha1.GrantWithdrawn {
 			finding.Status = Warning
+		}
+		if !group.RefusedAt.IsZero() { // the cause may be gone
+			finding.Status = Warning
+			finding.Message += ", last refused at " + group.RefusedAt.UTC().Format(time.RFC3339)
 		}
 		if group.Reason != "Expired" { // the server deletes those
 			out = append(out, finding)

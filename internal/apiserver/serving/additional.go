@@ -85,14 +85,7 @@ func startListeners(
 		}
 		serving.Wait()
 	}
-	delayEnded := make(chan struct{})
-	context.AfterFunc(ctx, func() { time.AfterFunc(server.ShutdownDelayDuration, func() { close(delayEnded) }) })
-	// The API keeps serving until its hooks return, and these requests need it.
-	return stop, server.AddPreShutdownHook("drain-listeners", func() error {
-		<-delayEnded
-		stop()
-		return nil
-	})
+	return stop, duringShutdown(ctx, server, "drain-listeners", server.ShutdownDelayDuration, stop)
 }
 
 func (l Listener) configure(ctx context.Context, api *genericapiserver.SecureServingInfo) {

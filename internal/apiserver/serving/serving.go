@@ -41,6 +41,9 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 	defer buffered.Flush(flushTimeout)
 	// Once this much time has passed since the start of shutdown, even the last accepted request has timed out.
 	limit := max(server.ShutdownDelayDuration, c.PreShutdownTimeout) + server.ShutdownTimeout
+	if len(c.Listeners) > 0 {
+		limit += drainTimeout
+	}
 	go listener.closeAfter(ctx, limit, stopped)
 
 	stopListeners, err := startListeners(ctx, cancel, server, c.Listeners)
@@ -56,11 +59,27 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 	// Keep reloading certificates during the shutdown delay.
 	reloadCtx, stopReloading := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopReloading()
-	httpServer, err := goaway.New(reloadCtx, server, *c.GoAway)
-	if err != nil {
+	httpServer := goaway.New(reloadCtx, server, *c.GoAway)
+	// Halfway through the delay, new connections should no longer arrive.
+	if err := duringShutdown(ctx, server, "drain-connections", server.ShutdownDelayDuration/2, httpServer.Drain); err != nil {
 		return err
 	}
 	go httpServer.Serve(cancel)
 	err = prepared.RunWithContext(ctx)
 	return errors.Join(err, httpServer.Shutdown(ctx))
+}
+
+// duringShutdown runs step at a fixed time after ctx is done, and keeps the API serving until it returns. The hook only
+// waits, because upstream runs hooks one at a time and in no order.
+func duringShutdown(ctx context.Context, server *genericapiserver.GenericAPIServer, name string, delay time.Duration, step func()) error {
+	done := make(chan struct{})
+	context.AfterFunc(ctx, func() {
+		defer close(done)
+		time.Sleep(delay)
+		step()
+	})
+	return server.AddPreShutdownHook(name, func() error {
+		<-done
+		return nil
+	})
 }

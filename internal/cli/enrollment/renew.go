@@ -10,6 +10,7 @@ import (
 	"math"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
@@ -113,7 +114,8 @@ func (r *renewer) run(ctx context.Context, steps target) (Result, error) {
 		return Result{}, err
 	}
 	result, err := r.write(ctx, ctx, steps, state)
-	if state.unchanged && caclient.IsDeclined(err) && !result.Issued {
+	refused := caclient.IsDeclined(err) && !apierrors.IsTooManyRequests(err)
+	if state.unchanged && refused && !result.Issued {
 		return r.run(ctx, steps) // a pass that reads everything explains the refusal, or tries the user's login
 	}
 	return result, err

@@ -38,7 +38,7 @@ var errNoServingCertificate = errors.New("the ACME listener has no certificate")
 type servingState struct {
 	certificate atomic.Pointer[tls.Certificate]
 	problem     atomic.Pointer[error]
-	// settled is closed once there is a certificate or a problem.
+	// settled is closed once there is a certificate or a problem, or the first attempts have taken too long.
 	settled chan struct{}
 }
 
@@ -82,9 +82,13 @@ func (s *Server) keepCertificateCurrent(ctx context.Context) {
 	const (
 		firstDelay = 100 * time.Millisecond
 		maxDelay   = 15 * time.Second
+		// maxSettleTime keeps a slow issuance, or a slow failure, from holding up connections.
+		maxSettleTime = 5 * time.Second
 	)
 	settle := sync.OnceFunc(func() { close(s.serving.settled) })
 	defer settle()
+	deadline := time.AfterFunc(maxSettleTime, settle)
+	defer deadline.Stop()
 	for delay := firstDelay; ; {
 		err := s.updateCertificate(ctx)
 		pause := servingCheckPeriod
@@ -92,8 +96,8 @@ func (s *Server) keepCertificateCurrent(ctx context.Context) {
 			delay = firstDelay
 		} else {
 			pause, delay = delay, min(2*delay, maxDelay)
-			err = fmt.Errorf("the ACME listener cannot get a certificate for %s from signer %s (--acme-serving-signer): %w",
-				s.URL.Hostname(), s.ServingSigner, err)
+			err = fmt.Errorf("%s for %s from signer %s (--acme-serving-signer): %w",
+				acmecred.ListenerFailure, s.URL.Hostname(), s.ServingSigner, err)
 		}
 		if pause > time.Second && ctx.Err() == nil { // the first attempts of a starting server can fail
 			s.setProblem(ctx, err)

@@ -21,7 +21,8 @@ import (
 )
 
 var errGrantsLogins = errors.New("the server trusts this root for client authentication, so the CA's client certificates would become logins, " +
-	`also when they renew themselves, and ACME would stop issuing them; if you intend that, use "ca import --allow-logins", or add another authority`)
+	`also when they renew themselves, and ACME would stop issuing them; if you intend that, use "ca import --allow-logins", ` +
+	"or set allowLogins for the authority in the signers file")
 
 // checkImported checks each imported key that is new in a ring, or that starts to sign. The caller holds mu.
 func (s *signerLoader) checkImported(ctx context.Context, name string, ring keyring.Ring) error {
@@ -57,7 +58,8 @@ func (s *signerLoader) checkNewKey(
 		return err
 	}
 	addsLogins := candidate.GrantsLogins(key.Chain) && !candidate.GrantsLogins(authority.Ring.Active().Chain)
-	if addsLogins && !key.AllowLogins && signsForClients(config, authority.Name) {
+	allowed := key.AllowLogins || authority.Config.AllowLogins
+	if addsLogins && !allowed && signsForClients(config, authority.Name) {
 		return errGrantsLogins
 	}
 	if err := candidate.Try(authority.Name); err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -25,11 +26,13 @@ type Report struct {
 	Grants []Grant `json:"grants"`
 }
 
-// Grant is a token or an ACME credential.
+// Grant is a token, an ACME credential, or a suspended certificate.
 type Grant struct {
 	Kind string `json:"kind"`
 	Name string `json:"name"`
 	pkiv1alpha1.GrantStatus
+	// RefusedAt is when a certificate last tried to renew itself. Its state is as of then.
+	RefusedAt time.Time `json:"refusedAt,omitzero"`
 }
 
 // OfCredentials returns the report of an aggregated server, which has no other grants.

@@ -30,7 +30,7 @@ func (s *Service) recoverRecord(ctx context.Context, certificate *x509.Certifica
 	if err != nil {
 		return nil, unavailable(err)
 	} else if !restore.Exists() || certificate.NotBefore.Add(certgen.Backdate).After(restore.Time) {
-		return nil, nil // someone has deleted the record, which ends its self-renewal
+		return nil, nil // no restore has lost the record, so someone has deleted it
 	}
 	records, err := s.RecordsWithKey(ctx, certificate)
 	if err != nil {

@@ -22,7 +22,8 @@ import (
 
 // check returns the response for a grant that is not active. After a 503, its machine keeps trying.
 func (s *Service) check(view grantstate.View, g grantstate.Grant) error {
-	switch status := view.StateOf(g); {
+	status := view.Decide(g)
+	switch {
 	case status.State == pkiv1alpha1.GrantActive:
 		return nil
 	case status.State == pkiv1alpha1.GrantWithdrawn:
@@ -141,11 +142,13 @@ func (s *Service) seriesFacts(certificate *x509.Certificate, record *pkiv1alpha1
 	return g
 }
 
-// becomesLogin reports whether a renewal turns a certificate into a login, although no import has allowed that.
+// becomesLogin reports whether a renewal turns a certificate into a login, although no administrator has allowed that.
 func (s *Service) becomesLogin(issuer keyring.Key, signed issuance.Signed) bool {
 	if issuer.ID() == signed.Signer.KeyID() || !certid.AllowsClientAuth(signed.Certificate) {
 		return false
 	}
-	_, next, found := s.Catalog.Issuer(signed.Certificate)
-	return found && !next.AllowLogins && s.GrantsLogins(next.Chain) && !s.GrantsLogins(issuer.Chain)
+	name, next, found := s.Catalog.Issuer(signed.Certificate)
+	authority, _ := s.Catalog.Get(name)
+	allowed := next.AllowLogins || authority.Config.AllowLogins
+	return found && !allowed && s.GrantsLogins(next.Chain) && !s.GrantsLogins(issuer.Chain)
 }

@@ -26,7 +26,8 @@ const readTimeout = 2 * time.Second
 // Lister returns all grants of one kind.
 type Lister func(context.Context) ([]Grant, error)
 
-// Inventory reports the state of all tokens and ACME credentials. Series are too many to list.
+// Inventory reports the state of all tokens and ACME credentials. Series are too many to list, so it
+// has only those that were just refused.
 type Inventory struct {
 	*Server
 	// Listers must be complete before the server starts.
@@ -47,11 +48,10 @@ func (i *Inventory) list(ctx context.Context) (view View, all []Grant, err error
 	return view, all, nil
 }
 
+// report returns what it could read, even with an error.
 func (i *Inventory) report(ctx context.Context) (report grantreport.Report, _ error) {
 	view, grants, err := i.list(ctx)
-	if err != nil {
-		return report, err
-	}
+	report.Grants = i.refusals.since(i.Clock.Now().Add(-refusalPeriod))
 	// An aggregated server has no series, and its hold ends for one credential at a time.
 	if view.hold.Exists() && i.Catalog.Own != nil {
 		report.Hold = DescribeHold(view.hold)
@@ -59,7 +59,7 @@ func (i *Inventory) report(ctx context.Context) (report grantreport.Report, _ er
 	for _, g := range grants {
 		report.Grants = append(report.Grants, grantreport.Grant{Kind: string(g.Kind), Name: g.Name, GrantStatus: view.StateOf(g)})
 	}
-	return report, nil
+	return report, err
 }
 
 // StoppedBy describes the grants that the named revocations suspend or withdraw, in one sentence for each kind.
@@ -70,7 +70,8 @@ func (i *Inventory) StoppedBy(ctx context.Context, revocations ...string) (sente
 	}
 	causes, names := sets.New(revocations...), map[Kind][]string{}
 	for _, g := range grants {
-		if causes.HasAny(view.revokedCreators(g, approvalOf(g.Object))...) && view.StateOf(g).Reason == CreatorRevoked {
+		revoked, _ := view.revokedCreators(g, approvalOf(g.Object))
+		if causes.HasAny(revoked...) && view.StateOf(g).Reason == CreatorRevoked {
 			names[g.Kind] = append(names[g.Kind], g.Name)
 		}
 	}

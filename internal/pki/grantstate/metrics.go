@@ -26,7 +26,7 @@ type collector struct {
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
 var registeredCollector = sync.OnceValue(func() *collector {
 	c := &collector{
-		grants: metrics.NewDesc("pinnace_grants", "Number of tokens and ACME credentials, by state and its reason.",
+		grants: metrics.NewDesc("pinnace_grants", "Number of tokens, ACME credentials and just refused machines, by state and its reason.",
 			[]string{"kind", "state", "reason"}, nil, metrics.ALPHA, ""),
 		hold: metrics.NewDesc("pinnace_renewal_hold", "1 while a restore keeps certificates from renewing themselves, otherwise 0.",
 			nil, nil, metrics.ALPHA, ""),
@@ -58,7 +58,7 @@ func (c *collector) CollectWithStability(samples chan<- metrics.Metric) {
 		return
 	}
 	report, err := (*source)()
-	if err != nil {
+	if err != nil && report.Hold == "" {
 		return // other metrics report a failure of etcd
 	}
 	var held float64

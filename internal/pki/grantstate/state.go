@@ -31,14 +31,15 @@ const (
 
 // The values of GrantStatus.Reason.
 const (
-	Revoked        = "Revoked"
-	CAReplaced     = "CAReplaced"
-	Expired        = "Expired"
-	CreatorRevoked = "CreatorRevoked"
-	Restored       = "Restored"
-	SignerMissing  = "SignerMissing"
-	NotPermitted   = "NotPermitted"
-	GrantsLogins   = "GrantsLogins"
+	Revoked              = "Revoked"
+	CAReplaced           = "CAReplaced"
+	Expired              = "Expired"
+	CreatorRevoked       = "CreatorRevoked"
+	RevocationUnreadable = "RevocationUnreadable"
+	Restored             = "Restored"
+	SignerMissing        = "SignerMissing"
+	NotPermitted         = "NotPermitted"
+	GrantsLogins         = "GrantsLogins"
 )
 
 // Grant holds the facts about a grant. The package that implements its kind collects them.
@@ -71,7 +72,9 @@ func (v View) StateOf(g Grant) pkiv1alpha1.GrantStatus {
 		return pkiv1alpha1.GrantStatus{State: state, Reason: reason, Message: fmt.Sprintf("%s %s %s", g.Kind, g.Name, predicate)}
 	}
 	approval := approvalOf(g.Object)
-	creatorRevoked := len(v.revokedCreators(g, approval)) > 0
+	revoked, unreadable := v.revokedCreators(g, approval)
+	creatorRevoked := len(revoked) > 0
+	predatesReplacement, certain := v.predatesReplacement(g, approval)
 	const revokedLogin = "was created by a user whose login has since been revoked"
 	switch {
 	case !g.Expiry.IsZero() && v.Clock.Now().After(g.Expiry.Add(g.GracePeriod)):
@@ -80,12 +83,17 @@ func (v View) StateOf(g Grant) pkiv1alpha1.GrantStatus {
 		return status(pkiv1alpha1.GrantWithdrawn, Revoked, g.Revocation)
 	case g.SignerKeyReplaced:
 		return status(pkiv1alpha1.GrantWithdrawn, CAReplaced, "is from before the CA of its signer was replaced")
-	case v.predatesReplacement(g, approval):
+	case predatesReplacement && certain:
 		return status(pkiv1alpha1.GrantWithdrawn, CAReplaced, "is from before the server's CA was replaced")
 	case creatorRevoked && g.Kind == EnrollmentToken: // creating another is as easy as resuming it
 		return status(pkiv1alpha1.GrantWithdrawn, CreatorRevoked, revokedLogin)
 	case creatorRevoked:
 		return status(pkiv1alpha1.GrantSuspended, CreatorRevoked, revokedLogin+"; an administrator can resume it")
+	case len(unreadable) > 0:
+		return status(pkiv1alpha1.GrantSuspended, RevocationUnreadable,
+			"is suspended: the server cannot read revocation "+unreadable[0]+", which may have ended a login of its creator")
+	case predatesReplacement:
+		return status(pkiv1alpha1.GrantSuspended, CAReplaced, "may be from before the server's CA was replaced; an administrator can resume it")
 	case v.predatesRestore(g, approval):
 		return status(pkiv1alpha1.GrantSuspended, Restored, "is suspended: "+DescribeHold(v.hold))
 	case g.MissingSigner != "":

@@ -5,6 +5,7 @@ package grantstate
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -27,7 +28,9 @@ type adaRevoked struct {
 }
 
 func (r adaRevoked) LoginsOf(users, _ []string) []revocation.Login {
-	if !slices.Contains(users, "ada") {
+	if slices.Contains(users, "unknown") {
+		return []revocation.Login{{Revocation: "u", Unreadable: true}}
+	} else if !slices.Contains(users, "ada") {
 		return nil
 	}
 	return []revocation.Login{{Revocation: "r", RevokedAt: r.at}}
@@ -52,6 +55,9 @@ func TestOrderOfGrantsAndEvents(t *testing.T) {
 		"approved with a clock ahead":      {approval: `{"users": ["ada"]}`, createdAfter: time.Hour, want: CreatorRevoked},
 		"approved with a clock behind":     {approval: `{"users": ["ada"], "revocations": ["r"]}`, createdAfter: -time.Hour},
 		"a damaged approval":               {creator: "ada", approval: `{}`, want: CreatorRevoked},
+		"an approval without the creator":  {creator: "ada", approval: `{"users": ["bob"]}`, want: CreatorRevoked},
+		"an unreadable revocation":         {creator: "unknown", want: RevocationUnreadable},
+		"resumed despite that":             {approval: `{"users": ["unknown"], "revocations": ["u"]}`},
 		"before a hold":                    {held: true, want: Restored},
 		"resumed during this hold":         {held: true, approval: `{"users": ["bob"], "hold": 7}`},
 		"resumed during an earlier hold":   {held: true, approval: `{"users": ["bob"], "hold": 6}`, want: Restored},
@@ -72,5 +78,36 @@ func TestOrderOfGrantsAndEvents(t *testing.T) {
 		if got := view.StateOf(Grant{Kind: test.kind, Object: object, Creator: &pkiv1alpha1.Requester{Username: test.creator}}); got.Reason != test.want {
 			t.Errorf("%s: got %+v, want the reason %q", name, got, test.want)
 		}
+	}
+}
+
+func TestOldBootstrapTokenAfterTheReplacementIsRetired(t *testing.T) {
+	rotated := time.Now()
+	key, err := certgen.GenerateKey()
+	require.NoError(t, err)
+	root, err := certgen.NewRoot(certgen.DefaultRoot("ca", rotated, 0), key)
+	require.NoError(t, err)
+	own := func() keyring.Ring { return keyring.Ring{Replacement: "retired", Keys: []keyring.Key{{CA: root}}} }
+	server := &Server{Catalog: &cacontroller.Catalog{Own: own}}
+	for age, want := range map[time.Duration]pkiv1alpha1.GrantState{-time.Hour: pkiv1alpha1.GrantSuspended, time.Hour: pkiv1alpha1.GrantActive} {
+		token := &metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(rotated.Add(age))}
+		if got := server.Cached().StateOf(Grant{Kind: BootstrapToken, Object: token}); got.State != want {
+			t.Errorf("created %s after the rotation: got %+v, want %s", age, got, want)
+		}
+	}
+}
+
+func TestRefusedSeriesAreRemembered(t *testing.T) {
+	start := time.Now()
+	server := &Server{Catalog: &cacontroller.Catalog{}, Clock: clock.RealClock{}}
+	for i := range 4 * maxRefusals {
+		server.Cached().Decide(Grant{Kind: Series, Name: strconv.Itoa(i / 2), Object: &metav1.ObjectMeta{}, MissingSigner: "example.com/web"})
+	}
+	server.Cached().Decide(Grant{Kind: Series, Name: "active", Object: &metav1.ObjectMeta{}})
+	if got := server.refusals.since(start); len(got) != maxRefusals || got[0].Name != "199" || got[1].Name != "198" {
+		t.Errorf("got %v, want the latest %d, each once", got, maxRefusals)
+	}
+	if got := server.refusals.since(time.Now().Add(time.Second)); len(got) > 0 {
+		t.Errorf("old refusals are reported: %v", got)
 	}
 }

@@ -31,6 +31,8 @@ type Server struct {
 	Revocations Revocations
 	Hold        rollback.Hold
 	Clock       clock.PassiveClock
+
+	refusals refusals
 }
 
 // View is a Server whose hold has been read.
@@ -53,41 +55,46 @@ func (s *Server) Current(ctx context.Context) (View, error) {
 func (s *Server) Cached() View { return View{Server: s} }
 
 // revokedCreators returns the names of the revocations that have ended a login of the grant's creator since its approval.
-func (v View) revokedCreators(g Grant, a *approval) (names []string) {
+// unreadable has those that may have.
+func (v View) revokedCreators(g Grant, a *approval) (names, unreadable []string) {
 	if g.Creator == nil {
-		return nil
+		return nil, nil
 	}
 	users := []string{g.Creator.Username}
 	if a != nil {
-		users = a.Users
+		users = append(users, a.Users...)
 	}
 	for _, login := range v.Revocations.LoginsOf(users, g.Creator.Extra[user.CredentialIDKey]) {
 		// An earlier release has stored no approval, so times must do. They have whole seconds.
-		wasKnown := login.RevokedAt.Before(g.Object.GetCreationTimestamp().Time)
+		wasKnown := !login.Unreadable && login.RevokedAt.Before(g.Object.GetCreationTimestamp().Time)
 		if a != nil {
 			wasKnown = slices.Contains(a.Revocations, login.Revocation)
 		}
-		if !wasKnown || login.HasCredentialID {
+		switch {
+		case !wasKnown && login.Unreadable:
+			unreadable = append(unreadable, login.Revocation)
+		case !wasKnown || login.HasCredentialID:
 			names = append(names, login.Revocation)
 		}
 	}
-	return names
+	return names, unreadable
 }
 
-// predatesReplacement reports whether a leaked key of the server's own CA may have created the grant.
-func (v View) predatesReplacement(g Grant, a *approval) bool {
+// predatesReplacement reports whether the grant is from before the server's own CA was replaced, or at least may be.
+func (v View) predatesReplacement(g Grant, a *approval) (predates, certain bool) {
 	if v.Catalog.Own == nil || g.Kind == Series { // a series ends with the CA key of its certificate
-		return false
+		return false, true
 	}
 	ring := v.Catalog.Own()
 	if ring.Replacement == "" {
-		return false
+		return false, true
 	}
 	if g.Kind == BootstrapToken && a == nil { // earlier releases did not annotate these
-		key, found := ring.Key(ring.Replacement)
-		return !found || !g.Object.GetCreationTimestamp().After(key.Certificate().NotBefore.Add(certgen.Backdate))
+		oldest := ring.Keys[0] // the replacement, unless that has been retired
+		generated := oldest.Certificate().NotBefore.Add(certgen.Backdate)
+		return !g.Object.GetCreationTimestamp().After(generated), oldest.ID() == ring.Replacement
 	}
-	return g.Object.GetAnnotations()[keyring.ReplacementAnnotation] != ring.Replacement
+	return g.Object.GetAnnotations()[keyring.ReplacementAnnotation] != ring.Replacement, true
 }
 
 func (v View) predatesRestore(g Grant, a *approval) bool {

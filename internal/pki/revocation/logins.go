@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -34,6 +35,8 @@ type Login struct {
 	RevokedAt, LoadedAt time.Time
 	// HasCredentialID is true if it is one of the very certificates that the caller asked for.
 	HasCredentialID bool
+	// Unreadable is true if the revocation cannot be decoded, so that it may be anyone's login.
+	Unreadable bool
 }
 
 // LoginsOf returns the revoked logins that have one of the user names or credential IDs.
@@ -42,9 +45,10 @@ func (s *Set) LoginsOf(users, credentialIDs []string) (logins []Login) {
 	defer s.mu.RUnlock()
 	add := func(entries []*entry, hasCredentialID bool) {
 		for _, e := range entries {
-			logins = append(logins, Login{e.Name, e.CreationTimestamp.Time, e.loadedAt, hasCredentialID})
+			logins = append(logins, Login{e.Name, e.CreationTimestamp.Time, e.loadedAt, hasCredentialID, e.unreadable != nil})
 		}
 	}
+	add(slices.Collect(maps.Values(s.undecoded)), false)
 	for _, user := range users {
 		add(s.byUser[user], false)
 	}
@@ -82,7 +86,7 @@ func (c Config) isLogin(t target) bool {
 func (c Config) stoppedGrants(ctx context.Context, names ...string) ([]string, error) {
 	if !slices.ContainsFunc(names, func(name string) bool {
 		e := c.Mirror.get(name)
-		return e != nil && e.user != ""
+		return e != nil && e.loginID != ""
 	}) {
 		return nil, nil
 	}
@@ -92,7 +96,7 @@ func (c Config) stoppedGrants(ctx context.Context, names ...string) ([]string, e
 func (c *creation) warnAboutGrants(ctx context.Context) {
 	sentences, err := c.config.stoppedGrants(ctx, c.names...)
 	if err != nil {
-		sentences = []string{"the tokens and ACME credentials of this login's user are stopped, but cannot be listed: " + err.Error()}
+		sentences = []string{"if this was a login, its user's tokens and ACME credentials are stopped, but they cannot be listed: " + err.Error()}
 	}
 	for _, sentence := range sentences {
 		warning.AddWarning(ctx, "", sentence)

@@ -27,6 +27,8 @@ type Set struct {
 	byName                    map[string]*entry
 	bySerial, byKey, byOrigin index
 	byLogin, byUser           index
+	// undecoded holds the unreadable entries, by name.
+	undecoded map[string]*entry
 	// The changed channel is closed and replaced after each change.
 	changed chan struct{}
 }
@@ -90,7 +92,7 @@ func (i index) remove(key string, e *entry) {
 
 func newSet() *Set {
 	return &Set{
-		changed: make(chan struct{}), byName: map[string]*entry{},
+		changed: make(chan struct{}), byName: map[string]*entry{}, undecoded: map[string]*entry{},
 		bySerial: index{}, byKey: index{}, byOrigin: index{}, byLogin: index{}, byUser: index{},
 	}
 }
@@ -216,6 +218,9 @@ func (s *Set) update(stored []*entry, removed []string) {
 		s.byOrigin.add(e.Status.Origin, e)
 		s.byLogin.add(e.loginID, e)
 		s.byUser.add(e.user, e)
+		if e.unreadable != nil {
+			s.undecoded[e.Name] = e
+		}
 	}
 	close(s.changed)
 	s.changed = make(chan struct{})
@@ -224,6 +229,7 @@ func (s *Set) update(stored []*entry, removed []string) {
 func (s *Set) remove(name string) {
 	if old := s.byName[name]; old != nil {
 		delete(s.byName, name)
+		delete(s.undecoded, name)
 		s.bySerial.remove(old.Status.SerialNumber, old)
 		s.byKey.remove(old.keyID, old)
 		s.byOrigin.remove(old.Status.Origin, old)

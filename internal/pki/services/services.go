@@ -34,6 +34,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -143,7 +144,12 @@ func (s *Services) recorder() certrecords.Recorder {
 }
 
 func (s *Services) lastUse(ctx context.Context, ca *x509.Certificate) (time.Time, error) {
-	return certrecords.LastUse(s.index.Scan(ctx), ca, func(signer string) time.Duration { return s.findSigner(signer).RenewalGracePeriod() })
+	return certrecords.LastUse(s.index.Scan(ctx), ca, func(signer string) time.Duration {
+		if period, known := s.gracePeriod(signer); known {
+			return period
+		}
+		return signers.MaxRenewalGracePeriod // the signer may come back
+	})
 }
 
 func (s *Services) grantsLogins(chain []*x509.Certificate) bool { return s.signers.GrantsLogins(chain) }

@@ -46,6 +46,8 @@ type reading struct {
 	Time time.Time `json:"time"`
 	// Doubt is the running time for which the system clock has disagreed with Time.
 	Doubt time.Duration `json:"doubt,omitempty"`
+	// Lead is the least by which the system clock has been ahead during Doubt. A later jump needs its own week.
+	Lead time.Duration `json:"lead,omitempty"`
 }
 
 // Open continues from the time that a server has last stored at an etcd key. The caller must start Run.
@@ -85,10 +87,17 @@ func (c *Clock) read() reading {
 	defer c.mu.Unlock()
 	isFirst, elapsed := c.last.Time.IsZero(), time.Since(c.readAt)
 	c.readAt = c.readAt.Add(elapsed)
-	c.last = reading{Time: c.last.Time.Add(elapsed), Doubt: c.last.Doubt + elapsed}
+	steady := c.last.Time.Add(elapsed)
 	system := c.system.Now().Round(0) // compare wall times
-	if isFirst || system.Sub(c.last.Time).Abs() <= tolerance || c.last.Doubt >= maxDoubt {
+	switch lead := system.Sub(steady); {
+	case isFirst || lead.Abs() <= tolerance:
 		c.last = reading{Time: system}
+	case c.last.Lead == 0:
+		c.last = reading{Time: steady, Lead: lead}
+	case c.last.Doubt+elapsed < maxDoubt:
+		c.last = reading{Time: steady, Lead: min(c.last.Lead, lead), Doubt: c.last.Doubt + elapsed}
+	default:
+		c.last = reading{Time: steady.Add(min(c.last.Lead, lead))}
 	}
 	return c.last
 }

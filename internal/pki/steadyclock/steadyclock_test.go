@@ -50,6 +50,8 @@ func TestClockAcrossRestarts(t *testing.T) {
 			{name: "corrected", length: day},
 			{name: "after an outage", outage: 30 * day, length: 4 * day, error: -30 * day},
 			{name: "a week after the outage", length: 4 * day},
+			{name: "after a short outage", outage: time.Hour, length: 6 * day, error: -time.Hour},
+			{name: "a jump at the end of that week", later: year, length: 2 * day},
 		} {
 			time.Sleep(run.outage)
 			system := &wrongClock{run.atStart}

@@ -14,6 +14,7 @@ import (
 
 var (
 	subjectLabel = regexp.MustCompile(`^\s*((?i:subject)\s*[=:]\s*)?`)
+	spacedEquals = regexp.MustCompile(`^[\w.]+ =`)
 	quotedValue  = regexp.MustCompile(`= *"(?:[^"\\]|\\.)*"`)
 	// token matches an escaped character, or a separator with the spaces around it.
 	token = regexp.MustCompile(`\\.|(?:^| *[,+]) *[\w.]+ *= *`)
@@ -43,7 +44,7 @@ func ParseSubject(text string) (DN, error) {
 	}
 	// OpenSSL writes the first RDN first, which puts the common name last. RFC 4514 has the opposite order, and no spaces.
 	endsInCommonName := dn[0][0].Type == CommonName
-	if hasSlashes || (compact != rest && endsInCommonName) {
+	if hasSlashes || spacedEquals.MatchString(rest) || (compact != rest && endsInCommonName) {
 		slices.Reverse(dn)
 	}
 	for _, rdn := range dn {

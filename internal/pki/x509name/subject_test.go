@@ -13,11 +13,12 @@ func TestParseSubject(t *testing.T) {
 		`/C=DE/O=Example, Inc./CN=Issuing CA`:   name,
 		`subject=C = DE, O = "Example, Inc.", CN = Issuing CA`: name,
 		`  Subject: C=DE, O="Example, Inc.", CN=Issuing CA`:    name,
-		`/O=A\/B/CN=X/`:  "CN=X,O=A/B",
-		"O=Example,CN=X": "O=Example,CN=X",
-		"CN=a = b":       "CN=a = b",
-		"/":              "",
-		"CN=X, Inc.":     "",
+		`/O=A\/B/CN=X/`:          "CN=X,O=A/B",
+		"O=Example,CN=X":         "O=Example,CN=X",
+		"C = DE, CN = X, OU = Y": "OU=Y,CN=X,C=DE",
+		"CN=a = b":               "CN=a = b",
+		"/":                      "",
+		"CN=X, Inc.":             "",
 	} {
 		if got, err := ParseSubject(text); got.String() != want || (err != nil) != (want == "") {
 			t.Errorf("%s: got %s and %v, want %s", text, got, err, want)

@@ -45,6 +45,9 @@ type Authority struct {
 	// ExternalKey names a key that stays in a device. With CertificateFile, it takes the place of KeyFile. Without, it is
 	// the key for which "pinnace ca csr" requests a certificate.
 	ExternalKey *ExternalKey `json:"externalKey,omitempty"`
+	// AllowLogins accepts a new CA certificate that turns the CA's client certificates into logins, because the server
+	// trusts its root for client authentication.
+	AllowLogins bool `json:"allowLogins,omitempty"`
 
 	// KeyAlgorithm and KeySize select the key of a generated CA, and do not affect an existing key. Default: ECDSA
 	// with 256 bits. The default size for RSA is 3072.

@@ -334,7 +334,7 @@ func TestResourceStorage(t *testing.T) {
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can read")
 	etcd := ts.StartEtcd(t)
 	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--etcd-servers=" + etcd.Endpoints()[0], "--controllers="}})
-	keys := []string{"/registry/rollback.pinnace.dev/last-startup"} // reveals a restore of external etcd
+	keys := []string{"/registry/rollback.pinnace.dev/clock", "/registry/rollback.pinnace.dev/last-startup"} // reveal a wrong clock and a restore
 	everyResource(t, func(t *testing.T, s servedResource, row example) {
 		etcd, config := etcd, config
 		if row.needsSigner {

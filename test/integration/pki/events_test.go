@@ -42,11 +42,11 @@ func after(elapsed time.Duration) event {
 
 func events() map[string]event {
 	return map[string]event{
-		"The server restarts":                          after(0),
-		"The creator's login expires":                  after(20 * time.Minute),
-		"It expires, within the signer's grace period": after(3 * 24 * time.Hour),
-		"It expires, and the grace period ends":        after(9 * 24 * time.Hour),
-		"The clock runs ahead, and is corrected":       on(runAhead, "--certificate-record-retention=0"),
+		"The server restarts":                                         after(0),
+		"The creator's login expires":                                 after(20 * time.Minute),
+		"The token or certificate expires, within the grace period":   after(3 * 24 * time.Hour),
+		"The token or certificate expires, and the grace period ends": after(9 * 24 * time.Hour),
+		"The clock runs ahead, and is corrected":                      on(runAhead, "--certificate-record-retention=0"),
 		"A CA is rotated": on(func(t *testing.T, s *site) {
 			for _, authority := range []string{"devices", "pinnace"} {
 				s.succeeds(t, "ca rotate --publish-for=0s "+authority)

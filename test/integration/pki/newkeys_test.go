@@ -58,6 +58,7 @@ func TestImportGrantsNoLoginsUnasked(t *testing.T) {
 	s.args = append(s.args, "--client-ca-file="+root.File)
 	s.start(t)
 	s.wantNoRenewal(t, m, http.StatusServiceUnavailable, "now grants logins")
+	s.awaitOutput(t, "doctor", "Suspended (GrantsLogins): certificate")
 	s.fails(t, s.certify(t, "pinnace-peer", root, 365, ""), "would become logins", "--allow-logins")
 	account, _ := s.newAccount(t, l, webCredential())
 	s.succeeds(t, s.certify(t, "pinnace-serving", root, 365, ""), "CA pinnace-client has the same root")
@@ -65,6 +66,24 @@ func TestImportGrantsNoLoginsUnasked(t *testing.T) {
 
 	s.succeeds(t, importClient+" --allow-logins")
 	require.NoError(t, s.withCredential(s.mustRenew(t, m).credential).login(t.Context()))
+}
+
+func TestLoginCAInFilesMovesToAnotherRoot(t *testing.T) {
+	t.Parallel()
+	root, next := offlineroot.New(t, "Root"), offlineroot.New(t, "Next root")
+	file := writeFile(t, root.Intermediate("First", 365))
+	files := fmt.Sprintf("certificateFile: %s, keyFile: %[1]s", file)
+	s := startRestorableServer(t, corpSigners(t, files), "--client-ca-file="+root.File)
+	s.kill(t)
+	require.NoError(t, atomicfile.Write(file, next.Intermediate("Second", 365), 0o600))
+	s.args = append(s.args, "--client-ca-file="+next.File)
+	s.start(t)
+	s.awaitOutput(t, "ca list", "set allowLogins")
+
+	s.kill(t)
+	s.args = append(s.args, corpSigners(t, files+", allowLogins: true"))
+	s.start(t)
+	s.awaitKeys(t, "corp", retiring, active)
 }
 
 func TestChangedFilesPassTheChecksOfAnImport(t *testing.T) {

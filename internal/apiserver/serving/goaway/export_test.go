@@ -13,8 +13,6 @@ import (
 
 func (s *Server) SetMinAge(age time.Duration) { s.minAge = age }
 
-func (s *Server) Drain() { s.drain() }
-
 func WritePreface(connection io.Writer, framer *http2.Framer) error {
 	_, err := io.WriteString(connection, http2.ClientPreface)
 	return errors.Join(err, framer.WriteSettings())

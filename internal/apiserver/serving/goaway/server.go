@@ -63,23 +63,15 @@ type Server struct {
 	open map[*goawayConn]struct{}
 }
 
-// New takes over the listener of the given GenericAPIServer, which must not be running yet. The Server drains connections halfway
-// through the shutdown delay, when new connections should no longer arrive. It reloads certificates until ctx is done.
-func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Config) (*Server, error) {
+// New takes over the listener of the given GenericAPIServer, which must not be running yet. The Server reloads certificates until
+// ctx is done.
+func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Config) *Server {
 	info := generic.SecureServingInfo
 	s := &Server{listener: info.Listener, chance: c.Chance, minAge: minAge, open: map[*goawayConn]struct{}{}}
 	if c.FrontProxyCA != nil {
 		// This authenticator only decides whether a connection stays open, so it accepts any certificate from the CA.
 		anyName := requestx509.UserConversionFunc(func([]*x509.Certificate) (*authenticator.Response, bool, error) { return nil, true, nil })
 		s.frontProxy = requestx509.NewDynamic(c.FrontProxyCA.VerifyOptions, anyName)
-	}
-	err := generic.AddPreShutdownHook("drain-connections", func() error {
-		time.Sleep(generic.ShutdownDelayDuration / 2)
-		s.drain()
-		return nil
-	})
-	if err != nil {
-		return nil, err
 	}
 	// The same limits as in k8s.io/apiserver.
 	const (
@@ -101,7 +93,7 @@ func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Conf
 		},
 	}
 	info.Listener = placeholderListener{Listener: info.Listener, closed: make(chan struct{})}
-	return s, nil
+	return s
 }
 
 func (s *Server) serveHTTP2(conn *tls.Conn, next http.Handler) {
@@ -151,7 +143,8 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return s.server.Close()
 }
 
-func (s *Server) drain() {
+// Drain asks the clients of the open HTTP/2 connections to reconnect.
+func (s *Server) Drain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for c := range s.open {

@@ -67,9 +67,7 @@ func start(t *testing.T, chance float64, proxies dynamiccertificates.CAContentPr
 	t.Helper()
 	var s *goaway.Server
 	loopback := startUpstream(t, func(generic *genericapiserver.GenericAPIServer) {
-		var err error
-		s, err = goaway.New(t.Context(), generic, goaway.Config{Chance: chance, FrontProxyCA: proxies})
-		require.NoError(t, err)
+		s = goaway.New(t.Context(), generic, goaway.Config{Chance: chance, FrontProxyCA: proxies})
 		s.SetMinAge(time.Second)
 		go s.Serve(func(err error) { t.Error(err) })
 	})

@@ -28,7 +28,7 @@ type rotation struct {
 	Authority
 	object *pkiv1alpha1.CertificateAuthority
 	now    time.Time
-	// clockLead is how far now may be ahead of the true time. No key is generated or retired on that account.
+	// clockLead is how far now may be ahead of the true time. No key changes its phase on that account.
 	clockLead time.Duration
 	// problem is what keeps a new key or a listener from working, or nil.
 	problem error
@@ -65,7 +65,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 	case staged && (pending.PublishedAt.IsZero() || !ptr.Equal(pending.PublishFor, r.publishFor(pending))):
 		pending.PublishedAt, pending.PublishFor = cmp.Or(pending.PublishedAt, r.now), r.publishFor(pending)
 		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
-	case staged && !r.now.Before(r.switchTime(pending)):
+	case staged && !r.now.Before(r.dueTime(pending)):
 		last, err := r.lastRecordedExpiry(active.Certificate())
 		retireAt := latest(last, earliest(r.latestPossibleExpiry(), active.NotAfter()))
 		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
@@ -207,10 +207,15 @@ func (r rotation) steadyNow() time.Time { return r.now.Add(-r.clockLead) }
 
 // dueTime returns the reading of the system clock at which a key takes its next step.
 func (r rotation) dueTime(key keyring.Key) time.Time {
-	if key.Phase == keyring.Retiring && !key.Forced {
-		return key.RetireAt.Add(r.clockLead)
+	planned := r.nextPhaseTime(key)
+	publishedBeforeJump := key.Phase == keyring.Pending && !planned.IsZero() && key.PublishedAt.Before(r.steadyNow())
+	switch {
+	case key.Phase == keyring.Retiring && !key.Forced:
+		return planned.Add(r.clockLead)
+	case publishedBeforeJump: // clients have not had that time to load the root, but an expired key cannot wait for them
+		return latest(planned, earliest(planned.Add(r.clockLead), r.Ring.Active().NotAfter()))
 	}
-	return r.nextPhaseTime(key)
+	return planned
 }
 
 // notBefore returns when the whole chain is valid. A generated root is valid at once, even if the clock has gone back.

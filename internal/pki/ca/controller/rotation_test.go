@@ -176,3 +176,17 @@ func TestProvidedCALosesItsPendingKey(t *testing.T) {
 		t.Error("the provided key was replaced")
 	}
 }
+
+func TestClockAheadDoesNotSwitchKeys(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.clockLead = 365 * day
+	r.advanceTo(t, r.clockLead+time.Hour)
+	if _, staged := r.Ring.Pending(); !staged {
+		t.Fatal("the new key signs after one hour of running time")
+	}
+	r.advanceTo(t, r.clockLead+day)
+	if _, staged := r.Ring.Pending(); staged {
+		t.Error("the new key does not sign after a day of running time")
+	}
+}
