@@ -29,7 +29,7 @@ func (s *Service) explainUnknownIssuer(ctx context.Context, certificate *x509.Ce
 	switch {
 	case err != nil:
 		return unavailable(err)
-	case apierrors.IsUnauthorized(s.checkCertificate(certificate, record)), record.Spec.SelfRenewal == nil,
+	case record == nil, record.Spec.SelfRenewal == nil, apierrors.IsUnauthorized(s.checkCertificate(certificate, record)),
 		s.FindSigner(record.Spec.SignerName) != nil:
 		s.invalidCertificates.Add(id, nil)
 		return nil

@@ -13,12 +13,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apiserver/pkg/authentication/user"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -32,7 +32,6 @@ type fakeRevocations struct {
 func (fakeRevocations) Confirm(context.Context) error       { return nil }
 func (f fakeRevocations) Compromised(crypto.PublicKey) bool { return f.key }
 func (f fakeRevocations) OriginRevoked(string) bool         { return f.origin }
-func (fakeRevocations) LoginRevoked(user.Info) bool         { return false }
 func (f fakeRevocations) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevocation {
 	return f.certificate
 }
@@ -59,7 +58,7 @@ func TestRenewalIsRecheckedAfterItsRecordIsStored(t *testing.T) {
 	}{
 		"unchanged":       {},
 		"revoked":         {revocations: fakeRevocations{certificate: &pkiv1alpha1.CertificateRevocation{}}, want: "certificate 2a is revoked"},
-		"key compromised": {revocations: fakeRevocations{key: true}, want: "the key of certificate 2a is revoked"},
+		"key compromised": {revocations: fakeRevocations{key: true}, want: "certificate 2a has a key that is revoked"},
 		"origin revoked":  {revocations: fakeRevocations{origin: true}, want: "certificate 2a is revoked together with an earlier or later renewal"},
 		"expired":         {elapsed: 2 * time.Hour, want: "certificate 2a expired at 2026-12-01T01:00:00Z"},
 		"CA key retired":  {retired: true, want: "the CA key of certificate 2a was retired"},
@@ -70,8 +69,9 @@ func TestRenewalIsRecheckedAfterItsRecordIsStored(t *testing.T) {
 			if !test.retired {
 				catalog.Own = func() keyring.Ring { return keyring.Ring{Keys: []keyring.Key{{CA: ca, Phase: keyring.Active}}} }
 			}
+			clock := clocktesting.NewFakePassiveClock(now.Add(test.elapsed))
 			service := New(Config{
-				Catalog: catalog, Revocations: test.revocations, SingleReplica: true, Clock: clocktesting.NewFakePassiveClock(now.Add(test.elapsed)),
+				Catalog: catalog, Revocations: test.revocations, SingleReplica: true, Clock: clock, State: &grantstate.Server{Catalog: catalog, Clock: clock},
 				FindSigner: func(string) *signing.Signer { return &signing.Signer{} },
 			})
 			var got string

@@ -78,6 +78,8 @@ func withReplica(t *testing.T, test func(*replica)) {
 		r.Config = Config{
 			Catalog: &cacontroller.Catalog{Own: func() keyring.Ring { return own }}, Mirror: NewMirror(false), ClientCA: clientCA,
 			Records: certrecords.Client{API: fake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()}, Clock: clocktesting.NewFakePassiveClock(time.Now()),
+			GrantsLogins: func([]*x509.Certificate) bool { return false },
+			StoppedBy:    func(context.Context, ...string) ([]string, error) { return nil, nil },
 			Authorizer: authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 				if a.GetVerb() != "revoke" || a.GetName() == r.deniedSigner || strings.HasSuffix(a.GetName(), "/*") {
 					return authorizer.DecisionDeny, "", nil
