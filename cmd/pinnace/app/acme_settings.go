@@ -51,6 +51,16 @@ func (s acmeSettings) print(c *clientCommand, client string) error {
 	}
 	switch client {
 	case "caddy", "certbot", "lego":
+		if slices.ContainsFunc(s.previousNames, isPattern) && slices.ContainsFunc(s.Names, isPattern) {
+			c.printLine("# The names that %s orders cannot be derived from patterns. Change them in its settings; the rest stays.", client)
+			return nil
+		}
+		if s.isUpdate() {
+			s.Names = s.namesAfterUpdate()
+		}
+		if first := s.domains()[0]; client == "lego" && first != s.certificateName {
+			c.report("Warning: lego names its files after the first name, so your server must read %s.crt", first)
+		}
 		for _, name := range examplesOf(s.Names) {
 			if client != "caddy" && !slices.Contains(s.domains(), name) {
 				c.report("Add %s if your version of %s can order IP addresses.", name, client)
@@ -71,6 +81,19 @@ func (s acmeSettings) print(c *clientCommand, client string) error {
 }
 
 func (s acmeSettings) isUpdate() bool { return s.previousNames != nil }
+
+func isPattern(name string) bool { return name != acmecred.Example(name) }
+
+// namesAfterUpdate keeps the client's names that are still allowed, so that no example takes their place.
+func (s acmeSettings) namesAfterUpdate() []string {
+	names := slices.DeleteFunc(slices.Concat(s.previousNames, s.Names), func(name string) bool {
+		return isPattern(name) || !acmecred.Allows(s.Names, name)
+	})
+	if len(names) == 0 {
+		return s.Names
+	}
+	return names
+}
 
 func (s acmeSettings) plain() string {
 	return fmt.Sprintf("Directory URL: %s\nEAB key ID:    %s\nEAB HMAC key:  %s\nRoots to trust:\n%s", s.DirectoryURL, s.KeyID, s.Secret, s.Roots)
@@ -127,7 +150,9 @@ func (s acmeSettings) lego() string {
 	if !strings.Contains(s.DirectoryURL, "/"+s.KeyID+"/") { // the credential is from an earlier release
 		email = "admin@example.com"
 	}
-	return s.writeRoots() + fmt.Sprintf(`# To renew, repeat these commands. Before lego 5, put "renew" in place of the last "run".
+	// A renewal repeats these commands, and must not bring back the roots from before a rotation.
+	unlessRegistered := fmt.Sprintf("ls acme-roots.pem .lego/accounts/*/%s > /dev/null 2>&1 || ", email)
+	return unlessRegistered + s.writeRoots() + fmt.Sprintf(`# To renew, repeat these commands. Before lego 5, put "renew" in place of the last "run".
 export LEGO_CA_CERTIFICATES="$PWD/acme-roots.pem"
 if lego run --help | grep -q eab.kid; then
   lego run --accept-tos --email=%[1]s --http \
@@ -149,29 +174,36 @@ func (s acmeSettings) caddy() string {
 	}
 	site := strings.Join(names, ", ")
 	if s.isUpdate() {
-		// The first pass finds the one site that has the credential, and the second replaces its addresses.
+		// The first pass finds the one site that has the credential, and the second replaces its names, but not its port.
 		return s.writeRoots() + fmt.Sprintf(`if edited=$(awk 'NR == FNR { if (/^[^ \t#].*[{] *$/) { start = FNR; named = !/^[(]/ }
     if ($1 == "eab" && $2 == "%[1]s" && named) { site = start; sites++ }; next }
-  sites != 1 { exit 1 } FNR == site { $0 = "%[2]s {" } 1' Caddyfile Caddyfile); then
+  sites != 1 { exit 1 }
+  FNR == site { port = match($0, /:[0-9]+[ ,]/) ? substr($0, RSTART, RLENGTH - 1) : ""
+    if (port != "" && gsub(port "[ ,]", "&") != NF - 1) exit 1
+    $0 = "%[2]s"; gsub(/,/, port ","); $0 = $0 port " {" } 1' Caddyfile Caddyfile); then
   printf '%%s\n' "$edited" > Caddyfile && echo 'Changed the Caddyfile. Reload Caddy.'
 else
-  echo 'The Caddyfile does not have exactly one site with "eab %[1]s". Change the addresses by hand: %[2]s' >&2; false
+  echo 'The Caddyfile does not have exactly one site with "eab %[1]s" and one port. Change the addresses by hand: %[2]s' >&2; false
 fi
 `, s.KeyID, site)
 	}
-	return s.writeRoots() + fmt.Sprintf(`(umask 077; cat >> Caddyfile) <<EOF
-%s {
+	return s.writeRoots() + fmt.Sprintf(`if grep -s '^[^[:space:]#].*{' Caddyfile | tr ', ' '\n\n' | grep -qxF -e '%[5]s'; then
+  echo 'The Caddyfile already has a site with one of these names. Put these lines in its "issuer acme" block:' >&2
+  printf '  %%s\n' 'dir %[2]s' 'eab %[3]s %[4]s' "trusted_roots $PWD/acme-roots.pem" >&2; false
+else (umask 077; cat >> Caddyfile) <<EOF
+%[1]s {
 	tls {
 		issuer acme {
-			dir %s
-			eab %s %s
+			dir %[2]s
+			eab %[3]s %[4]s
 			trusted_roots "$PWD/acme-roots.pem"
 		}
 	}
 	respond "Hello from Caddy"
 }
 EOF
-`, site, s.DirectoryURL, s.KeyID, s.Secret)
+fi
+`, site, s.DirectoryURL, s.KeyID, s.Secret, strings.Join(names, "' -e '"))
 }
 
 // traefik renews according to certificatesDuration, in hours, and not according to the certificate.

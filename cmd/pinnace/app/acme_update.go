@@ -57,7 +57,7 @@ You become the credential's creator, and need the same permissions.`,
 			return err
 		}
 		if removed := slices.DeleteFunc(slices.Clone(settings.previousNames), func(name string) bool {
-			return slices.Contains(names, name) || (name == acmecred.Example(name) && acmecred.Allows(names, name))
+			return slices.Contains(names, name) || (!isPattern(name) && acmecred.Allows(names, name))
 		}); len(removed) > 0 {
 			c.report("Warning: a certificate for %s no longer renews, so change the client too", strings.Join(removed, ", "))
 		}
@@ -90,6 +90,9 @@ func updateACMECredential(ctx context.Context, c *clientCommand, id string, name
 	}
 	if s, err = settingsOf(ctx, client, credential); err != nil {
 		return s, err
+	}
+	if grant := credential.Status.Grant; grant.Reason != "" && slices.Equal(names, s.Names) { // the server checks a change
+		c.report("Warning: %s", grant.Message)
 	}
 	s.previousNames, s.Names = s.Names, names
 	list, err := json.Marshal(names)

@@ -69,6 +69,10 @@ and withdraw any credential that a thief may have created.`,
 		if err != nil {
 			return err
 		}
+		if slices.ContainsFunc(credentials, func(a pkiv1alpha1.ACMECredential) bool { return a.Status.Grant.Reason == "Restored" }) {
+			c.report("Warning: the server was restored, so withdraw again what you withdrew after the backup. " +
+				`Machines stay on hold until "pinnace certificate resume-renewals".`)
+		}
 		resumed, err := resumeCredentials(ctx, c, pki, credentials)
 		if c.json {
 			err = errors.Join(err, printJSON(c.OutOrStdout(), map[string][]string{"resumed": resumed}))

@@ -75,7 +75,7 @@ func TestRenewalIsRecheckedAfterItsRecordIsStored(t *testing.T) {
 				FindSigner: func(string) *signing.Signer { return &signing.Signer{} },
 			})
 			var got string
-			if err := (&renewalGrant{Service: service, old: old, record: record}).Commit(t.Context(), nil); apierrors.IsUnauthorized(err) {
+			if err := (&renewalGrant{Service: service, old: old, record: record, issuer: keyring.Key{CA: ca}}).Commit(t.Context(), nil); apierrors.IsUnauthorized(err) {
 				got = err.Error()
 			} else {
 				require.NoError(t, err)

@@ -31,7 +31,7 @@ const (
 	// HoldPath is the URL path at which a DELETE ends the hold.
 	HoldPath = "/pki/renewal-hold"
 	// Remedy tells an administrator how to end the hold.
-	Remedy = `repeat the revocations and ACME withdrawals that were made after the backup, and then run "pinnace certificate resume-renewals"`
+	Remedy = `repeat the revocations and ACME changes that were made after the backup, and then run "pinnace certificate resume-renewals"`
 )
 
 // Timestamp encodes a time as the value of an etcd key.
