@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/crd/document"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
 )
 
 // listFormat describes how much of a list response is buffered in memory before it is sent.
@@ -82,9 +83,9 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	var size int64
 	err := meta.EachListItem(list, func(item runtime.Object) error {
 		if metadata := document.ObjectMeta(item); metadata != nil && state.format == bufferedMetadata {
-			size += bufferCopies * heapSize(metadata)
+			size += bufferCopies * heapsize.Of(metadata)
 		} else {
-			size += bufferCopies * heapSize(item)
+			size += bufferCopies * heapsize.Of(item)
 		}
 		return nil
 	})

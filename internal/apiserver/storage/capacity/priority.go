@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -71,7 +72,7 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	if object, ok := old.(metav1.Object); ok { // ignore the resource version, which the storage has cleared in obj
 		object.SetResourceVersion("")
 	}
-	size, oldSize := heapSize(obj), heapSize(old)
+	size, oldSize := heapsize.Of(obj), heapsize.Of(old)
 	// Give cleanup a higher priority than ordinary writes. Cleanup includes updates that shrink an object (removing a finalizer
 	// or an owner), and updates by the server that keep its size (clearing blockOwnerDeletion).
 	deletes := verb == "delete" || verb == "deletecollection"

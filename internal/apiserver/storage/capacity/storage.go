@@ -25,6 +25,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
 )
 
 // maxEventBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
@@ -261,7 +262,7 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxEventBytes>>10, gctuner.DescribeLimit()))
 		}
 		// The watch cache and a controller may each keep a copy.
-		need := 2 * (heapSize(op.obj) + objectBytes)
+		need := 2 * (heapsize.Of(op.obj) + objectBytes)
 		if _, err := op.admit(memory, need); err != nil {
 			return err
 		}

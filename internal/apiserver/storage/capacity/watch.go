@@ -17,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
 )
 
 const (
@@ -151,7 +152,7 @@ func (w *largeWatch) forward(ctx context.Context, source <-chan watch.Event) {
 			var stalled <-chan time.Time
 			if _, shared := event.Object.(runtime.CacheableObject); !shared {
 				stalled = time.After(stallTimeout)
-				if ok = w.reserve(eventCopies * heapSize(event.Object)); !ok {
+				if ok = w.reserve(eventCopies * heapsize.Of(event.Object)); !ok {
 					event = watch.Event{Type: watch.Error, Object: &tooManyWatches().ErrStatus}
 				}
 			}
