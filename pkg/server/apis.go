@@ -39,7 +39,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 			Scheme:        c.Scheme.Scheme,
 			GroupVersion:  served.As,
 			Clock:         c.Clock,
-			RESTOptions:   storeLimits{restOptions, c.Generic.MaxRequestBodyBytes},
+			RESTOptions:   storeLimits{restOptions, c.capacity, c.Generic.MaxRequestBodyBytes},
 			Authenticator: c.Generic.Authentication.Authenticator,
 			Audiences:     c.Generic.Authentication.APIAudiences,
 			Authorizer:    c.Generic.Authorization.Authorizer,

@@ -8,11 +8,13 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 )
 
 // storeLimits gives the stores of authors the limits that do not depend on etcd. See handlers.StoreConfig.
 type storeLimits struct {
 	generic.RESTOptionsGetter
+	*capacity.Guard
 	maxBytes int64
 }
 

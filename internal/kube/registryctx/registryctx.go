@@ -18,15 +18,24 @@ type Schemas struct{ managedfields.TypeConverter }
 // ListOptions holds the typed query options of a computed resource, in the hub version.
 type ListOptions struct{ runtime.Object }
 
-// Selection returns an object as a watch sends it, and false if the watch does not select it.
+// Selection returns an object as the client gets it, and false if the request does not select it.
 type Selection func(runtime.Object) (runtime.Object, bool, error)
 
 // SelectedWatch is implemented by a watch that has applied the Selection of its context.
 type SelectedWatch interface{ AppliesSelection() }
 
+// ListView offers a storage to apply a view to a list itself, before it decides what fits in memory.
+type ListView struct {
+	Selection Selection
+	// Limit is the client's.
+	Limit int64
+	// Applied is set by a storage whose result is final.
+	Applied bool
+}
+
 // Value is one of the values that this package defines.
 type Value interface {
-	Schemas | ListOptions | Selection
+	Schemas | ListOptions | Selection | *ListView
 }
 
 type key[T Value] struct{}

@@ -48,6 +48,10 @@ type Query struct {
 	// Revision is 0, or a result of the Revision method. List should return the objects as they were at that revision, and
 	// must not return an older state. Watch sends the changes after it.
 	Revision int64
+	// MaxObjects and MaxBytes let a List that knows the stored sizes save calls. Limit is low, because each object might
+	// have the largest size. After Limit objects, List may add the next ones while the result stays within both numbers.
+	MaxObjects int
+	MaxBytes   int64
 }
 
 // ComputedConfig configures a computed resource. T is a pointer to the kind's Go type, which is Item.

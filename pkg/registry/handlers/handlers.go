@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package handlers serves the methods of a resource's Handlers type as actions, streams and computed resources. Authors use
-// [Query], [Change], [Store] and [IsDryRun]; generated code calls the constructors.
+// [Query], [Change], [Store], [Codec] and [IsDryRun]; generated code calls the constructors.
 //
 // This package is meant for import by other modules.
 package handlers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -115,8 +116,13 @@ func call[R any](ctx context.Context, method func() (R, error)) (result R, err e
 		return result, apierrors.NewResourceExpired(err.Error())
 	case errors.As(err, &status): // k8s.io/apiserver does not unwrap errors
 		return result, &apierrors.StatusError{ErrStatus: status.Status()}
+	case ctx.Err() == nil && isUnavailable(err):
+		klog.FromContext(ctx).Error(err, "Handler's backend is unavailable", "path", requestPath(ctx))
+		return result, apierrors.NewServiceUnavailable(ErrUnavailable.Error() + "; see the server's log")
 	case errors.Is(err, context.DeadlineExceeded), ctx.Err() != nil:
-		return result, apierrors.NewTimeoutError(err.Error(), 0)
+		// The error of an interrupted connection attempt also names the backend.
+		klog.FromContext(ctx).V(2).Info("Handler was interrupted", "path", requestPath(ctx), "err", err)
+		return result, apierrors.NewTimeoutError(cmp.Or(ctx.Err(), context.DeadlineExceeded).Error(), 0)
 	}
 	klog.FromContext(ctx).Error(err, "Handler failed", "path", requestPath(ctx))
 	return result, apierrors.NewInternalError(err)

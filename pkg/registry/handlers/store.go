@@ -6,6 +6,7 @@ package handlers
 import (
 	"context"
 	"errors"
+	"reflect"
 	"strings"
 	"unicode/utf8"
 
@@ -26,11 +27,17 @@ var (
 	ErrConflict = errors.New("the object was changed by another request")
 	// ErrExpired means that List or Watch no longer has the history since Query.Revision. The client then relists.
 	ErrExpired = errors.New("too old resource version")
+	// ErrUnavailable means that a backend cannot be used for now. The client gets 503, and the text of an error that
+	// wraps this one is only logged. Network errors and SQL connection errors need no wrapping.
+	ErrUnavailable = errors.New("a backend of the server is unavailable")
 )
 
 // Store holds the methods with which an author keeps the objects of a kind outside etcd. Only List is required.
 //
-// A store keeps all metadata, and sets resourceVersion to a positive decimal number that grows with each write. The
+// Item is the kind's Go type in its storage version. The server converts it to and from the hub version, and sets
+// apiVersion and kind in the objects that it writes. To read objects of several versions, use a [Codec].
+//
+// A store keeps whole objects, and sets resourceVersion to a positive decimal number that grows with each write. The
 // server has defaulted, validated and admitted the objects that it passes, and passes none in a dry run.
 type Store[Item any] struct {
 	// List returns the objects of a query.
@@ -62,7 +69,7 @@ type Change[Item any] struct {
 
 // StoreConfig describes the resource that a Store keeps.
 type StoreConfig struct {
-	// Scheme has the defaults of the kind.
+	// Scheme has the defaults and conversions of the kind.
 	Scheme     *runtime.Scheme
 	Namespaced bool
 	// Server is optional. It is registry.Deps.RESTOptions, from which the store gets the server's limits.
@@ -83,21 +90,32 @@ func StoreOptions[Item any, T Pointer[Item]](store Store[Item], config StoreConf
 // keyPrefix starts the keys "PREFIX[/NAMESPACE][/NAME]" that the registry passes.
 const keyPrefix = "/objects"
 
-// adapter implements storage.Interface with a Store.
+// adapter implements storage.Interface with a Store. A T is in the storage version, and an Object in the hub version.
 type adapter[Item any, T Pointer[Item]] struct {
 	store    Store[Item]
 	config   StoreConfig
 	resource schema.GroupResource
 	// maxBytes limits the JSON encoding of an object, unless it is 0.
 	maxBytes int64
+	memory   memoryGuard
+	// hub is the struct type of the hub version, and kinds are the versions that have the type T.
+	hub   reflect.Type
+	kinds []schema.GroupVersionKind
 }
 
 // GetRESTOptions implements generic.RESTOptionsGetter.
-func (a adapter[Item, T]) GetRESTOptions(resource schema.GroupResource, _ runtime.Object) (generic.RESTOptions, error) {
+func (a adapter[Item, T]) GetRESTOptions(resource schema.GroupResource, hub runtime.Object) (generic.RESTOptions, error) {
 	if a.store.List == nil || (a.store.Watch == nil) != (a.store.Revision == nil) {
 		return generic.RESTOptions{}, errors.New("a store needs List, and both or neither of Watch and Revision")
 	}
-	a.resource = resource
+	a.resource, a.memory = resource, unlimitedMemory{}
+	if err := a.findVersions(hub); err != nil {
+		return generic.RESTOptions{}, err
+	}
+	if guard, ok := a.config.Server.(memoryGuard); ok {
+		a.memory = guard
+		guard.ObserveStore(resource, 0)
+	}
 	var open generic.StorageDecorator = func(
 		*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object,
 		func() runtime.Object, storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers,

@@ -70,14 +70,23 @@ type fixture struct {
 	good store
 }
 
-func newFixture(t *testing.T, edit func(*store)) fixture {
+func newFixture(t *testing.T, edit func(*store)) fixture { return newFixtureOn(t, smallLimit{}, edit) }
+
+func newFixtureOn(t *testing.T, server generic.RESTOptionsGetter, edit func(*store)) fixture {
 	scheme := runtime.NewScheme()
 	require.NoError(t, corev1.AddToScheme(scheme))
 	good := new(memstore.Memory[object, *object]).Store()
-	s, rules := good, permissive{scheme, names.SimpleNameGenerator}
+	s := good
 	if edit != nil {
 		edit(&s)
 	}
+	f := newRegistry(t, scheme, handlers.StoreOptions(s, handlers.StoreConfig{Scheme: scheme, Namespaced: true, Server: server}))
+	f.good = good
+	return f
+}
+
+func newRegistry(t *testing.T, scheme *runtime.Scheme, options generic.RESTOptionsGetter) fixture {
+	rules := permissive{scheme, names.SimpleNameGenerator}
 	registry := &genericregistry.Store{
 		NewFunc:                  func() runtime.Object { return &object{} },
 		NewListFunc:              func() runtime.Object { return &corev1.ConfigMapList{} },
@@ -85,7 +94,6 @@ func newFixture(t *testing.T, edit func(*store)) fixture {
 		CreateStrategy: rules, UpdateStrategy: rules, DeleteStrategy: rules,
 		TableConvertor: rest.NewDefaultTableConvertor(corev1.Resource("configmaps")),
 	}
-	options := handlers.StoreOptions(s, handlers.StoreConfig{Scheme: scheme, Namespaced: true, Server: smallLimit{}})
 	require.NoError(t, registry.CompleteWithOptions(&generic.StoreOptions{RESTOptions: options}))
 	viewed := view.New(scheme, func(_ context.Context, _ user.Info, obj *object) *object {
 		if obj.Labels["color"] == "black" {
@@ -94,7 +102,7 @@ func newFixture(t *testing.T, edit func(*store)) fixture {
 		return obj
 	}).Store(registry)
 	ctx := request.WithUser(request.WithNamespace(t.Context(), "ns"), &user.DefaultInfo{Name: "guest"})
-	return fixture{viewed, t, ctx, good}
+	return fixture{Store: viewed, t: t, ctx: ctx}
 }
 
 func colored(name, color string) *object {

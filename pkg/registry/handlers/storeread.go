@@ -7,22 +7,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
-	"slices"
 	"strconv"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/storage"
-)
 
-// maxLimit bounds Query.Limit, so that a store can allocate that many items.
-const maxLimit = 10_000
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+)
 
 // adopt returns a copy of an object from the store, with the defaults that a read from etcd would add.
 func (a *adapter[Item, T]) adopt(ctx context.Context, obj T) (T, error) {
@@ -40,8 +34,11 @@ func (a *adapter[Item, T]) checkAndCopy(obj T) (T, error) {
 	if obj.GetUID() == "" && a.store.Update != nil {
 		return nil, fmt.Errorf("the store returned %q without metadata.uid", obj.GetName())
 	}
+	if err := a.checkVersion(obj); err != nil {
+		return nil, err
+	}
+	a.memory.ObserveStore(a.resource, heapsize.Of(obj))
 	obj = obj.DeepCopyObject().(T)
-	clearKind(obj)
 	a.config.Scheme.Default(obj)
 	return obj, nil
 }
@@ -110,8 +107,7 @@ func (a *adapter[Item, T]) Get(ctx context.Context, key string, opts storage.Get
 	case err != nil:
 		return err
 	case obj != nil:
-		*out.(T) = *obj
-		return nil
+		return convert(a.config.Scheme, obj, out)
 	case opts.IgnoreNotFound:
 		return runtime.SetZeroValue(out)
 	}
@@ -120,111 +116,9 @@ func (a *adapter[Item, T]) Get(ctx context.Context, key string, opts storage.Get
 
 func (a *adapter[Item, T]) query(key string, p storage.SelectionPredicate) Query {
 	k := a.parse(key)
-	return Query{Namespace: k.Namespace, Name: k.Name, Labels: p.Label, Fields: p.Field}
-}
-
-// scan yields the objects after q.After in order, and calls List as often as necessary.
-func (a *adapter[Item, T]) scan(ctx context.Context, q Query) iter.Seq2[T, error] {
-	return func(yield func(T, error) bool) {
-		if !(Key{q.Namespace, q.Name}).isText() {
-			return
-		}
-		for reader := a.reader(); ; {
-			// List may return objects outside the query. They count towards its limit.
-			var returned int
-			last := q.After
-			objects, err := reader.compute(ctx, q, func(ctx context.Context, q Query) ([]T, error) {
-				all, err := reader.list(ctx, q)
-				returned = len(all)
-				for _, obj := range all {
-					if keyOf(obj).compare(last) > 0 {
-						last = keyOf(obj)
-					}
-				}
-				return all, err
-			})
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			for _, obj := range slices.DeleteFunc(objects, func(obj T) bool { return keyOf(obj).compare(q.After) <= 0 }) {
-				if obj, err := a.adopt(ctx, obj); !yield(obj, err) || err != nil {
-					return
-				}
-			}
-			if q.Limit == 0 || returned < q.Limit || last == q.After {
-				return
-			}
-			q.After = last
-		}
+	q := Query{Namespace: k.Namespace, Name: k.Name, Labels: p.Label, Fields: p.Field}
+	if a.converts() { // the selector names the fields of the hub version
+		q.Fields = fields.Everything()
 	}
-}
-
-// GetList implements storage.Interface. All pages have the revision of the first one, so a watch from it misses no
-// change even if the store cannot read a snapshot.
-func (a *adapter[Item, T]) GetList(
-	ctx context.Context, key string, opts storage.ListOptions, list runtime.Object,
-) error {
-	p, prefix := opts.Predicate, strings.TrimSuffix(key, "/")+"/"
-	q := a.query(key, p)
-	if p.Limit > 0 {
-		q.Limit = int(min(p.Limit, maxLimit-1)) + 1 // one more shows whether there is another page
-	}
-	var err error
-	if q.After, q.Revision, err = a.start(ctx, prefix, opts); err != nil {
-		return err
-	}
-	var page []runtime.Object
-	var token string
-	for obj, err := range a.scan(ctx, q) {
-		if err != nil {
-			return err
-		}
-		if selected, err := p.Matches(obj); err != nil {
-			return err
-		} else if !selected {
-			continue
-		}
-		if p.Limit > 0 && int64(len(page)) == p.Limit {
-			revision := q.Revision
-			if revision == 0 {
-				revision = -1 // a token cannot have 0
-			}
-			if token, err = storage.EncodeContinue(keyOf(page[len(page)-1].(T)).path()+"\x00", prefix, revision); err != nil {
-				return err
-			}
-			break
-		}
-		page = append(page, obj)
-	}
-	listMeta := list.(metav1.ListInterface)
-	listMeta.SetContinue(token)
-	if q.Revision > 0 {
-		listMeta.SetResourceVersion(strconv.FormatInt(q.Revision, 10))
-	}
-	p.SetShardInfoOnList(list)
-	return meta.SetList(list, page)
-}
-
-// start returns the position and the revision of a page.
-func (a *adapter[Item, T]) start(ctx context.Context, prefix string, opts storage.ListOptions) (Key, int64, error) {
-	if opts.ResourceVersionMatch == metav1.ResourceVersionMatchExact {
-		return Key{}, 0, apierrors.NewBadRequest(fmt.Sprintf("%s do not support resourceVersionMatch=Exact", a.resource))
-	}
-	current, err := a.revision(ctx, opts.ResourceVersion)
-	if err != nil || !opts.Recursive || opts.Predicate.Continue == "" {
-		return Key{}, current, err
-	}
-	revision, from, err := storage.ValidateListOptions(prefix, a.Versioner(), opts)
-	if err != nil {
-		return Key{}, 0, err
-	}
-	after := a.parse(strings.TrimSuffix(from, "\x00"))
-	if !after.isText() || revision > current {
-		return Key{}, 0, apierrors.NewBadRequest("invalid continue token")
-	}
-	if revision == 0 {
-		revision = current
-	}
-	return after, revision, nil
+	return q
 }

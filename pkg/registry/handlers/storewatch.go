@@ -22,13 +22,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
-const (
-	// These bound the objects that a watch holds while it sends initial events.
-	initialPageSize  = 100
-	initialPageBytes = 128 << 20
-	// bookmarkPeriod is the least time between the bookmarks for changes that a watch does not select.
-	bookmarkPeriod = 10 * time.Second
-)
+// bookmarkPeriod is the least time between the bookmarks for changes that a watch does not select.
+const bookmarkPeriod = 10 * time.Second
 
 // Watch implements storage.Interface.
 func (a *adapter[Item, T]) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
@@ -48,10 +43,7 @@ func (a *adapter[Item, T]) Watch(ctx context.Context, key string, opts storage.L
 	w := &storeWatch[Item, T]{adapter: a, query: q, opts: opts, sent: q.Revision, result: make(chan watch.Event)}
 	var hasView bool
 	if w.selection, hasView = registryctx.From[registryctx.Selection](ctx); !hasView {
-		w.selection = func(obj runtime.Object) (runtime.Object, bool, error) {
-			selected, err := opts.Predicate.Matches(obj)
-			return obj, selected, err
-		}
+		w.selection = selectionOf(opts.Predicate)
 	}
 	ctx, w.stop = context.WithCancel(ctx)
 	go w.run(ctx, initial)
@@ -111,9 +103,7 @@ func (w *storeWatch[Item, T]) send(ctx context.Context, eventType watch.EventTyp
 }
 
 func (w *storeWatch[Item, T]) sendInitial(ctx context.Context) error {
-	q := w.query
-	q.Limit = int(min(initialPageSize, 1+initialPageBytes/max(w.maxBytes, 1)))
-	for obj, err := range w.scan(ctx, q) {
+	for obj, err := range w.scan(ctx, w.query, 0) {
 		if err != nil {
 			return err
 		}
@@ -135,27 +125,27 @@ func (w *storeWatch[Item, T]) sendInitial(ctx context.Context) error {
 	return w.send(ctx, watch.Bookmark, end)
 }
 
-func (w *storeWatch[Item, T]) bookmark() T {
-	obj := T(new(Item))
+func (w *storeWatch[Item, T]) bookmark() Object {
+	obj := w.newHub()
 	obj.SetResourceVersion(strconv.FormatInt(w.sent, 10))
 	return obj
 }
 
 // selected returns a state of an object as the client gets it, or nil if the watch does not select it.
-func (w *storeWatch[Item, T]) selected(obj T) (T, error) {
+func (w *storeWatch[Item, T]) selected(obj T) (Object, error) {
 	q := w.query
 	if obj == nil || (q.Namespace != "" && obj.GetNamespace() != q.Namespace) || (q.Name != "" && obj.GetName() != q.Name) {
 		return nil, nil
 	}
-	obj, err := w.checkAndCopy(obj)
+	hub, err := w.copyToHub(obj)
 	if err != nil {
 		return nil, err
 	}
-	seen, selected, err := w.selection(obj)
+	seen, selected, err := w.selection(hub)
 	if err != nil || !selected {
 		return nil, err
 	}
-	return seen.(T), nil
+	return seen.(Object), nil
 }
 
 func (w *storeWatch[Item, T]) sendChange(ctx context.Context, change Change[Item]) error {

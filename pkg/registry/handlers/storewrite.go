@@ -32,14 +32,15 @@ func (a *adapter[Item, T]) write(
 	if err := json.Unmarshal(data, obj); err != nil {
 		return err
 	}
+	a.setKind(obj)
 	written, err := call(ctx, func() (T, error) { return method(ctx, obj) })
 	if err == nil {
 		written, err = a.adopt(ctx, written)
 	}
-	if err == nil {
-		*out.(T) = *written
+	if err != nil {
+		return err
 	}
-	return err
+	return convert(a.config.Scheme, written, out)
 }
 
 // checkSize keeps patches from growing an object until no request can replace it.
@@ -63,17 +64,21 @@ func lostRace(err error) bool {
 }
 
 // Create implements storage.Interface.
-func (a *adapter[Item, T]) Create(ctx context.Context, key string, obj, out runtime.Object, _ uint64) error {
-	if obj.(T).GetResourceVersion() != "" {
+func (a *adapter[Item, T]) Create(ctx context.Context, key string, hub, out runtime.Object, _ uint64) error {
+	obj, err := a.fromHub(hub)
+	if err != nil {
+		return err
+	}
+	if obj.GetResourceVersion() != "" {
 		return apierrors.NewBadRequest(storage.ErrResourceVersionSetOnCreate.Error())
 	}
-	if a.store.Update == nil && len(obj.(T).GetFinalizers()) > 0 {
+	if a.store.Update == nil && len(obj.GetFinalizers()) > 0 {
 		return a.needsUpdate()
 	}
 	if !a.parse(key).isText() {
 		return apierrors.NewBadRequest("a name must be UTF-8 without NUL characters")
 	}
-	data, err := encode[Item](obj.(T))
+	data, err := encode[Item](obj)
 	if err == nil {
 		err = a.checkSize(data)
 	}
@@ -136,21 +141,31 @@ func (a *adapter[Item, T]) GuaranteedUpdate(
 			return false, err
 		}
 		version, _ := a.Versioner().ObjectResourceVersion(old) // adopt has checked it
-		updated, _, err := update(old.DeepCopyObject(), storage.ResponseMeta{ResourceVersion: version})
+		hub := a.newHub()
+		if version != 0 {
+			if err := convert(a.config.Scheme, old.DeepCopyObject(), hub); err != nil {
+				return false, err
+			}
+		}
+		updated, _, err := update(hub, storage.ResponseMeta{ResourceVersion: version})
 		if err != nil {
 			return false, err
 		}
-		updated.(T).SetResourceVersion(old.GetResourceVersion())
+		updated.(Object).SetResourceVersion(old.GetResourceVersion())
 		if version == 0 {
 			err := a.Create(ctx, key, updated, out, 0)
 			return storage.IsExist(err), err
 		}
-		return a.replace(ctx, old, updated.(T), out)
+		return a.replace(ctx, old, updated, out)
 	})
 }
 
 // replace skips a write that changes nothing, so that controllers do not wake each other forever.
-func (a *adapter[Item, T]) replace(ctx context.Context, old, updated T, out runtime.Object) (raced bool, _ error) {
+func (a *adapter[Item, T]) replace(ctx context.Context, old T, hub, out runtime.Object) (raced bool, _ error) {
+	updated, err := a.fromHub(hub)
+	if err != nil {
+		return false, err
+	}
 	before, err := encode[Item](old)
 	if err != nil {
 		return false, err
@@ -159,9 +174,8 @@ func (a *adapter[Item, T]) replace(ctx context.Context, old, updated T, out runt
 	if err != nil {
 		return false, err
 	}
-	if bytes.Equal(before, after) {
-		*out.(T) = *old
-		return false, nil
+	if bytes.Equal(before, after) && !wasConverted(old) {
+		return false, convert(a.config.Scheme, old, out)
 	}
 	// It must remain possible to delete an object, and to remove its finalizers.
 	deletes := old.GetDeletionTimestamp() == nil && updated.GetDeletionTimestamp() != nil
@@ -189,11 +203,18 @@ func (a *adapter[Item, T]) Delete(
 		if err := preconditions.Check(key, old); err != nil {
 			return false, err
 		}
-		if err := validate(ctx, old); err != nil {
+		hub, err := a.toHub(old.DeepCopyObject().(T))
+		if err != nil {
 			return false, err
 		}
-		*out.(T) = *old.DeepCopyObject().(T)
-		_, err := call(ctx, func() (T, error) { return nil, a.store.Delete(ctx, old) })
+		if err := validate(ctx, hub); err != nil {
+			return false, err
+		}
+		if err := convert(a.config.Scheme, hub, out); err != nil {
+			return false, err
+		}
+		a.setKind(old)
+		_, err = call(ctx, func() (T, error) { return nil, a.store.Delete(ctx, old) })
 		return lostRace(err), err
 	})
 }

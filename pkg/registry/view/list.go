@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // minPageSize keeps a small limit from causing many reads when most objects are hidden.
@@ -37,13 +39,25 @@ func (s visibleStorage[T]) selected(ctx context.Context, obj T, predicate storag
 	return seen, matches, err
 }
 
+func (s visibleStorage[T]) selection(ctx context.Context, predicate storage.SelectionPredicate) registryctx.Selection {
+	return func(obj runtime.Object) (runtime.Object, bool, error) { return s.selected(ctx, obj.(T), predicate) }
+}
+
 // GetList implements storage.Interface. The length of a page and its continue token depend only on visible objects. As with any
 // selector, there is no remainingItemCount.
 func (s visibleStorage[T]) GetList(ctx context.Context, key string, opts storage.ListOptions, list runtime.Object) error {
 	if seesEverything(ctx) {
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
-	items, more, err := s.readSelected(ctx, key, opts, list)
+	all := withoutSelectors(opts)
+	if limit := opts.Predicate.Limit; limit > 0 {
+		all.Predicate.Limit = max(limit, limit+1, minPageSize) // limit+1 can overflow
+	}
+	offer := &registryctx.ListView{Selection: s.selection(ctx, opts.Predicate), Limit: opts.Predicate.Limit}
+	if err := s.Interface.GetList(registryctx.With(ctx, offer), key, all, list); err != nil || offer.Applied {
+		return err
+	}
+	items, more, err := s.readSelected(ctx, key, opts.Predicate, all, list)
 	if err != nil {
 		return err
 	}
@@ -58,28 +72,19 @@ func (s visibleStorage[T]) GetList(ctx context.Context, key string, opts storage
 	return meta.SetList(list, items)
 }
 
-// readSelected reads pages into list until it has the requested number of items and knows whether there are more.
+// readSelected starts with the page in list, which was read with the options all. It reads further pages until it has the
+// requested number of items and knows whether there are more.
 func (s visibleStorage[T]) readSelected(
-	ctx context.Context, key string, opts storage.ListOptions, list runtime.Object,
+	ctx context.Context, key string, predicate storage.SelectionPredicate, all storage.ListOptions, list runtime.Object,
 ) (items []runtime.Object, more bool, err error) {
-	limit, all := opts.Predicate.Limit, withoutSelectors(opts)
-	if limit > 0 {
-		all.Predicate.Limit = max(limit, limit+1, minPageSize) // limit+1 can overflow
-	}
-	for first := true; ; first = false {
-		if err := s.Interface.GetList(ctx, key, all, list); err != nil {
-			if !first && apierrors.IsResourceExpired(err) {
-				// The original error has a continue token, which can name a hidden object.
-				err = apierrors.NewResourceExpired("the resource version of the list was compacted; start a new list")
-			}
-			return nil, false, err
-		}
+	limit := predicate.Limit
+	for {
 		page, err := meta.ExtractList(list)
 		if err != nil {
 			return nil, false, err
 		}
 		for _, obj := range page {
-			seen, ok, err := s.selected(ctx, obj.(T), opts.Predicate)
+			seen, ok, err := s.selected(ctx, obj.(T), predicate)
 			switch {
 			case err != nil:
 				return nil, false, err
@@ -97,6 +102,13 @@ func (s visibleStorage[T]) readSelected(
 		}
 		all.Predicate.Continue, all.ResourceVersion, all.ResourceVersionMatch = next, "", ""
 		if err := meta.SetList(list, nil); err != nil {
+			return nil, false, err
+		}
+		if err := s.Interface.GetList(ctx, key, all, list); err != nil {
+			if apierrors.IsResourceExpired(err) {
+				// The original error has a continue token, which can name a hidden object.
+				err = apierrors.NewResourceExpired("the resource version of the list was compacted; start a new list")
+			}
 			return nil, false, err
 		}
 	}

@@ -27,9 +27,7 @@ func (s visibleStorage[T]) Watch(ctx context.Context, key string, opts storage.L
 		return s.Interface.Watch(ctx, key, opts)
 	}
 	// An author's store has both states of each change, but cannot read the revision that previous needs.
-	selection := registryctx.Selection(func(obj runtime.Object) (runtime.Object, bool, error) {
-		return s.selected(ctx, obj.(T), opts.Predicate)
-	})
+	selection := s.selection(ctx, opts.Predicate)
 	incoming, err := s.Interface.Watch(registryctx.With(ctx, selection), key, withoutSelectors(opts))
 	if _, selected := incoming.(registryctx.SelectedWatch); selected || err != nil {
 		return incoming, err

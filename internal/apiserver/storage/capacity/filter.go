@@ -101,8 +101,17 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, hasInfo := request.RequestInfoFrom(r.Context())
 		user, hasUser := request.UserFrom(r.Context())
-		// Never queue the server's own requests, because a request that is already in flight may be waiting for them.
-		if !hasInfo || !hasUser || !info.IsResourceRequest || serveruser.In(r.Context()) {
+		if !hasInfo || !hasUser || !info.IsResourceRequest {
+			next.ServeHTTP(w, r)
+			return
+		}
+		if serveruser.In(r.Context()) {
+			release, err := g.admitOwnRequest(r.Context(), info)
+			if err != nil {
+				responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)
+				return
+			}
+			defer release()
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -144,6 +153,7 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 	if largest, ok := g.largestSizes.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {
 		size = max(size, largest.(*atomic.Int64).Load())
 	}
+	size = max(size, g.storeObjectBytes(info))
 	if size <= smallBytes {
 		return func() {}, nil
 	}

@@ -52,7 +52,7 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 		op := &operation{Context: ctx, isList: true}
 		err := s.Interface.GetList(op, key, opts, list)
 		if err == nil {
-			op.refusal = s.reserveResponse(ctx, list)
+			op.refusal = s.guard.ReserveResponse(ctx, list)
 		}
 		if op.refusal == nil {
 			return err
@@ -74,8 +74,8 @@ func isDeleteCollection(ctx context.Context) bool {
 	return ok && info.Verb == "deletecollection"
 }
 
-// reserveResponse reserves the memory for encoding a list. Guard.Filter releases the memory when the request ends.
-func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Object) error {
+// ReserveResponse reserves the memory for encoding a list. Guard.Filter releases the memory when the request ends.
+func (g *Guard) ReserveResponse(ctx context.Context, list runtime.Object) error {
 	state, ok := ctx.Value(requestKey{}).(*requestState)
 	if !ok || state.format == streamed {
 		return nil
@@ -92,7 +92,7 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	if err != nil {
 		return err
 	}
-	if err := s.guard.memory.admit(ctx, size, maintenance); err != nil {
+	if err := g.memory.admit(ctx, size, maintenance); err != nil {
 		return err
 	}
 	state.responseBytes.Add(size)

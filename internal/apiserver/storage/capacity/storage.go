@@ -61,6 +61,9 @@ type Guard struct {
 	// largestSizes maps each schema.GroupResource to the size of its largest object. The values are the same pointers as
 	// guardedStorage.largestSize.
 	largestSizes sync.Map
+	// storeSizes is like largestSizes for the stores of authors. ownDeletes is the budget of the server's deletions there.
+	storeSizes sync.Map
+	ownDeletes *semaphore.Weighted
 }
 
 // New returns a guard.
@@ -73,6 +76,7 @@ func New(config Config) *Guard {
 	if gctuner.EnforcesLimit() {
 		g.memory = &meter{source: &g.heap, retryPeriod: readPeriod / 4}
 		g.trimsHistory = mayTrimHistory()
+		g.ownDeletes = semaphore.NewWeighted(userRequestsShare)
 		g.requests, g.accounts.byUser = semaphore.NewWeighted(requestsShare), map[string]*account{}
 	}
 	return g
@@ -234,10 +238,13 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 
 // observe records an object's size. It raises s.largestSize and s.recentMaxSize if the size exceeds them.
 func (s *guardedStorage) observe(size int64) {
-	for _, limit := range [...]*atomic.Int64{&s.recentMaxSize, s.largestSize} {
-		for old := limit.Load(); size > old && !limit.CompareAndSwap(old, size); {
-			old = limit.Load()
-		}
+	raise(&s.recentMaxSize, size)
+	raise(s.largestSize, size)
+}
+
+func raise(limit *atomic.Int64, size int64) {
+	for old := limit.Load(); size > old && !limit.CompareAndSwap(old, size); {
+		old = limit.Load()
 	}
 }
 

@@ -1,0 +1,55 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"golang.org/x/sync/semaphore"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+func TestStoreObjectBytes(t *testing.T) {
+	g := &Guard{memory: &meter{}, MaxBodyBytes: 1000}
+	g.ObserveStore(schema.GroupResource{Resource: "unread"}, 0)
+	for _, size := range []int64{0, 20, 10} {
+		g.ObserveStore(schema.GroupResource{Resource: "reports"}, size)
+	}
+	for info, want := range map[*request.RequestInfo]int64{
+		{Resource: "unread"}: 1000, {Resource: "reports"}: 20, {Resource: "reports", Subresource: "status"}: 20,
+		{Resource: "reports", Subresource: "log"}: 0, {Resource: "reports", Verb: "create"}: 0, {Resource: "secrets"}: 0,
+	} {
+		if got := g.storeObjectBytes(info); got != want {
+			t.Errorf("%+v: got %d, want %d", info, got, want)
+		}
+	}
+}
+
+func TestServerDeletesFewLargeObjectsAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := &Guard{memory: &meter{}, ownDeletes: semaphore.NewWeighted(userRequestsShare)}
+		g.ObserveStore(schema.GroupResource{Resource: "reports"}, gctuner.Limit()/120)
+		admit := func(verb string) (func(), error) {
+			return g.admitOwnRequest(t.Context(), &request.RequestInfo{Resource: "reports", Verb: verb})
+		}
+		release, err := admit("delete")
+		require.NoError(t, err)
+		for _, verb := range []string{"delete", "get"} {
+			_, err = admit(verb)
+			require.NoError(t, err)
+		}
+		if _, err := admit("delete"); !apierrors.IsTooManyRequests(err) {
+			t.Errorf("a third deletion: got %v, want 429", err)
+		}
+		release()
+		_, err = admit("delete")
+		require.NoError(t, err)
+	})
+}
