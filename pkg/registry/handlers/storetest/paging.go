@@ -4,12 +4,17 @@
 package storetest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/diff"
+
+	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
 )
 
 func (c checker[Item, T]) checkPaging(ctx context.Context) error {
@@ -60,4 +65,39 @@ func (checker[Item, T]) ids(objects []T) (all []string) {
 		all = append(all, id(obj))
 	}
 	return all
+}
+
+// checkLimits calls List directly, because the server takes a result that is shorter than Query.Limit for the last.
+func (c checker[Item, T]) checkLimits(ctx context.Context) error {
+	const count = 130 // more than the usual page of a backend
+	var all []string
+	for i := range count {
+		obj, err := c.create(ctx, c.object(fmt.Sprintf("%03d", i), "red"))
+		if err != nil {
+			return fmt.Errorf("calling Create: %w", err)
+		}
+		all = append(all, id(obj))
+	}
+	for _, q := range []handlers.Query{
+		{}, {Limit: count}, {Limit: 3, MaxObjects: count, MaxBytes: 1}, {Limit: 3, MaxObjects: 10, MaxBytes: 1 << 20},
+	} {
+		q.Namespace, q.Labels, q.Fields = c.sample.GetNamespace(), labels.Everything(), fields.Everything()
+		q.After = handlers.Key{Namespace: q.Namespace, Name: c.prefix}
+		items, err := c.store.List(ctx, q)
+		if err != nil {
+			return fmt.Errorf("calling List: %w", err)
+		}
+		var got []string
+		for i := range items {
+			if obj := T(&items[i]); strings.HasPrefix(obj.GetName(), c.prefix) {
+				got = append(got, id(obj))
+			}
+		}
+		slices.Sort(got)
+		if least := cmp.Or(q.Limit, count); len(got) < least || !slices.Equal(got, all[:min(len(got), count)]) {
+			return fmt.Errorf("with Limit %d and MaxBytes %d, List returned %d of %d objects, but must return at least the first %d, "+
+				"without gaps", q.Limit, q.MaxBytes, len(got), count, least)
+		}
+	}
+	return nil
 }

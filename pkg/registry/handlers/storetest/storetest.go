@@ -36,13 +36,23 @@ const (
 	colorLabel = "storetest.pinnace.dev/color"
 )
 
-// Check writes about 150 copies of sample to store, and returns an error that explains each convention that the store
-// breaks. It checks conflicts, paging, and that watches and informers miss no change during concurrent writes. It skips
+// Check writes about 300 copies of sample to store, and returns an error that explains each convention that the store
+// breaks. It checks that each method returns whole objects after each kind of write, conflicts, paging, and that watches
+// and informers miss no change during concurrent writes. It skips
 // what needs a method that is nil, but always needs Create: for a kind without it, pass a function that only tests use.
 //
 // The sample needs a namespace if the kind has one; the copies also use that namespace with the suffix "-2". Use a test
 // database, because the copies remain if Delete is nil or fails.
+//
+// Check also writes copies that have made-up values in all fields. The store may reject them, but must keep them if it
+// accepts them. To choose the values, use CheckWith.
 func Check[Item any, T handlers.Pointer[Item]](ctx context.Context, store handlers.Store[Item], sample T) error {
+	return CheckWith(ctx, store, sample, nil)
+}
+
+// CheckWith is like Check, but makes up no values. It updates sample to the spec and status of changed, which should
+// differ in every field that can change, and back.
+func CheckWith[Item any, T handlers.Pointer[Item]](ctx context.Context, store handlers.Store[Item], sample, changed T) error {
 	if store.Create == nil || sample == nil {
 		return errors.New("the checks need a Create function and a sample")
 	}
@@ -61,13 +71,17 @@ func Check[Item any, T handlers.Pointer[Item]](ctx context.Context, store handle
 		run  func(checker[Item, T], context.Context) error
 	}{
 		{"revision", checker[Item, T].checkRevision},
-		{"metadata", checker[Item, T].checkMetadata},
+		{"objects", checker[Item, T].checkObjects},
+		{"namespaces", checker[Item, T].checkNamespaces},
 		{"conflicts", checker[Item, T].checkConflicts},
 		{"conflicts", checker[Item, T].checkRaces},
+		{"conflicts", checker[Item, T].checkDeleteRace},
 		{"paging", checker[Item, T].checkPaging},
+		{"paging", checker[Item, T].checkLimits},
+		{"watch", checker[Item, T].checkWatchEnds},
 		{"watch", checker[Item, T].checkWatch},
 	} {
-		c := checker[Item, T]{store, served, options.ResourcePrefix, sample, "check-" + rand.String(8) + "-"}
+		c := checker[Item, T]{store, served, options.ResourcePrefix, sample, changed, "check-" + rand.String(8) + "-"}
 		ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 		if err := check.run(c, ctx); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", check.name, err))
@@ -84,7 +98,8 @@ type checker[Item any, T handlers.Pointer[Item]] struct {
 	// served is the store as the server uses it, and root is the key of all its objects.
 	served storage.Interface
 	root   string
-	sample T
+	// changed is nil if the checks make up values.
+	sample, changed T
 	// prefix starts the names of this check's objects.
 	prefix string
 }

@@ -15,6 +15,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pinnace-io/pinnace/internal/testing/memstore"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
@@ -73,6 +74,23 @@ func editQuery(s *store, edit func(*query), result func(query, []object) []objec
 	}
 }
 
+// editUpdate changes what Update stores, but not what it returns.
+func editUpdate(edit func(obj, old *object)) func(*store, store) {
+	return func(s *store, good store) {
+		s.Update = func(ctx context.Context, obj *object) (*object, error) {
+			stored := obj.DeepCopy()
+			if old, _ := good.List(ctx, query{Name: obj.Name}); len(old) > 0 {
+				edit(stored, &old[0])
+			}
+			stored, err := good.Update(ctx, stored)
+			if err == nil {
+				obj.ResourceVersion = stored.ResourceVersion
+			}
+			return obj, err
+		}
+	}
+}
+
 func TestCheck(t *testing.T) {
 	down := errors.New("down")
 	for name, c := range map[string]struct {
@@ -98,7 +116,77 @@ func TestCheck(t *testing.T) {
 				obj.ManagedFields = nil
 				return good.Create(ctx, obj)
 			}
-		}, "metadata: the store must keep all metadata"},
+		}, "the store must keep all metadata"},
+		"drops the content": {func(s *store, good store) {
+			s.Create = func(ctx context.Context, obj *object) (*object, error) {
+				return good.Create(ctx, &object{ObjectMeta: obj.ObjectMeta})
+			}
+		}, "after Create: the write returned another object"},
+		"rejects made-up values": {func(s *store, good store) {
+			s.Create = func(ctx context.Context, obj *object) (*object, error) {
+				if obj.Data != nil {
+					return nil, errors.New("constraint violated")
+				}
+				return good.Create(ctx, obj)
+			}
+		}, ""},
+		"never updates the content":    {editUpdate(func(obj, old *object) { obj.Data = old.Data }), "after an Update of spec and status"},
+		"never updates finalizers":     {editUpdate(func(obj, old *object) { obj.Finalizers = old.Finalizers }), "after an Update of the metadata"},
+		"never updates the generation": {editUpdate(func(obj, old *object) { obj.Generation = old.Generation }), "after an Update of the metadata"},
+		"drops deletionTimestamp":      {editUpdate(func(obj, _ *object) { obj.DeletionTimestamp = nil }), "after an Update that starts a deletion"},
+		"merges annotations": {editUpdate(func(obj, old *object) {
+			obj.Annotations = labels.Merge(old.Annotations, obj.Annotations)
+		}), "after an Update that removes metadata"},
+		"lists only metadata": {func(s *store, _ store) {
+			editQuery(s, func(*query) {}, func(q query, items []object) []object {
+				for i := 0; i < len(items) && q.Name == ""; i++ {
+					items[i].Data = nil
+				}
+				return items
+			})
+		}, "List returned another object"},
+		"caps a page": {func(s *store, _ store) {
+			editQuery(s, func(q *query) { q.Limit = min(q.Limit, 100) }, nil)
+		}, "List returned 100 of 130 objects"},
+		"Delete compares, then writes": {func(s *store, good store) {
+			s.Delete = func(ctx context.Context, obj *object) error {
+				if !withVersion(ctx, good, obj) {
+					return handlers.ErrConflict
+				}
+				time.Sleep(time.Millisecond)
+				withVersion(ctx, good, obj)
+				_ = good.Delete(ctx, obj) // the fault under test
+				return nil
+			}
+		}, "Update and Delete must compare"},
+		"Delete ignores the namespace": {func(s *store, good store) {
+			s.Delete = func(ctx context.Context, obj *object) error {
+				err := good.Delete(ctx, obj)
+				if others, _ := good.List(ctx, query{Name: obj.Name}); err == nil && len(others) > 0 {
+					return good.Delete(ctx, &others[0])
+				}
+				return err
+			}
+		}, "one name in two namespaces"},
+		"always expires a watch": {func(s *store, _ store) {
+			s.Watch = func(context.Context, query, func(change) error) error { return handlers.ErrExpired }
+		}, "must not fail or expire"},
+		"has no history": {func(s *store, good store) {
+			s.Watch = func(ctx context.Context, q query, send func(change) error) error {
+				if revision, _ := good.Revision(ctx); q.Revision < revision {
+					return handlers.ErrExpired
+				}
+				return good.Watch(ctx, q, send)
+			}
+		}, ""},
+		"has only metadata in the old object": {func(s *store, _ store) {
+			editChanges(s, func(c change) []change {
+				if c.Old != nil {
+					c.Old = &object{ObjectMeta: c.Old.ObjectMeta}
+				}
+				return []change{c}
+			})
+		}, "in Change.Old"},
 		"Create overwrites": {func(s *store, good store) {
 			s.Create = func(ctx context.Context, obj *object) (*object, error) {
 				withVersion(ctx, good, obj)

@@ -176,7 +176,15 @@ func (c checker[Item, T]) record(ctx context.Context, group *sync.WaitGroup, fro
 			return false, err
 		}
 		defer w.Stop()
-		for event := range w.ResultChan() {
+		for {
+			var event watch.Event
+			select {
+			case event = <-w.ResultChan():
+			case <-ctx.Done(): // a wrong store never ends the watch
+			}
+			if event.Object == nil {
+				return false, nil
+			}
 			obj, ok := event.Object.(T)
 			if !ok {
 				return false, apierrors.FromObject(event.Object)
@@ -188,7 +196,6 @@ func (c checker[Item, T]) record(ctx context.Context, group *sync.WaitGroup, fro
 				r.mu.Unlock()
 			}
 		}
-		return false, nil
 	}
 	group.Go(func() {
 		err := wait.PollUntilContextCancel(ctx, 20*time.Millisecond, true, follow)

@@ -9,38 +9,33 @@ import (
 	"fmt"
 	"strconv"
 	"sync/atomic"
-	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/diff"
 	"k8s.io/apiserver/pkg/storage"
-
-	"github.com/pinnace-io/pinnace/internal/crd/document"
 )
 
-func (c checker[Item, T]) checkMetadata(ctx context.Context) error {
-	obj := c.object("a", "red")
-	obj.SetGeneration(3)
-	obj.SetCreationTimestamp(metav1.NewTime(time.Unix(1e9, 0)))
-	obj.SetAnnotations(map[string]string{"note": "kept"})
-	obj.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "owner", UID: "1"}})
-	obj.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: "storetest", Operation: "Apply"}})
-	if c.store.Update != nil {
-		obj.SetFinalizers([]string{"pinnace.dev/storetest"})
+// checkNamespaces checks that a write leaves the object of the same name in another namespace alone.
+func (c checker[Item, T]) checkNamespaces(ctx context.Context) error {
+	if c.sample.GetNamespace() == "" {
+		return nil
 	}
-	created, err := c.create(ctx, obj)
+	obj, other := c.object("a", "red"), c.object("a", "blue")
+	other.SetNamespace(obj.GetNamespace() + "-2")
+	other, err := c.create(ctx, other)
+	if err == nil {
+		_, err = c.create(ctx, obj)
+	}
+	if err == nil && c.store.Update != nil {
+		_, err = c.update(ctx, obj, func(obj T) T { return recolor(obj, "green") })
+	}
+	if err == nil && c.store.Delete != nil {
+		err = c.delete(ctx, obj)
+	}
+	if err == nil {
+		err = c.checkReads(ctx, other, other)
+	}
 	if err != nil {
-		return fmt.Errorf("calling Create: %w", err)
-	}
-	stored, err := c.get(ctx, obj)
-	if err != nil {
-		return fmt.Errorf("reading a new object: %w", err)
-	}
-	obj.SetResourceVersion(created.GetResourceVersion())
-	if want, got := document.ObjectMeta(obj), document.ObjectMeta(stored); !equality.Semantic.DeepEqual(want, got) {
-		return fmt.Errorf("the store must keep all metadata, which server-side apply and deletion need "+
-			"(-created +read):\n%s", diff.Diff(want, got))
+		return fmt.Errorf("writing one name in two namespaces: %w", err)
 	}
 	return nil
 }
@@ -143,6 +138,41 @@ func (c checker[Item, T]) checkRaces(ctx context.Context) error {
 	if got := counter.GetLabels()[colorLabel]; got != strconv.Itoa(writers*rounds) {
 		return fmt.Errorf("%d concurrent increments left a counter at %s: Update must compare the resourceVersion "+
 			"and write in one atomic step", writers*rounds, got)
+	}
+	return nil
+}
+
+// checkDeleteRace sends deletions and updates with one resourceVersion at once.
+func (c checker[Item, T]) checkDeleteRace(ctx context.Context) error {
+	if c.store.Delete == nil {
+		return nil
+	}
+	for round := range writers {
+		obj, err := c.create(ctx, c.object(strconv.Itoa(round), "red"))
+		if err != nil {
+			return fmt.Errorf("calling Create: %w", err)
+		}
+		var succeeded atomic.Int64
+		err = concurrently(func(writer int) (err error) {
+			if writer == round && c.store.Update != nil {
+				_, err = c.store.Update(ctx, recolor(obj, "blue"))
+			} else {
+				err = c.store.Delete(ctx, recolor(obj, "red"))
+			}
+			if err == nil {
+				succeeded.Add(1)
+			} else if !isConflict(err) {
+				return wantConflict("a write that lost to a concurrent one", err)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if succeeded.Load() != 1 {
+			return fmt.Errorf("%d concurrent writes with one resourceVersion succeeded: Update and Delete must compare it "+
+				"and write in one atomic step", succeeded.Load())
+		}
 	}
 	return nil
 }
