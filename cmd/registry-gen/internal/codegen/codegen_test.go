@@ -95,7 +95,7 @@ func TestProblemsHavePositions(t *testing.T) {
 			if diff := cmp.Diff(string(want), problems.String()); diff != "" {
 				t.Errorf("-want +got:\n%s\noutput:\n%s", diff, out)
 			}
-			for _, pattern := range []string{"pkg/[^a]*", "pkg/apis/toys/*/zz_*"} {
+			for _, pattern := range []string{"pkg/[^ar]*", "pkg/registry/zz_*", "pkg/apis/toys/*/zz_*"} {
 				if written, _ := filepath.Glob(filepath.Join(dir, pattern)); len(written) > 0 {
 					t.Errorf("the failed run left %v", written)
 				}

@@ -134,8 +134,11 @@ func (l *linter) checkAttached(at site, t tag, detached bool) string {
 
 func (l *linter) checkKindMarker(at site) string {
 	if _, isObject := findField(at.owner, "apiVersion"); isObject && !isList(at.owner) {
-		declared := slices.ContainsFunc(l.kinds, func(k *kind) bool { return k.Kind == at.owner.Name.Name && !k.definable() })
-		if !declared {
+		// Several groups can have kinds of one name, and can even declare the same type.
+		declared := slices.DeleteFunc(slices.Clone(l.kinds), func(k *kind) bool {
+			return !slices.ContainsFunc(k.versions(), func(version string) bool { return l.typeOf(k, version) == at.owner })
+		})
+		if len(declared) == 0 || slices.ContainsFunc(declared, (*kind).definable) {
 			return ""
 		}
 	}

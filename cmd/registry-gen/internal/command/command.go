@@ -75,6 +75,9 @@ func (c command) run(args []string) error {
 	if err != nil || o.help {
 		return err
 	}
+	if err := checkModule(); err != nil {
+		return err
+	}
 	module, dirs, err := findPackages(patterns)
 	if err != nil {
 		return err

@@ -151,7 +151,7 @@ func typeGrammar() []Definition {
 		},
 		{
 			Key: "storedAs", Place: OnType, Form: "+pinnace:storedAs=VERSION", takesValue: true, read: (*resourceReader).storedAs,
-			Help: "Writes objects to etcd in one of the resource's decoded versions, for a kind that kube-apiserver stores in an older version than it serves. It overrides the group's storage version.",
+			Help: "Writes objects to etcd in one of the resource's decoded versions, for a kind that kube-apiserver stores in an older version than it serves. For an own store, it names the version that the methods use. It overrides the group's storage version.",
 		},
 		{
 			Key: "columns", Place: OnType, Form: "+pinnace:columns", read: (*resourceReader).columns,

@@ -200,7 +200,7 @@ func (r *resourceReader) checkHandlers(given map[string]marker.Marker) {
 	}
 	r.resource.Verbs = []string{"get", "list"}
 	allowed := []string{"resource", "scope", "computed", "shortName", "category", "printColumn", "columns", "selectableField", "fieldLabel", "action", "stream"}
-	allowed = append(append(allowed, "listOptions"), slices.Collect(maps.Keys(markerMethods()))...)
+	allowed = append(append(allowed, "listOptions", "storedAs"), slices.Collect(maps.Keys(markerMethods()))...)
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		if !slices.Contains(allowed, key) {
 			r.problems.Add(given[key].Pos, given[key].String(), "applies only to stored resources and cannot be combined with %scomputed", marker.Prefix)

@@ -4,6 +4,7 @@
 package declaration
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -50,4 +51,22 @@ func (r Resource) Writable() bool { return r.Has("create") || r.Has("update") }
 // stored kind, on top of the methods of its Handlers type.
 func (r Resource) OwnStore() bool {
 	return r.Computed && (r.Writable() || r.Has("delete") || r.Has("watch"))
+}
+
+// StoreVersion returns the version of the Go type in a computed resource's methods. A store that the server writes to
+// follows the group's storage version, as etcd does.
+func (g *Group) StoreVersion(r Resource) string {
+	version := r.StoredAs
+	if r.Writable() {
+		version = cmp.Or(version, g.StorageVersion)
+	}
+	if !r.OwnStore() || r.Packages[version] == "" {
+		return g.HubOf(r)
+	}
+	return version
+}
+
+// StorePackage returns the import path of the kind's Go type in its StoreVersion.
+func (g *Group) StorePackage(r Resource) string {
+	return cmp.Or(r.Packages[g.StoreVersion(r)], r.TypePackage)
 }

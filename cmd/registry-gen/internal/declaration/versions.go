@@ -60,7 +60,7 @@ func versionGrammar() []Definition {
 		},
 		{
 			Key: "storageVersion", Place: OnPackage, Form: "+pinnace:storageVersion=VERSION", takesValue: true,
-			Help: "The version in which objects are written to etcd. Required if the group has a spoke version.",
+			Help: "The version in which objects are written to etcd or to an own store. Required if the group has a spoke version.",
 		},
 		{
 			Key: "deprecatedVersion", Place: OnPackage, Form: "+pinnace:deprecatedVersion=VERSION[,warning=TEXT]", takesValue: true, repeatable: true,

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/codegen"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/handwritten"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/render"
@@ -88,6 +89,9 @@ func (g *generator) generateAll() error {
 	for _, group := range g.groups {
 		for i := range group.Resources {
 			group.Resources[i].Resource, group.Resources[i].GeneratedValidation = group.Group.Resources[i], len(group.Spokes()) > 0
+		}
+		for _, r := range group.Group.Resources {
+			handwritten.WarnOfStoreVersion(g.Tree, registryDir(group.Dir, r.Package()), group.Group, r, kubernetes.Warnings())
 		}
 	}
 	if err := g.check(hub.WithoutGenerated(kubernetes.Universe())); err != nil {

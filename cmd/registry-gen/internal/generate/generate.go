@@ -25,7 +25,6 @@ import (
 const (
 	installFile   = source.GeneratedPrefix + "install.go"
 	schemasFile   = source.GeneratedPrefix + "schemas.go"
-	storageFile   = source.GeneratedPrefix + "storage.go"
 	providerFile  = source.GeneratedPrefix + "rest.go"
 	groupsFile    = source.GeneratedPrefix + "groups.go"
 	roundTripFile = source.GeneratedPrefix + "roundtrip_test.go"
@@ -182,7 +181,7 @@ func (g *generator) check(types *hub.Types) error {
 			}
 			types.CheckPayloads(group.Group, r.Resource, &g.problems)
 			if !g.InstallOnly {
-				r.Package = handwritten.Check(g.Tree, registryDir(group.Dir, r.Resource.Package()), r.Resource, &g.problems)
+				r.Package = handwritten.Check(g.Tree, registryDir(group.Dir, r.Resource.Package()), group.Group, r.Resource, &g.problems)
 				r.Package.Name = render.ImportName(r.Package.Name)
 			}
 			if r.Package.DefaultStrategy {
@@ -214,7 +213,7 @@ func (g *generator) render() error {
 			}
 		}
 		for _, r := range group.Resources {
-			file := path.Join(registryDir(group.Dir, r.Resource.Package()), "storage", storageFile)
+			file := path.Join(registryDir(group.Dir, r.Resource.Package()), handwritten.StorageFile)
 			if err := g.add(file, func() ([]byte, error) { return g.Renderer.Storage(r) }); err != nil {
 				return err
 			}
@@ -315,7 +314,7 @@ func (g *generator) groupRefs(base string) ([]render.GroupRef, map[string]bool, 
 				Path:     group.Path,
 				RESTPath: g.Tree.ImportPath(registryDir(group.Dir, "rest")),
 				Injects: slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool {
-					return len(handwritten.Check(g.Tree, registryDir(group.Dir, r.Package()), r, &problem.List{}).Injected) > 0
+					return len(handwritten.Check(g.Tree, registryDir(group.Dir, r.Package()), group, r, &problem.List{}).Injected) > 0
 				}),
 			})
 		}

@@ -22,8 +22,8 @@ func withView(receiver string, markers ...string) map[string]string {
 import "context"
 import "k8s.io/apiserver/pkg/authentication/user"
 import v1 "` + testTypes + `"
-type Handlers struct{ embedded }
-type embedded struct{}
+type Handlers struct{ field other }
+type other struct{}
 func (` + receiver + `) View(context.Context, user.Info, *v1.Widget) *v1.Widget
 `,
 	}
@@ -56,8 +56,8 @@ func TestViewProblems(t *testing.T) {
 	checkProblems(t, map[string]problemCase{
 		"signature": {files: mistyped, want: []string{viewFile +
 			":7: View has the wrong parameters or results; expected func (Handlers) View(context.Context, user.Info, *v1.Widget) *v1.Widget"}},
-		"embedded": {files: withView("embedded"), want: []string{viewFile +
-			":7: View is never called, so it hides nothing; declare it on the type Handlers itself, for a stored or computed resource"}},
+		"another type": {files: withView("other"), want: []string{viewFile +
+			":7: View is never called, so it hides nothing; declare it on the type Handlers or on a type that it embeds, for a stored or computed resource"}},
 		"metadataView": {files: both, want: []string{resourceFile + ":11: +pinnace:metadataView=Metadata: cannot be combined with the method Handlers.View"}},
 	})
 }

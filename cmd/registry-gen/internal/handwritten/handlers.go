@@ -64,8 +64,7 @@ func (m method) String() string {
 
 // handlers checks the Handlers type against the markers, and records the spelling of each method in r.Handlers. It returns nil
 // if generated code does not need the type.
-func (c checker) handlers(r declaration.Resource) *Handlers {
-	methods := c.pkg.Methods(handlersType)
+func (c checker) handlers(group *declaration.Group, r declaration.Resource, methods []source.Func) *Handlers {
 	find := func(name string) (source.Func, bool) {
 		i := slices.IndexFunc(methods, func(f source.Func) bool { return token.IsExported(f.Name) && strings.EqualFold(f.Name, name) })
 		if i < 0 {
@@ -91,7 +90,7 @@ func (c checker) handlers(r declaration.Resource) *Handlers {
 		switch {
 		case !ok || f.Name != want.name:
 			c.problems.Add(m.Pos, m.String(), "package %s has no method Handlers.%s; expected %s", c.pkg.Path, want.name, want)
-		case !c.sameTypes(f.Params, want.params, m) || !c.sameTypes(f.Results, want.results, m):
+		case !sameTypes(f.Params, want.params) || !sameTypes(f.Results, want.results):
 			c.problems.Add(f.Pos, cause, "%s has the wrong parameters or results; expected %s", want.name, want)
 		}
 	}
@@ -106,13 +105,18 @@ func (c checker) handlers(r declaration.Resource) *Handlers {
 		}
 		check(h.Marker, method{r.Handlers[i].Method, []string{contextType, "*" + item, "*" + h.Input.Package + "." + h.Input.Name}, []string{response, "error"}})
 	}
+	stored := group.StorePackage(r) + "." + r.Kind
+	if list, _ := find("List"); returnsListOf(list, item) && !returnsListOf(list, stored) {
+		c.reportHubStore(group, r)
+		stored = item // one error is enough
+	}
 	if r.Computed {
-		for _, want := range storeMethods(r, item) {
+		for _, want := range storeMethods(r, stored) {
 			check(r.ComputedMarker, want)
 		}
 	}
 	if result.Get {
-		check(r.ComputedMarker, method{"Get", []string{contextType, "string", "string"}, []string{"*" + item, "error"}})
+		check(r.ComputedMarker, method{"Get", []string{contextType, "string", "string"}, []string{"*" + stored, "error"}})
 	}
 	if result.View {
 		check(r.ResourceMarker, method{"View", []string{contextType, userType, "*" + item}, []string{"*" + item}})
@@ -123,13 +127,15 @@ func (c checker) handlers(r declaration.Resource) *Handlers {
 	return result
 }
 
-// sameTypes compares parameters with the wanted types. m is any marker of the resource.
-func (c checker) sameTypes(params []source.Param, want []string, m marker.Marker) bool {
-	declarations := path.Dir(m.Pos.Filename)
-	module := strings.TrimSuffix(c.pkg.Path, c.pkg.Dir)
+func returnsListOf(f source.Func, item string) bool {
+	return sameTypes(f.Results, []string{"[]" + item, "error"})
+}
+
+// sameTypes compares parameters with the wanted types.
+func sameTypes(params []source.Param, want []string) bool {
 	return slices.EqualFunc(params, want, func(param source.Param, want string) bool {
 		if strings.HasPrefix(want, "func(") { // the compiler checks the rest
-			return param.Source == "func"
+			return param.Type == "func"
 		}
 		qualified := strings.TrimLeft(want, "[]*")
 		prefix, name := strings.TrimSuffix(want, qualified), path.Ext(qualified)
@@ -137,7 +143,7 @@ func (c checker) sameTypes(params []source.Param, want []string, m marker.Marker
 			qualifier, ok := strings.CutSuffix(strings.TrimPrefix(param.Source, prefix), name)
 			return name != "" && ok && strings.HasPrefix(param.Source, prefix) && token.IsIdentifier(qualifier)
 		}
-		return param.Type == want || param.Type == prefix+module+declarations+name // the alias in the declarations package
+		return param.Type == want || slices.Contains(param.Aliases, want)
 	})
 }
 

@@ -71,7 +71,7 @@ type Package struct {
 }
 
 // Check parses the resource's package in dir, and reports mismatches between it and the declaration.
-func Check(tree *source.Tree, dir string, r declaration.Resource, problems *problem.List) Package {
+func Check(tree *source.Tree, dir string, group *declaration.Group, r declaration.Resource, problems *problem.List) Package {
 	m := r.ResourceMarker
 	pkg, err := tree.Package(dir)
 	switch {
@@ -94,7 +94,9 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 			c.checkExportedFunction(f.Path.Marker, signature{f.Function, 1, 1, "func " + f.Function + "(*" + r.Kind + ") string"})
 		}
 	}
-	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected, Handlers: c.handlers(r)}
+	methods := handlerMethods(tree, dir, r, problems)
+	c.checkStoreVersion(tree, group, r)
+	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected, Handlers: c.handlers(group, r, methods)}
 	c.checkView(r, result.Handlers)
 	allowed := []string{clockType, authorizerType}
 	if r.Review {
@@ -180,7 +182,7 @@ func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem
 		if m := r.ClientTypeMarker; r.ClientPackage != "" && !group.Conversions {
 			problems.Add(m.Pos, m.String(), "no conversion is registered between the two types; add %sconversions to %s", marker.Prefix, declaration.OnPackage)
 		}
-		if m := r.StoredAsMarker; r.StoredAs != "" && !slices.Contains(r.DecodedVersions, r.StoredAs) {
+		if m := r.StoredAsMarker; r.StoredAs != "" && !r.Computed && !slices.Contains(r.DecodedVersions, r.StoredAs) {
 			problems.Add(m.Pos, m.String(), "stored objects could not be read; add %sdecodedVersion=%s", marker.Prefix, r.StoredAs)
 		}
 		for i, version := range r.DecodedVersions {

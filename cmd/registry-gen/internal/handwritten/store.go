@@ -16,10 +16,7 @@ func AdoptMethods(tree *source.Tree, dir string, r *declaration.Resource, proble
 	if !r.Computed || r.Review {
 		return
 	}
-	var methods []source.Func
-	if pkg, err := tree.Package(dir); err == nil { // Check reports the error
-		methods = pkg.Methods(handlersType)
-	}
+	methods := handlerMethods(tree, dir, *r, &problem.List{}) // Check reports the problems
 	r.AdoptMethods(func(name string) bool {
 		return slices.ContainsFunc(methods, func(f source.Func) bool { return f.Name == name })
 	}, problems)

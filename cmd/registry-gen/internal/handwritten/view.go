@@ -21,7 +21,7 @@ func (c checker) checkView(r declaration.Resource, handlers *Handlers) {
 		for _, decl := range file.Decls {
 			if f, ok := decl.(*ast.FuncDecl); ok && f.Name.Name == "View" && takesUser(f) {
 				c.problems.Add(c.pkg.Position(f.Name.Pos()), "",
-					"View is never called, so it hides nothing; declare it on the type Handlers itself, for a stored or computed resource")
+					"View is never called, so it hides nothing; declare it on the type Handlers or on a type that it embeds, for a stored or computed resource")
 			}
 		}
 	}

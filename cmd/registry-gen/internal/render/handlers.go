@@ -11,6 +11,11 @@ import (
 // HasView reports whether the resource's Handlers type has a View method.
 func (r Resource) HasView() bool { return r.Package.Handlers != nil && r.Package.Handlers.View }
 
+// StoredType returns the Go type that the methods of an own store use.
+func (r Resource) StoredType() string {
+	return typeAlias(r.Group.StorePackage(r.Resource)) + "." + r.Kind
+}
+
 // ConstructHandlers returns the statements of a Provider method that declare the variable resourceHandlers.
 func (r Resource) ConstructHandlers() string {
 	if h := r.Package.Handlers; h.Constructed {

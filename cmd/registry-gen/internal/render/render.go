@@ -123,6 +123,10 @@ func (r Renderer) Storage(resource Resource) ([]byte, error) {
 		imports.add(typeAlias(resource.TypePackage), resource.TypePackage),
 		imports.add(resource.Package.Name, resource.Package.Path),
 	)
+	if resource.OwnStore() {
+		stored := resource.Group.StorePackage(resource.Resource)
+		err = errors.Join(err, imports.add(typeAlias(stored), stored))
+	}
 	if resource.New != "" || resource.MetadataView != "" || resource.Enforcer() != "" {
 		err = errors.Join(err, imports.add(resource.Declarations(), resource.Group.Path))
 	}

@@ -54,14 +54,19 @@ func Types(file *ast.File) iter.Seq[*ast.TypeSpec] {
 
 // Type returns the declaration of a type, or nil.
 func (p *Package) Type(name string) *ast.TypeSpec {
+	_, spec := p.typeInFile(name)
+	return spec
+}
+
+func (p *Package) typeInFile(name string) (*ast.File, *ast.TypeSpec) {
 	for _, file := range p.Files {
 		for spec := range Types(file) {
 			if spec.Name.Name == name {
-				return spec
+				return file, spec
 			}
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 // Fields returns the position of each field of a struct type, in order.
@@ -83,4 +88,12 @@ func Fields(spec *ast.TypeSpec) []token.Pos {
 func JSONLiteral(text string) string {
 	// These characters can occur only in JSON strings, and are not allowed in a raw Go string.
 	return "`" + strings.NewReplacer("`", `\u0060`, "\ufeff", `\ufeff`).Replace(text) + "`"
+}
+
+// Alias returns the type that an alias refers to, in the format of Param.Type. It is empty if the package has no such alias.
+func (p *Package) Alias(name string) string {
+	if file, spec := p.typeInFile(name); spec != nil && spec.Assign.IsValid() {
+		return TypeName(file, spec.Type)
+	}
+	return ""
 }

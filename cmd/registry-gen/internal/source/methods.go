@@ -4,53 +4,131 @@
 package source
 
 import (
+	"errors"
 	"go/ast"
-	"strings"
+	"maps"
+	"slices"
 )
 
-// Methods returns the methods that are declared on a type or on a pointer to it, in source order. Unlike in Funcs, Param.Type
-// also describes slices, and looks through the package's type aliases.
-func (p *Package) Methods(typeName string) []Func {
-	var methods []Func
-	for _, file := range p.Files {
+// Method is a method of a type. Unlike in Funcs, Param.Type also describes slices, and looks through aliases and type
+// parameters.
+type Method struct {
+	Func
+	// Promoted is set for a method of an embedded field.
+	Promoted bool
+	// Unreachable is set if Go does not select the method, because a field or method that is no deeper has its name.
+	Unreachable bool
+}
+
+// Methods returns the method set of a pointer to a type of the package in dir, and the unreachable methods. The least deep
+// come first. It is empty if there is no such type, and an error if an embedded type cannot be read.
+func (t *Tree) Methods(dir, typeName string) ([]Method, error) {
+	pkg, err := t.loadOwn(t.ImportPath(dir))
+	if errors.Is(err, ErrNoPackage) {
+		return nil, nil
+	} else if err != nil || pkg.Type(typeName) == nil {
+		return nil, err
+	}
+	var methods []Method
+	// These have the names and the types of the lower depths. A type can embed a pointer to itself.
+	shadowed, visited := map[string]int{}, map[*ast.TypeSpec]bool{}
+	level := []typeUse{{scope{tree: t, pkg: pkg}, ast.NewIdent(typeName)}}
+	for depth := 0; len(level) > 0; depth++ {
+		found := members{names: map[string]int{}, skip: maps.Clone(visited), visited: visited}
+		for _, use := range level {
+			own := map[string]Func{}
+			if err := found.addType(use, own, true); err != nil {
+				return nil, err
+			}
+			for _, name := range slices.Sorted(maps.Keys(own)) {
+				found.names[name]++
+				found.methods = append(found.methods, own[name])
+			}
+		}
+		for _, f := range found.methods {
+			unreachable := shadowed[f.Name]+found.names[f.Name] > 1
+			methods = append(methods, Method{Func: f, Promoted: depth > 0, Unreachable: unreachable})
+		}
+		maps.Copy(shadowed, found.names)
+		level = found.embedded
+	}
+	return methods, nil
+}
+
+// typeUse is a type as it is written in a scope.
+type typeUse struct {
+	scope
+	expr ast.Expr
+}
+
+// members collects the fields and methods at one depth of embedding.
+type members struct {
+	methods  []Func
+	embedded []typeUse
+	// names counts both fields and methods.
+	names         map[string]int
+	skip, visited map[*ast.TypeSpec]bool
+}
+
+// addType adds the fields of a type to m, and its methods to own. declared is false for the B of "type A B", whose
+// declared methods A does not have.
+func (m *members) addType(use typeUse, own map[string]Func, declared bool) error {
+	switch e := ast.Unparen(use.expr).(type) {
+	case *ast.StructType:
+		m.addFields(use.scope, e)
+		return nil
+	case *ast.InterfaceType:
+		for _, field := range e.Methods.List {
+			if signature, ok := field.Type.(*ast.FuncType); ok && len(field.Names) == 1 {
+				own[field.Names[0].Name] = use.method(field.Names[0], signature)
+			} else if err := m.addType(typeUse{use.scope, field.Type}, own, false); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	t, err := use.declaration(use.expr, use.tree.load)
+	if t == nil || m.skip[t.spec] {
+		return err
+	}
+	if declared {
+		m.visited[t.spec] = true
+		t.addDeclared(own)
+	}
+	return m.addType(typeUse{t.scope, t.spec.Type}, own, declared && t.spec.Assign.IsValid())
+}
+
+func (m *members) addFields(s scope, structType *ast.StructType) {
+	for _, field := range structType.Fields.List {
+		for _, name := range field.Names {
+			m.names[name.Name]++
+		}
+		if len(field.Names) == 0 {
+			nameExpr, _ := splitType(field.Type)
+			_, name := s.qualify(nameExpr)
+			m.names[name]++
+			m.embedded = append(m.embedded, typeUse{s, field.Type})
+		}
+	}
+}
+
+// addDeclared adds the exported methods whose receiver is t or a pointer to it.
+func (t *namedType) addDeclared(own map[string]Func) {
+	for _, file := range t.pkg.Files {
 		for _, decl := range file.Decls {
 			f, ok := decl.(*ast.FuncDecl)
-			if ok && f.Recv != nil && len(f.Recv.List) == 1 && strings.TrimPrefix(formatType(f.Recv.List[0].Type), "*") == typeName {
-				methods = append(methods, Func{
-					Name: f.Name.Name, Pos: p.Position(f.Name.Pos()), Params: p.resolved(file, f.Type.Params), Results: p.resolved(file, f.Type.Results),
-				})
+			if !ok || len(fieldsOf(f.Recv)) != 1 || !f.Name.IsExported() {
+				continue
+			}
+			receiver, parameters := splitType(f.Recv.List[0].Type)
+			s := scope{tree: t.tree, pkg: t.pkg, file: file, arguments: t.bind(parameters)}
+			if slices.Contains(s.spell(receiver), t.pkg.Path+"."+t.spec.Name.Name) {
+				own[f.Name.Name] = s.method(f.Name, f.Type)
 			}
 		}
 	}
-	return methods
 }
 
-func (p *Package) resolved(file *ast.File, list *ast.FieldList) []Param {
-	params := p.params(file, list)
-	for i, param := range params {
-		name := strings.TrimLeft(param.Source, "[]*")
-		prefix := strings.TrimSuffix(param.Source, name)
-		if qualifier, member, qualified := strings.Cut(name, "."); qualified {
-			if imported := importPath(file, qualifier); imported != "" {
-				params[i].Type = prefix + imported + "." + member
-			}
-		} else if target := p.Alias(name); target != "" {
-			params[i].Type = prefix + target
-		} else {
-			params[i].Type = param.Source
-		}
-	}
-	return params
-}
-
-// Alias returns the type that an alias refers to, in the format of Param.Type. It is empty if the package has no such alias.
-func (p *Package) Alias(name string) string {
-	for _, file := range p.Files {
-		for spec := range Types(file) {
-			if spec.Name.Name == name && spec.Assign.IsValid() {
-				return TypeName(file, spec.Type)
-			}
-		}
-	}
-	return ""
+func (s scope) method(name *ast.Ident, signature *ast.FuncType) Func {
+	return Func{Name: name.Name, Pos: s.pkg.Position(name.Pos()), Params: s.params(signature.Params), Results: s.params(signature.Results)}
 }

@@ -31,11 +31,14 @@ type Tree struct {
 	Module string
 	// Fset holds the positions of all parsed files.
 	Fset *token.FileSet
+
+	// complete caches the packages that include their generated files, by import path.
+	complete map[string]*Package
 }
 
 // NewTree returns the Tree for a module. The files argument must be rooted at the module's root directory.
 func NewTree(files fs.FS, module string) *Tree {
-	return &Tree{FS: files, Module: module, Fset: token.NewFileSet()}
+	return &Tree{FS: files, Module: module, Fset: token.NewFileSet(), complete: map[string]*Package{}}
 }
 
 // Package is a parsed package, without its tests and generated files. Build constraints are ignored.
@@ -56,11 +59,11 @@ func (t *Tree) ImportPath(dir string) string {
 
 // Package parses the package in dir. It returns ErrNoPackage if there is none. A syntax error includes the file and line.
 func (t *Tree) Package(dir string) (*Package, error) {
-	return t.parse(t.FS, dir, t.ImportPath(dir), "")
+	return t.parse(t.FS, dir, t.ImportPath(dir), "", false)
 }
 
 // parse parses a package. Its positions have file names that start with root.
-func (t *Tree) parse(files fs.FS, dir, importPath, root string) (*Package, error) {
+func (t *Tree) parse(files fs.FS, dir, importPath, root string, withGenerated bool) (*Package, error) {
 	entries, err := fs.ReadDir(files, dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -68,7 +71,10 @@ func (t *Tree) parse(files fs.FS, dir, importPath, root string) (*Package, error
 	pkg := &Package{Dir: dir, Path: importPath, fset: t.Fset, files: files}
 	for _, entry := range entries {
 		name := entry.Name()
-		if entry.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, GeneratedPrefix) {
+		if entry.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		if !withGenerated && strings.HasPrefix(name, GeneratedPrefix) {
 			continue
 		}
 		file := path.Join(dir, name)
@@ -132,6 +138,8 @@ type Param struct {
 	Type string
 	// Source is the type as it is written.
 	Source string
+	// Aliases are the names that lead to Type, in the same format. Only methods have them.
+	Aliases []string
 }
 
 // Func returns the function with the given name, or false if the package has none.
@@ -220,6 +228,12 @@ func formatType(expr ast.Expr) string {
 		return "func"
 	case *ast.InterfaceType:
 		return "interface"
+	case *ast.IndexListExpr:
+		var arguments []string
+		for _, index := range e.Indices {
+			arguments = append(arguments, formatType(index))
+		}
+		return formatType(e.X) + "[" + strings.Join(arguments, ", ") + "]"
 	case *ast.IndexExpr:
 		return formatType(e.X) + "[" + formatType(e.Index) + "]"
 	}

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package handwritten
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+)
+
+// handlerMethods returns the methods of the Handlers type in dir, including the promoted ones that are meant for the server.
+func handlerMethods(tree *source.Tree, dir string, r declaration.Resource, problems *problem.List) []source.Func {
+	m := r.ResourceMarker
+	all, err := tree.Methods(dir, handlersType)
+	if err != nil {
+		problems.Add(m.Pos, m.String(), "cannot determine the methods of Handlers in %s: %s", dir, err)
+	}
+	var methods []source.Func
+	for _, method := range all {
+		switch {
+		case method.Promoted && !meantForServer(method.Func, r):
+		case slices.ContainsFunc(methods, func(f source.Func) bool { return f.Name == method.Name }): // overridden
+		case method.Unreachable:
+			problems.Add(method.Pos, "", "%[1]s is never called, because Handlers in %[2]s has another field or embedded method of that name; "+
+				"declare %[1]s on Handlers itself", method.Name, dir)
+		default:
+			methods = append(methods, method.Func)
+		}
+	}
+	return methods
+}
+
+// meantForServer is false for a method that shares only its name with a handler, such as Update of an embedded database
+// or client.
+func meantForServer(f source.Func, r declaration.Resource) bool {
+	switch f.Name {
+	case "View":
+		return mentions(f.Params, "Info") || mentions(f.Params, r.Kind)
+	case "List":
+		return len(f.Params) > 1 && f.Params[1].Type == queryType
+	case "Watch":
+		return r.Computed && len(f.Params) > 1 && f.Params[1].Type == queryType
+	case "Revision":
+		return r.Has("watch") && r.Computed
+	case "Get":
+		return r.Computed && len(f.Params) == 3 && f.Params[2].Type == "string" && mentions(f.Results, r.Kind)
+	case "Create", "Update", "Delete":
+		return r.Computed && len(f.Params) == 2 && mentions(f.Params, r.Kind)
+	}
+	return slices.ContainsFunc(r.Handlers, func(h declaration.Handler) bool { return strings.EqualFold(h.Name, f.Name) })
+}
+
+// mentions reports whether a parameter has a type of the given name, in any package.
+func mentions(params []source.Param, typeName string) bool {
+	matches := func(name string) bool { return strings.HasSuffix(name, "."+typeName) }
+	return slices.ContainsFunc(params, func(p source.Param) bool {
+		return matches(p.Type) || matches(p.Source) || slices.ContainsFunc(p.Aliases, matches)
+	})
+}
