@@ -24,10 +24,17 @@ import (
 // provideClientConfig gives constructors access to this server's API.
 func (c *Config) provideClientConfig() error {
 	if _, err := dependency.Get[*rest.Config](c.dependencies); err == nil {
-		return errors.New("dependency *rest.Config is built in, and connects to this server; give the one from Setup its own type")
+		return errors.New("dependency *rest.Config is built in, and connects to this server; give the one from Setup its own type, or use dependency.Host")
 	}
 	dependency.Provide(c.dependencies, c.extensionClientConfig())
 	return nil
+}
+
+func (c *Config) host() dependency.Host {
+	if aggregated, ok := c.mode.(aggregatedMode); ok {
+		return dependency.NewHost(aggregated.cluster)
+	}
+	return dependency.Host{}
 }
 
 // runningHandlers counts the handlers that may use the dependencies. Draining connections does not wait for all of them: a handler

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
+	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
 )
 
 // Server is an API server that is ready to Run.
@@ -46,6 +47,9 @@ func New(ctx context.Context, c CompletedConfig) (*Server, error) {
 		s.groupVersions = append(s.groupVersions, customresources.GroupVersion)
 	}
 	if err := c.installAPIs(generic); err != nil {
+		return nil, errors.Join(err, s.Close(ctx))
+	}
+	if err := readiness.Install(generic, c.Generic.ReadyzChecks, c.dependencies); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}
 	if err := c.importCRDs(ctx); err != nil {

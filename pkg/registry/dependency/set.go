@@ -24,6 +24,7 @@ type Set struct {
 	// invalid holds the errors of Provide.
 	invalid  []error
 	cleanups []func() error
+	checks   []ReadyCheck
 }
 
 // Provide adds a value under the type T. To provide an interface, name it: Provide[Store](s, db). The server does not start

@@ -111,15 +111,23 @@ func (o *Options) runSetup() error {
 	return errors.Join(errs...)
 }
 
-// OpenDependencies calls the function that Extension.Setup returned. server.NewConfig calls it, and the server closes the result.
-// On error, it closes what was opened.
+// OpenDependencies is OpenDependenciesWithHost without a host cluster.
 func (c CompletedOptions) OpenDependencies(ctx context.Context) (*dependency.Set, error) {
+	return c.OpenDependenciesWithHost(ctx, dependency.Host{})
+}
+
+// OpenDependenciesWithHost calls the function that Extension.Setup returned, with a Set that has host. server.NewConfig calls it,
+// and the server closes the result. On error, it closes what was opened.
+func (c CompletedOptions) OpenDependenciesWithHost(ctx context.Context, host dependency.Host) (*dependency.Set, error) {
 	deps := &dependency.Set{}
-	if c.setup == nil || c.setup.open == nil {
+	dependency.Provide(deps, host)
+	if c.setup == nil {
 		return deps, nil
 	}
-	if err := errors.Join(c.setup.open(ctx, deps), deps.Err()); err != nil {
-		return nil, errors.Join(fmt.Errorf("opening dependencies: %w", err), deps.Close())
+	if c.setup.open != nil {
+		if err := errors.Join(c.setup.open(ctx, deps), deps.Err()); err != nil {
+			return nil, errors.Join(fmt.Errorf("opening dependencies: %w", err), deps.Close())
+		}
 	}
 	c.setup.opened.Store(deps)
 	return deps, nil

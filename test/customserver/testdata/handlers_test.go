@@ -19,10 +19,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
-	"github.com/pinnace-io/pinnace/internal/testing/kube"
-	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/envtest"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,6 +27,10 @@ import (
 	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
 	metersv1 "github.com/pinnace-io/pinnace/test/toys/pkg/apis/meters/v1"
 	v1 "github.com/pinnace-io/pinnace/test/toys/pkg/apis/toys/v1"
 	"github.com/pinnace-io/pinnace/test/toys/pkg/apis/toys/v1alpha1"
@@ -97,6 +97,7 @@ func testServer(t *testing.T, env *envtest.Environment, startControllers func())
 			return guard{admission.NewHandler(admission.Create, admission.Connect)}, nil
 		},
 	}}}
+	testHost := receiveHost(env)
 	config, err := env.Start(t.Context())
 	require.NoError(t, err)
 	defer env.Stop(t.Context())
@@ -113,6 +114,7 @@ func testServer(t *testing.T, env *envtest.Environment, startControllers func())
 	t.Run("kubectl", s.testKubectl)
 	t.Run("controllers", s.testControllers)
 	t.Run("own store", s.testOwnStore)
+	t.Run("host", testHost)
 	t.Run("proxy", s.testProxy)
 	t.Run("OpenAPI", s.testOpenAPI)
 	t.Run("authorization", s.testAuthorization)
