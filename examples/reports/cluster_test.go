@@ -47,7 +47,7 @@ func TestTwoReplicasBehindKubeAPIServer(t *testing.T) {
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS must be set to a directory containing etcd, kube-apiserver and kubectl")
 	}
-	c := &cluster{databaseURL: startPostgres(t), config: startKubeAPIServer(t), cache: t.TempDir()}
+	c := &cluster{databaseURL: startPostgres(t).url, config: startKubeAPIServer(t), cache: t.TempDir()}
 
 	// The controller and kubectl watch the first replica, and all writes go to the second.
 	first := c.startReplica(t)
@@ -192,7 +192,7 @@ func (c *cluster) startReplica(t *testing.T) *envtest.Environment {
 	const rules = "apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules: [{level: Metadata}]"
 	noError(t, os.WriteFile(policy, []byte(rules), 0o600))
 	replica := &envtest.Environment{Cluster: c.config, DataDir: dir, Extension: serverOptions(), Args: []string{
-		"--database-url=" + c.databaseURL,
+		"--database-url=" + c.databaseURL, "--database-timeout=1m",
 		"--audit-policy-file=" + policy, "--audit-log-path=" + filepath.Join(dir, "audit.log"), "--audit-log-mode=blocking",
 	}}
 	_, err := replica.Start(t.Context())
@@ -263,7 +263,7 @@ func startKubeAPIServer(t *testing.T) *rest.Config {
 	return admin
 }
 
-func checkEqual[T any](t *testing.T, what string, want, got T) {
+func checkEqual[T any](t testing.TB, what string, want, got T) {
 	t.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("%s (-want +got):\n%s", what, diff)

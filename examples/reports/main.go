@@ -8,11 +8,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"time"
 
+	"example.com/reports/pkg/postgres"
 	"example.com/reports/pkg/registry"
-	"example.com/reports/pkg/registry/reports/report"
 	"github.com/spf13/pflag"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
@@ -36,14 +38,21 @@ func serverOptions() app.Options {
 }
 
 func setup(flags *pflag.FlagSet) app.OpenFunc {
-	url := flags.String("database-url", "", "URL of PostgreSQL. The PG* environment variables supply what it omits.")
-	history := flags.Uint32("database-history", 1000, "Number of changes to keep for watches and paged lists.")
+	var config postgres.Config
+	flags.StringVar(&config.URL, "database-url", "", "URL of PostgreSQL. The PG* environment variables supply what it omits.")
+	flags.Uint32Var(&config.History, "database-history", 1000, "Number of changes to keep for watches and paged lists.")
+	flags.DurationVar(&config.Timeout, "database-timeout", 5*time.Second,
+		"How long a replica that has stopped responding keeps the write lock. A write waits twice as long for it.")
 	return func(ctx context.Context, dependencies *dependency.Set) error {
-		db, err := report.Open(ctx, *url, *history)
+		if config.Timeout < time.Millisecond || config.Timeout > time.Hour {
+			return errors.New("--database-timeout must be between 1ms and 1h")
+		}
+		db, err := postgres.Open(ctx, config)
 		if err != nil {
 			return fmt.Errorf("--database-url: %w", err)
 		}
 		dependencies.OnShutdown(db.Close)
+		dependencies.AddReadyCheck("database", db.Ping)
 		dependency.Provide(dependencies, db)
 		return nil
 	}

@@ -6,8 +6,10 @@ package main
 import (
 	"errors"
 	"testing"
+	"time"
 
 	reportsv1 "example.com/reports/pkg/apis/reports/v1"
+	"example.com/reports/pkg/postgres"
 	"example.com/reports/pkg/registry/reports/report"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -17,12 +19,13 @@ import (
 
 func TestStore(t *testing.T) {
 	t.Parallel()
-	url := startPostgres(t)
-	for _, history := range []uint32{1000, 10} { // with 10, watches expire
-		db, err := report.Open(t.Context(), url, history)
+	url := startPostgres(t).url
+	for _, history := range []uint32{10_000, 10} { // with 10, watches expire
+		db, err := postgres.Open(t.Context(), postgres.Config{URL: url, History: history, Timeout: time.Minute})
 		noError(t, err)
 		defer db.Close()
-		h := report.NewHandlers(db)
+		h, err := report.NewHandlers(db)
+		noError(t, err)
 		store := handlers.Store[reportsv1.Report]{
 			List: h.List, Get: h.Get, Create: h.Create, Update: h.Update, Delete: h.Delete, Revision: h.Revision, Watch: h.Watch,
 		}
