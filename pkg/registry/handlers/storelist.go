@@ -128,7 +128,8 @@ func (l *storeList[Item, T]) readPage(ctx context.Context) (last Key, _ error) {
 		if selected || !l.hasView { // a token must not name a hidden object
 			last = keyOf(obj)
 		}
-		if last != (Key{}) && (l.bytes >= budget || scanned >= scannedPages*budget) {
+		scannedEnough := scanned >= scannedPages*budget && !l.hasView // a short page must not reveal hidden objects
+		if l.bytes >= budget || scannedEnough {
 			return last, nil
 		}
 	}

@@ -23,6 +23,8 @@ type Nested[A, B any] struct{ *NoGuests[B]; *Nested[A, B] }
 type Alias[T any] = Nested[int, T]
 type Viewer[P any] interface{ error; View(context.Context, user.Info, P) P }
 type Getter[T any] interface{ Viewer[*T]; Get(_ context.Context, namespace, name string) (*T, error) }
+type Widget struct{}
+type Repository interface{ Update(context.Context, *Widget) error }
 type Spinner[T, R any] struct{}
 func (Spinner[T, R]) SpinUp(context.Context, *T, *R) (*T, error)
 type Client[T any] interface {
@@ -57,6 +59,7 @@ func TestPromotedMethodsAreWired(t *testing.T) {
 		{"shared.Nested[int, v1.Widget]", "", "View"},
 		{"struct{ shared.Spinner[v1.Widget, v1.Spin] }", spinAction, "SpinUp"},
 		{"struct{ " + memory + "; shared.Getter[v1.Widget] }", computed, "List Get Create Update Delete Revision Watch View"},
+		{"struct{ shared.Repository }\n" + listMethod, computed, "List"},
 		{"struct{ shared.Client[v1.Widget] }\n" + listMethod, computed, "List"},
 	} {
 		output, err := run(t, withHandlersType(c.definition, c.marker), "pkg/apis/toys")
@@ -86,6 +89,16 @@ func TestPromotedMethodsAreNeverIgnored(t *testing.T) {
 		if _, err := run(t, withHandlersType(definition), "pkg/apis/toys"); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %q", definition, err, want)
 		}
+	}
+}
+
+func TestViewBehindABuildConstraint(t *testing.T) {
+	t.Parallel()
+	files := withHandlersType("struct{ shared.Policy[v1.Widget] }")
+	files["pkg/go-shared/dev.go"] = "//go:build dev\n\npackage shared\ntype Policy[T any] struct{}"
+	files["pkg/go-shared/prod.go"] = "//go:build !dev\n\npackage shared\ntype Policy[T any] struct{ NoGuests[T] }"
+	if _, err := run(t, files, "pkg/apis/toys"); !strings.Contains(fmt.Sprint(err), "Policy is declared with different methods") {
+		t.Errorf("got %v, want an error about both declarations", err)
 	}
 }
 

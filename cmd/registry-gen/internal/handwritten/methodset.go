@@ -4,6 +4,7 @@
 package handwritten
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -39,7 +40,7 @@ func handlerMethods(tree *source.Tree, dir string, r declaration.Resource, probl
 func meantForServer(f source.Func, r declaration.Resource) bool {
 	switch f.Name {
 	case "View":
-		return mentions(f.Params, "Info") || mentions(f.Params, r.Kind)
+		return mentions(f.Params, ".Info") || mentions(f.Params, "."+r.Kind)
 	case "List":
 		return len(f.Params) > 1 && f.Params[1].Type == queryType
 	case "Watch":
@@ -47,16 +48,22 @@ func meantForServer(f source.Func, r declaration.Resource) bool {
 	case "Revision":
 		return r.Has("watch") && r.Computed
 	case "Get":
-		return r.Computed && len(f.Params) == 3 && f.Params[2].Type == "string" && mentions(f.Results, r.Kind)
+		return r.Computed && len(f.Params) == 3 && f.Params[2].Type == "string" && mentionsKind(f.Results, r)
 	case "Create", "Update", "Delete":
-		return r.Computed && len(f.Params) == 2 && mentions(f.Params, r.Kind)
+		return r.Computed && len(f.Params) == 2 && mentionsKind(f.Params, r)
 	}
 	return slices.ContainsFunc(r.Handlers, func(h declaration.Handler) bool { return strings.EqualFold(h.Name, f.Name) })
 }
 
-// mentions reports whether a parameter has a type of the given name, in any package.
-func mentions(params []source.Param, typeName string) bool {
-	matches := func(name string) bool { return strings.HasSuffix(name, "."+typeName) }
+// mentionsKind reports whether a parameter has the resource's type, in any API version.
+func mentionsKind(params []source.Param, r declaration.Resource) bool {
+	packages := slices.AppendSeq([]string{r.TypePackage}, maps.Values(r.Packages))
+	return slices.ContainsFunc(packages, func(pkg string) bool { return mentions(params, pkg+"."+r.Kind) })
+}
+
+// mentions reports whether the type of a parameter ends in suffix.
+func mentions(params []source.Param, suffix string) bool {
+	matches := func(name string) bool { return strings.HasSuffix(name, suffix) }
 	return slices.ContainsFunc(params, func(p source.Param) bool {
 		return matches(p.Type) || matches(p.Source) || slices.ContainsFunc(p.Aliases, matches)
 	})

@@ -32,7 +32,7 @@ const (
 func (c checker) reportHubStore(group *declaration.Group, r declaration.Resource) {
 	m := r.ComputedMarker
 	c.problems.Add(m.Pos, m.String(), "the store uses %[1]s of %[2]s, but the storage version is %[3]s, so stored objects would lose fields; "+
-		"use the type of %[3]s in its methods, or add +pinnace:storedAs=%[2]s if it already holds objects of %[2]s. See %[4]s",
+		"if a server has already stored objects with these methods, add +pinnace:storedAs=%[2]s; if %[2]s is new, use the type of %[3]s. See %[4]s",
 		r.Kind, group.HubOf(r), group.StoreVersion(r), storeGuide)
 }
 
@@ -51,7 +51,7 @@ func (c checker) checkStoreVersion(tree *source.Tree, group *declaration.Group, 
 		return
 	}
 	before, after := path.Base(generatedStorePackage(tree, c.pkg.Dir)), path.Base(group.StorePackage(r))
-	if m := r.ComputedMarker; r.Writable() && source.IsVersion(before) && source.IsVersion(after) && before != after {
+	if m := r.ComputedMarker; r.OwnStore() && source.IsVersion(before) && source.IsVersion(after) && before != after {
 		c.problems.Add(m.Pos, m.String(), "the store of %[1]s would change from %[2]s to %[3]s, so stored objects could lose fields; add "+
 			"+pinnace:storedAs=%[2]s to keep its version, or +pinnace:storedAs=%[3]s once it reads both, as with handlers.Codec. See %[4]s",
 			r.Kind, before, after, storeGuide)
@@ -60,7 +60,7 @@ func (c checker) checkStoreVersion(tree *source.Tree, group *declaration.Group, 
 
 // WarnOfStoreVersion covers what checkStoreVersion cannot see in a module that does not keep its generated code.
 func WarnOfStoreVersion(tree *source.Tree, dir string, group *declaration.Group, r declaration.Resource, warnings *problem.List) {
-	if !r.Computed || !r.Writable() || r.StoredAs != "" || generatedStorePackage(tree, dir) != "" {
+	if !r.OwnStore() || r.StoredAs != "" || generatedStorePackage(tree, dir) != "" {
 		return
 	}
 	m, stored := r.ComputedMarker, group.StoreVersion(r)

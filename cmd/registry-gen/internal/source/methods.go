@@ -5,7 +5,9 @@ package source
 
 import (
 	"errors"
+	"fmt"
 	"go/ast"
+	"go/types"
 	"maps"
 	"slices"
 )
@@ -91,11 +93,41 @@ func (m *members) addType(use typeUse, own map[string]Func, declared bool) error
 	if t == nil || m.skip[t.spec] {
 		return err
 	}
+	if err := t.checkVariants(); err != nil {
+		return err
+	}
 	if declared {
 		m.visited[t.spec] = true
 		t.addDeclared(own)
 	}
 	return m.addType(typeUse{t.scope, t.spec.Type}, own, declared && t.spec.Assign.IsValid())
+}
+
+// checkVariants fails if build constraints select what t embeds, because one generated file must suit every build.
+func (t *namedType) checkVariants() error {
+	for _, file := range t.pkg.Files {
+		for other := range Types(file) {
+			if other.Name.Name == t.spec.Name.Name && !slices.Equal(methodSources(other), methodSources(t.spec)) {
+				return fmt.Errorf("%s is declared with different methods at %s and %s; use a named field instead of embedding it",
+					other.Name.Name, t.pkg.Position(t.spec.Pos()), t.pkg.Position(other.Pos()))
+			}
+		}
+	}
+	return nil
+}
+
+// methodSources returns the types from which a declaration takes methods.
+func methodSources(spec *ast.TypeSpec) (sources []string) {
+	structType, isStruct := spec.Type.(*ast.StructType)
+	if !isStruct {
+		return []string{types.ExprString(spec.Type)}
+	}
+	for _, field := range structType.Fields.List {
+		if len(field.Names) == 0 {
+			sources = append(sources, types.ExprString(field.Type))
+		}
+	}
+	return sources
 }
 
 func (m *members) addFields(s scope, structType *ast.StructType) {

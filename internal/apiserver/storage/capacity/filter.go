@@ -47,9 +47,9 @@ func shareOf(bytes int64) int64 { return max(bytes/max(gctuner.Limit()/whole, 1)
 
 // account tracks the memory that one user's requests and watches use.
 type account struct {
-	requests        *semaphore.Weighted
-	queued, watches *semaphore.Weighted
-	openWatches     atomic.Int64
+	requests, storeReads *semaphore.Weighted
+	queued, watches      *semaphore.Weighted
+	openWatches          atomic.Int64
 	// references counts the requests that use this account. It is guarded by accounts.mu.
 	references int
 }
@@ -66,7 +66,7 @@ func (a *accounts) open(user string) *account {
 	found := a.byUser[user]
 	if found == nil {
 		found = &account{
-			requests: semaphore.NewWeighted(userRequestsShare), queued: semaphore.NewWeighted(userQueueShare), watches: semaphore.NewWeighted(userWatchesShare),
+			requests: semaphore.NewWeighted(userRequestsShare), storeReads: semaphore.NewWeighted(userRequestsShare), queued: semaphore.NewWeighted(userQueueShare), watches: semaphore.NewWeighted(userWatchesShare),
 		}
 		a.byUser[user] = found
 	}
@@ -164,25 +164,29 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 		}
 		defer user.queued.Release(buffered)
 	}
-	return g.acquire(r.Context(), user, copies*size)
+	if r.Method == http.MethodGet && g.storeObjectBytes(info) > 0 {
+		return acquire(r.Context(), copies*size, user.storeReads, g.storeReads)
+	}
+	return acquire(r.Context(), copies*size, user.requests, g.requests)
 }
 
-// acquire waits until it can reserve size bytes from the memory budget for in-flight requests.
-func (g *Guard) acquire(ctx context.Context, user *account, size int64) (release func(), _ error) {
+// acquire waits until it can reserve size bytes from each of the memory budgets.
+func acquire(ctx context.Context, size int64, budgets ...*semaphore.Weighted) (release func(), _ error) {
 	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()
 	share := min(shareOf(size), userRequestsShare)
-	if user.requests.Acquire(ctx, share) != nil {
-		return nil, tooManyRequests()
+	releaseFrom := func(acquired []*semaphore.Weighted) {
+		for _, budget := range acquired {
+			budget.Release(share)
+		}
 	}
-	if g.requests.Acquire(ctx, share) != nil {
-		user.requests.Release(share)
-		return nil, tooManyRequests()
+	for i, budget := range budgets {
+		if err := budget.Acquire(ctx, share); err != nil {
+			releaseFrom(budgets[:i])
+			return nil, tooManyRequests()
+		}
 	}
-	return func() {
-		g.requests.Release(share)
-		user.requests.Release(share)
-	}, nil
+	return func() { releaseFrom(budgets) }, nil
 }
 
 func tooManyRequests() error {

@@ -61,11 +61,5 @@ func (g *Guard) admitOwnRequest(ctx context.Context, info *request.RequestInfo) 
 	if info.Verb != "delete" || g.storeObjectBytes(info) <= smallBytes {
 		return func() {}, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
-	defer cancel()
-	share := min(shareOf(readCopies*g.storeObjectBytes(info)), userRequestsShare)
-	if g.ownDeletes.Acquire(ctx, share) != nil {
-		return nil, tooManyRequests()
-	}
-	return func() { g.ownDeletes.Release(share) }, nil
+	return acquire(ctx, readCopies*g.storeObjectBytes(info), g.ownDeletes)
 }

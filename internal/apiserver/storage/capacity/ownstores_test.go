@@ -4,6 +4,7 @@
 package capacity
 
 import (
+	"net/http"
 	"testing"
 	"testing/synctest"
 
@@ -51,5 +52,17 @@ func TestServerDeletesFewLargeObjectsAtOnce(t *testing.T) {
 		release()
 		_, err = admit("delete")
 		require.NoError(t, err)
+	})
+}
+
+func TestReadsPassBlockedWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := &Guard{memory: &meter{}, requests: semaphore.NewWeighted(requestsShare), storeReads: semaphore.NewWeighted(requestsShare)}
+		g.ObserveStore(schema.GroupResource{Resource: "reports"}, gctuner.Limit()/40)
+		user := (&accounts{byUser: map[string]*account{}}).open("ada")
+		for _, method := range []string{http.MethodPatch, http.MethodGet} {
+			_, err := g.admitRequest(&http.Request{Method: method}, &request.RequestInfo{Resource: "reports"}, user)
+			require.NoError(t, err)
+		}
 	})
 }

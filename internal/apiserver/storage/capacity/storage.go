@@ -64,6 +64,8 @@ type Guard struct {
 	// storeSizes is like largestSizes for the stores of authors. ownDeletes is the budget of the server's deletions there.
 	storeSizes sync.Map
 	ownDeletes *semaphore.Weighted
+	// storeReads is apart from requests, so that reads go on while writes wait for a lock in the store.
+	storeReads *semaphore.Weighted
 }
 
 // New returns a guard.
@@ -77,6 +79,7 @@ func New(config Config) *Guard {
 		g.memory = &meter{source: &g.heap, retryPeriod: readPeriod / 4}
 		g.trimsHistory = mayTrimHistory()
 		g.ownDeletes = semaphore.NewWeighted(userRequestsShare)
+		g.storeReads = semaphore.NewWeighted(requestsShare)
 		g.requests, g.accounts.byUser = semaphore.NewWeighted(requestsShare), map[string]*account{}
 	}
 	return g

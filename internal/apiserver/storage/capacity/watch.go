@@ -84,7 +84,7 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 	if !s.cached {
 		initial = gctuner.Limit()/pageShare + uncachedCopies*largest
 	}
-	release, err := s.guard.acquire(ctx, state.account, initial)
+	release, err := acquire(ctx, initial, state.account.requests, s.guard.requests)
 	if err != nil {
 		return nil, err
 	}

@@ -18,10 +18,27 @@ import (
 )
 
 // filled returns a copy of sample in which all fields outside the metadata have values that derive from n.
-func filled[T runtime.Object](sample T, n int) T {
+// With an index, only that field has.
+func filled[T runtime.Object](sample T, n int, index ...int) T {
 	obj := sample.DeepCopyObject().(T)
-	fill(reflect.ValueOf(obj).Elem(), n, nil)
+	fill(reflect.ValueOf(obj).Elem().FieldByIndex(index), n, nil)
 	return obj
+}
+
+// fieldIndexes returns the fields of an object's spec and status, and its other fields outside the metadata.
+func fieldIndexes(object reflect.Type) (indexes [][]int) {
+	for field := range object.Fields() {
+		isSection := field.Name == "Spec" || field.Name == "Status"
+		switch {
+		case isSection && field.Type.Kind() == reflect.Struct:
+			for inner := range field.Type.Fields() {
+				indexes = append(indexes, slices.Concat(field.Index, inner.Index))
+			}
+		case field.Name != "TypeMeta" && field.Name != "ObjectMeta":
+			indexes = append(indexes, field.Index)
+		}
+	}
+	return indexes
 }
 
 // fill leaves out the types with an encoding of their own that it does not know. parents ends a recursive type.
@@ -36,6 +53,8 @@ func fill(v reflect.Value, n int, parents []reflect.Type) {
 		value.Duration = time.Duration(n) * time.Second
 	case *resource.Quantity:
 		*value = *resource.NewQuantity(int64(n), resource.DecimalSI)
+	case *runtime.RawExtension:
+		*value = runtime.RawExtension{Raw: []byte(`{"value":` + strconv.Itoa(n) + "}")}
 	case *intstr.IntOrString:
 		*value = intstr.FromInt(n)
 	case *metav1.TypeMeta, *metav1.ObjectMeta, json.Marshaler, encoding.TextMarshaler:

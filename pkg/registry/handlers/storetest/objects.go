@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"time"
@@ -34,10 +35,24 @@ func (c checker[Item, T]) checkObjects(ctx context.Context) error {
 		return err
 	}
 	err := c.checkLife(ctx, filled(c.sample, 1), filled(c.sample, 2), c.sample)
-	if err == nil || errors.Is(err, errRejected) {
-		return nil
+	if errors.Is(err, errRejected) {
+		err = c.checkEachField(ctx)
 	}
-	return fmt.Errorf("with made-up values, which CheckWith avoids: %w", err)
+	if err != nil {
+		return fmt.Errorf("with made-up values, which CheckWith avoids: %w", err)
+	}
+	return nil
+}
+
+// checkEachField keeps a store's constraint on one field from excusing the others.
+func (c checker[Item, T]) checkEachField(ctx context.Context) error {
+	for _, index := range fieldIndexes(reflect.TypeFor[Item]()) {
+		err := c.checkLife(ctx, filled(c.sample, 1, index...), filled(c.sample, 2, index...), c.sample)
+		if err != nil && !errors.Is(err, errRejected) {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkLife takes one object through every kind of write. It gets the spec and status of each of the contents in turn.

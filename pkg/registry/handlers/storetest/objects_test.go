@@ -5,6 +5,7 @@ package storetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -35,6 +36,22 @@ func TestMadeUpValuesReachNestedFields(t *testing.T) {
 	}
 	if err := Check(t.Context(), s, &appsv1.DaemonSet{}); !strings.Contains(fmt.Sprint(err), "lastTransitionTime") {
 		t.Errorf("got %v, want the dropped condition", err)
+	}
+}
+
+func TestConstraintExcusesOnlyItsField(t *testing.T) {
+	s := new(memstore.Memory[object, *object]).Store()
+	create := s.Create
+	s.Create = func(ctx context.Context, obj *object) (*object, error) {
+		if obj.Immutable != nil {
+			return nil, errors.New("violates a constraint")
+		}
+		return create(ctx, obj)
+	}
+	require.NoError(t, Check(t.Context(), s, &object{}))
+	editUpdate(func(obj, old *object) { obj.Data = old.Data })(&s, s)
+	if err := Check(t.Context(), s, &object{}); !strings.Contains(fmt.Sprint(err), "value2") {
+		t.Errorf("got %v, want the data that was not updated", err)
 	}
 }
 
