@@ -89,7 +89,7 @@ func (c checker[Item, T]) checkWatchEnds(ctx context.Context) error {
 	defer cancel()
 	for _, f := range c.follow(ctx, c.object("a", "red"), int64(revision)) {
 		select {
-		case <-f.ended:
+		case <-f.ended: //nolint:errcheck // a canceled watch may return any error
 		case <-time.After(patience):
 			return fmt.Errorf("%s must return when its context is done", f.name)
 		}
