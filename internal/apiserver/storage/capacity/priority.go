@@ -104,5 +104,5 @@ func deletesDefinition(ctx context.Context, obj runtime.Object) bool {
 // onlyDeactivates allows some growth for the entry in managedFields. An account can be deactivated only once.
 func onlyDeactivates(account, old *pkiv1alpha1.ACMEAccount) bool {
 	const maxGrowth = 4 << 10
-	return account.Spec.Deactivated && !old.Spec.Deactivated && heapSize(account) <= heapSize(old)+maxGrowth
+	return account.Spec.Deactivated && !old.Spec.Deactivated && heapsize.Of(account) <= heapsize.Of(old)+maxGrowth
 }
