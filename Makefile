@@ -111,8 +111,9 @@ test-custom-server: kube-binaries ## Generate a server, test its handlers, and m
 
 # Two specs of controller-runtime expect an informer not to have synced right after its start. -cpu=1 ensures that, however fast the server is.
 .PHONY: test-envtest
-test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites on "pinnace setup-envtest"
-	assets=$$(bin/pinnace setup-envtest --bin-dir=bin/envtest --kubectl-path=bin/kube/kubectl) && KUBEBUILDER_ASSETS=$$assets \
+test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites through "pinnace envtest"
+	go build -ldflags='-s -w' -o bin/sample-apiserver k8s.io/sample-apiserver
+	bin/pinnace envtest --kubectl-path=bin/kube/kubectl -- \
 	  go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
 	    sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,webhook,envtest,metrics/filters}
 
@@ -206,7 +207,7 @@ bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace,
 	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-envtest
-bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (6 minutes)
+bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (12 minutes)
 	go -C hack/bench build -ldflags='-s -w' -o ../../bin/envtestsuite ./envtestsuite
 	bin/bench envtest --write=docs/reference/performance.md $(BENCH_FLAGS)
 

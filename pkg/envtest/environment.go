@@ -60,8 +60,8 @@ type Environment struct {
 	// removes. A directory set by the caller is kept.
 	DataDir string
 	// Args are additional flags for "pinnace standalone", or for "pinnace aggregated" if Cluster is set. Use DataDir
-	// instead of --data-dir. Feature gates, --allow-privileged and the default tolerations are process-wide: unless Program
-	// is set, they also apply to servers started later.
+	// instead of --data-dir. Feature gates, --emulated-version, --allow-privileged and the default tolerations are process-wide:
+	// unless Program is set, they also apply to servers started later.
 	Args []string
 	// Options is called, if set, to modify the options after Args is parsed. It cannot be used with Program.
 	Options func(*options.Options)
@@ -261,6 +261,8 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 	if err := o.Extend(e.Extension); err != nil {
 		return nil, nil, fmt.Errorf("invalid Extension: %w", err)
 	}
+	// Tests of controllers skip fsync, as in controller-runtime. The zero value stays the production server.
+	o.Test.Etcd.NoFsync = e.temporary && (e.Kinds != nil || e.installs())
 	if e.Kinds != nil {
 		if e.Program != "" || e.Cluster != nil {
 			return nil, nil, errors.New("cannot use Kinds with Cluster or Program")

@@ -4,6 +4,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,10 @@ import (
 	"go.etcd.io/etcd/api/v3/version"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/keepalive"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3"
@@ -26,6 +30,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/internal/etcd/inprocess"
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
@@ -87,6 +92,9 @@ type EmbeddedConfig struct {
 	// Exit terminates the process after a fatal etcd error and must not return. The default flushes klog and calls
 	// os.Exit.
 	Exit func(code int)
+
+	// Test is for use by Pinnace's test servers.
+	Test testsettings.Etcd
 
 	// free returns the free space on a directory's file system. It defaults to datadir.FreeBytes.
 	free func(dir string) (uint64, error)
@@ -174,7 +182,7 @@ const (
 	slowWarning = time.Second
 )
 
-// embedConfig returns etcd's configuration: no listeners, and fsync enabled.
+// embedConfig returns etcd's configuration: no listeners, and fsync enabled except in test servers.
 func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 	cfg := embed.NewConfig()
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(logger)
@@ -194,6 +202,9 @@ func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 	cfg.WarningApplyDuration, cfg.WarningUnaryRequestDuration = slowWarning, slowWarning
 	cfg.DowngradeCheckTime = 0 // the downgrade check is not needed, because there are no other members
 	cfg.QuotaBackendBytes = c.QuotaBackendBytes
+	cfg.UnsafeNoFsync = c.Test.NoFsync
+	cfg.MaxRequestBytes = cmp.Or(c.Test.MaxRequestBytes, cfg.MaxRequestBytes)
+	cfg.MaxTxnOps = cmp.Or(c.Test.MaxTxnOps, cfg.MaxTxnOps)
 	return cfg
 }
 
@@ -205,6 +216,7 @@ type Embedded struct {
 	hook   *logging.FatalHook
 	etcd   *embed.Etcd
 	gate   *inprocess.Gate
+	api    *grpc.Server // nil except in test servers
 	// client is used for health checks and maintenance.
 	client    *clientv3.Client
 	compactor stoppableCompactor
@@ -293,6 +305,12 @@ func (e *Embedded) start(ctx context.Context) error {
 	}
 	e.background.Go(e.watchServer)
 	e.background.Go(e.runSpaceRecovery)
+	if listener := e.config.Test.Listener; listener != nil {
+		// Like etcd, tolerate the pings of Kubernetes' clients, which are more frequent than gRPC allows by default.
+		pings := keepalive.EnforcementPolicy{MinTime: embed.DefaultGRPCKeepAliveMinTime}
+		e.api = v3rpc.Server(e.etcd.Server, nil, nil, grpc.KeepaliveEnforcementPolicy(pings), grpc.WaitForHandlers(true))
+		e.background.Go(func() { _ = e.api.Serve(listener) }) // returns at shutdown
+	}
 	close(e.ready)
 	e.logger.V(readyVerbosity).Info("etcd is ready", "dataDir", e.config.DataDir, "version", version.Version, "took", time.Since(begin).Round(time.Millisecond))
 	return nil
@@ -433,6 +451,9 @@ func (e *Embedded) shutdown() {
 	defer close(e.closed)
 	if e.compactor != nil {
 		e.compactor.Stop() // must stop before its client is closed
+	}
+	if e.api != nil {
+		e.api.Stop()
 	}
 	e.gate.Close()
 	e.etcd.Close()

@@ -29,7 +29,9 @@ func (c *Config) newCustomKinds() (*customkinds.Catalog, error) {
 		Prefix:       c.options.Etcd.StorageConfig.Prefix,
 		Transformers: func() value.ResourceTransformers { return c.Generic.ResourceTransformers }, // set later, with the storage
 		Compiled: func(group string) bool {
-			return slices.ContainsFunc(compiled, func(served scheme.Served) bool { return served.As.Group == group })
+			// Like a compiled group, that of an extension API server is found through discovery.
+			return c.delegation.groups.IsProxied(group) ||
+				slices.ContainsFunc(compiled, func(served scheme.Served) bool { return served.As.Group == group })
 		},
 	}
 	if !c.options.CustomResources {

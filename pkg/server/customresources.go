@@ -16,6 +16,7 @@ import (
 	webhookinit "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
@@ -46,6 +47,7 @@ func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Han
 		Discovery:    c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
 		Compiled:     c.compiledGroups(),
 		TestKinds:    c.testKinds.OpenAPI,
+		Services:     c.serviceResolver(),
 		NotFound:     notFound,
 		Guard:        replacement.Guard{Latest: c.pki.Replacement},
 	})
@@ -100,7 +102,15 @@ func (c *Config) webhookInitializer() genericadmission.PluginInitializer {
 	if !c.options.CustomResources {
 		return genericadmission.PluginInitializers{}
 	}
-	return webhookinit.NewPluginInitializer(replacement.Guard{Latest: c.pki.Replacement}.WrapResolver, nil)
+	return webhookinit.NewPluginInitializer(replacement.Guard{Latest: c.pki.Replacement}.WrapResolver, c.serviceResolver())
+}
+
+// serviceResolver finds the Services of webhooks. Only a test server stores Services, so others use DNS.
+func (c *Config) serviceResolver() webhook.ServiceResolver {
+	if c.testKinds.Services != nil {
+		return c.testKinds.Services
+	}
+	return webhook.NewDefaultServiceResolver()
 }
 
 // reportUnservedObjects tells the user why stored custom resources seem to be gone, and that stored webhooks have no effect.

@@ -35,6 +35,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	if c.enrollment != nil {
 		handler = c.enrollment.Filter(handler, config.Serializer)
 	}
+	if c.testKinds.Filter != nil {
+		handler = c.testKinds.Filter(handler)
+	}
 	handler = flowcontrol.WithStalledListAbort(handler, config.FlowControl, serving.CloseConnection)
 	handler = flowcontrol.WithWatchSeatTimeout(handler)
 	handler = serving.WithConnectionLimit(handler, config.Serializer)

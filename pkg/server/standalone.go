@@ -151,6 +151,9 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 	if err != nil {
 		return fmt.Errorf("--requestheader-client-ca-file: %w", err)
 	}
+	if m.testKinds.SetClientCAs != nil {
+		m.testKinds.SetClientCAs(clientCAs)
+	}
 	handshakeCAs := slices.Clone(clientCAs)
 	if frontProxy != nil {
 		handshakeCAs = append(handshakeCAs, frontProxy.CAContentProvider)
@@ -191,7 +194,7 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 // applyAuthorization gives system:masters full access. Other users are authorized by RBAC and optional webhooks.
 func (m standaloneMode) applyAuthorization() error {
 	chain, err := authz.New(authz.Config{
-		RBAC:     rbac.New(m.Informers.Rbac().V1()),
+		RBAC:     m.orTestAuthorizer(rbac.New(m.Informers.Rbac().V1())),
 		File:     m.options.AuthorizationConfigFile,
 		ServerID: m.Generic.APIServerID,
 	})

@@ -63,6 +63,7 @@ func (c *Config) openEtcd(ctx context.Context) error {
 			DataDir:            filepath.Join(o.DataDir, etcdDir),
 			Prefix:             config.Prefix,
 			QuotaBackendBytes:  capacity.EmbeddedQuota(o.QuotaBytes),
+			Test:               o.Test.Etcd,
 			CompactionInterval: compaction,
 		})
 		if err != nil {

@@ -8,12 +8,15 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
 )
@@ -27,10 +30,13 @@ func (c *Config) applyTestKinds() (err error) {
 	server := testkinds.Server{
 		Generic: c.Generic, ClientConfig: c.controllerClientConfig(), Informers: c.Informers, DataDir: o.DataDir,
 		Audiences: o.Authentication.APIAudiences, DeletesNamespaces: o.RunsController(namespace.Name),
+		Discovery: c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
 	}
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {
-			server.OwnResources = append(server.OwnResources, group.As.WithResource(resource.Plural))
+			for _, gv := range group.GroupVersions() {
+				server.OwnResources = append(server.OwnResources, gv.WithResource(resource.Plural))
+			}
 		}
 	}
 	if c.testKinds, err = o.TestKinds().New(server); err != nil {
@@ -68,4 +74,15 @@ func (c *Config) addTestRoles(policy *rbac.Policy) {
 		replaced := func(own rbacv1.ClusterRoleBinding) bool { return own.Name == binding.Name }
 		policy.ClusterRoleBindings = append(slices.DeleteFunc(policy.ClusterRoleBindings, replaced), binding)
 	}
+}
+
+// orTestAuthorizer returns the authorizer that a test has chosen in place of the usual one, or that one.
+func (c *Config) orTestAuthorizer(usual authz.Decider) authz.Decider {
+	switch c.options.Test.Authorizer {
+	case testsettings.AlwaysAllow:
+		return authorizerfactory.NewAlwaysAllowAuthorizer()
+	case testsettings.AlwaysDeny:
+		return authorizerfactory.NewAlwaysDenyAuthorizer()
+	}
+	return usual
 }

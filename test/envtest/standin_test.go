@@ -116,6 +116,7 @@ func TestKubebuilderCommandLine(t *testing.T) {
 	t.Parallel()
 	g := NewWithT(t)
 	for version, warns := range map[string]bool{"1.37": false, "1.31.0": true} {
+		installed := binDir + "/envtest/k8s/" + version + "*-amd64/kube-apiserver"
 		var stderr strings.Builder
 		use := exec.Command(binDir+"/pinnace", "use", "--use-env", "--arch=amd64", version, "--bin-dir", binDir+"/envtest", "-p", "path")
 		use.Stderr = &stderr
@@ -123,6 +124,7 @@ func TestKubebuilderCommandLine(t *testing.T) {
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(strings.TrimSpace(string(dir)) + "/kube-apiserver").To(BeARegularFile())
 		g.Expect(binDir + "/envtest/k8s/pinnace/etcd").To(BeARegularFile())
+		g.Expect(filepath.Glob(installed)).NotTo(BeEmpty())
 		g.Expect(strings.Contains(stderr.String(), version+" was requested")).To(Equal(warns), stderr.String())
 	}
 }
@@ -136,9 +138,9 @@ func TestDeprecatedFlagTemplates(t *testing.T) {
 func TestUnsupportedFlags(t *testing.T) {
 	env, g := newEnvironment(t)
 	env.ControlPlane.APIServer.Configure().Set("oidc-client-id", "a").Append("enable-admission-plugins", "AlwaysDeny")
-	env.ControlPlane.Etcd.Configure().Set("max-request-bytes", "1")
+	env.ControlPlane.Etcd.Configure().Set("auth-token", "simple")
 	_, err := env.Start()
-	g.Expect(err).To(MatchError(And(ContainSubstring("--oidc-client-id"), ContainSubstring("AlwaysDeny"), ContainSubstring("--max-request-bytes"))))
+	g.Expect(err).To(MatchError(And(ContainSubstring("--oidc-client-id"), ContainSubstring("AlwaysDeny"), ContainSubstring("--auth-token"))))
 }
 
 func TestUnsupportedFlagWithOnlyWebhooks(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,12 +32,12 @@ func newSetupEnvtest(o Options) *cobra.Command {
 		Long: `Print a directory for KUBEBUILDER_ASSETS, and create it if necessary. With it,
 controller-runtime's envtest starts Pinnace instead of etcd and kube-apiserver.
 
+Unlike with "pinnace envtest", the controllers run by default.
 Flags after -- are those of "pinnace standalone" and of kube-apiserver.`,
 		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test ./...
 
   # Without garbage collection and namespace deletion, like kube-apiserver alone
   KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers=)" go test ./...`,
-		SuggestFor: []string{"envtest"},
 	})
 	command.AddCommand(newUseEnvtest(o, false))
 	return command
@@ -58,37 +59,63 @@ setup-envtest. Pinnace has one Kubernetes version, and warns if VERSION is anoth
 	flags.BoolP("installed-only", "i", false, ignored)
 	flags.Bool("use-env", false, ignored)
 	flags.Bool("force", false, ignored)
-	for _, name := range []string{"arch", "os", "index"} {
-		flags.String(name, "", ignored)
+	flags.String("index", "", ignored)
+	for _, name := range []string{"arch", "os"} {
+		flags.String(name, "", "Only changes the name of the directory k8s/VERSION-OS-ARCH in --bin-dir.")
 	}
 	return command
 }
 
+// addStandInFlags defines the flags that the envtest and setup-envtest commands share.
+func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
+	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in PATH.")
+	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to pinnace/kubeconfigs in the user's cache directory.")
+	if o.Name == "" || o.TestKinds != nil {
+		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
+		flags.String("emulated-version", "", emulatedVersionUsage)
+	}
+}
+
+const emulatedVersionUsage = "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35."
+
+// changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
+func changedServerFlags(cmd *cobra.Command) (flags []string) {
+	for _, name := range []string{"controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir"} {
+		if cmd.Flags().Changed(name) {
+			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
+		}
+	}
+	return flags
+}
+
 func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
-	assets := standin.Assets{ForKubebuilder: command.Name() == "use"}
+	assets := standin.Assets{Kept: func(dir string) {
+		command.PrintErrf("warning: %s holds other programs, which were kept; a suite that looks there will run those\n", dir)
+	}}
 	var format string
 	flags := command.Flags()
 	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to pinnace in the user's cache directory.")
-	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in PATH.")
-	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", or "env" for a shell command that exports it.`)
+	addStandInFlags(o, flags, &assets)
+	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", "env" for a shell command that exports it, or "overview".`)
 	flags.String("controllers", "*", `Controllers to run, as for "pinnace standalone". An empty value runs none.`)
-	if o.Name == "" || o.TestKinds != nil {
-		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
-	}
 	command.Args = cobra.ArbitraryArgs
 	command.RunE = func(cmd *cobra.Command, args []string) error {
 		serverFlags, err := envtestServerFlags(cmd, args)
 		if err == nil {
 			assets.ServerFlags, err = checkServerFlags(o, serverFlags)
 		}
-		if format != "path" && format != "env" {
-			err = errors.Join(err, fmt.Errorf("--print must be path or env, not %q", format))
+		if format != "path" && format != "env" && format != "overview" {
+			err = errors.Join(err, fmt.Errorf("--print must be path, env or overview, not %q", format))
 		}
 		if err != nil {
 			return usageError{err}
 		}
 		if err := completeAssets(&assets, cmp.Or(o.Name, "pinnace")); err != nil {
 			return err
+		}
+		release, system, arch := requestedRelease(cmd, args)
+		if cmd.Name() == "use" {
+			assets.Copies = []string{"pinnace", filepath.Base(release + "-" + system + "-" + arch)}
 		}
 		result, err := assets.Write()
 		if err != nil {
@@ -97,13 +124,27 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 		if assets.Kubectl == "" {
 			cmd.PrintErrln("warning: kubectl is not in PATH; tests that run it will fail")
 		}
-		if format == "env" {
+		switch format {
+		case "env":
 			result = standin.ExportCommand(result)
+		case "overview":
+			result = fmt.Sprintf("Version: %s\nOS/Arch: %s/%s\nPath: %s", release, system, arch, result)
 		}
 		_, err = fmt.Fprintln(cmd.OutOrStdout(), result)
 		return err
 	}
 	return command
+}
+
+// requestedRelease returns the version and platform that controller-runtime's setup-envtest would install.
+func requestedRelease(cmd *cobra.Command, args []string) (release, system, arch string) {
+	var selector string
+	if len(args) > 0 && cmd.ArgsLenAtDash() != 0 {
+		selector = args[0]
+	}
+	system, _ = cmd.Flags().GetString("os") // only "use" has these flags
+	arch, _ = cmd.Flags().GetString("arch")
+	return standin.ConcreteVersion(selector, version.Get().Kubernetes), cmp.Or(system, runtime.GOOS), cmp.Or(arch, runtime.GOARCH)
 }
 
 // envtestServerFlags checks the positional arguments, and returns the flags for the server.
@@ -115,7 +156,7 @@ func envtestServerFlags(cmd *cobra.Command, args []string) (flags []string, _ er
 		actual := version.Get().Kubernetes
 		if matches, err := standin.MatchesVersion(args[0], actual); err != nil {
 			return nil, err
-		} else if !matches {
+		} else if !matches && !cmd.Flags().Changed("emulated-version") {
 			cmd.PrintErrf("warning: Kubernetes %s was requested, but the tests will run on the API of %s\n", args[0], actual)
 		}
 		args = args[1:]
@@ -123,12 +164,7 @@ func envtestServerFlags(cmd *cobra.Command, args []string) (flags []string, _ er
 	if len(args) > 0 {
 		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
 	}
-	for _, name := range []string{"controllers", "simulated-nodes"} {
-		if cmd.Flags().Changed(name) {
-			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
-		}
-	}
-	return flags, nil
+	return append(flags, changedServerFlags(cmd)...), nil
 }
 
 // checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs
@@ -166,7 +202,7 @@ func checkServerFlags(o Options, args []string) (checked []string, err error) {
 	return checked, errors.Join(err, server.Check())
 }
 
-func completeAssets(assets *standin.Assets, name string) (err error) {
+func completeAssets(assets *standin.Assets, name string) error {
 	if assets.BaseDir == "" {
 		cache, err := os.UserCacheDir()
 		if err != nil {
@@ -174,6 +210,10 @@ func completeAssets(assets *standin.Assets, name string) (err error) {
 		}
 		assets.BaseDir = filepath.Join(cache, name)
 	}
+	return findPrograms(assets)
+}
+
+func findPrograms(assets *standin.Assets) (err error) {
 	if assets.Executable, err = os.Executable(); err != nil {
 		return err
 	}
@@ -199,7 +239,7 @@ exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
 		Example:            `  "$(pinnace setup-envtest)/kube-apiserver" --version`,
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) < 2 || (args[0] != standin.RoleEtcd && args[0] != standin.RoleAPIServer) {
+			if len(args) < 2 || !slices.Contains([]string{standin.RoleEtcd, standin.RoleAPIServer, etcdrole.DatabaseRole}, args[0]) {
 				return cmd.Help()
 			}
 			parent, err := strconv.Atoi(args[1])
@@ -215,8 +255,11 @@ exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
 			}
 			ctx := etcdrole.WithParent(cmd.Context(), parent)
 			configureProcess(ctx) // the output is a pipe that closes with the test, and must not end the process before it has cleaned up
-			if role == standin.RoleEtcd {
+			switch role {
+			case standin.RoleEtcd:
 				return etcdrole.Run(ctx, args)
+			case etcdrole.DatabaseRole:
+				return standin.RunDatabase(ctx, args)
 			}
 			defaults, err := customDefaults(options.NewStandalone, o)
 			if err != nil {

@@ -17,19 +17,20 @@ import (
 func TestSetupEnvtestRejectsFlags(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"list -- --v=2":                            `unknown command "list"`,
-		"use 1.37 1.36":                            `unexpected argument "1.36"`,
-		"use newest":                               `"newest" is not a Kubernetes version`,
-		"use -p json":                              `--print must be path or env`,
-		"--controllers=garbage":                    `"garbage" is not a known controller`,
-		"-- --no-such-flag":                        `unknown flag: --no-such-flag`,
-		"-- --secure-port=1":                       `--secure-port cannot be set`,
-		"-- --insecure-port=8080":                  `--insecure-port is not supported`,
-		"-- --authorization-mode=RBAC,ABAC":        `--authorization-mode=ABAC is not supported`,
-		"-- --enable-admission-plugins=AlwaysDeny": `--enable-admission-plugins=AlwaysDeny is not supported`,
-		"-- --disable-admission-plugins=Typo":      `"Typo" is unknown`,
-		"-- --runtime-config=api/all=false":        `--runtime-config=api/all=false is not supported`,
-		"-- --runtime-config=/v1/secrets=false":    `--runtime-config=/v1/secrets=false is not supported`,
+		"list -- --v=2":                                             `unknown command "list"`,
+		"use 1.37 1.36":                                             `unexpected argument "1.36"`,
+		"use newest":                                                `"newest" is not a Kubernetes version`,
+		"use -p json":                                               `--print must be path, env or overview`,
+		"-- --runtime-config=batch/v1":                              `batch/v1 cannot be served`,
+		"--controllers=garbage":                                     `"garbage" is not a known controller`,
+		"-- --no-such-flag":                                         `unknown flag: --no-such-flag`,
+		"-- --secure-port=1":                                        `--secure-port cannot be set`,
+		"-- --insecure-port=8080":                                   `--insecure-port is not supported`,
+		"-- --authorization-mode=RBAC,ABAC":                         `--authorization-mode=ABAC is not supported`,
+		"-- --enable-admission-plugins=AlwaysDeny":                  `--enable-admission-plugins=AlwaysDeny is not supported`,
+		"-- --disable-admission-plugins=Typo":                       `"Typo" is unknown`,
+		"-- --runtime-config=api/all=false":                         `--runtime-config=api/all=false is not supported`,
+		"-- --runtime-config=/v1/secrets=false":                     `--runtime-config=/v1/secrets=false is not supported`,
 		"-- --runtime-config=admissionregistration.k8s.io/v1=false": `admissionregistration.k8s.io/v1=false is not supported`,
 	} {
 		var stdout, stderr output

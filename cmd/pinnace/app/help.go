@@ -49,7 +49,7 @@ func rootExample(o Options) string {
 			"  pinnace certificate request web --dns=web.example.test --approve")
 	}
 	examples = append(examples, "  # Run a controller-runtime test suite\n"+
-		`  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test ./...`)
+		"  pinnace envtest -- make test")
 	return strings.Join(examples, "\n\n")
 }
 

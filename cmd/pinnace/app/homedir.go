@@ -40,6 +40,9 @@ func expandHomeDirs(root *cobra.Command) {
 				}
 			})
 			for i, arg := range args {
+				if cmd.Annotations[childAnnotation] != "" {
+					break
+				}
 				if expanded, err := expandHome(arg); err == nil {
 					args[i] = expanded
 				} else if arg == "~" || strings.Contains(arg, "/") { // a plain file name such as ~old.tar.gz is not an error

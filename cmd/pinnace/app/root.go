@@ -65,6 +65,12 @@ func execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 	if err == nil {
 		return 0
 	}
+	if code, ok := errors.AsType[childExit](err); ok {
+		if err.Error() != code.Error() { // the cleanup has failed too
+			printError(stderr, err)
+		}
+		return int(code)
+	}
 	printError(stderr, err)
 	if isUsage(err) {
 		_, _ = fmt.Fprintf(stderr, "see: %s --help\n", command.CommandPath())
@@ -111,7 +117,7 @@ revokes certificates, also through enrollment tokens and ACME.`,
 	addToGroup(root, serverGroup, newStandalone(o), newAggregated(o))
 	addToGroup(root, credentialGroup, newKubeconfig(o))
 	addToGroup(root, maintenanceGroup, newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newRenumber())
-	addToGroup(root, testGroup, newSetupEnvtest(o))
+	addToGroup(root, testGroup, newEnvtest(o), newSetupEnvtest(o))
 	if !o.OmitBuiltinAPIs {
 		addToGroup(root, credentialGroup, newCertificate(o), newCA(o), newToken(o), newACME(o))
 		addToGroup(root, maintenanceGroup, newWebhook(o))

@@ -52,6 +52,8 @@ type Config struct {
 	TestKinds *testkinds.OpenAPI
 	// NotFound serves the paths that belong to no CRD.
 	NotFound http.Handler
+	// Services finds conversion webhooks.
+	Services webhook.ServiceResolver
 	// Guard suspends conversion webhooks.
 	Guard replacement.Guard
 }
@@ -90,7 +92,7 @@ func New(c Config) (*Server, error) {
 	var err error
 	s.upstream, err = (&apiserver.Config{GenericConfig: generic, ExtraConfig: apiserver.ExtraConfig{
 		CRDRESTOptionsGetter: s.storages.forResources(),
-		ServiceResolver:      webhook.NewDefaultServiceResolver(),
+		ServiceResolver:      c.Services,
 		AuthResolverWrapper: func(resolver webhook.AuthenticationInfoResolver) webhook.AuthenticationInfoResolver {
 			return c.Guard.WrapResolver(withoutCredentials(resolver))
 		},

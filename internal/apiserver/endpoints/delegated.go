@@ -15,13 +15,21 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 )
 
-// customPriority puts the groups of custom resources after all built-in groups, so that a short resource name keeps its meaning.
-const customPriority = -1
+const (
+	// apiServiceOffset is added to the group priority of an APIService, which is at most 20,000. Its group then comes after
+	// all built-in groups, so that a short resource name keeps its meaning.
+	apiServiceOffset = -20_001
+	// customPriority is the priority of the groups of custom resources, as in kube-apiserver.
+	customPriority = 1000 + apiServiceOffset
+)
+
+// priority orders a version in discovery. Higher values come first.
+type priority struct{ group, version int }
 
 // DelegatedGroups lists the API groups that a delegate serves. The zero value is an empty list.
 type DelegatedGroups struct {
 	mu       sync.Mutex
-	versions map[delegatedVersion]bool
+	versions map[delegatedVersion]priority
 }
 
 type delegatedVersion struct {
@@ -29,17 +37,29 @@ type delegatedVersion struct {
 	source aggregated.Source
 }
 
-func (v delegatedVersion) priority() int {
-	if v.source == aggregated.CRDSource {
-		return customPriority
+func (v delegatedVersion) defaultPriority() priority {
+	if v.source != aggregated.BuiltinSource {
+		return priority{group: customPriority}
 	}
-	return groupPriority(v.Group)
+	return priority{group: groupPriority(v.Group)}
 }
 
 // Record returns the discovery manager for the delegate. It passes changes to manager and records them in d, so that both forms
 // of discovery agree.
 func (d *DelegatedGroups) Record(manager aggregated.ResourceManager) aggregated.ResourceManager {
 	return recordingManager{manager, d, aggregated.BuiltinSource}
+}
+
+// IsProxied reports whether an extension API server serves a version of the group.
+func (d *DelegatedGroups) IsProxied(group string) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for v := range d.versions {
+		if v.Group == group && v.source == aggregated.AggregatorSource {
+			return true
+		}
+	}
+	return false
 }
 
 // mergeInto returns the built-in and the delegated groups in discovery order. The result shares no memory with builtin.
@@ -49,22 +69,27 @@ func (d *DelegatedGroups) mergeInto(builtin *metav1.APIGroupList) *metav1.APIGro
 		return all
 	}
 	d.mu.Lock()
-	versions := slices.Collect(maps.Keys(d.versions))
+	recorded := maps.Clone(d.versions)
 	d.mu.Unlock()
-	slices.SortFunc(versions, func(a, b delegatedVersion) int {
-		return cmp.Or(cmp.Compare(a.Group, b.Group), version.CompareKubeAwareVersionStrings(b.Version, a.Version))
+	versions := slices.SortedFunc(maps.Keys(recorded), func(a, b delegatedVersion) int {
+		return cmp.Or(cmp.Compare(recorded[b].version, recorded[a].version), version.CompareKubeAwareVersionStrings(b.Version, a.Version))
 	})
 	priorities := map[string]int{}
 	for _, group := range all.Groups {
 		priorities[group.Name] = groupPriority(group.Name)
 	}
-	for i, v := range versions {
+	for _, v := range versions {
 		listed := metav1.GroupVersionForDiscovery{GroupVersion: v.String(), Version: v.Version}
-		if i == 0 || versions[i-1].Group != v.Group {
-			all.Groups, priorities[v.Group] = append(all.Groups, metav1.APIGroup{Name: v.Group, PreferredVersion: listed}), v.priority()
+		at := slices.IndexFunc(all.Groups, func(group metav1.APIGroup) bool { return group.Name == v.Group })
+		if at < 0 {
+			at = len(all.Groups)
+			all.Groups = append(all.Groups, metav1.APIGroup{Name: v.Group, PreferredVersion: listed})
+			priorities[v.Group] = recorded[v].group
 		}
-		group := &all.Groups[len(all.Groups)-1]
-		group.Versions = append(group.Versions, listed)
+		priorities[v.Group] = max(priorities[v.Group], recorded[v].group)
+		if group := &all.Groups[at]; !slices.Contains(group.Versions, listed) {
+			group.Versions = append(group.Versions, listed)
+		}
 	}
 	slices.SortFunc(all.Groups, func(a, b metav1.APIGroup) int {
 		return cmp.Or(cmp.Compare(priorities[b.Name], priorities[a.Name]), cmp.Compare(a.Name, b.Name))
@@ -87,15 +112,29 @@ func (m recordingManager) AddGroupVersion(group string, discovered apidiscoveryv
 	defer m.groups.mu.Unlock()
 	v := delegatedVersion{metav1.GroupVersion{Group: group, Version: discovered.Version}, m.source}
 	if m.groups.versions == nil {
-		m.groups.versions = map[delegatedVersion]bool{}
+		m.groups.versions = map[delegatedVersion]priority{}
 	}
-	m.groups.versions[v] = true
-	m.ResourceManager.SetGroupVersionPriority(v.GroupVersion, v.priority(), 0)
+	if _, known := m.groups.versions[v]; !known {
+		m.setPriority(v, v.defaultPriority())
+	}
 	m.ResourceManager.AddGroupVersion(group, discovered)
 }
 
-// SetGroupVersionPriority ignores the delegate's priorities, which are on the scale of kube-apiserver.
-func (recordingManager) SetGroupVersionPriority(metav1.GroupVersion, int, int) {}
+// SetGroupVersionPriority applies only the priorities of APIServices. The other sources have fixed ones.
+func (m recordingManager) SetGroupVersionPriority(gv metav1.GroupVersion, group, version int) {
+	m.groups.mu.Lock()
+	defer m.groups.mu.Unlock()
+	v := delegatedVersion{gv, m.source}
+	if _, known := m.groups.versions[v]; known && m.source == aggregated.AggregatorSource {
+		m.setPriority(v, priority{group + apiServiceOffset, version})
+	}
+}
+
+// setPriority requires the lock of m.groups.
+func (m recordingManager) setPriority(v delegatedVersion, p priority) {
+	m.groups.versions[v] = p
+	m.ResourceManager.SetGroupVersionPriority(v.GroupVersion, p.group, p.version)
+}
 
 func (m recordingManager) RemoveGroupVersion(gv metav1.GroupVersion) {
 	m.groups.mu.Lock()
@@ -107,6 +146,6 @@ func (m recordingManager) RemoveGroupVersion(gv metav1.GroupVersion) {
 func (m recordingManager) RemoveGroup(group string) {
 	m.groups.mu.Lock()
 	defer m.groups.mu.Unlock()
-	maps.DeleteFunc(m.groups.versions, func(v delegatedVersion, _ bool) bool { return v.Group == group && v.source == m.source })
+	maps.DeleteFunc(m.groups.versions, func(v delegatedVersion, _ priority) bool { return v.Group == group && v.source == m.source })
 	m.ResourceManager.RemoveGroup(group)
 }

@@ -64,8 +64,7 @@ type Config struct {
 	Watches watchhandler.Routes
 	// Proxied is true if clients reach the server through kube-aggregator.
 	Proxied bool
-	// Foreign holds resources that have a scheme of their own. Those in a served group must be in a served version, and
-	// the other groups are recorded in Delegated.
+	// Foreign holds resources that have a scheme of their own. Their group versions are recorded in Delegated, unless they are served.
 	Foreign   []*genericapi.APIGroupVersion
 	Delegated *DelegatedGroups
 }

@@ -9,7 +9,9 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/resourcequota"
+	"k8s.io/apiserver/pkg/features"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	controlplaneadmission "k8s.io/kubernetes/pkg/controlplane/apiserver/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
@@ -18,8 +20,10 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/alwayspullimages"
 	"k8s.io/kubernetes/plugin/pkg/admission/antiaffinity"
 	"k8s.io/kubernetes/plugin/pkg/admission/defaulttolerationseconds"
+	"k8s.io/kubernetes/plugin/pkg/admission/eventratelimit"
 	"k8s.io/kubernetes/plugin/pkg/admission/extendedresourcetoleration"
 	"k8s.io/kubernetes/plugin/pkg/admission/gc"
+	"k8s.io/kubernetes/plugin/pkg/admission/imagepolicy"
 	"k8s.io/kubernetes/plugin/pkg/admission/limitranger"
 	"k8s.io/kubernetes/plugin/pkg/admission/namespace/autoprovision"
 	"k8s.io/kubernetes/plugin/pkg/admission/namespace/exists"
@@ -43,7 +47,7 @@ import (
 )
 
 // AddAdmissionPlugins implements testkinds.Options. It leaves out the plugins that Pinnace has, because they read its own
-// kinds, the two that need a configuration file, and AlwaysDeny, with which no server can start.
+// kinds, and AlwaysDeny, with which no server can start.
 func (*Options) AddAdmissionPlugins(o *genericoptions.AdmissionOptions) {
 	for _, register := range []func(*admission.Plugins){
 		admit.Register, alwayspullimages.Register, antiaffinity.Register, defaulttolerationseconds.Register,
@@ -52,7 +56,7 @@ func (*Options) AddAdmissionPlugins(o *genericoptions.AdmissionOptions) {
 		nodetaint.Register, podnodeselector.Register, podresize.Register, podtolerationrestriction.Register,
 		podtopologylabels.Register, priority.Register, runtimeclass.Register, podgroupprotection.Register,
 		serviceaccount.Register, resize.Register, setdefault.Register, storageobjectinuseprotection.Register,
-		resourcequota.Register, registerPolicies,
+		resourcequota.Register, registerPolicies, eventratelimit.Register, imagepolicy.Register,
 	} {
 		register(o.Plugins)
 	}
@@ -61,6 +65,7 @@ func (*Options) AddAdmissionPlugins(o *genericoptions.AdmissionOptions) {
 	outOfTree := slices.DeleteFunc(o.RecommendedPluginOrder, func(name string) bool { return slices.Contains(order, name) })
 	o.RecommendedPluginOrder = slices.Insert(order, slices.Index(order, mutating.PluginName), outOfTree...)
 	o.DefaultOffPlugins = kubeoptions.DefaultOffAdmissionPlugins()
+	o.Decorators = append(o.Decorators, admission.DecoratorFunc(attestOlderBundles))
 }
 
 func (k *kinds) admissionInitializers() (admission.PluginInitializers, error) {
@@ -78,6 +83,9 @@ func (k *kinds) Initialize(plugin admission.Interface) {
 		p.deferStart(informers.ValidatingAdmissionPolicies().Informer(), informers.ValidatingAdmissionPolicyBindings().Informer(),
 			p.Plugin.ValidateInitialization)
 	case *mutatingPolicies:
+		if !utilfeature.DefaultFeatureGate.Enabled(features.MutatingAdmissionPolicy) {
+			return // an emulated version lacks the resources, so their informers would never sync
+		}
 		p.deferStart(informers.MutatingAdmissionPolicies().Informer(), informers.MutatingAdmissionPolicyBindings().Informer(), func() error {
 			// Have the documents built now, because the plugin refuses requests until it has read them. It logs a failure.
 			_, _ = k.client.Discovery().OpenAPIV3().Paths()

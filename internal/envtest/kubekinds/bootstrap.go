@@ -43,9 +43,17 @@ func (k *kinds) bootstrap(ctx genericapiserver.PostStartHookContext) error {
 		"ServiceCIDR":     k.createServiceCIDR,
 		"Service":         k.createService,
 		"node ports":      k.restoreNodePorts,
+		"Roles":           k.createNamespaceRoles,
 		"Nodes": func(ctx context.Context) error {
 			return simulation.CreateNodes(ctx, k.controllerClient, k.options.simulatedNodes)
 		},
+	}
+	if k.aggregator != nil {
+		if err := k.aggregator.start(ctx); err != nil {
+			return err
+		}
+		steps["aggregator"] = k.aggregator.checkStarted
+		steps["authentication ConfigMap"] = k.checkTrustPublished
 	}
 	var running sync.WaitGroup
 	for name, step := range steps {

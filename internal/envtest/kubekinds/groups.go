@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
@@ -19,18 +18,17 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/server/resourceconfig"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
-	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	aggregatorscheme "k8s.io/kube-aggregator/pkg/apiserver/scheme"
 	apiservicerest "k8s.io/kube-aggregator/pkg/registry/apiservice/rest"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-	"k8s.io/kubernetes/pkg/features"
 	"k8s.io/kubernetes/pkg/kubeapiserver"
 	admissionregistrationrest "k8s.io/kubernetes/pkg/registry/admissionregistration/rest"
+	apiserverinternalrest "k8s.io/kubernetes/pkg/registry/apiserverinternal/rest"
 	appsrest "k8s.io/kubernetes/pkg/registry/apps/rest"
 	autoscalingrest "k8s.io/kubernetes/pkg/registry/autoscaling/rest"
 	batchrest "k8s.io/kubernetes/pkg/registry/batch/rest"
-	podcertificaterequest "k8s.io/kubernetes/pkg/registry/certificates/podcertificaterequest/storage"
+	coordinationrest "k8s.io/kubernetes/pkg/registry/coordination/rest"
 	discoveryrest "k8s.io/kubernetes/pkg/registry/discovery/rest"
 	flowcontrolrest "k8s.io/kubernetes/pkg/registry/flowcontrol/rest"
 	lifecyclerest "k8s.io/kubernetes/pkg/registry/lifecycle/rest"
@@ -41,7 +39,6 @@ import (
 	schedulingrest "k8s.io/kubernetes/pkg/registry/scheduling/rest"
 	storagerest "k8s.io/kubernetes/pkg/registry/storage/rest"
 	storagemigrationrest "k8s.io/kubernetes/pkg/registry/storagemigration/rest"
-	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
@@ -51,7 +48,7 @@ func groupNames() []string {
 	return []string{
 		"", "admissionregistration.k8s.io", "apiregistration.k8s.io", "apps", "autoscaling", "batch", "certificates.k8s.io",
 		"discovery.k8s.io", "flowcontrol.apiserver.k8s.io", "lifecycle.k8s.io", "networking.k8s.io", "node.k8s.io", "policy",
-		"resource.k8s.io", "scheduling.k8s.io", "storage.k8s.io", "storagemigration.k8s.io",
+		"resource.k8s.io", "scheduling.k8s.io", "storage.k8s.io", "storagemigration.k8s.io", "coordination.k8s.io", "internal.apiserver.k8s.io",
 	}
 }
 
@@ -68,6 +65,8 @@ func (k *kinds) providers(storage testkinds.Storage) []provider {
 		autoscalingrest.RESTStorageProvider{}.NewRESTStorage,
 		batchrest.RESTStorageProvider{}.NewRESTStorage,
 		k.openCertificates,
+		coordinationrest.RESTStorageProvider{}.NewRESTStorage,
+		apiserverinternalrest.StorageProvider{}.NewRESTStorage,
 		discoveryrest.StorageProvider{}.NewRESTStorage,
 		flowcontrolrest.RESTStorageProvider{}.NewRESTStorage,
 		lifecyclerest.RESTStorageProvider{}.NewRESTStorage,
@@ -114,16 +113,14 @@ func (o *Options) enabledResources() (*serverstorage.ResourceConfig, error) {
 	return enabled, nil
 }
 
-// withoutOwn disables the resources that Pinnace serves itself, and the other versions of their groups.
+// withoutOwn disables the resources that Pinnace serves itself.
 type withoutOwn struct {
 	serverstorage.APIResourceConfigSource
 	own []schema.GroupVersionResource
 }
 
 func (c withoutOwn) ResourceEnabled(r schema.GroupVersionResource) bool {
-	return c.APIResourceConfigSource.ResourceEnabled(r) && !slices.ContainsFunc(c.own, func(own schema.GroupVersionResource) bool {
-		return own == r || (own.Group == r.Group && own.Version != r.Version)
-	})
+	return c.APIResourceConfigSource.ResourceEnabled(r) && !slices.Contains(c.own, r)
 }
 
 func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkinds.Storage) (all []*genericapi.APIGroupVersion, _ error) {
@@ -133,7 +130,11 @@ func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkind
 	if err != nil {
 		return nil, err
 	}
-	lifecycle, err := genericapiserver.NewResourceExpirationEvaluator(server.EffectiveVersion.EmulationVersion())
+	lifecycle, err := genericapiserver.NewResourceExpirationEvaluatorFromOptions(genericapiserver.ResourceExpirationEvaluatorOptions{
+		CurrentVersion:                          server.EffectiveVersion.EmulationVersion(),
+		EmulationForwardCompatible:              server.EmulationForwardCompatible,
+		RuntimeConfigEmulationForwardCompatible: server.RuntimeConfigEmulationForwardCompatible,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +153,26 @@ func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkind
 		}
 		all = append(all, k.versionsOf(group)...)
 	}
+	if err := testkinds.CheckEnabledAPIs(k.options.runtimeConfig, k.servedResources(all)); err != nil {
+		return nil, err
+	}
+	if k.aggregator != nil {
+		if err := k.openAggregator(server, storage); err != nil {
+			return nil, err
+		}
+	}
+	k.trustPublisher = k.newTrustPublisher()
 	return all, nil
+}
+
+func (k *kinds) servedResources(added []*genericapi.APIGroupVersion) []schema.GroupVersionResource {
+	served := slices.Clone(k.OwnResources)
+	for _, version := range added {
+		for name := range version.Storage {
+			served = append(served, version.GroupVersion.WithResource(name))
+		}
+	}
+	return served
 }
 
 func (k *kinds) versionsOf(group genericapiserver.APIGroupInfo) (versions []*genericapi.APIGroupVersion) {
@@ -182,24 +202,15 @@ func newGroup(name string) (genericapiserver.APIGroupInfo, map[string]rest.Stora
 	return group, group.VersionedResourcesStorageMap["v1"]
 }
 
-// openCertificates replaces upstream's provider, which must not be linked: it registers the same metrics as Pinnace's CSRs.
-func (k *kinds) openCertificates(_ serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
-	group, endpoints := newGroup(certificatesv1.GroupName)
-	if !utilfeature.DefaultFeatureGate.Enabled(features.PodCertificateRequest) {
-		return group, nil
-	}
-	requests, status, err := podcertificaterequest.NewREST(options, k.Generic.Authorization.Authorizer, clock.RealClock{})
-	if err == nil {
-		endpoints["podcertificaterequests"], endpoints["podcertificaterequests/status"] = requests, status
-	}
-	return group, err
-}
-
-// apiServices stores APIServices, which have their own scheme. Nothing proxies to them.
+// apiServices stores APIServices, which have their own scheme.
 func apiServices(storage testkinds.Storage) provider {
 	return func(enabled serverstorage.APIResourceConfigSource, _ generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
-		config, gv := storage.Etcd.StorageConfig, apiregistrationv1.SchemeGroupVersion
-		config.Codec, config.EncodeVersioner = aggregatorscheme.Codecs.LegacyCodec(gv), gv
-		return apiservicerest.NewRESTStorage(enabled, storage.RESTOptions(&genericoptions.SimpleStorageFactory{StorageConfig: config}), false), nil
+		return apiservicerest.NewRESTStorage(enabled, apiServiceStorage(storage), false), nil
 	}
+}
+
+func apiServiceStorage(storage testkinds.Storage) generic.RESTOptionsGetter {
+	config, gv := storage.Etcd.StorageConfig, apiregistrationv1.SchemeGroupVersion
+	config.Codec, config.EncodeVersioner = aggregatorscheme.Codecs.LegacyCodec(gv), gv
+	return storage.RESTOptions(&genericoptions.SimpleStorageFactory{StorageConfig: config})
 }

@@ -15,10 +15,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
+	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
+	"k8s.io/kubernetes/pkg/controlplane/controller/clusterauthenticationtrust"
 	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
 	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
 	"k8s.io/kubernetes/pkg/serviceaccount"
@@ -35,13 +38,18 @@ type kinds struct {
 	// The clients differ in their user agent, which names the manager of the fields that they write.
 	client, controllerClient kubernetes.Interface
 
-	enabled       *serverstorage.ResourceConfig
-	converter     managedfields.TypeConverter
-	tokens        serviceaccount.TokenGenerator
-	serviceRanges []*net.IPNet
-	addresses     []*ipallocator.MetaAllocator
-	nodePorts     *portallocator.PortAllocator
-	createService func(context.Context) error
+	enabled        *serverstorage.ResourceConfig
+	converter      managedfields.TypeConverter
+	tokens         serviceaccount.TokenGenerator
+	serviceRanges  []*net.IPNet
+	addresses      []*ipallocator.MetaAllocator
+	nodePorts      *portallocator.PortAllocator
+	createService  func(context.Context) error
+	services       webhook.ServiceResolver
+	clientCA       dynamiccertificates.CAContentProvider
+	trustPublisher *clusterauthenticationtrust.Controller
+	// aggregator is nil without --proxy-client-cert-file.
+	aggregator *aggregator
 	// bootstrapped is closed once the initial objects exist.
 	bootstrapped chan struct{}
 }
@@ -52,12 +60,13 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	if len(k.Audiences) == 0 {
 		k.Audiences = slices.Clone(o.issuers)
 	}
-	var errs [5]error
+	var errs [6]error
 	k.client, errs[0] = newClient(server.ClientConfig, "kube-apiserver")
 	k.controllerClient, errs[1] = newClient(server.ClientConfig, "kube-controller-manager")
 	k.enabled, errs[2] = o.enabledResources()
 	k.serviceRanges, errs[3] = o.parseServiceRanges()
 	k.nodePorts, errs[4] = portallocator.NewInMemory(o.nodePorts)
+	k.services, errs[5] = k.newServiceResolver()
 	err := errors.Join(errs[:]...)
 	if err != nil {
 		return testkinds.Parts{}, err
@@ -66,6 +75,11 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences,
 		Roles: bootstrappolicy.ClusterRoles(), Bindings: bootstrappolicy.ClusterRoleBindings(),
 		Open: k.open, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
+		SetClientCAs: k.setClientCAs, Services: k.services,
+	}
+	if o.proxyCertFile != "" {
+		k.aggregator = &aggregator{own: k.OwnResources}
+		parts.Filter = k.aggregator.filter
 	}
 	if k.tokens, parts.Tokens, err = k.newTokens(); err != nil {
 		return parts, err
@@ -85,13 +99,14 @@ func newClient(base *rest.Config, manager string) (kubernetes.Interface, error) 
 }
 
 func (k *kinds) run(ctx context.Context) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { k.trustPublisher.Run(ctx, 1) })
 	select {
 	case <-k.bootstrapped:
 	case <-ctx.Done():
 		return
 	}
-	var running sync.WaitGroup
-	defer running.Wait()
 	running.Go(func() { k.recreateService(ctx) })
 	if k.options.simulatedNodes > 0 {
 		if err := simulation.Run(ctx, k.controllerClient); err != nil {

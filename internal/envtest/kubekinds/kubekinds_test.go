@@ -196,6 +196,8 @@ func TestInvalidFlags(t *testing.T) {
 		"--kubernetes-service-node-port=1":                   "30000-32767",
 		"--runtime-config=networking.k8s.io/v1=false":        "cannot be disabled",
 		"--runtime-config=/v1/pods=false":                    "cannot be disabled",
+		"--runtime-config=apps/v1beta1=true":                 "apps/v1beta1 cannot be served",
+		"--proxy-client-cert-file=a.crt":                     "must be set together",
 		"--enable-custom-resources=false":                    "requires standalone mode",
 	} {
 		e := &envtest.Environment{Kinds: allkinds.Kinds{}, Args: []string{flag}}
@@ -212,7 +214,7 @@ func TestAdmissionPluginsMatchUpstream(t *testing.T) {
 	require.NoError(t, err)
 	o.ServeTestKinds(allkinds.Kinds{})
 	want := slices.DeleteFunc(slices.Clone(kubeoptions.AllOrderedPlugins), func(name string) bool {
-		return name == "AlwaysDeny" || name == "EventRateLimit" || name == "ImagePolicyWebhook"
+		return name == "AlwaysDeny"
 	})
 	if diff := cmp.Diff(want, o.Admission.RecommendedPluginOrder); diff != "" {
 		t.Errorf("plugins (-kube-apiserver +Pinnace):\n%s", diff)

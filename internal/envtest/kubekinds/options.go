@@ -42,6 +42,9 @@ type Options struct {
 	signingKeyFile        string
 	maxTokenExpiration    time.Duration
 	extendTokenExpiration bool
+
+	proxyCertFile, proxyKeyFile       string
+	rejectRedirects, routeToEndpoints bool
 }
 
 // NewOptions returns the settings with which controller-runtime's envtest starts kube-apiserver.
@@ -49,7 +52,7 @@ func NewOptions(simulatedNodes int) *Options {
 	return &Options{
 		simulatedNodes: simulatedNodes, runtimeConfig: cliflag.ConfigurationMap{},
 		nodePorts: kubeoptions.DefaultServiceNodePortRange,
-		issuers:   []string{"https://kubernetes.default.svc"}, extendTokenExpiration: true,
+		issuers:   []string{"https://kubernetes.default.svc"}, extendTokenExpiration: true, rejectRedirects: true,
 	}
 }
 
@@ -72,6 +75,10 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.signingKeyFile, "service-account-signing-key-file", "", "")
 	flags.DurationVar(&o.maxTokenExpiration, "service-account-max-token-expiration", 0, "")
 	flags.BoolVar(&o.extendTokenExpiration, "service-account-extend-token-expiration", o.extendTokenExpiration, "")
+	flags.StringVar(&o.proxyCertFile, "proxy-client-cert-file", "", "")
+	flags.StringVar(&o.proxyKeyFile, "proxy-client-key-file", "", "")
+	flags.BoolVar(&o.rejectRedirects, "aggregator-reject-forwarding-redirect", o.rejectRedirects, "")
+	flags.BoolVar(&o.routeToEndpoints, "enable-aggregator-routing", false, "")
 	defaulttolerationseconds.RegisterFlags(flags)
 }
 
@@ -94,6 +101,9 @@ func (o *Options) Validate() (errs []error) {
 	}
 	if o.maxTokenExpiration != 0 && o.maxTokenExpiration < time.Hour {
 		errs = append(errs, errors.New("--service-account-max-token-expiration must be at least 1h"))
+	}
+	if (o.proxyCertFile == "") != (o.proxyKeyFile == "") {
+		errs = append(errs, errors.New("--proxy-client-cert-file and --proxy-client-key-file must be set together"))
 	}
 	return errs
 }

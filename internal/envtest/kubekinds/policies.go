@@ -39,6 +39,9 @@ func (d *deferredStart) deferStart(policies, bindings cache.SharedInformer, star
 }
 
 func (d *deferredStart) ifNeeded(ctx context.Context, dispatch func() error) error {
+	if d.start == nil { // the plugin's feature gate is off
+		return nil
+	}
 	for _, informer := range d.informers {
 		if !cache.WaitFor(ctx, "", informer.HasSyncedChecker()) {
 			return context.Cause(ctx)

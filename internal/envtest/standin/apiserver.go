@@ -71,7 +71,7 @@ func (s *APIServer) complete(earlier error) (options.CompletedOptions, error) {
 func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, configureProcess func() error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	completed, err := s.complete(errors.Join(flagErr, s.translate(), s.selectStorage(ctx, stop)))
+	completed, err := s.complete(errors.Join(flagErr, s.markStarted(), s.translate(), s.selectStorage(ctx, stop)))
 	if err == nil {
 		err = configureProcess()
 	}
@@ -100,11 +100,12 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 // selectStorage uses embedded etcd in the directory of the stand-in for etcd, unless --etcd-servers names a real etcd.
 func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) {
 	transport := &s.options.Etcd.StorageConfig.Transport
-	dataDir, err := etcdrole.Attach(ctx, distinct(transport.ServerList), stop)
-	if dataDir != "" {
-		s.options.DataDir, transport.ServerList = dataDir, nil
+	database, err := etcdrole.Attach(ctx, distinct(transport.ServerList), stop)
+	if database.DataDir != "" {
+		s.options.DataDir, s.options.Test.Etcd = database.DataDir, database.Settings
+		transport.ServerList = nil
 	}
-	if dataDir != "" || err != nil {
+	if database.DataDir != "" || err != nil {
 		return err
 	}
 	if s.tempDir, err = os.MkdirTemp("", "pinnace-envtest-"); err != nil {
@@ -133,6 +134,12 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 		return err
 	}
 
+	unlink, err := s.publishKubeconfig(ctx, instance, o.KubeconfigPath())
+	if err != nil {
+		return errors.Join(err, instance.Close(ctx))
+	}
+	defer unlink()
+
 	graceful := s.stopsGracefully()
 	running := ctx
 	if !graceful {
@@ -147,7 +154,8 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 	}()
 	if instance.WaitReady(waiting) == nil {
 		close(ready)
-		gctuner.Start()
+		gctuner.StartWithoutHeadroom()
+		go gctuner.ReleaseWhenIdle(waiting)
 	}
 	<-waiting.Done()
 	if graceful || ctx.Err() == nil {
@@ -157,7 +165,7 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 }
 
 // stopsGracefully reports whether there is an audit log. Nothing else needs a graceful shutdown, which waits for the
-// test's connections: etcd has synced every write.
+// test's connections: even without fsync, etcd passes each write to the kernel before it responds.
 func (s *APIServer) stopsGracefully() bool {
 	return s.options.Audit.LogOptions.Path != "" || s.options.Audit.WebhookOptions.ConfigFile != ""
 }

@@ -12,6 +12,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
@@ -37,8 +39,10 @@ type Assets struct {
 	ServerFlags []string
 	// Kubectl is the absolute path of kubectl, or "" if there is none.
 	Kubectl string
-	// ForKubebuilder also writes the scripts to k8s/pinnace, where a scaffolded suite finds them without KUBEBUILDER_ASSETS.
-	ForKubebuilder bool
+	// Copies names directories below BaseDir/k8s that also get the scripts. Suites look there without KUBEBUILDER_ASSETS.
+	Copies []string
+	// Kept is called for each of them that holds other programs, and is therefore left alone.
+	Kept func(dir string)
 }
 
 // Write creates the directory if necessary and returns its absolute path. Concurrent calls are safe.
@@ -60,41 +64,74 @@ func (a Assets) Write() (string, error) {
 	}
 	etcd, server, kubectl := roleScript(program, RoleEtcd, nil), roleScript(program, RoleAPIServer, a.ServerFlags), a.kubectlScript()
 	dir := filepath.Join(filepath.Dir(program), digest([]byte(etcd+server+kubectl)))
-	write := func(dir string) error {
-		return errors.Join(
-			writeExecutable(filepath.Join(dir, RoleEtcd), []byte(etcd)),
-			writeExecutable(filepath.Join(dir, RoleAPIServer), []byte(server)),
-			writeExecutable(filepath.Join(dir, "kubectl"), []byte(kubectl)),
-		)
+	for _, name := range a.Copies {
+		target := filepath.Join(base, "k8s", name)
+		if holdsOtherPrograms(target) {
+			a.Kept(target)
+		} else if err := a.writeScripts(target, program); err != nil {
+			return "", err
+		}
 	}
-	if a.ForKubebuilder {
-		err = write(filepath.Join(base, "k8s", "pinnace"))
-	}
-	return dir, errors.Join(err, write(dir))
+	return dir, a.writeScripts(dir, program)
 }
 
-// roleScript answers --help without starting the binary, because envtest asks for it before each start. The text must not list
-// --insecure-port, or envtest would pass that flag.
+func (a Assets) writeScripts(dir, program string) error {
+	err := errors.Join(
+		writeExecutable(filepath.Join(dir, RoleEtcd), []byte(roleScript(program, RoleEtcd, nil))),
+		writeExecutable(filepath.Join(dir, RoleAPIServer), []byte(roleScript(program, RoleAPIServer, a.ServerFlags))),
+	)
+	kubectl := filepath.Join(dir, "kubectl")
+	if err != nil || kubectl == a.Kubectl { // with dir in PATH, a new script would run itself
+		return err
+	}
+	return writeExecutable(kubectl, []byte(a.kubectlScript()))
+}
+
+// holdsOtherPrograms reports whether writeScripts would replace a file that it has not written.
+func holdsOtherPrograms(dir string) bool {
+	const maxScriptBytes = 1 << 20
+	return slices.ContainsFunc([]string{RoleEtcd, RoleAPIServer, "kubectl"}, func(name string) bool {
+		path := filepath.Join(dir, name)
+		info, err := os.Lstat(path)
+		if err != nil || info.Size() == 0 {
+			return false
+		}
+		if !info.Mode().IsRegular() || info.Size() > maxScriptBytes {
+			return true
+		}
+		content, err := os.ReadFile(path)
+		return err != nil || !ownScript.Match(content)
+	})
+}
+
+var ownScript = regexp.MustCompile(`^#!/bin/sh\n((?s:.*)Pinnace|exec '.*kubectl.*' "\$@"\n$)`)
+
+// roleScript answers --help without starting the binary, because envtest asks for it before each start. It passes
+// --unsafe-no-fsync and --insecure-port only if the text lists them.
 func roleScript(program, role string, flags []string) string {
+	var listed string
+	if role == RoleEtcd {
+		listed = "\n  --unsafe-no-fsync"
+	}
 	var quoted strings.Builder
 	for _, flag := range flags {
 		quoted.WriteString(" " + shellQuote(flag))
 	}
 	return fmt.Sprintf(`#!/bin/sh
 case "$1" in -h | --help)
-	echo "This is Pinnace's stand-in for %[1]s, for use by controller-runtime's envtest."
+	echo "This is Pinnace's stand-in for %[1]s, for use by controller-runtime's envtest.%[5]s"
 	exit 0
 esac
 exec %[2]s %[3]s %[1]s "$PPID" "$@"%[4]s
-`, role, shellQuote(program), Command, &quoted)
+`, role, shellQuote(program), Command, &quoted, listed)
 }
 
 func (a Assets) kubectlScript() string {
 	if a.Kubectl != "" {
-		return "#!/bin/sh\nexec " + shellQuote(a.Kubectl) + " \"$@\"\n"
+		return "#!/bin/sh\n# Written by Pinnace.\nexec " + shellQuote(a.Kubectl) + " \"$@\"\n"
 	}
 	return `#!/bin/sh
-echo "error: Pinnace does not include kubectl: install it and run setup-envtest again, or set TEST_ASSET_KUBECTL" >&2
+echo "error: Pinnace does not include kubectl: install it and run the command again, or set TEST_ASSET_KUBECTL" >&2
 exit 127
 `
 }

@@ -11,11 +11,15 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/server/options"
 	cliflag "k8s.io/component-base/cli/flag"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
 // kubeFlags holds the flags of kube-apiserver that "pinnace standalone" does not have, and that cannot simply be ignored.
@@ -25,6 +29,8 @@ type kubeFlags struct {
 	runtimeConfig      cliflag.ConfigurationMap
 	insecurePort       int
 	storageMediaType   string
+	// These two are the stand-in's own.
+	kubeconfigDir, startedFile string
 }
 
 // Flags returns the flags of "pinnace standalone", and those of kube-apiserver that the stand-in translates or ignores.
@@ -41,7 +47,9 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	}
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
-	// These flags concern kubelets, the aggregator, or test kinds that this server lacks. Using those is an error of its own.
+	flags.StringVar(&s.flags.kubeconfigDir, "kubeconfig-dir", "", "")
+	flags.StringVar(&s.flags.startedFile, startedFileFlag, "", "")
+	// These flags concern kubelets, or test kinds that this server lacks. Using those is an error of its own.
 	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port
 		service-cluster-ip-range service-node-port-range
 		default-not-ready-toleration-seconds default-unreachable-toleration-seconds
@@ -52,6 +60,7 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 		"aggregator-reject-forwarding-redirect enable-aggregator-routing service-account-extend-token-expiration service-account-lookup")
 	// These flags only tune the server.
 	etcdrole.IgnoreFlags(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval
+		apiserver-count kubelet-port kubelet-read-only-port max-connection-bytes-per-sec
 		etcd-healthcheck-timeout etcd-readycheck-timeout insecure-bind-address
 		lease-reuse-duration-seconds storage-backend watch-cache-sizes`,
 		"alsologtostderr logtostderr permit-address-sharing permit-port-sharing watch-cache")
@@ -75,12 +84,7 @@ func (s *APIServer) translate() error {
 	if f.insecurePort != 0 {
 		errs = append(errs, errors.New("--insecure-port is not supported: use controller-runtime v0.9 or later, without InsecureServing"))
 	}
-	for _, mode := range distinct(f.authorizationModes) {
-		// The Node authorizer has no opinion on the kinds that tests of operators use.
-		if mode != "RBAC" && mode != "Node" {
-			errs = append(errs, fmt.Errorf("--authorization-mode=%s is not supported: use RBAC, or --authorization-config for webhooks", mode))
-		}
-	}
+	errs = append(errs, s.selectAuthorizer())
 	errs = append(errs, s.checkRuntimeConfig()...)
 
 	// These plugins admit everything, or act only on test kinds.
@@ -91,7 +95,7 @@ func (s *APIServer) translate() error {
 		ResourceQuota RuntimeClass ServiceAccount StorageObjectInUseProtection TaintNodesByCondition ValidatingAdmissionPolicy`)
 	missing := strings.Fields("AlwaysDeny EventRateLimit NamespaceAutoProvision OwnerReferencesPermissionEnforcement")
 	if o.TestKinds() != nil {
-		irrelevant, missing = strings.Fields("PersistentVolumeLabel PodSecurityPolicy"), strings.Fields("AlwaysDeny EventRateLimit ImagePolicyWebhook")
+		irrelevant, missing = strings.Fields("PersistentVolumeLabel PodSecurityPolicy"), []string{"AlwaysDeny"}
 	}
 	o.Admission.DisablePlugins = slices.DeleteFunc(o.Admission.DisablePlugins, func(name string) bool {
 		return slices.Contains(irrelevant, name) || slices.Contains(missing, name)
@@ -105,18 +109,45 @@ func (s *APIServer) translate() error {
 	return errors.Join(errs...)
 }
 
+// selectAuthorizer applies --authorization-mode. The order does not matter: none of these modes overrules a later one.
+func (s *APIServer) selectAuthorizer() error {
+	o, modes := s.options, sets.New(s.flags.authorizationModes...)
+	allow, deny := string(testsettings.AlwaysAllow), string(testsettings.AlwaysDeny)
+	// The Node authorizer has no opinion on the kinds that tests of operators use.
+	if others := sets.List(modes.Clone().Delete("RBAC", "Node", allow, deny)); len(others) > 0 {
+		return fmt.Errorf("--authorization-mode=%s is not supported: use RBAC, or --authorization-config for webhooks", strings.Join(others, ","))
+	}
+	switch {
+	case modes.Has(allow):
+		o.Test.Authorizer = testsettings.AlwaysAllow
+		o.Authentication.Anonymous = false // as in kube-apiserver
+	case modes.Has(deny) && !modes.Has("RBAC"):
+		o.Test.Authorizer = testsettings.AlwaysDeny
+	}
+	return nil
+}
+
 // distinct removes repeated values from a list flag. The command line is parsed again after each unknown flag, which repeats them.
 func distinct(values []string) []string { return slices.Compact(slices.Sorted(slices.Values(values))) }
 
-// checkRuntimeConfig rejects the entries that disable a served API. Enabling another API has no effect.
+// checkRuntimeConfig rejects the entries that disable a served API, or enable one that is missing.
 func (s *APIServer) checkRuntimeConfig() []error {
 	served := []string{"api/all", "api/ga", "apiextensions.k8s.io/v1"}
+	var resources []schema.GroupVersionResource
 	for _, group := range s.groups() {
 		served = append(served, group.GroupVersion().String())
+		for _, gv := range (scheme.Served{Group: group.Group, As: group.GroupVersion()}).GroupVersions() {
+			for _, resource := range group.Resources {
+				resources = append(resources, gv.WithResource(resource.Plural))
+			}
+		}
 	}
 	var errs []error
+	if s.options.TestKinds() == nil { // otherwise they check this, once they have their registries
+		errs = append(errs, testkinds.CheckEnabledAPIs(s.flags.runtimeConfig, resources))
+	}
 	for key, value := range s.flags.runtimeConfig {
-		api := strings.TrimPrefix(strings.Replace(key, "api/v1", "v1", 1), "/")
+		api := testkinds.APIName(key)
 		switch {
 		case value == "" || value == "true":
 		case value != "false":

@@ -42,3 +42,16 @@ func MatchesVersion(selector, kubernetes string) (bool, error) {
 		return strings.HasPrefix(operator, ">") || (operator == "~" && actual.Minor() == wanted.Minor()), nil
 	}
 }
+
+// ConcreteVersion returns the version after which setup-envtest would name its directory for a valid selector.
+func ConcreteVersion(selector, kubernetes string) string {
+	parts := versionSelector.FindStringSubmatch(selector)
+	matches, _ := MatchesVersion(selector, kubernetes)
+	switch {
+	case parts == nil, parts[1] != "", matches:
+		return strings.TrimPrefix(kubernetes, "v")
+	case parts[3] == "":
+		return parts[2] + ".0"
+	}
+	return parts[2]
+}

@@ -8,6 +8,7 @@ package testkinds
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -16,10 +17,13 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
+	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/rest"
 	"k8s.io/kube-openapi/pkg/common"
@@ -52,6 +56,8 @@ type Server struct {
 	OwnResources []schema.GroupVersionResource
 	// DeletesNamespaces is true if the namespace controller runs.
 	DeletesNamespaces bool
+	// Discovery receives the groups of extension API servers.
+	Discovery aggregated.ResourceManager
 }
 
 // Storage connects registries to the server's etcd.
@@ -79,6 +85,13 @@ type Parts struct {
 	// Roles and Bindings replace the bootstrap objects with the same names.
 	Roles    []rbacv1.ClusterRole
 	Bindings []rbacv1.ClusterRoleBinding
+
+	// SetClientCAs is called before Open, with the CAs that authenticate users.
+	SetClientCAs func([]dynamiccertificates.CAContentProvider)
+	// Filter, if set, gets the authorized requests.
+	Filter func(http.Handler) http.Handler
+	// Services finds the Services of webhooks.
+	Services webhook.ServiceResolver
 
 	Initializers admission.PluginInitializers
 	// NamespaceDelay holds back the namespace controller. Many suites finalize a namespace themselves, and fail on a conflict.

@@ -30,10 +30,23 @@ const (
 const minGrowth = 48 << 20
 
 // Start frees the garbage left by startup, and then adjusts GOGC after every collection.
-func Start() {
+func Start() { start(gcPercent) }
+
+// StartWithoutHeadroom is like Start, but favors memory over CPU time. It is for test servers, of which many run at once.
+func StartWithoutHeadroom() { start(testServerPercent) }
+
+// testServerPercent lets the heap grow by minGrowth, or by three quarters if that is more.
+func testServerPercent(heap, roots uint64, _ bool) int {
+	return int(max(heap*3/4, minGrowth) * 100 / max(heap+roots, 1<<20))
+}
+
+// policy chooses a GOGC value; see gcPercent.
+type policy func(heap, roots uint64, connectionBurst bool) int
+
+func start(choose policy) {
 	debug.FreeOSMemory()
 	if os.Getenv("GOGC") == "" {
-		tuneAfterGC(gcState{usage: readUsage(), percent: 100})
+		tuneAfterGC(gcState{usage: readUsage(), percent: 100}, choose)
 	}
 }
 
@@ -43,7 +56,7 @@ type gcState struct {
 }
 
 // tuneAfterGC adjusts GOGC after the next collection, and then schedules itself again.
-func tuneAfterGC(last gcState) {
+func tuneAfterGC(last gcState, choose policy) {
 	// The cleanup runs when the next collection frees this object. The pointer field keeps the runtime's tiny allocator
 	// from batching the object with others, which could keep it alive.
 	runtime.AddCleanup(&struct{ _ *byte }{}, func(last gcState) {
@@ -51,14 +64,14 @@ func tuneAfterGC(last gcState) {
 		metrics.Read(samples)
 		now := gcState{usage: readUsage()}
 		heap, roots := samples[0].Value.Uint64(), samples[1].Value.Uint64()+samples[2].Value.Uint64()
-		now.percent = gcPercent(heap, roots, now.isConnectionBurst(last.usage))
+		now.percent = choose(heap, roots, now.isConnectionBurst(last.usage))
 		// SetGCPercent stops the world, so small changes are skipped.
 		if now.percent > last.percent*11/10 || now.percent < last.percent*10/11 {
 			debug.SetGCPercent(now.percent)
 		} else {
 			now.percent = last.percent
 		}
-		tuneAfterGC(now)
+		tuneAfterGC(now, choose)
 	}, last)
 }
 

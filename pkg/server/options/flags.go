@@ -45,7 +45,12 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	}
 	o.addBuiltinFlags(sets)
 	if o.testKinds != nil {
-		o.testKinds.AddFlags(sets.FlagSet(testkinds.FlagSection))
+		flags := sets.FlagSet(testkinds.FlagSection)
+		o.testKinds.AddFlags(flags)
+		pick(flags, o.Admission.AddFlags, "admission-control-config-file")
+		pick(flags, o.SecureServing.AddFlags, "tls-sni-cert-key")
+		pick(flags, o.ServerRun.AddUniversalFlags,
+			"emulated-version", "min-compatibility-version", "emulation-forward-compatible", "runtime-config-emulation-forward-compatible")
 	}
 }
 

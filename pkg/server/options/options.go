@@ -31,6 +31,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -93,6 +94,8 @@ type Options struct {
 	// LoopbackHTTP2 makes the watches of the server's own clients share a connection, which saves memory and TLS
 	// handshakes if there are many kinds. It can delay a graceful shutdown by a second.
 	LoopbackHTTP2 bool
+	// Test is for use by Pinnace's test servers.
+	Test testsettings.Server
 
 	// Cluster configures aggregated mode. It is nil in standalone mode.
 	Cluster *Cluster
@@ -214,7 +217,11 @@ func (o *Options) Complete() (CompletedOptions, error) {
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
 		// The validate method reports the same feature gate error, so drop that duplicate.
 		others := slices.DeleteFunc(o.validate(), func(other error) bool { return other.Error() == err.Error() })
-		return CompletedOptions{}, errors.Join(fmt.Errorf("--feature-gates: %w", err), errors.Join(others...))
+		flags := "--feature-gates"
+		if o.testKinds != nil {
+			flags += " or --emulated-version"
+		}
+		return CompletedOptions{}, errors.Join(fmt.Errorf("%s: %w", flags, err), errors.Join(others...))
 	}
 	completed := *o
 	if o.DataDir != "" {

@@ -13,13 +13,9 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
-	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"time"
-
-	"github.com/spf13/pflag"
 )
 
 // attachPath is requested by the stand-in for kube-apiserver, which keeps the response open for as long as it runs. The response
@@ -27,7 +23,8 @@ import (
 const attachPath = "/pinnace/attach"
 
 type attachment struct {
-	DataDir string `json:"dataDir"`
+	// Database is empty if another process has it open. The server is then an ordinary client of etcd.
+	Database
 	// Error describes unsupported flags. Only the stand-in for kube-apiserver can show them to the test.
 	Error string `json:"error,omitempty"`
 }
@@ -37,25 +34,22 @@ const detachTimeout = 10 * time.Second
 
 // Run acts as envtest's etcd until ctx is done.
 func Run(ctx context.Context, args []string) error {
-	dataDir, address, flagErr := parseEtcdFlags(args)
-	if dataDir == "" || address == "" {
+	c, flagErr := parseFlags(args)
+	if c.dataDir == "" || c.address == "" {
 		return errors.Join(flagErr, errors.New("the stand-in for etcd needs --data-dir, and an http URL in --listen-client-urls"))
 	}
-	dataDir, err := filepath.Abs(dataDir)
-	if err != nil {
-		return err
-	}
-	offer := attachment{DataDir: filepath.Join(dataDir, "pinnace")}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	offer := attachment{Database: c.database}
 	if flagErr != nil {
 		offer.Error = flagErr.Error()
 	}
-	listener, err := net.Listen("tcp", address)
+	listener, err := net.Listen("tcp", c.address)
 	if err != nil {
-		return errors.Join(err, RemoveIfTemporary(dataDir))
+		return errors.Join(err, RemoveIfTemporary(c.dataDir))
 	}
-	server := &http.Server{Handler: etcdHandler(ctx, offer), Protocols: &http.Protocols{}}
-	server.Protocols.SetHTTP1(true)
-	server.Protocols.SetUnencryptedHTTP2(true)
+	current := &owner{args: args}
+	server := &http.Server{Handler: etcdHandler(ctx, offer, current)}
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(listener) }()
 	debug.FreeOSMemory() // this process is idle from here on, and would keep the garbage of its initialization
@@ -65,18 +59,30 @@ func Run(ctx context.Context, args []string) error {
 	}
 	wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), detachTimeout)
 	defer cancel()
-	return errors.Join(err, server.Shutdown(wait), RemoveIfTemporary(dataDir))
+	stop()
+	err = errors.Join(err, server.Shutdown(wait))
+	current.children.Wait()
+	return errors.Join(err, RemoveIfTemporary(c.dataDir))
 }
 
-func etcdHandler(running context.Context, offer attachment) http.Handler {
-	const unsupported = "this is Pinnace's stand-in for etcd, which serves no etcd API; set TEST_ASSET_ETCD to a real etcd"
+func etcdHandler(running context.Context, offer attachment, current *owner) http.Handler {
+	const unsupported = "this is Pinnace's stand-in for etcd, which serves only health checks and gRPC; set TEST_ASSET_ETCD to a real etcd"
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Path == "/health":
 			_, _ = io.WriteString(w, `{"health":"true"}`)
+		case r.URL.Path == "/livez", r.URL.Path == "/readyz":
+			_, _ = io.WriteString(w, "ok\n")
 		case r.URL.Path == attachPath:
+			answer := offer
+			address := net.JoinHostPort("127.0.0.1", r.URL.Query().Get("port"))
+			claimed := current.claim(address)
+			defer current.release(address)
+			if !claimed {
+				answer.Database = Database{}
+			}
 			response := http.NewResponseController(w)
-			_ = json.NewEncoder(w).Encode(offer) // fails only if the server is gone
+			_ = json.NewEncoder(w).Encode(answer) // fails only if the server is gone
 			_ = response.Flush()
 			select {
 			case <-running.Done():
@@ -85,72 +91,58 @@ func etcdHandler(running context.Context, offer attachment) http.Handler {
 				<-r.Context().Done()
 			case <-r.Context().Done():
 			}
-		case strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc"):
-			w.Header().Set("Content-Type", "application/grpc")
-			w.Header().Set("Grpc-Status", "12") // Unimplemented
-			w.Header().Set("Grpc-Message", unsupported)
+		case r.Method == http2Method:
+			current.forward(running, w)
 		default:
 			http.Error(w, unsupported, http.StatusNotFound)
 		}
 	})
 }
 
-// parseEtcdFlags returns the values that it could parse, even on error.
-func parseEtcdFlags(args []string) (dataDir, address string, err error) {
-	flags := pflag.NewFlagSet(Role, pflag.ContinueOnError)
-	flags.ParseErrorsAllowlist.UnknownFlags = true
-	flags.StringVar(&dataDir, "data-dir", "", "")
-	urls := flags.StringSlice("listen-client-urls", nil, "")
-	// These flags concern peers, logs and tuning, which a test cannot observe through the Kubernetes API.
-	IgnoreFlags(flags, `advertise-client-urls auto-compaction-mode auto-compaction-retention
-		backend-batch-interval backend-batch-limit
-		election-timeout heartbeat-interval initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
-		listen-peer-urls log-format log-level log-outputs logger max-snapshots max-txn-ops max-wals name quota-backend-bytes
-		snapshot-count watch-progress-notify-interval experimental-watch-progress-notify-interval`, "debug enable-v2 unsafe-no-fsync")
-	errs := []error{flags.Parse(args)}
-	for _, arg := range args {
-		if name, _, _ := strings.Cut(arg, "="); strings.HasPrefix(name, "-") && (!strings.HasPrefix(name, "--") || flags.Lookup(name[2:]) == nil) {
-			errs = append(errs, fmt.Errorf("etcd flag %s is not supported; set TEST_ASSET_ETCD to a real etcd", name))
-		}
+// Attach asks the stand-in for etcd for the database, and calls stop when that stand-in stops. It returns the zero value
+// if the endpoints belong to a real etcd, or if another process has the database open.
+func Attach(ctx context.Context, endpoints []string, stop func()) (Database, error) {
+	if len(endpoints) != 1 || !strings.HasPrefix(endpoints[0], "http://") {
+		return Database{}, nil
 	}
-	if len(*urls) > 0 {
-		if parsed, err := url.Parse((*urls)[0]); err == nil && parsed.Scheme == "http" {
-			address = parsed.Host
-		}
+	listener, err := listenOnLoopback()
+	if err != nil {
+		return Database{}, err
 	}
-	return dataDir, address, errors.Join(errs...)
+	port := listener.Addr().(*net.TCPAddr).Port
+	database, err := attach(ctx, fmt.Sprintf("%s%s?port=%d", strings.TrimSuffix(endpoints[0], "/"), attachPath, port), stop)
+	if err != nil || database.DataDir == "" {
+		return database, errors.Join(err, listener.Close())
+	}
+	database.Settings.Listener = listener
+	return database, nil
 }
 
-// Attach asks the stand-in for etcd for the data directory, and calls stop when that stand-in stops. It returns ""
-// if the endpoints belong to a real etcd.
-func Attach(ctx context.Context, endpoints []string, stop func()) (dataDir string, err error) {
-	if len(endpoints) != 1 || !strings.HasPrefix(endpoints[0], "http://") {
-		return "", nil
-	}
+func attach(ctx context.Context, url string, stop func()) (Database, error) {
 	// The connection must stay open until this process exits, because closing it allows the data to be removed.
-	request, err := http.NewRequestWithContext(context.WithoutCancel(ctx), http.MethodGet, strings.TrimSuffix(endpoints[0], "/")+attachPath, nil)
+	request, err := http.NewRequestWithContext(context.WithoutCancel(ctx), http.MethodGet, url, nil)
 	if err != nil {
-		return "", fmt.Errorf("--etcd-servers: %w", err)
+		return Database{}, fmt.Errorf("--etcd-servers: %w", err)
 	}
 	transport := &http.Transport{DisableKeepAlives: true, DialContext: (&net.Dialer{Timeout: detachTimeout}).DialContext, ResponseHeaderTimeout: detachTimeout}
 	response, err := transport.RoundTrip(request)
 	if err != nil {
-		return "", fmt.Errorf("--etcd-servers: %w", err)
+		return Database{}, fmt.Errorf("--etcd-servers: %w", err)
 	}
 	if response.StatusCode != http.StatusOK {
-		return "", response.Body.Close()
+		return Database{}, response.Body.Close()
 	}
 	decoder := json.NewDecoder(response.Body)
 	var offer attachment
 	if err := decoder.Decode(&offer); err != nil {
-		return "", fmt.Errorf("--etcd-servers: %w", err)
+		return Database{}, fmt.Errorf("--etcd-servers: %w", err)
 	}
 	go func() {
 		decoder.More() // blocks until there is more input, or the connection is closed
 		stop()
 	}()
 	if offer.Error != "" {
-		return offer.DataDir, errors.New(offer.Error)
+		return offer.Database, errors.New(offer.Error)
 	}
-	return offer.DataDir, nil
+	return offer.Database, nil
 }

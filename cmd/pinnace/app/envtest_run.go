@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/standin"
+)
+
+const noServerWarning = `warning: the command started no test server, so no test ran on it.
+  If "go test" reported cached results, set GOFLAGS=-count=1.
+  A suite that sets DownloadBinaryAssets, UseExistingCluster or the Path of a binary chooses its own server.`
+
+func newEnvtest(o Options) *cobra.Command {
+	command := withChildArgs(&cobra.Command{
+		Use:   "envtest [flags] -- COMMAND [ARGS]",
+		Short: "Run a project's envtest suites on Pinnace, with no file changed",
+		Long: `Run a command in which controller-runtime's envtest starts Pinnace instead of
+etcd and kube-apiserver. As with those, no controller runs unless a flag asks.
+
+Signals and the exit code pass through. While a server runs, --kubeconfig-dir
+has a kubeconfig for it, which is named after the test's directory.`,
+		Example: `  pinnace envtest -- make test
+
+  # With garbage collection and namespace deletion
+  pinnace envtest --controllers=garbagecollector,namespace -- go test ./...`,
+	})
+	var assets standin.Assets
+	flags := command.Flags()
+	addStandInFlags(o, flags, &assets)
+	flags.String("controllers", "", `Controllers to run, as for "pinnace standalone". The default is none, or all with simulated nodes.`)
+	extra := flags.StringArray("server-flag", nil, serverFlagUsage)
+	command.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if len(args) == 0 {
+			return usageError{fmt.Errorf("a command is required, as in: %s -- make test", cmd.CommandPath())}
+		}
+		serverFlags := append(changedServerFlags(cmd), withDashes(*extra)...)
+		if nodes, _ := flags.GetInt("simulated-nodes"); nodes == 0 {
+			serverFlags = append(serverFlags, "--controllers=") // replaces the default, and adds nothing to an explicit list
+		}
+		if assets.ServerFlags, err = checkServerFlags(o, serverFlags); err != nil {
+			return usageError{err}
+		}
+		assets.Kubectl = cmp.Or(assets.Kubectl, os.Getenv("TEST_ASSET_KUBECTL"))
+		if err := findPrograms(&assets); err != nil {
+			return err
+		}
+		standIns, err := assets.WriteTemporary()
+		if err != nil {
+			return fmt.Errorf("writing the stand-ins: %w", err)
+		}
+		started, err := runChild(cmd, args, append(os.Environ(), standIns.Environment()...))
+		if started && !standIns.Used() {
+			cmd.PrintErrln(noServerWarning)
+		}
+		return errors.Join(err, standIns.Remove())
+	}
+	return command
+}
+
+const serverFlagUsage = `A flag of "pinnace standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`
+
+// withDashes turns the values of --server-flag into arguments.
+func withDashes(values []string) (args []string) {
+	for _, value := range values {
+		args = append(args, "--"+strings.TrimLeft(value, "-"))
+	}
+	return args
+}

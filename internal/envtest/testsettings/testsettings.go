@@ -1,0 +1,34 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package testsettings holds the settings that only test servers may change. No flag of a production server sets them.
+// The stand-in for etcd imports this package, so it must import no Kubernetes package.
+package testsettings
+
+import "net"
+
+// Server holds the settings of one server. Production has the zero value.
+type Server struct {
+	Etcd Etcd
+	// Authorizer, if set, replaces RBAC.
+	Authorizer Authorizer
+}
+
+// Authorizer is an authorization mode of kube-apiserver.
+type Authorizer string
+
+// The group system:masters has all permissions in both modes.
+const (
+	AlwaysAllow Authorizer = "AlwaysAllow"
+	AlwaysDeny  Authorizer = "AlwaysDeny"
+)
+
+// Etcd holds the settings of embedded etcd.
+type Etcd struct {
+	// NoFsync leaves writes in the kernel's cache. They survive the end of the process, but not a crash of the machine.
+	NoFsync bool
+	// MaxRequestBytes and MaxTxnOps replace etcd's defaults, unless they are 0.
+	MaxRequestBytes, MaxTxnOps uint
+	// Listener, if set, serves etcd's gRPC API without authentication.
+	Listener net.Listener `json:"-"`
+}

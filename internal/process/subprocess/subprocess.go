@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package subprocess runs a command on behalf of the user, so that it behaves as if the user had started it.
+package subprocess
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"os/signal"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// The exit codes that shells use.
+const (
+	exitNotExecutable = 126
+	exitNotFound      = 127
+	exitSignalBase    = 128
+)
+
+// Run runs a command and returns the exit code that a shell would report. It returns an error if the command did not run.
+//
+// It passes signals on, and sends SIGTERM if ctx is done. From the call on, those signals no longer reach other handlers or
+// end this process, so that the caller can always clean up.
+func Run(ctx context.Context, command *exec.Cmd) (int, error) {
+	signals := takeSignals()
+	if ctx.Err() != nil {
+		return exitSignalBase + int(syscall.SIGINT), errors.New("interrupted before the command started")
+	}
+	if err := command.Start(); errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+		return exitNotFound, err
+	} else if err != nil {
+		return exitNotExecutable, err
+	}
+	// Sending a signal fails only if the command has exited.
+	stop := context.AfterFunc(ctx, func() { _ = command.Process.Signal(syscall.SIGTERM) })
+	defer stop()
+	exited := make(chan error, 1)
+	go func() { exited <- command.Wait() }()
+	for {
+		select {
+		case received := <-signals:
+			if !isFromTerminal(received) {
+				_ = command.Process.Signal(received)
+			}
+		case err := <-exited:
+			return exitCode(err)
+		}
+	}
+}
+
+func takeSignals() <-chan os.Signal {
+	passed := []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2}
+	signals := make(chan os.Signal, len(passed))
+	for _, each := range passed {
+		if !signal.Ignored(each) { // under nohup, the command must inherit that
+			signal.Reset(each)
+			signal.Notify(signals, each)
+		}
+	}
+	return signals
+}
+
+// isFromTerminal reports whether a signal is likely to come from the keyboard. The command has then received it too, and
+// many programs skip their cleanup on a second one.
+func isFromTerminal(received os.Signal) bool {
+	if received != syscall.SIGINT && received != syscall.SIGQUIT {
+		return false
+	}
+	foreground, err := unix.IoctlGetInt(syscall.Stdin, unix.TIOCGPGRP)
+	return err == nil && foreground == syscall.Getpgrp()
+}
+
+func exitCode(err error) (int, error) {
+	if err == nil {
+		return 0, nil
+	}
+	exit, ok := errors.AsType[*exec.ExitError](err)
+	if !ok {
+		return 1, err
+	}
+	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		return exitSignalBase + int(status.Signal()), nil
+	}
+	return exit.ExitCode(), nil
+}
