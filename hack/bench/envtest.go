@@ -34,9 +34,19 @@ type testEnvironment struct {
 	assets string
 }
 
-// envtestFigures names the values that testEnvironment.measure returns.
-func envtestFigures() []string {
-	return []string{"Start to first custom resource (ms)", "Stop (ms)", "Memory (MiB)", "CPU time (ms)"}
+// envtestLoad is one section of the table.
+type envtestLoad struct {
+	title string
+	// duration names the time of the first step.
+	duration string
+	count    int
+	// args are the last arguments of envtestsuite.
+	args []string
+}
+
+// figures names the values that testEnvironment.measure returns.
+func (l envtestLoad) figures() []string {
+	return []string{l.duration, "Stop (ms)", "Memory (MiB)", "CPU time (ms)"}
 }
 
 // measureEnvtest compares controller-runtime's envtest on kube-apiserver with the two ways to test on Pinnace.
@@ -44,7 +54,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 	const command = "make bench-envtest"
 	set := flag.NewFlagSet("bench envtest", flag.ExitOnError)
 	rounds := set.Int("rounds", 5, "number of times each environment is measured; confidence intervals need at least 5")
-	parallel := set.Int("parallel", 8, "number of environments that run at once in the second half of the table")
+	parallel := set.Int("parallel", 8, "number of environments that run at once in the second section of the table")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	if *rounds < 1 || *parallel < 2 {
@@ -63,22 +73,32 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
-	setup := exec.CommandContext(ctx, program, "setup-envtest", "--bin-dir="+dir, "--kubectl-path="+filepath.Join(assets, "kubectl"))
+	largeCRDs := filepath.Join(dir, "crds")
+	if err := writeLargeCRDs(ctx, largeCRDs); err != nil {
+		return err
+	}
+	// These are the stand-ins of "pinnace envtest".
+	setup := exec.CommandContext(ctx, program, "setup-envtest", "--controllers=", "--bin-dir="+dir, "--kubectl-path="+filepath.Join(assets, "kubectl"))
 	setup.Stderr = os.Stderr
 	standIns, err := setup.Output()
 	if err != nil {
 		return fmt.Errorf("%s setup-envtest: %w", program, err)
 	}
-	environments := []testEnvironment{{"kube-apiserver + etcd", assets}, {"`pinnace setup-envtest`", strings.TrimSpace(string(standIns))}, {"`pkg/envtest`", ""}}
+	environments := []testEnvironment{{"kube-apiserver + etcd", assets}, {"`pinnace envtest`", strings.TrimSpace(string(standIns))}, {"`pkg/envtest`", ""}}
 
 	rows := [][]string{{"", environments[0].name, environments[1].name, "ratio", environments[2].name, "ratio"}, nil}
-	for _, count := range []int{1, *parallel} {
-		samples, err := sampleEnvironments(ctx, environments, dir, count, *rounds)
+	const startup = "Start to first custom resource (ms)"
+	for _, load := range []envtestLoad{
+		{"1 at once", startup, 1, []string{envtestCRDs}},
+		{fmt.Sprint(*parallel, " at once"), startup, *parallel, []string{envtestCRDs}},
+		{"40 large CRDs, then 2,000 writes", "Start to last write (ms)", 1, []string{largeCRDs, "work"}},
+	} {
+		samples, err := sampleEnvironments(ctx, environments, dir, load, *rounds)
 		if err != nil {
 			return err
 		}
-		rows = append(rows, []string{fmt.Sprintf("**%d at once**", count), "", "", "", "", ""})
-		for i, name := range envtestFigures() {
+		rows = append(rows, []string{"**" + load.title + "**", "", "", "", "", ""})
+		for i, name := range load.figures() {
 			base, standIn, inProcess := samples[i][0], samples[i][1], samples[i][2]
 			rows = append(rows, []string{name, center(base), center(standIn), ratio(base, standIn), center(inProcess), ratio(base, inProcess)})
 		}
@@ -91,8 +111,8 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 }
 
 // sampleEnvironments measures the environments in rotating order. The result is indexed by figure, environment and round.
-func sampleEnvironments(ctx context.Context, environments []testEnvironment, dir string, count, rounds int) ([][][]float64, error) {
-	samples := make([][][]float64, len(envtestFigures()))
+func sampleEnvironments(ctx context.Context, environments []testEnvironment, dir string, load envtestLoad, rounds int) ([][][]float64, error) {
+	samples := make([][][]float64, len(load.figures()))
 	for i := range samples {
 		samples[i] = make([][]float64, len(environments))
 	}
@@ -100,11 +120,11 @@ func sampleEnvironments(ctx context.Context, environments []testEnvironment, dir
 		for turn := range environments {
 			e := (round + turn) % len(environments)
 			environment := environments[e]
-			values, err := environment.measure(ctx, dir, count)
+			values, err := environment.measure(ctx, dir, load)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", environment.name, err)
 			}
-			fmt.Printf("round %d of %d, %d at once, %s: %.0f\n", round+1, rounds, count, environment.name, values)
+			fmt.Printf("round %d of %d, %s, %s: %.0f\n", round+1, rounds, load.title, environment.name, values)
 			for i, value := range values {
 				samples[i][e] = append(samples[i][e], value)
 			}
@@ -113,9 +133,9 @@ func sampleEnvironments(ctx context.Context, environments []testEnvironment, dir
 	return samples, nil
 }
 
-// measure runs count test processes at once, as "go test" does for several packages. It returns the values that envtestFigures
+// measure runs load.count test processes at once, as "go test" does for several packages. It returns the values that load.figures
 // names. The times are those of the slowest process, and memory and CPU time are totals.
-func (e testEnvironment) measure(ctx context.Context, dir string, count int) (_ []float64, err error) {
+func (e testEnvironment) measure(ctx context.Context, dir string, load envtestLoad) (_ []float64, err error) {
 	var suites []*suiteProcess
 	var tests []int
 	defer func() {
@@ -123,8 +143,8 @@ func (e testEnvironment) measure(ctx context.Context, dir string, count int) (_ 
 			err = errors.Join(err, suite.wait())
 		}
 	}()
-	for range count {
-		suite, err := e.startSuite(ctx, dir)
+	for range load.count {
+		suite, err := e.startSuite(ctx, dir, load.args)
 		if err != nil {
 			return nil, err
 		}
@@ -179,12 +199,12 @@ type suiteProcess struct {
 	output  *bufio.Scanner
 }
 
-func (e testEnvironment) startSuite(ctx context.Context, dir string) (*suiteProcess, error) {
+func (e testEnvironment) startSuite(ctx context.Context, dir string, args []string) (*suiteProcess, error) {
 	library := "controller-runtime"
 	if e.assets == "" {
 		library = "pinnace"
 	}
-	command := exec.CommandContext(ctx, envtestSuite, library, envtestCRDs)
+	command := exec.CommandContext(ctx, envtestSuite, append([]string{library}, args...)...)
 	command.Env, command.Stderr = append(os.Environ(), "KUBEBUILDER_ASSETS="+e.assets, "TMPDIR="+dir), os.Stderr
 	// A suite stops its servers when its input ends. Killing it would leave kube-apiserver running, and so would Ctrl-C.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -4,7 +4,8 @@
 // Command envtestsuite is the test process that "bench envtest" measures. It prints "ready", and then takes one step for each line on
 // stdin and prints "done": first it starts an environment and creates a custom resource, then it stops the environment.
 //
-// Its arguments are "controller-runtime" or "pinnace", which selects the envtest package, and a directory of CRDs.
+// Its arguments are "controller-runtime" or "pinnace", which selects the envtest package, and a directory of CRDs. With a third
+// argument, "work", the first step runs a working suite instead of creating one resource.
 package main
 
 import (
@@ -40,14 +41,20 @@ func main() {
 }
 
 func run(ctx context.Context, args []string) error {
-	if len(args) != 2 {
-		return errors.New("usage: envtestsuite controller-runtime|pinnace CRD-DIRECTORY")
+	working := len(args) == 3 && args[2] == "work"
+	if len(args) != 2 && !working {
+		return errors.New("usage: envtestsuite controller-runtime|pinnace CRD-DIRECTORY [work]")
 	}
+	args = args[:2]
 	external := &envtest.Environment{CRDDirectoryPaths: args[1:], ErrorIfCRDPathMissing: true, UseExistingCluster: new(false),
 		ControlPlaneStartTimeout: pinnace.DefaultStartTimeout * 3, ControlPlaneStopTimeout: pinnace.DefaultStopTimeout}
 	start, stop := external.Start, external.Stop
+	external.CRDInstallOptions.MaxTime = pinnace.DefaultStartTimeout
+	installed := &external.CRDs
 	if args[0] == "pinnace" {
 		inProcess := &pinnace.Environment{Kinds: allkinds.Kinds{}, CRDDirectoryPaths: args[1:], ErrorIfCRDPathMissing: true}
+		inProcess.CRDInstallOptions.MaxTime = pinnace.DefaultStartTimeout
+		installed = &inProcess.CRDs
 		start, stop = func() (*rest.Config, error) { return inProcess.Start(ctx) }, func() error { return inProcess.Stop(ctx) }
 	}
 	steps := bufio.NewScanner(os.Stdin)
@@ -56,7 +63,9 @@ func run(ctx context.Context, args []string) error {
 		return steps.Err()
 	}
 	config, err := start()
-	if err == nil {
+	if err == nil && working {
+		err = work(ctx, config, *installed)
+	} else if err == nil {
 		err = createCustomResource(ctx, config)
 	}
 	if err == nil {
