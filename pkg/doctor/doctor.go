@@ -158,6 +158,13 @@ func (c check) do(ctx context.Context, insp *inspection) []Finding {
 	return out
 }
 
+// hasAPIServices tells a test server that hosts an extension API server from a standalone server.
+func hasAPIServices(ctx context.Context, insp *inspection) bool {
+	var list struct{ Items []struct{} }
+	_, err := insp.read(ctx, "/apis/apiregistration.k8s.io/v1/apiservices", &list)
+	return err == nil && len(list.Items) > 0
+}
+
 // cluster checks that the kubeconfig points to a reachable kube-apiserver.
 func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var version struct{ GitVersion string }
@@ -166,7 +173,7 @@ func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
 	}
 	insp.clockOffset = response.clockOffset().middle()
-	insp.standalone = strings.Contains(version.GitVersion, "+pinnace-")
+	insp.standalone = strings.Contains(version.GitVersion, "+pinnace-") && !hasAPIServices(ctx, insp)
 	if insp.standalone {
 		return []Finding{{
 			Status: Skipped, Message: fmt.Sprintf("this is a standalone Pinnace (%s), so only its CAs and grants are checked", version.GitVersion),

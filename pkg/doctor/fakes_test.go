@@ -176,6 +176,11 @@ func TestExamine(t *testing.T) {
 			want: []string{`^skipped +cluster +this is a standalone Pinnace \(v1\.37\.2\+pinnace-v0\.3\.1\), so only its CAs .* → .*\n` +
 				`warning +authorities +CA aging: expires\nproblem +authorities +CA old: expired\n$`},
 		},
+		"a test server as the host": {
+			cluster: newFakeCluster([]any{availableAPIService("apps.pinnace.dev")},
+				map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.3.1"}}),
+			want: []string{`^ok +cluster +kube-apiserver v1\.37\.2\+pinnace-v0\.3\.1 is reachable\n`},
+		},
 		"default cluster without Pinnace": {
 			cluster: newFakeCluster([]any{localAPIService("apps"), localAPIService("certificates.k8s.io")}, nil, authenticationConfigMap(`["front"]`)),
 			want: []string{`problem  registration  kube-apiserver serves apps/v1 and certificates\.k8s\.io/v1 itself, and no APIService points to Service pinnace-system/pinnace → ` +
