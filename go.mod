@@ -49,6 +49,7 @@ require (
 	k8s.io/code-generator v0.37.3
 	k8s.io/component-base v0.37.3
 	k8s.io/component-helpers v0.37.3
+	k8s.io/controller-manager v0.37.3
 	k8s.io/cri-api v0.37.3
 	k8s.io/cri-client v0.37.3
 	k8s.io/cri-streaming v0.37.3
@@ -170,7 +171,6 @@ require (
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1 // indirect
 	gopkg.in/yaml.v3 v3.0.1 // indirect
-	k8s.io/controller-manager v0.37.3 // indirect
 	k8s.io/kubelet v0.37.3 // indirect
 	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.36.0 // indirect
 )

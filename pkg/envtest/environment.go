@@ -268,8 +268,12 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 			return nil, nil, errors.New("cannot use Kinds with Cluster or Program")
 		}
 		o.ServeTestKinds(e.Kinds)
-		// As in controller-runtime, because nothing creates the default ServiceAccount of a namespace.
-		o.Admission.DefaultOffPlugins.Insert("ServiceAccount")
+		if o.TestKinds().ClusterControllers() != nil {
+			o.AllowPrivileged = true
+		} else {
+			// As in controller-runtime, because nothing creates the default ServiceAccount of a namespace.
+			o.Admission.DefaultOffPlugins.Insert("ServiceAccount")
+		}
 	}
 	if err := e.parse(o, args); err != nil {
 		return nil, nil, fmt.Errorf("parsing Args %q: %w", e.Args, err)

@@ -5,6 +5,7 @@ package server
 
 import (
 	"slices"
+	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -29,7 +30,7 @@ func (c *Config) applyTestKinds() (err error) {
 	}
 	server := testkinds.Server{
 		Generic: c.Generic, ClientConfig: c.controllerClientConfig(), Informers: c.Informers, DataDir: o.DataDir,
-		Audiences: o.Authentication.APIAudiences, DeletesNamespaces: o.RunsController(namespace.Name),
+		Audiences: o.Authentication.APIAudiences, DeletesNamespaces: o.RunsController(namespace.Name), RunsController: o.RunsController,
 		Discovery: c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
 	}
 	for _, group := range c.Served {
@@ -66,6 +67,12 @@ func (c *Config) compiledGroups() []scheme.Served {
 }
 
 func (c *Config) addTestRoles(policy *rbac.Policy) {
+	// A cluster has none of Pinnace's roles, and Helm would refuse to install the chart that creates them.
+	if kinds := c.options.TestKinds(); kinds != nil && kinds.ClusterControllers() != nil {
+		isOwn := func(name string) bool { return strings.HasPrefix(name, "pinnace:") }
+		policy.ClusterRoles = slices.DeleteFunc(policy.ClusterRoles, func(r rbacv1.ClusterRole) bool { return isOwn(r.Name) })
+		policy.ClusterRoleBindings = slices.DeleteFunc(policy.ClusterRoleBindings, func(b rbacv1.ClusterRoleBinding) bool { return isOwn(b.Name) })
+	}
 	for _, role := range c.testKinds.Roles {
 		replaced := func(own rbacv1.ClusterRole) bool { return own.Name == role.Name }
 		policy.ClusterRoles = append(slices.DeleteFunc(policy.ClusterRoles, replaced), role)

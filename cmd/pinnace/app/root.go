@@ -118,6 +118,9 @@ revokes certificates, also through enrollment tokens and ACME.`,
 	addToGroup(root, credentialGroup, newKubeconfig(o))
 	addToGroup(root, maintenanceGroup, newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newRenumber())
 	addToGroup(root, testGroup, newEnvtest(o), newSetupEnvtest(o))
+	if o.Name == "" || o.TestKinds != nil {
+		addToGroup(root, testGroup, newTestCluster(o))
+	}
 	if !o.OmitBuiltinAPIs {
 		addToGroup(root, credentialGroup, newCertificate(o), newCA(o), newToken(o), newACME(o))
 		addToGroup(root, maintenanceGroup, newWebhook(o))

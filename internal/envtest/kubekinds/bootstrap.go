@@ -48,6 +48,9 @@ func (k *kinds) bootstrap(ctx genericapiserver.PostStartHookContext) error {
 			return simulation.CreateNodes(ctx, k.controllerClient, k.options.simulatedNodes)
 		},
 	}
+	if k.cluster != nil {
+		steps["Nodes"] = k.cluster.Bootstrap
+	}
 	if k.aggregator != nil {
 		if err := k.aggregator.start(ctx); err != nil {
 			return err
@@ -61,6 +64,9 @@ func (k *kinds) bootstrap(ctx genericapiserver.PostStartHookContext) error {
 	}
 	running.Wait()
 	close(k.bootstrapped)
+	if k.cluster != nil {
+		k.cluster.awaitReady(ctx)
+	}
 	return nil
 }
 

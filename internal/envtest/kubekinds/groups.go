@@ -97,8 +97,11 @@ func (o *Options) enabledResources() (*serverstorage.ResourceConfig, error) {
 		return nil, err
 	}
 	// The server's own registries, its admission plugins and its bootstrap need the other stable versions.
-	optional := []string{"autoscaling", "flowcontrol.apiserver.k8s.io", "resource.k8s.io", "storagemigration.k8s.io"}
-	if o.simulatedNodes == 0 {
+	optional := []string{"autoscaling", "flowcontrol.apiserver.k8s.io", "storagemigration.k8s.io"}
+	if o.clusterNodes == 0 {
+		optional = append(optional, "resource.k8s.io")
+	}
+	if o.simulatedNodes == 0 && o.clusterNodes == 0 {
 		optional = append(optional, "batch", "policy")
 	}
 	for gv, stable := range byDefault {
@@ -156,13 +159,7 @@ func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkind
 	if err := testkinds.CheckEnabledAPIs(k.options.runtimeConfig, k.servedResources(all)); err != nil {
 		return nil, err
 	}
-	if k.aggregator != nil {
-		if err := k.openAggregator(server, storage); err != nil {
-			return nil, err
-		}
-	}
-	k.trustPublisher = k.newTrustPublisher()
-	return all, nil
+	return all, k.completeComponents(server, storage)
 }
 
 func (k *kinds) servedResources(added []*genericapi.APIGroupVersion) []schema.GroupVersionResource {

@@ -15,6 +15,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
 	"k8s.io/apiserver/pkg/util/webhook"
@@ -50,6 +51,8 @@ type kinds struct {
 	trustPublisher *clusterauthenticationtrust.Controller
 	// aggregator is nil without --proxy-client-cert-file.
 	aggregator *aggregator
+	// cluster is nil except in a test cluster.
+	cluster *cluster
 	// bootstrapped is closed once the initial objects exist.
 	bootstrapped chan struct{}
 }
@@ -91,6 +94,22 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	return parts, err
 }
 
+// completeComponents creates the components that need the server's complete configuration.
+func (k *kinds) completeComponents(server *genericapiserver.GenericAPIServer, storage testkinds.Storage) error {
+	var errs [3]error
+	if k.aggregator != nil {
+		errs[0] = k.openAggregator(server, storage)
+	}
+	if k.options.skipServiceWebhooks {
+		errs[1] = k.skipServiceWebhooks()
+	}
+	if k.options.clusterNodes > 0 {
+		k.cluster, errs[2] = k.newCluster()
+	}
+	k.trustPublisher = k.newTrustPublisher()
+	return errors.Join(errs[:]...)
+}
+
 func newClient(base *rest.Config, manager string) (kubernetes.Interface, error) {
 	config := rest.CopyConfig(base)
 	config.UserAgent, config.ContentType = manager+"/pinnace", runtime.ContentTypeProtobuf
@@ -108,11 +127,14 @@ func (k *kinds) run(ctx context.Context) {
 		return
 	}
 	running.Go(func() { k.recreateService(ctx) })
-	if k.options.simulatedNodes > 0 {
+	switch {
+	case k.cluster != nil:
+		k.cluster.run(ctx)
+	case k.options.simulatedNodes > 0:
 		if err := simulation.Run(ctx, k.controllerClient); err != nil {
 			klog.FromContext(ctx).Error(err, "Failed to start the workload controllers")
 		}
-	} else if k.DeletesNamespaces {
+	case k.DeletesNamespaces:
 		simulation.ReleaseNamespaces(ctx, k.controllerClient, k.Informers.Core().V1().Namespaces().Lister())
 	}
 }

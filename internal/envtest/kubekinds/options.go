@@ -33,6 +33,9 @@ type Options struct {
 	simulatedNodes int
 	runtimeConfig  cliflag.ConfigurationMap
 
+	clusterNodes                          int
+	strictReferences, skipServiceWebhooks bool
+
 	serviceRanges      string
 	nodePorts          utilnet.PortRange
 	advertiseAddress   net.IP
@@ -62,9 +65,11 @@ type Defaults struct{}
 // NewOptions implements options.TestKinds.
 func (Defaults) NewOptions() testkinds.Options { return NewOptions(0) }
 
-// AddFlags implements testkinds.Options. All flags but the first are kube-apiserver's. No command prints their help.
+// AddFlags implements testkinds.Options. All flags but the first three are kube-apiserver's. No command prints their help.
 func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&o.simulatedNodes, "simulated-nodes", o.simulatedNodes, "")
+	flags.BoolVar(&o.strictReferences, "strict-references", false, "")
+	flags.BoolVar(&o.skipServiceWebhooks, "skip-service-webhooks", false, "")
 	flags.Var(&o.runtimeConfig, "runtime-config", "")
 	flags.StringVar(&o.serviceRanges, "service-cluster-ip-range", "", "")
 	flags.Var(&o.nodePorts, "service-node-port-range", "")
@@ -87,6 +92,9 @@ func (o *Options) Validate() (errs []error) {
 	if o.simulatedNodes < 0 || o.simulatedNodes > simulation.MaxNodes {
 		errs = append(errs, fmt.Errorf("the number of simulated nodes must be between 0 and %d", simulation.MaxNodes))
 	}
+	if err := o.validateCluster(); err != nil {
+		errs = append(errs, err)
+	}
 	if _, err := o.parseServiceRanges(); err != nil {
 		errs = append(errs, fmt.Errorf("--service-cluster-ip-range: %w", err))
 	}
@@ -95,6 +103,8 @@ func (o *Options) Validate() (errs []error) {
 	} else if gv := schedulingv1beta1.SchemeGroupVersion; o.simulatedNodes > 0 &&
 		utilfeature.DefaultFeatureGate.Enabled(features.WorkloadWithJob) && !enabled.GroupVersionConfigs[gv] {
 		errs = append(errs, fmt.Errorf("with the feature gate %s, --simulated-nodes needs --runtime-config=%s=true", features.WorkloadWithJob, gv))
+	} else if o.clusterNodes > 0 && utilfeature.DefaultFeatureGate.Enabled(features.GenericWorkload) && !enabled.GroupVersionConfigs[gv] {
+		errs = append(errs, fmt.Errorf("with the feature gate %s, a test cluster needs --runtime-config=%s=true", features.GenericWorkload, gv))
 	}
 	if port := o.kubernetesNodePort; port != 0 && !o.nodePorts.Contains(port) {
 		errs = append(errs, fmt.Errorf("--kubernetes-service-node-port must be in the range %s", o.nodePorts))

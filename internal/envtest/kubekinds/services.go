@@ -35,6 +35,7 @@ func (r reachableServices) ResolveEndpoint(namespace, name string, port int32) (
 	}
 	if service.Spec.Type != corev1.ServiceTypeExternalName && !net.ParseIP(service.Spec.ClusterIP).IsLoopback() {
 		return nil, fmt.Errorf("no container runs in this test server, so nothing answers for the Service %s/%s; "+
+			"to skip such admission webhooks, pass --skip-service-webhooks; "+
 			"to reach a local process, give the Service the type ExternalName and the externalName localhost", namespace, name)
 	}
 	return proxy.ResolveCluster(r.services, namespace, name, port)

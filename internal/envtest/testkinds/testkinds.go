@@ -38,6 +38,10 @@ type Options interface {
 	AddFlags(*pflag.FlagSet)
 	// AddAdmissionPlugins registers the plugins that act on the kinds, and orders all plugins.
 	AddAdmissionPlugins(*genericoptions.AdmissionOptions)
+	// SetClusterNodes makes the server a test cluster, unless count is 0.
+	SetClusterNodes(count int)
+	// ClusterControllers returns the names that a test cluster adds to --controllers, or nil for another server.
+	ClusterControllers() []string
 	Validate() []error
 	// New is called before the server configures authentication and admission.
 	New(Server) (Parts, error)
@@ -56,6 +60,8 @@ type Server struct {
 	OwnResources []schema.GroupVersionResource
 	// DeletesNamespaces is true if the namespace controller runs.
 	DeletesNamespaces bool
+	// RunsController applies --controllers.
+	RunsController func(name string) bool
 	// Discovery receives the groups of extension API servers.
 	Discovery aggregated.ResourceManager
 }

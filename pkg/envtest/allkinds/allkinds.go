@@ -21,10 +21,18 @@ type Kinds struct {
 	// ReplicaSet, StatefulSet and Job controllers. Pods are scheduled and become ready, and those of Jobs succeed, but
 	// no container runs. Nodes that the test creates are simulated too.
 	SimulatedNodes int
+	// ClusterNodes, if positive, makes the server what "pinnace test-cluster" starts: Kubernetes' scheduler and controllers
+	// run, so a pod that a cluster would not schedule stays pending. Use it instead of SimulatedNodes. It changes the default
+	// of --allow-privileged to true, which must be the same for all servers in a process.
+	ClusterNodes int
 }
 
 // NewOptions implements options.TestKinds.
-func (k Kinds) NewOptions() testkinds.Options { return kubekinds.NewOptions(k.SimulatedNodes) }
+func (k Kinds) NewOptions() testkinds.Options {
+	o := kubekinds.NewOptions(k.SimulatedNodes)
+	o.SetClusterNodes(k.ClusterNodes)
+	return o
+}
 
 // PodStateAnnotation puts a pod on a simulated node into one of the following states. On a Node, it selects the state
 // in which pods without the annotation start.

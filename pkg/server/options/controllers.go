@@ -67,6 +67,9 @@ func validateControllers(o *Options) []error {
 		errs = append(errs, errors.New("--signers-config has no effect because --controllers disables all CSR controllers"))
 	}
 	known := o.extension.controllerNames()
+	if o.testKinds != nil {
+		known = append(known, o.testKinds.ClusterControllers()...)
+	}
 	for _, entry := range o.Controllers {
 		if entry != allControllers && !slices.Contains(known, canonicalName(strings.TrimPrefix(entry, "-"))) {
 			errs = append(errs, fmt.Errorf("--controllers: %q is not a known controller; valid names are %s", entry, strings.Join(known, ", ")))

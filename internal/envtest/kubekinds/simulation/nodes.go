@@ -47,9 +47,7 @@ func isReady(node *corev1.Node) bool {
 func register(ctx context.Context, client kubernetes.Interface, node *corev1.Node) (err error) {
 	if _, ready := nodehelpers.GetNodeCondition(&node.Status, corev1.NodeReady); ready == nil {
 		node = node.DeepCopy()
-		node.Status.Conditions = append(node.Status.Conditions, corev1.NodeCondition{
-			Type: corev1.NodeReady, Status: corev1.ConditionTrue, Reason: reason, LastHeartbeatTime: metav1.Now(), LastTransitionTime: metav1.Now(),
-		})
+		node.Status.Conditions = append(node.Status.Conditions, readyCondition())
 		if node, err = client.CoreV1().Nodes().UpdateStatus(ctx, node, metav1.UpdateOptions{}); err != nil {
 			return err
 		}
@@ -58,14 +56,23 @@ func register(ctx context.Context, client kubernetes.Interface, node *corev1.Nod
 		return nil
 	}
 	changed := node.DeepCopy()
-	defaults := labels.Set{corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64"}
-	if len(node.Name) <= 63 { // the limit of a label value
-		defaults[corev1.LabelHostname] = node.Name
-	}
-	changed.Labels = labels.Merge(defaults, node.Labels)
+	changed.Labels = withDefaultLabels(node)
 	changed.Spec.Taints = slices.DeleteFunc(changed.Spec.Taints, func(taint corev1.Taint) bool { return taint.Key == corev1.TaintNodeNotReady })
 	if !equality.Semantic.DeepEqual(node, changed) {
 		_, err = client.CoreV1().Nodes().Update(ctx, changed, metav1.UpdateOptions{})
 	}
 	return err
+}
+
+func readyCondition() corev1.NodeCondition {
+	now := metav1.Now()
+	return corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Reason: reason, LastHeartbeatTime: now, LastTransitionTime: now}
+}
+
+func withDefaultLabels(node *corev1.Node) labels.Set {
+	defaults := labels.Set{corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64"}
+	if len(node.Name) <= 63 { // the limit of a label value
+		defaults[corev1.LabelHostname] = node.Name
+	}
+	return labels.Merge(defaults, node.Labels)
 }

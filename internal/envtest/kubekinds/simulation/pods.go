@@ -56,7 +56,7 @@ func (s *simulator) syncPod(ctx context.Context, pod *corev1.Pod, node *corev1.N
 	default: // keep the status that a test writes
 		return nil
 	}
-	return s.updateStatus(ctx, pod, s.statusIn(state, pod))
+	return updateStatus(ctx, s.client, pod, s.statusIn(state, pod))
 }
 
 func defaultState(pod *corev1.Pod) string {
@@ -67,6 +67,18 @@ func defaultState(pod *corev1.Pod) string {
 }
 
 func (s *simulator) statusIn(state string, pod *corev1.Pod) *corev1.PodStatus {
+	return podStatus(state, pod, s.nextPodIP)
+}
+
+func (s *simulator) nextPodIP() string {
+	s.lastPodIP++
+	address := netip.MustParsePrefix(podRange).Addr().As4()
+	address[2], address[3] = byte(s.lastPodIP>>8), byte(s.lastPodIP)
+	return netip.AddrFrom4(address).String()
+}
+
+// podStatus returns the status of a pod in a state. It calls newIP when the pod starts.
+func podStatus(state string, pod *corev1.Pod, newIP func() string) *corev1.PodStatus {
 	status := pod.Status.DeepCopy()
 	status.StartTime, status.ObservedGeneration = cmp.Or(status.StartTime, new(metav1.Now())), pod.Generation
 	status.Reason, status.Message = "", ""
@@ -81,10 +93,7 @@ func (s *simulator) statusIn(state string, pod *corev1.Pod) *corev1.PodStatus {
 		return status
 	}
 	if status.PodIP == "" && state != Pending {
-		s.lastPodIP++
-		address := netip.MustParsePrefix(podRange).Addr().As4()
-		address[2], address[3] = byte(s.lastPodIP>>8), byte(s.lastPodIP)
-		status.PodIP = netip.AddrFrom4(address).String()
+		status.PodIP = newIP()
 	}
 
 	initialized := status.PodIP != ""
@@ -145,13 +154,13 @@ func offsetOf(text string) int {
 	return int(address.As4()[2])<<8 | int(address.As4()[3])
 }
 
-func (s *simulator) updateStatus(ctx context.Context, pod *corev1.Pod, status *corev1.PodStatus) error {
+func updateStatus(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod, status *corev1.PodStatus) error {
 	if equality.Semantic.DeepEqual(&pod.Status, status) {
 		return nil
 	}
 	pod = pod.DeepCopy()
 	pod.Status = *status
-	_, err := s.client.CoreV1().Pods(pod.Namespace).UpdateStatus(ctx, pod, metav1.UpdateOptions{})
+	_, err := client.CoreV1().Pods(pod.Namespace).UpdateStatus(ctx, pod, metav1.UpdateOptions{})
 	return err
 }
 

@@ -30,7 +30,7 @@ func (s *simulator) schedule(ctx context.Context, pod *corev1.Pod, nodes []*core
 			Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable,
 			Message: fmt.Sprintf("0/%d nodes are ready and match the pod's node selector, node affinity and tolerations", len(nodes)),
 		})
-		return s.updateStatus(ctx, pod, status)
+		return updateStatus(ctx, s.client, pod, status)
 	}
 	node := slices.MinFunc(feasible, func(a, b *corev1.Node) int { return cmp.Or(load[a.Name]-load[b.Name], cmp.Compare(a.Name, b.Name)) })
 	load[node.Name]++

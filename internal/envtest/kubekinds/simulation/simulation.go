@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package simulation makes workloads become ready in a test server. It runs the workload controllers of
-// kube-controller-manager, and stands in for the scheduler and the kubelets. No container runs.
+// Package simulation makes workloads become ready in a test server. No container runs.
+//
+// [Cluster] runs Kubernetes' scheduler and controllers, and stands in for the kubelets and a cloud. [Run] is the lenient
+// simulation of --simulated-nodes: it runs only the workload controllers, and schedules nearly every pod.
 package simulation
 
 import (
@@ -15,25 +17,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
-	utilfeature "k8s.io/apiserver/pkg/util/feature"
-	"k8s.io/client-go/discovery/cached/memory"
-	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/informers"
-	schedulinginformers "k8s.io/client-go/informers/scheduling/v1beta1"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/restmapper"
-	"k8s.io/client-go/scale"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/client-go/util/flowcontrol"
 	"k8s.io/klog/v2"
-	"k8s.io/kubernetes/pkg/controller/daemon"
-	"k8s.io/kubernetes/pkg/controller/deployment"
-	"k8s.io/kubernetes/pkg/controller/disruption"
-	"k8s.io/kubernetes/pkg/controller/job"
-	"k8s.io/kubernetes/pkg/controller/replicaset"
-	"k8s.io/kubernetes/pkg/controller/statefulset"
-	"k8s.io/kubernetes/pkg/controller/volume/pvcprotection"
-	"k8s.io/kubernetes/pkg/features"
 )
 
 const (
@@ -42,14 +29,11 @@ const (
 	retryPeriod = time.Second
 )
 
-type controller interface {
-	Run(ctx context.Context, workers int)
-}
-
 // Run runs the controllers and the simulated nodes until ctx is done.
 func Run(ctx context.Context, client kubernetes.Interface) error {
+	ctx = withQuietLogger(ctx)
 	factory := informers.NewSharedInformerFactory(client, 0)
-	controllers, err := newControllers(ctx, client, factory)
+	controllers, err := build(ctx, parts{Cluster: Cluster{Client: client}, factory: factory}, workloadControllers())
 	if err != nil {
 		return err
 	}
@@ -78,40 +62,13 @@ func Run(ctx context.Context, client kubernetes.Interface) error {
 	return nil
 }
 
-func newControllers(ctx context.Context, client kubernetes.Interface, factory informers.SharedInformerFactory) ([]controller, error) {
-	apps, core := factory.Apps().V1(), factory.Core().V1()
-	var workloads schedulinginformers.WorkloadInformer
-	var podGroups schedulinginformers.PodGroupInformer
-	if utilfeature.DefaultFeatureGate.Enabled(features.WorkloadWithJob) {
-		workloads, podGroups = factory.Scheduling().V1beta1().Workloads(), factory.Scheduling().V1beta1().PodGroups()
-	}
-	daemonSets, daemonSetErr := daemon.NewDaemonSetsController(ctx, apps.DaemonSets(), apps.ControllerRevisions(), core.Pods(), core.Nodes(),
-		client, flowcontrol.NewBackOff(time.Second, 15*time.Minute))
-	deployments, deploymentErr := deployment.NewDeploymentController(ctx, apps.Deployments(), apps.ReplicaSets(), core.Pods(), client)
-	jobs, jobErr := job.NewController(ctx, client, core.Pods(), factory.Batch().V1().Jobs(), workloads, podGroups)
-	claims, claimErr := pvcprotection.NewPVCProtectionController(klog.FromContext(ctx), core.PersistentVolumeClaims(), core.Pods(), client)
-	mapper := restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(client.Discovery()))
-	scales := scale.New(client.Discovery().RESTClient(), mapper, dynamic.LegacyAPIPathResolverFunc, scale.NewDiscoveryScaleKindResolver(client.Discovery()))
-	return []controller{
-		disruption.NewDisruptionController(ctx, core.Pods(), factory.Policy().V1().PodDisruptionBudgets(), core.ReplicationControllers(),
-			apps.ReplicaSets(), apps.Deployments(), apps.StatefulSets(), client, mapper, scales, client.Discovery()),
-		daemonSets, deployments, jobs, claims,
-		replicaset.NewReplicaSetController(ctx, apps.ReplicaSets(), core.Pods(), client, replicaset.BurstReplicas),
-		statefulset.NewStatefulSetController(ctx, core.Pods(), apps.StatefulSets(), core.PersistentVolumeClaims(), apps.ControllerRevisions(), client),
-	}, errors.Join(daemonSetErr, deploymentErr, jobErr, claimErr)
-}
-
 func signalChanges(informer cache.SharedInformer, changed chan<- struct{}) error {
-	signal := func(any) {
+	return onChange(informer, func(string) {
 		select {
 		case changed <- struct{}{}:
 		default: // already signaled
 		}
-	}
-	_, err := informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc: signal, DeleteFunc: signal, UpdateFunc: func(_, object any) { signal(object) },
 	})
-	return err
 }
 
 // simulator acts on all nodes and pods in each pass. Its writes are conditional, so a stale cache does no harm.

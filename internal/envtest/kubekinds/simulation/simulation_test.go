@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/klog/v2"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
+	"k8s.io/kubernetes/pkg/controller/util/consistency"
 )
 
 func TestFits(t *testing.T) {
@@ -70,5 +71,11 @@ func TestDeletedNodeLosesUnstartedPods(t *testing.T) {
 	left, err := s.client.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
 	if err != nil || len(left.Items) != 1 || left.Items[0].Name != "future" {
 		t.Errorf("got the pods %v and error %v, want only the one whose node has never existed", left, err)
+	}
+}
+
+func TestStaleCacheMatchesUpstream(t *testing.T) {
+	if err := (&consistency.ConsistencyError{}); !isStaleCache(err) {
+		t.Errorf("%q would be logged", err)
 	}
 }

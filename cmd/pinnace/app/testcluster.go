@@ -1,0 +1,166 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+	"k8s.io/client-go/rest"
+	cliflag "k8s.io/component-base/cli/flag"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/testcluster"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+type testClusterFlags struct {
+	nodes       int
+	dataDir     string
+	verbose     bool
+	serverFlags []string
+}
+
+func newTestCluster(o Options) *cobra.Command {
+	command := withChildArgs(&cobra.Command{
+		Use:   "test-cluster [flags] [-- COMMAND [ARGS]]",
+		Short: "Run a command against a simulated cluster, without containers",
+		Long: `Start a cluster with Kubernetes' scheduler and controllers, and simulated nodes.
+Pods that can be scheduled become ready, but no container runs.
+
+The command gets KUBECONFIG, and its signals and exit code pass through. If it
+fails, a summary lists the workloads that are not ready. Without a command,
+print the path of the kubeconfig, and serve on loopback until interrupted.`,
+		Example: `  pinnace test-cluster -- helm install web ./chart --wait
+
+  # Keep the cluster's objects between runs
+  pinnace test-cluster --nodes=100 --data-dir=./cluster`,
+	})
+	var f testClusterFlags
+	flags := command.Flags()
+	flags.IntVar(&f.nodes, "nodes", 3, "Number of nodes.")
+	flags.StringVar(&f.dataDir, "data-dir", "", "Directory that keeps the cluster between runs. It must be new, empty or a test cluster's. Defaults to a temporary one.")
+	flags.BoolVar(&f.verbose, "verbose", false, "Print the logs, instead of writing them to server.log in the data directory.")
+	flags.StringArrayVar(&f.serverFlags, "server-flag", nil, serverFlagUsage)
+	flags.String("controllers", "*", "Controllers to run. For example, '*,-scheduler' runs all but the scheduler.")
+	flags.String("emulated-version", "", emulatedVersionUsage)
+	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of only recording a warning.")
+	flags.Bool("skip-service-webhooks", false, "Skip the admission webhooks that name a Service, because no container answers them.")
+	command.RunE = func(cmd *cobra.Command, args []string) error {
+		serverOptions, err := f.serverOptions(cmd, o)
+		if err != nil {
+			return usageError{err}
+		}
+		dir, err := testcluster.OpenDirectory(f.dataDir)
+		if err != nil {
+			return fmt.Errorf("--data-dir: %w", err)
+		}
+		serverOptions.DataDir, serverOptions.Test.Etcd.NoFsync = dir.Path, dir.Temporary
+		err = f.run(cmd, args, serverOptions, dir)
+		return errors.Join(err, dir.Close())
+	}
+	return command
+}
+
+func (f *testClusterFlags) serverOptions(cmd *cobra.Command, o Options) (none options.CompletedOptions, _ error) {
+	if o.TestKinds == nil {
+		return none, errors.New("this program was built without Pods and Nodes; set TestKinds in its app.Options")
+	}
+	if f.nodes < 1 {
+		return none, errors.New("--nodes must be at least 1")
+	}
+	args := append(changedServerFlags(cmd), withDashes(f.serverFlags)...)
+	for _, arg := range args {
+		if name, _, _ := strings.Cut(arg, "="); slices.Contains([]string{"--bind-address", "--data-dir", "--etcd-servers"}, name) {
+			return none, fmt.Errorf("--server-flag cannot set %s: a test cluster listens on loopback, and has its own data", name)
+		}
+	}
+	defaults, err := customDefaults(options.NewStandalone, o)
+	if err != nil {
+		return none, err
+	}
+	defaults.ServeTestKinds(o.TestKinds)
+	defaults.TestKinds().SetClusterNodes(f.nodes)
+	defaults.AllowPrivileged = true
+	defaults.LoopbackHTTP2 = true
+	defaults.SecureServing.BindPort = 0
+	var sets cliflag.NamedFlagSets
+	defaults.AddFlags(&sets)
+	if _, err := parseFlags(sets, args); err != nil {
+		return none, err
+	}
+	completed, err := defaults.Complete()
+	if err != nil {
+		return none, err
+	}
+	return completed, completed.Validate()
+}
+
+func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.CompletedOptions, dir testcluster.Directory) error {
+	logs := cmd.ErrOrStderr()
+	if !f.verbose {
+		file, err := dir.OpenLog() // stays open, because the process logs to it until it exits
+		if err != nil {
+			return err
+		}
+		logs = file
+	}
+	if err := applyLogs(o.Logs, logs); err != nil {
+		return err
+	}
+	rest.SetDefaultWarningHandler(rest.NoWarnings{})
+	configureProcess(cmd.Context())
+	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	go gctuner.StartWithoutHeadroom() // its first collection need not delay the command
+	if len(args) == 0 {
+		err = serveUntilInterrupted(cmd, cluster)
+	} else {
+		err = runInCluster(cmd, args, cluster)
+	}
+	return errors.Join(err, cluster.Stop())
+}
+
+func serveUntilInterrupted(cmd *cobra.Command, cluster *testcluster.Cluster) error {
+	// Also clean up when the terminal closes, except under nohup.
+	hangup := make(chan os.Signal, 1)
+	if !signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(hangup, syscall.SIGHUP)
+	}
+	if _, err := fmt.Fprintln(cmd.OutOrStdout(), cluster.Kubeconfig); err != nil {
+		return err
+	}
+	select {
+	case <-cmd.Context().Done():
+	case <-hangup:
+	case <-cluster.Exited():
+	}
+	return nil
+}
+
+func runInCluster(cmd *cobra.Command, args []string, cluster *testcluster.Cluster) error {
+	started, failure := runChild(cmd, args, cluster.Environment(os.Environ()))
+	if failure == nil || !started {
+		return failure
+	}
+	lines, err := cluster.Summary(cmd.Context())
+	if err != nil {
+		cmd.PrintErrln("warning: cannot list the workloads:", err)
+	}
+	if len(lines) > 0 {
+		cmd.PrintErrln("Not ready in the test cluster:")
+	}
+	for _, line := range lines {
+		cmd.PrintErrln("  " + printable(line))
+	}
+	return failure
+}

@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package kubekinds
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/client-go/metadata"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
+)
+
+// SetClusterNodes implements testkinds.Options.
+func (o *Options) SetClusterNodes(count int) { o.clusterNodes = count }
+
+// ClusterControllers implements testkinds.Options.
+func (o *Options) ClusterControllers() []string {
+	if o.clusterNodes == 0 {
+		return nil
+	}
+	return simulation.ClusterControllers()
+}
+
+func (o *Options) validateCluster() error {
+	switch {
+	case o.clusterNodes < 0, o.clusterNodes > simulation.MaxClusterNodes:
+		return fmt.Errorf("the number of nodes in a test cluster must be between 1 and %d", simulation.MaxClusterNodes)
+	case o.clusterNodes > 0 && o.simulatedNodes > 0:
+		return errors.New("a test cluster has its own nodes, so --simulated-nodes and SimulatedNodes must be 0")
+	case o.clusterNodes == 0 && o.strictReferences:
+		return errors.New("--strict-references needs a test cluster")
+	}
+	return nil
+}
+
+// cluster ties a simulation.Cluster to the startup of the server.
+type cluster struct {
+	simulation.Cluster
+	// started is closed once the controllers run.
+	started chan struct{}
+}
+
+func (k *kinds) newCluster() (*cluster, error) {
+	metadataClient, err := metadata.NewForConfig(k.ClientConfig)
+	return &cluster{started: make(chan struct{}), Cluster: simulation.Cluster{
+		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
+		Nodes: k.options.clusterNodes, Enabled: k.RunsController, StrictReferences: k.options.strictReferences,
+	}}, err
+}
+
+func (c *cluster) run(ctx context.Context) {
+	if err := c.Run(ctx, func() { close(c.started) }); err != nil && ctx.Err() == nil {
+		klog.FromContext(ctx).Error(err, "Failed to start the controllers of the test cluster")
+	}
+}
+
+func (c *cluster) awaitReady(ctx context.Context) {
+	select {
+	case <-c.started:
+		retry(ctx, "default ServiceAccount", c.CheckReady)
+	case <-ctx.Done():
+	}
+}

@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package simulation
+
+import (
+	"context"
+	"maps"
+	"sync"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/metadata"
+)
+
+// MaxClusterNodes is the size that Kubernetes supports.
+const MaxClusterNodes = 5000
+
+// Cluster simulates everything in a cluster but the API server and the containers.
+type Cluster struct {
+	Client   kubernetes.Interface
+	Metadata metadata.Interface
+	// Nodes is the number of nodes that Bootstrap provides.
+	Nodes int
+	// RootCA is published in each namespace.
+	RootCA []byte
+	// Enabled selects among ClusterControllers.
+	Enabled func(name string) bool
+	// StrictReferences keeps a pod pending while one of its Secrets or ConfigMaps is missing.
+	StrictReferences bool
+}
+
+// Bootstrap creates the nodes and the StorageClass. It can be repeated.
+func (c Cluster) Bootstrap(ctx context.Context) error {
+	if err := c.provideNodes(ctx); err != nil || !c.Enabled(provisionerController) {
+		return err
+	}
+	return c.createStorageClass(ctx)
+}
+
+// Run runs the controllers until ctx is done. It calls started once their caches are filled.
+func (c Cluster) Run(ctx context.Context, started func()) error {
+	ctx = withQuietLogger(ctx)
+	enabled := clusterControllers()
+	maps.DeleteFunc(enabled, func(name string, _ func(context.Context, parts) (controller, error)) bool { return !c.Enabled(name) })
+	factory := informers.NewSharedInformerFactoryWithOptions(c.Client, 0, informers.WithTransform(withoutManagedFields))
+	controllers, err := build(ctx, parts{c, factory}, enabled)
+	if err != nil {
+		return err
+	}
+	factory.StartWithContext(ctx)
+	defer factory.Shutdown()
+	factory.WaitForCacheSyncWithContext(ctx)
+	var running sync.WaitGroup
+	for _, each := range controllers {
+		running.Go(func() { each.Run(ctx, workers) })
+	}
+	started()
+	running.Wait()
+	return nil
+}
+
+// CheckReady returns an error while admission would refuse a pod in the default namespace.
+func (c Cluster) CheckReady(ctx context.Context) error {
+	if !c.Enabled(serviceAccountController) {
+		return nil
+	}
+	_, err := c.Client.CoreV1().ServiceAccounts(metav1.NamespaceDefault).Get(ctx, "default", metav1.GetOptions{})
+	return err
+}
+
+// withoutManagedFields saves memory. The server keeps the fields of an object that is updated without them.
+func withoutManagedFields(object any) (any, error) {
+	if accessor, ok := object.(metav1.Object); ok && accessor.GetManagedFields() != nil {
+		accessor.SetManagedFields(nil)
+	}
+	return object, nil
+}

@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package testcluster runs the server of "pinnace test-cluster", and explains which of its workloads are not ready.
+package testcluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/pkg/server"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+const (
+	progressPeriod = 30 * time.Second
+	startTimeout   = 5 * time.Minute
+)
+
+// Cluster is a running test cluster.
+type Cluster struct {
+	// Kubeconfig is the path of the admin kubeconfig.
+	Kubeconfig string
+
+	loopback *rest.Config
+	stop     context.CancelFunc
+	// exited is closed once err is set.
+	exited chan struct{}
+	err    error
+}
+
+// Start returns once the cluster is ready. The cluster then runs until Stop, even if ctx is done.
+func Start(ctx context.Context, o options.CompletedOptions, progress io.Writer) (*Cluster, error) {
+	running, stop := context.WithCancel(context.WithoutCancel(ctx))
+	c := &Cluster{stop: stop, exited: make(chan struct{})}
+	config, err := server.NewConfig(running, o)
+	if err != nil {
+		return nil, err
+	}
+	instance, err := server.New(running, config.Complete())
+	if err != nil {
+		return nil, err
+	}
+	c.loopback = instance.Generic.LoopbackClientConfig
+	waiting, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	go func() {
+		defer cancel()
+		defer close(c.exited)
+		c.err = instance.Run(running)
+	}()
+	if err := awaitReady(waiting, instance, progress); err != nil {
+		return nil, errors.Join(err, c.Stop())
+	}
+	if c.Kubeconfig, err = instance.WriteKubeconfig(o.KubeconfigPath()); err != nil {
+		return nil, errors.Join(err, c.Stop())
+	}
+	return c, nil
+}
+
+func awaitReady(ctx context.Context, instance *server.Server, progress io.Writer) error {
+	for {
+		period, cancel := context.WithTimeout(ctx, progressPeriod)
+		err := instance.WaitReady(period)
+		cancel()
+		if err == nil {
+			return nil
+		}
+		pending := "the server's first response"
+		if unready, ok := errors.AsType[*server.UnreadyError](err); ok {
+			pending = strings.Join(unready.Failing(), ", ")
+		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("stopped waiting for %s: %w", pending, ctx.Err())
+		}
+		_, _ = fmt.Fprintf(progress, "Still waiting for %s; --verbose shows the logs\n", pending)
+	}
+}
+
+// Exited is closed once the server has stopped or failed.
+func (c *Cluster) Exited() <-chan struct{} { return c.exited }
+
+// Stop shuts the server down, and returns its error.
+func (c *Cluster) Stop() error {
+	c.stop()
+	// The server would wait a second for the HTTP/2 connection of its own clients, which becomes idle as their watches end.
+	transport, err := rest.TransportFor(c.loopback)
+	for {
+		select {
+		case <-c.exited:
+			return errors.Join(c.err, err)
+		case <-time.After(5 * time.Millisecond):
+			utilnet.CloseIdleConnectionsFor(transport)
+		}
+	}
+}
+
+// Environment returns the variables of a client. It omits those with which Helm, client libraries or Terraform would reach
+// another cluster in spite of the kubeconfig.
+func (c *Cluster) Environment(inherited []string) []string {
+	prefixes := []string{"HELM_KUBE", "KUBERNETES_SERVICE_", "KUBERNETES_MASTER=", "KUBE_CONFIG_PATH", "KUBE_CTX", "KUBE_HOST=", "KUBE_TOKEN="}
+	kept := slices.DeleteFunc(slices.Clone(inherited), func(variable string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(variable, prefix) })
+	})
+	// kubectl and Helm would leave a cache for each port in the home directory.
+	cache := filepath.Join(filepath.Dir(c.Kubeconfig), "client-cache")
+	return append(kept, "KUBECONFIG="+c.Kubeconfig, "KUBE_CONFIG_PATH="+c.Kubeconfig, "KUBECACHEDIR="+cache)
+}

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package testcluster
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// markerFile tells a test cluster's data from that of a server, which the controllers must never act on.
+const markerFile = "test-cluster"
+
+// Directory is the data directory of a test cluster.
+type Directory struct {
+	Path      string
+	Temporary bool
+}
+
+// OpenDirectory accepts a directory that is missing, empty or a test cluster's. For "", it creates a temporary one.
+func OpenDirectory(path string) (d Directory, err error) {
+	d.Temporary = path == ""
+	if d.Temporary {
+		if path, err = os.MkdirTemp("", "pinnace-test-cluster-"); err != nil {
+			return d, err
+		}
+	}
+	if d.Path, err = filepath.Abs(path); err != nil {
+		return d, err
+	}
+	marker := filepath.Join(d.Path, markerFile)
+	if info, err := os.Stat(marker); err == nil && info.Mode().IsRegular() {
+		return d, nil
+	}
+	entries, err := os.ReadDir(d.Path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return d, err
+	}
+	if len(entries) > 0 {
+		return d, fmt.Errorf("%s is not empty, and no test cluster created it; use a new directory", d.Path)
+	}
+	if err := os.MkdirAll(d.Path, 0o700); err != nil {
+		return d, err
+	}
+	return d, os.WriteFile(marker, []byte("This is the data directory of a test cluster.\n"), 0o600)
+}
+
+// OpenLog opens the file for the logs of the server and the controllers.
+func (d Directory) OpenLog() (*os.File, error) {
+	return os.OpenFile(filepath.Join(d.Path, "server.log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+}
+
+// Close removes a temporary directory.
+func (d Directory) Close() error {
+	if !d.Temporary {
+		return nil
+	}
+	return os.RemoveAll(d.Path)
+}

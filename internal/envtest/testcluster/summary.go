@@ -1,0 +1,184 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package testcluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+)
+
+const (
+	maxListed      = 10
+	summaryTimeout = 30 * time.Second
+)
+
+// Summary returns lines that say which workloads are not ready, and why. It returns none if all are ready.
+func (c *Cluster) Summary(ctx context.Context) ([]string, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), summaryTimeout)
+	defer cancel()
+	client, err := kubernetes.NewForConfig(c.loopback) // the command may have changed the kubeconfig
+	if err != nil {
+		return nil, err
+	}
+	return summarize(ctx, client)
+}
+
+// snapshot holds the objects of all namespaces.
+type snapshot struct {
+	deployments  *appsv1.DeploymentList
+	replicaSets  *appsv1.ReplicaSetList
+	statefulSets *appsv1.StatefulSetList
+	daemonSets   *appsv1.DaemonSetList
+	jobs         *batchv1.JobList
+	pods         *corev1.PodList
+	claims       *corev1.PersistentVolumeClaimList
+	events       *corev1.EventList
+}
+
+func summarize(ctx context.Context, client kubernetes.Interface) (lines []string, _ error) {
+	var s snapshot
+	var errs [8]error
+	var all metav1.ListOptions
+	s.deployments, errs[0] = client.AppsV1().Deployments("").List(ctx, all)
+	s.replicaSets, errs[1] = client.AppsV1().ReplicaSets("").List(ctx, all)
+	s.statefulSets, errs[2] = client.AppsV1().StatefulSets("").List(ctx, all)
+	s.daemonSets, errs[3] = client.AppsV1().DaemonSets("").List(ctx, all)
+	s.jobs, errs[4] = client.BatchV1().Jobs("").List(ctx, all)
+	s.pods, errs[5] = client.CoreV1().Pods("").List(ctx, all)
+	s.claims, errs[6] = client.CoreV1().PersistentVolumeClaims("").List(ctx, all)
+	s.events, errs[7] = client.CoreV1().Events("").List(ctx, metav1.ListOptions{FieldSelector: "type=" + corev1.EventTypeWarning})
+	if err := errors.Join(errs[:]...); err != nil {
+		return nil, err
+	}
+	unready, causes := s.unready(), s.causes()
+	for _, w := range unready[:min(len(unready), maxListed)] {
+		lines = append(lines, fmt.Sprintf("%s %s/%s: %s", w.kind, w.Namespace, w.Name, w.state))
+		if cause := cmp.Or(causes[w.UID], helmTestCause(w.ObjectMeta)); cause != "" {
+			lines = append(lines, "  "+cause)
+		}
+	}
+	if len(unready) > maxListed {
+		lines = append(lines, fmt.Sprintf("and %d more", len(unready)-maxListed))
+	}
+	return lines, nil
+}
+
+type workload struct {
+	metav1.ObjectMeta
+	kind, state string
+}
+
+func (s snapshot) unready() (found []workload) {
+	addReplicated := func(object metav1.ObjectMeta, kind string, wanted, available, updated int32) {
+		if available < wanted || updated < wanted {
+			found = append(found, workload{object, kind, fmt.Sprintf("%d of %d available, %d up to date", available, wanted, updated)})
+		}
+	}
+	for _, d := range s.deployments.Items {
+		// The counts of a stalled rollout can be complete, because they include the pods of both revisions.
+		available := min(d.Status.AvailableReplicas, max(*d.Spec.Replicas-d.Status.UnavailableReplicas, 0))
+		addReplicated(d.ObjectMeta, "Deployment", *d.Spec.Replicas, available, d.Status.UpdatedReplicas)
+	}
+	for _, r := range s.replicaSets.Items {
+		if !isControlledBy(&r, "Deployment") {
+			addReplicated(r.ObjectMeta, "ReplicaSet", *r.Spec.Replicas, r.Status.AvailableReplicas, r.Status.Replicas)
+		}
+	}
+	for _, set := range s.statefulSets.Items {
+		addReplicated(set.ObjectMeta, "StatefulSet", *set.Spec.Replicas, set.Status.AvailableReplicas, set.Status.UpdatedReplicas)
+	}
+	for _, d := range s.daemonSets.Items {
+		addReplicated(d.ObjectMeta, "DaemonSet", d.Status.DesiredNumberScheduled, d.Status.NumberAvailable, d.Status.UpdatedNumberScheduled)
+	}
+	for _, job := range s.jobs.Items {
+		if job.Status.CompletionTime == nil {
+			found = append(found, workload{job.ObjectMeta, "Job", "not complete"})
+		}
+	}
+	for _, pod := range s.pods.Items {
+		if podCause(&pod) != "" && !isControlledBy(&pod, "ReplicaSet", "StatefulSet", "DaemonSet", "Job") {
+			found = append(found, workload{pod.ObjectMeta, "Pod", string(pod.Status.Phase)})
+		}
+	}
+	for _, claim := range s.claims.Items {
+		if claim.Status.Phase != corev1.ClaimBound {
+			found = append(found, workload{claim.ObjectMeta, "PersistentVolumeClaim", string(claim.Status.Phase)})
+		}
+	}
+	return found
+}
+
+func isControlledBy(object metav1.Object, kinds ...string) bool {
+	owner := metav1.GetControllerOf(object)
+	return owner != nil && slices.Contains(kinds, owner.Kind)
+}
+
+// causes explains each object by the state of one of its pods, or else by its latest warning.
+func (s snapshot) causes() map[types.UID]string {
+	causes := map[types.UID]string{}
+	slices.SortStableFunc(s.events.Items, func(a, b corev1.Event) int { return a.LastTimestamp.Compare(b.LastTimestamp.Time) })
+	for _, event := range s.events.Items {
+		causes[event.InvolvedObject.UID] = event.Message
+	}
+	passToOwner := func(object metav1.Object) {
+		if owner := metav1.GetControllerOf(object); owner != nil && causes[object.GetUID()] != "" {
+			causes[owner.UID] = causes[object.GetUID()]
+		}
+	}
+	for _, pod := range s.pods.Items {
+		causes[pod.UID] = podCause(&pod)
+		passToOwner(&pod)
+	}
+	for _, set := range s.replicaSets.Items {
+		if set.Status.AvailableReplicas < *set.Spec.Replicas {
+			passToOwner(&set)
+		}
+	}
+	return causes
+}
+
+// podCause returns "" for a pod that is ready or has succeeded.
+func podCause(pod *corev1.Pod) string {
+	if pod.Status.Phase == corev1.PodSucceeded {
+		return ""
+	}
+	for _, condition := range pod.Status.Conditions {
+		switch {
+		case condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue:
+			return helmTestCause(pod.ObjectMeta)
+		case condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse:
+			// The further sentences say that preemption would not help.
+			first, _, _ := strings.Cut(condition.Message, ". ")
+			return condition.Reason + ": " + first
+		}
+	}
+	for _, container := range pod.Status.ContainerStatuses {
+		if waiting := container.State.Waiting; waiting != nil && waiting.Message != "" {
+			return waiting.Reason + ": " + waiting.Message
+		}
+	}
+	if pod.Spec.NodeName == "" {
+		return fmt.Sprintf("pod %s waits for the scheduler %q", pod.Name, pod.Spec.SchedulerName)
+	}
+	return cmp.Or(pod.Status.Message, fmt.Sprintf("pod %s is %s on node %s, and not ready", pod.Name, pod.Status.Phase, pod.Spec.NodeName))
+}
+
+func helmTestCause(object metav1.ObjectMeta) string {
+	if strings.Contains(object.Annotations["helm.sh/hook"], "test") {
+		return "a Helm test cannot finish, because no container runs"
+	}
+	return ""
+}

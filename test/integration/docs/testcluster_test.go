@@ -1,0 +1,101 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+const testClusterPage = "docs/tutorials/test-cluster.md"
+
+// runWithTestClusters runs steps in the checkout, and checks that they leave no files.
+func runWithTestClusters(t *testing.T, steps ...consoleStep) {
+	t.Helper()
+	t.Parallel()
+	require.Long(t)
+	ts.SkipIfExternal(t, "the test is about Pinnace")
+	requireTools(t, "bash", "kubectl", "helm")
+	steps = append([]consoleStep{{command: cliSetup(t) + "; export TMPDIR=" + t.TempDir()}}, steps...)
+	steps = append(steps, consoleStep{command: `find "$TMPDIR" "$HOME" -mindepth 1`})
+	for i, output := range runSession(t, filepath.Join("..", "..", ".."), steps) {
+		checkStep(t, testClusterPage, steps[i], output)
+	}
+}
+
+func TestTestClusterPage(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", testClusterPage))
+	require.NoError(t, err)
+	// On a busy machine, wait for the stall instead of a fixed time.
+	const stall = `until kubectl get pods -o yaml | grep -q "free ports"; do sleep 0.2; done; `
+	steps, err := parseConsole(strings.Replace(string(text), "kubectl rollout status daemonset/proxy --timeout=3s",
+		stall+"kubectl rollout status daemonset/proxy --timeout=3s", 1))
+	require.NoError(t, err)
+	runWithTestClusters(t, steps...)
+}
+
+func TestTestClusterSummary(t *testing.T) {
+	runWithTestClusters(t, consoleStep{
+		command: `HELM_KUBECONTEXT=other KUBERNETES_SERVICE_PORT=1 pinnace test-cluster --nodes=1 sh -ec '
+			test -z "$HELM_KUBECONTEXT$KUBERNETES_SERVICE_PORT"
+			kubectl run good --image=a --privileged
+			kubectl create deployment bad --image=repo/app:
+			kubectl wait pod/good --for=condition=Ready --timeout=2m
+			until kubectl get pods | grep InvalidImageName; do sleep 0.2; done
+			kubectl wait deployment/bad "--for=jsonpath={.status.updatedReplicas}=1" --timeout=2m
+			exit 9' >/dev/null; echo $?`,
+		output: `Not ready in the test cluster:
+  Deployment default/bad: 0 of 1 available, 1 up to date
+    InvalidImageName: couldn't parse image name "repo/app:": invalid reference format
+9
+`,
+	})
+}
+
+// Kubernetes' Python client uses a cluster that serves until it is interrupted.
+func TestTestClusterWithPython(t *testing.T) {
+	t.Parallel()
+	require.Long(t)
+	const python = "/usr/bin/python3" // the one that finds the system's packages
+	if exec.Command(python, "-c", "import kubernetes").Run() != nil {
+		t.Skip("python3-kubernetes not found: install it")
+	}
+	cluster := exec.CommandContext(t.Context(), ts.Binary(t), "test-cluster")
+	cluster.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
+	cluster.Stderr = t.Output()
+	stdout, err := cluster.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cluster.Start())
+	line, err := bufio.NewReader(stdout).ReadString('\n')
+	require.NoError(t, err)
+	kubeconfig := strings.TrimSpace(line)
+
+	output, err := exec.CommandContext(t.Context(), python, "-c", `
+import sys
+from kubernetes import client, config, watch
+config.load_kube_config(sys.argv[1])
+core = client.CoreV1Api()
+core.create_namespaced_pod("default", {"metadata": {"name": "a"}, "spec": {"containers": [{"name": "a", "image": "a"}]}})
+for event in watch.Watch().stream(core.list_namespaced_pod, "default", timeout_seconds=120):
+    if event["object"].status.phase == "Running":
+        print("running on one of", len(core.list_node().items))
+        break
+`, kubeconfig).CombinedOutput()
+	if err != nil || !strings.Contains(string(output), "running on one of 3") {
+		t.Errorf("the client failed with error %v:\n%s", err, output)
+	}
+	require.NoError(t, cluster.Process.Signal(syscall.SIGINT))
+	require.NoError(t, cluster.Wait())
+	if _, err := os.Stat(filepath.Dir(kubeconfig)); err == nil {
+		t.Error("the data directory remains")
+	}
+}
