@@ -58,7 +58,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, scaffold, etcd]
+        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, scaffold, simulation, etcd]
     steps:
     - uses: actions/checkout@v5
       with:

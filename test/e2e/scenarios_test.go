@@ -110,6 +110,10 @@ func scenarios() []scenario {
 			{"pod-restart", restartScaffold},
 			{"uninstall", uninstallScaffold},
 		}},
+		{"simulation", []step{
+			{"cluster", func(sh *shell) { sh.run(`kind create cluster; kind load docker-image pinnace-mtls:dev`) }},
+			{"compare", compareWithTestCluster},
+		}},
 		{"etcd", []step{
 			{"cluster", createOneNodeCluster},
 			{"install", documented(helmPage, "Renamed groups", 1)},
