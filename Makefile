@@ -211,6 +211,10 @@ bench-envtest: bench-tool kube-binaries ## Compare test environments with contro
 	go -C hack/bench build -ldflags='-s -w' -o ../../bin/envtestsuite ./envtestsuite
 	bin/bench envtest --write=docs/reference/performance.md $(BENCH_FLAGS)
 
+.PHONY: bench-test-cluster
+bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs, and update that page (6 minutes)
+	bin/bench test-cluster --write=docs/reference/performance.md $(BENCH_FLAGS)
+
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)
 	bin/bench $(BENCH_FLAGS)

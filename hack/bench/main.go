@@ -59,19 +59,20 @@ func main() {
 // commands returns the subcommands by name. If no subcommand is given, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
-		"acme":        measureACME,
-		"allocs":      verifyAllocs,
-		"crd":         compareWithCRD,
-		"device":      measureDevice,
-		"envtest":     measureEnvtest,
-		"fleet":       measureFleet,
-		"flowcontrol": measureFlowControl,
-		"issuance":    measureIssuance,
-		"memory":      measureMemory,
-		"pgo":         recordPGO,
-		"profile":     profileIssuance,
-		"revocation":  measureRevocation,
-		"summary":     summarize,
+		"acme":         measureACME,
+		"allocs":       verifyAllocs,
+		"crd":          compareWithCRD,
+		"device":       measureDevice,
+		"envtest":      measureEnvtest,
+		"test-cluster": measureTestCluster,
+		"fleet":        measureFleet,
+		"flowcontrol":  measureFlowControl,
+		"issuance":     measureIssuance,
+		"memory":       measureMemory,
+		"pgo":          recordPGO,
+		"profile":      profileIssuance,
+		"revocation":   measureRevocation,
+		"summary":      summarize,
 	}
 }
 
