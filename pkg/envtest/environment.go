@@ -268,9 +268,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 			return nil, nil, errors.New("cannot use Kinds with Cluster or Program")
 		}
 		o.ServeTestKinds(e.Kinds)
-		if o.TestKinds().ClusterControllers() != nil {
-			o.AllowPrivileged = true
-		} else {
+		if o.TestKinds().ClusterControllers() == nil {
 			// As in controller-runtime, because nothing creates the default ServiceAccount of a namespace.
 			o.Admission.DefaultOffPlugins.Insert("ServiceAccount")
 		}

@@ -22,6 +22,10 @@ import (
 // openDataDir locks the data directory, applies a pending restore, and warns about missing data and disk space.
 func (c *Config) openDataDir(ctx context.Context) (err error) {
 	o, logger := c.options, klog.FromContext(ctx)
+	marker := filepath.Join(o.DataDir, datadir.TestClusterMarker)
+	if info, err := os.Stat(marker); err == nil && info.Mode().IsRegular() && o.TestKinds() == nil {
+		return fmt.Errorf("%s belongs to a test cluster; use another --data-dir, or remove %s", o.DataDir, marker)
+	}
 	if c.dataDir, err = etcd.LockDir(ctx, o.DataDir); err != nil {
 		return err
 	}

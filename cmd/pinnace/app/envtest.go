@@ -154,9 +154,12 @@ func envtestServerFlags(cmd *cobra.Command, args []string) (flags []string, _ er
 	}
 	if cmd.Name() == "use" && len(args) > 0 {
 		actual := version.Get().Kubernetes
+		if emulated, _ := cmd.Flags().GetString("emulated-version"); emulated != "" {
+			actual = strings.TrimPrefix(emulated, "kube=")
+		}
 		if matches, err := standin.MatchesVersion(args[0], actual); err != nil {
 			return nil, err
-		} else if !matches && !cmd.Flags().Changed("emulated-version") {
+		} else if !matches && !strings.HasPrefix(args[0], actual+".") { // an emulated version has no patch number
 			cmd.PrintErrf("warning: Kubernetes %s was requested, but the tests will run on the API of %s\n", args[0], actual)
 		}
 		args = args[1:]

@@ -4,6 +4,7 @@
 package app
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -57,6 +58,11 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 		serverOptions, err := f.serverOptions(cmd, o)
 		if err != nil {
 			return usageError{err}
+		}
+		if !signal.Ignored(syscall.SIGHUP) { // also clean up when the terminal closes, except under nohup
+			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGHUP)
+			defer stop()
+			cmd.SetContext(ctx)
 		}
 		dir, err := testcluster.OpenDirectory(f.dataDir)
 		if err != nil {
@@ -119,6 +125,9 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	configureProcess(cmd.Context())
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
+		if last := dir.LastError(); last != "" && dir.Temporary { // the log is about to be removed
+			cmd.PrintErrln("The last error in the log:", printable(last))
+		}
 		return err
 	}
 	go gctuner.StartWithoutHeadroom() // its first collection need not delay the command
@@ -131,23 +140,24 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 }
 
 func serveUntilInterrupted(cmd *cobra.Command, cluster *testcluster.Cluster) error {
-	// Also clean up when the terminal closes, except under nohup.
-	hangup := make(chan os.Signal, 1)
-	if !signal.Ignored(syscall.SIGHUP) {
-		signal.Notify(hangup, syscall.SIGHUP)
-	}
 	if _, err := fmt.Fprintln(cmd.OutOrStdout(), cluster.Kubeconfig); err != nil {
 		return err
 	}
 	select {
 	case <-cmd.Context().Done():
-	case <-hangup:
 	case <-cluster.Exited():
 	}
 	return nil
 }
 
 func runInCluster(cmd *cobra.Command, args []string, cluster *testcluster.Cluster) error {
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	go func() {
+		<-cluster.Exited()
+		cancel() // a command that polls would otherwise wait forever
+	}()
+	cmd.SetContext(ctx)
 	started, failure := runChild(cmd, args, cluster.Environment(os.Environ()))
 	if failure == nil || !started {
 		return failure

@@ -18,8 +18,7 @@ const (
 )
 
 func newCluster(nodes int, args ...string) *envtest.Environment {
-	// The other servers of this process refuse privileged pods.
-	return &envtest.Environment{Kinds: allkinds.Kinds{ClusterNodes: nodes}, Args: append(args, "--allow-privileged=false")}
+	return &envtest.Environment{Kinds: allkinds.Kinds{ClusterNodes: nodes}, Args: args}
 }
 
 func TestCluster(t *testing.T) {

@@ -104,10 +104,10 @@ func (c *Cluster) Stop() error {
 	}
 }
 
-// Environment returns the variables of a client. It omits those with which Helm, client libraries or Terraform would reach
+// Environment returns the variables of a client. It omits those with which Helm, Ansible, client libraries or Terraform would reach
 // another cluster in spite of the kubeconfig.
 func (c *Cluster) Environment(inherited []string) []string {
-	prefixes := []string{"HELM_KUBE", "KUBERNETES_SERVICE_", "KUBERNETES_MASTER=", "KUBE_CONFIG_PATH", "KUBE_CTX", "KUBE_HOST=", "KUBE_TOKEN="}
+	prefixes := []string{"HELM_KUBE", "K8S_AUTH_", "KUBERNETES_SERVICE_", "KUBERNETES_MASTER=", "KUBE_CONFIG_PATH", "KUBE_CTX", "KUBE_HOST=", "KUBE_TOKEN="}
 	kept := slices.DeleteFunc(slices.Clone(inherited), func(variable string) bool {
 		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(variable, prefix) })
 	})

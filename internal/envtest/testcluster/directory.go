@@ -9,10 +9,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
-// markerFile tells a test cluster's data from that of a server, which the controllers must never act on.
-const markerFile = "test-cluster"
+const logFile = "server.log"
 
 // Directory is the data directory of a test cluster.
 type Directory struct {
@@ -31,7 +33,7 @@ func OpenDirectory(path string) (d Directory, err error) {
 	if d.Path, err = filepath.Abs(path); err != nil {
 		return d, err
 	}
-	marker := filepath.Join(d.Path, markerFile)
+	marker := filepath.Join(d.Path, datadir.TestClusterMarker)
 	if info, err := os.Stat(marker); err == nil && info.Mode().IsRegular() {
 		return d, nil
 	}
@@ -40,7 +42,7 @@ func OpenDirectory(path string) (d Directory, err error) {
 		return d, err
 	}
 	if len(entries) > 0 {
-		return d, fmt.Errorf("%s is not empty, and no test cluster created it; use a new directory", d.Path)
+		return d, fmt.Errorf("%s is not empty, and does not belong to a test cluster; use a new directory", d.Path)
 	}
 	if err := os.MkdirAll(d.Path, 0o700); err != nil {
 		return d, err
@@ -50,7 +52,18 @@ func OpenDirectory(path string) (d Directory, err error) {
 
 // OpenLog opens the file for the logs of the server and the controllers.
 func (d Directory) OpenLog() (*os.File, error) {
-	return os.OpenFile(filepath.Join(d.Path, "server.log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	return os.OpenFile(filepath.Join(d.Path, logFile), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+}
+
+// LastError returns the last error in the log, or "".
+func (d Directory) LastError() (last string) {
+	content, _ := os.ReadFile(filepath.Join(d.Path, logFile)) // there is none with --verbose
+	for line := range strings.Lines(string(content)) {
+		if strings.HasPrefix(line, "E") {
+			last = strings.TrimSpace(line)
+		}
+	}
+	return last
 }
 
 // Close removes a temporary directory.

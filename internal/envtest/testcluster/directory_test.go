@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -20,8 +21,8 @@ func TestOpenDirectoryAcceptsOnlyItsOwnData(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Join(path, "etcd"), 0o700))
 		require.NoError(t, dir.Close())
 	}
-	require.NoError(t, os.Remove(filepath.Join(path, markerFile)))
-	if _, err := OpenDirectory(path); err == nil || !strings.Contains(err.Error(), "no test cluster created it") {
+	require.NoError(t, os.Remove(filepath.Join(path, datadir.TestClusterMarker)))
+	if _, err := OpenDirectory(path); err == nil || !strings.Contains(err.Error(), "does not belong to a test cluster") {
 		t.Errorf("a server's directory: got error %v, want a refusal", err)
 	}
 }

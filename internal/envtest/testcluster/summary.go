@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/ptr"
 )
 
 const (
@@ -104,7 +105,9 @@ func (s snapshot) unready() (found []workload) {
 		addReplicated(d.ObjectMeta, "DaemonSet", d.Status.DesiredNumberScheduled, d.Status.NumberAvailable, d.Status.UpdatedNumberScheduled)
 	}
 	for _, job := range s.jobs.Items {
-		if job.Status.CompletionTime == nil {
+		if ptr.Deref(job.Spec.Suspend, false) {
+			found = append(found, workload{job.ObjectMeta, "Job", "suspended"})
+		} else if job.Status.CompletionTime == nil {
 			found = append(found, workload{job.ObjectMeta, "Job", "not complete"})
 		}
 	}

@@ -12,6 +12,9 @@ import (
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 )
 
+// TestClusterMarker is the file that tells a test cluster's data from a server's, which its controllers must never act on.
+const TestClusterMarker = "test-cluster"
+
 // Subdirectories of a server's data directory.
 const (
 	EtcdDir = "etcd"

@@ -7,13 +7,12 @@ package subprocess
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"os/exec"
 	"os/signal"
 	"syscall"
-
-	"golang.org/x/sys/unix"
 )
 
 // The exit codes that shells use.
@@ -32,7 +31,11 @@ func Run(ctx context.Context, command *exec.Cmd) (int, error) {
 	if ctx.Err() != nil {
 		return exitSignalBase + int(syscall.SIGINT), errors.New("interrupted before the command started")
 	}
-	if err := command.Start(); errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+	var group groupProbe
+	group.start()
+	defer group.stop()
+	err := command.Start()
+	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
 		return exitNotFound, err
 	} else if err != nil {
 		return exitNotExecutable, err
@@ -45,7 +48,11 @@ func Run(ctx context.Context, command *exec.Cmd) (int, error) {
 	for {
 		select {
 		case received := <-signals:
-			if !isFromTerminal(received) {
+			// After Ctrl-C the command has the signal too, and many programs skip their cleanup on a second one.
+			reachedGroup := group.stop()
+			group.start()
+			fromKeyboard := reachedGroup && (received == syscall.SIGINT || received == syscall.SIGQUIT)
+			if !fromKeyboard {
 				_ = command.Process.Signal(received)
 			}
 		case err := <-exited:
@@ -66,14 +73,26 @@ func takeSignals() <-chan os.Signal {
 	return signals
 }
 
-// isFromTerminal reports whether a signal is likely to come from the keyboard. The command has then received it too, and
-// many programs skip their cleanup on a second one.
-func isFromTerminal(received os.Signal) bool {
-	if received != syscall.SIGINT && received != syscall.SIGQUIT {
-		return false
+// groupProbe is an idle process in this process group. It shows whether a signal went to the whole group, which Go does not report.
+type groupProbe struct {
+	shell *exec.Cmd
+	input io.Closer
+}
+
+// start tolerates a failure, such as a missing shell. Every signal is then passed on.
+func (p *groupProbe) start() {
+	p.shell = exec.Command("/bin/sh", "-c", "trap 'exit 1' INT QUIT; read line; exit 0")
+	p.input, _ = p.shell.StdinPipe()
+	_ = p.shell.Start()
+}
+
+// stop reports whether a signal has ended the probe.
+func (p *groupProbe) stop() bool {
+	if p.input != nil {
+		_ = p.input.Close()
 	}
-	foreground, err := unix.IoctlGetInt(syscall.Stdin, unix.TIOCGPGRP)
-	return err == nil && foreground == syscall.Getpgrp()
+	_, signaled := errors.AsType[*exec.ExitError](p.shell.Wait())
+	return signaled
 }
 
 func exitCode(err error) (int, error) {

@@ -22,8 +22,7 @@ type Kinds struct {
 	// no container runs. Nodes that the test creates are simulated too.
 	SimulatedNodes int
 	// ClusterNodes, if positive, makes the server what "pinnace test-cluster" starts: Kubernetes' scheduler and controllers
-	// run, so a pod that a cluster would not schedule stays pending. Use it instead of SimulatedNodes. It changes the default
-	// of --allow-privileged to true, which must be the same for all servers in a process.
+	// run, so a pod that a cluster would not schedule stays pending. Use it instead of SimulatedNodes.
 	ClusterNodes int
 }
 

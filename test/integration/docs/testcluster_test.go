@@ -61,6 +61,14 @@ func TestTestClusterSummary(t *testing.T) {
 	})
 }
 
+func TestServerRefusesATestClustersData(t *testing.T) {
+	dir := " --data-dir=" + t.TempDir()
+	runWithTestClusters(t, consoleStep{
+		command: "pinnace test-cluster" + dir + " true; pinnace standalone --secure-port=0" + dir + " 2>&1 | grep -o 'belongs to a test cluster'",
+		output:  "belongs to a test cluster\n",
+	})
+}
+
 // Kubernetes' Python client uses a cluster that serves until it is interrupted.
 func TestTestClusterWithPython(t *testing.T) {
 	t.Parallel()

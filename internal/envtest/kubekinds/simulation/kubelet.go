@@ -8,12 +8,15 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/kubernetes/scheme"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	corev1listers "k8s.io/client-go/listers/core/v1"
@@ -36,6 +39,10 @@ type kubelet struct {
 	pods      cache.Indexer
 	addresses *addressPool
 	events    record.EventRecorder
+
+	mu sync.Mutex
+	// admitted has the pods of each node that passed admit. The cache may not show that yet.
+	admitted map[string]sets.Set[types.UID]
 }
 
 func newKubelet(ctx context.Context, p parts) (controller, error) {
@@ -47,7 +54,7 @@ func newKubelet(ctx context.Context, p parts) (controller, error) {
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: p.Client.CoreV1().Events(metav1.NamespaceAll)})
 	k := &kubelet{
 		Cluster: p.Cluster, nodes: nodes.Lister(), pods: pods.Informer().GetIndexer(), addresses: newAddressPool(podRange),
-		events: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "kubelet"}),
+		events: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "kubelet"}), admitted: map[string]sets.Set[types.UID]{},
 	}
 	r, podErr := newReconciler(pods.Informer(), k.sync)
 	nodeErr := onChange(nodes.Informer(), func(node string) {

@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 	"k8s.io/kubernetes/pkg/scheduler"
 	"k8s.io/kubernetes/pkg/scheduler/framework"
@@ -87,23 +89,8 @@ func checkImages(pod *corev1.Pod) *obstacle {
 // checkPlacement checks a pod that names its node itself. A kubelet would fail one that does not fit. Here it stays
 // pending, because its controller would replace it without pause.
 func (k *kubelet) checkPlacement(ctx context.Context, pod *corev1.Pod, node *corev1.Node) (*obstacle, error) {
-	info := framework.NewNodeInfo()
-	info.SetNode(node)
-	for _, other := range k.podsOn(node.Name) {
-		if podutil.IsPodTerminal(other) {
-			continue
-		}
-		if isScheduled(other) {
-			info.AddPod(other)
-		} else if other.Status.StartTime == nil && other.UID < pod.UID {
-			return nil, errCheckAgain // new pods take turns, so that two cannot get the same resources
-		}
-	}
-	if failures := scheduler.AdmissionCheck(pod, info, false); len(failures) > 0 {
-		if lacking := failures[0].InsufficientResource; lacking != nil {
-			return &obstacle{"OutOf" + string(lacking.ResourceName), lacking.Reason}, nil
-		}
-		return &obstacle{failures[0].Name, failures[0].Reason}, nil
+	if found := k.admit(pod, node); found != nil {
+		return found, nil
 	}
 	for _, volume := range pod.Spec.Volumes {
 		if volume.PersistentVolumeClaim == nil {
@@ -119,4 +106,27 @@ func (k *kubelet) checkPlacement(ctx context.Context, pod *corev1.Pod, node *cor
 		}
 	}
 	return nil, nil
+}
+
+// admit reserves the node's resources for a pod, if it fits.
+func (k *kubelet) admit(pod *corev1.Pod, node *corev1.Node) *obstacle {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	info, admitted := framework.NewNodeInfo(), sets.New[types.UID]()
+	info.SetNode(node)
+	for _, other := range k.podsOn(node.Name) {
+		holdsResources := isScheduled(other) || k.admitted[node.Name].Has(other.UID)
+		if holdsResources && other.UID != pod.UID && !podutil.IsPodTerminal(other) {
+			info.AddPod(other)
+			admitted.Insert(other.UID)
+		}
+	}
+	if failures := scheduler.AdmissionCheck(pod, info, false); len(failures) > 0 {
+		if lacking := failures[0].InsufficientResource; lacking != nil {
+			return &obstacle{"OutOf" + string(lacking.ResourceName), lacking.Reason}
+		}
+		return &obstacle{failures[0].Name, failures[0].Reason}
+	}
+	k.admitted[node.Name] = admitted.Insert(pod.UID)
+	return nil
 }
