@@ -53,8 +53,9 @@ func Install(server Server, builtin []healthz.HealthChecker, deps *dependency.Se
 type checker struct {
 	added dependency.ReadyCheck
 	// Concurrent probes share one call, because /readyz needs no credentials and a check may hang.
-	calls   singleflight.Group
-	failing atomic.Bool
+	calls singleflight.Group
+	// last is the text of the last result, so that each cause is logged once.
+	last atomic.Pointer[string]
 }
 
 // Name implements healthz.HealthChecker.
@@ -70,11 +71,11 @@ func (c *checker) Check(r *http.Request) error {
 	case <-time.After(timeout):
 		err = fmt.Errorf("no result within %s", timeout)
 	}
-	wasFailing := c.failing.Swap(err != nil)
+	previous := c.last.Swap(new(fmt.Sprint(err)))
 	if err == nil {
 		return nil
 	}
-	if !wasFailing {
+	if previous == nil || *previous != err.Error() {
 		klog.FromContext(ctx).Error(err, "Readiness check failed", "check", c.Name())
 	}
 	return errors.New("the check failed; see the server's log")

@@ -4,7 +4,7 @@
 package handwritten
 
 import (
-	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -40,7 +40,7 @@ func handlerMethods(tree *source.Tree, dir string, r declaration.Resource, probl
 func meantForServer(f source.Func, r declaration.Resource) bool {
 	switch f.Name {
 	case "View":
-		return mentions(f.Params, ".Info") || mentions(f.Params, "."+r.Kind)
+		return mentions(f.Params, func(name string) bool { return path.Ext(name) == ".Info" || path.Ext(name) == "."+r.Kind })
 	case "List":
 		return len(f.Params) > 1 && f.Params[1].Type == queryType
 	case "Watch":
@@ -55,15 +55,17 @@ func meantForServer(f source.Func, r declaration.Resource) bool {
 	return slices.ContainsFunc(r.Handlers, func(h declaration.Handler) bool { return strings.EqualFold(h.Name, f.Name) })
 }
 
-// mentionsKind reports whether a parameter has the resource's type, in any API version.
+// mentionsKind reports whether a parameter has the resource's type, in any API version. It goes by the names of
+// packages, because the verbs are needed before the versions have been located.
 func mentionsKind(params []source.Param, r declaration.Resource) bool {
-	packages := slices.AppendSeq([]string{r.TypePackage}, maps.Values(r.Packages))
-	return slices.ContainsFunc(packages, func(pkg string) bool { return mentions(params, pkg+"."+r.Kind) })
+	return mentions(params, func(name string) bool {
+		pkg, isKind := strings.CutSuffix(name, "."+r.Kind)
+		return isKind && (strings.HasSuffix(pkg, r.TypePackage) || source.IsVersion(path.Base(pkg)))
+	})
 }
 
-// mentions reports whether the type of a parameter ends in suffix.
-func mentions(params []source.Param, suffix string) bool {
-	matches := func(name string) bool { return strings.HasSuffix(name, suffix) }
+// mentions reports whether any spelling of a parameter's type matches.
+func mentions(params []source.Param, matches func(typeName string) bool) bool {
 	return slices.ContainsFunc(params, func(p source.Param) bool {
 		return matches(p.Type) || matches(p.Source) || slices.ContainsFunc(p.Aliases, matches)
 	})

@@ -32,7 +32,7 @@ const (
 func (c checker) reportHubStore(group *declaration.Group, r declaration.Resource) {
 	m := r.ComputedMarker
 	c.problems.Add(m.Pos, m.String(), "the store uses %[1]s of %[2]s, but the storage version is %[3]s, so stored objects would lose fields; "+
-		"if a server has already stored objects with these methods, add +pinnace:storedAs=%[2]s; if %[2]s is new, use the type of %[3]s. See %[4]s",
+		"use the version that its stored objects have: the type of %[3]s or, only if they are all %[2]s, +pinnace:storedAs=%[2]s. See %[4]s",
 		r.Kind, group.HubOf(r), group.StoreVersion(r), storeGuide)
 }
 
