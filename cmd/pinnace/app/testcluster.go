@@ -4,6 +4,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	})
 	var f testClusterFlags
 	flags := command.Flags()
-	flags.IntVar(&f.nodes, "nodes", 3, "Number of nodes.")
+	flags.IntVar(&f.nodes, "nodes", 3, "Number of nodes. An existing cluster keeps its number unless you set this.")
 	flags.StringVar(&f.dataDir, "data-dir", "", "Directory that keeps the cluster between runs. It must be new, empty or a test cluster's. Defaults to a temporary one.")
 	flags.BoolVar(&f.verbose, "verbose", false, "Print the logs, instead of writing them to server.log in the data directory.")
 	flags.StringArrayVar(&f.serverFlags, "server-flag", nil, serverFlagUsage)
@@ -55,6 +56,9 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of only recording a warning.")
 	flags.Bool("skip-service-webhooks", false, "Skip the admission webhooks that name a Service, because no container answers them.")
 	command.RunE = func(cmd *cobra.Command, args []string) error {
+		if f.dataDir != "" && !flags.Changed("nodes") {
+			f.nodes = cmp.Or(testcluster.Directory{Path: f.dataDir}.Nodes(), f.nodes)
+		}
 		serverOptions, err := f.serverOptions(cmd, o)
 		if err != nil {
 			return usageError{err}
@@ -129,6 +133,9 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 			cmd.PrintErrln("The last error in the log:", printable(last))
 		}
 		return err
+	}
+	if err := dir.SetNodes(f.nodes); err != nil {
+		return errors.Join(err, cluster.Stop())
 	}
 	go gctuner.StartWithoutHeadroom() // its first collection need not delay the command
 	if len(args) == 0 {

@@ -9,12 +9,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
-const logFile = "server.log"
+const (
+	logFile   = "server.log"
+	nodesFile = "node-count"
+)
 
 // Directory is the data directory of a test cluster.
 type Directory struct {
@@ -48,6 +52,18 @@ func OpenDirectory(path string) (d Directory, err error) {
 		return d, err
 	}
 	return d, os.WriteFile(marker, []byte("This is the data directory of a test cluster.\n"), 0o600)
+}
+
+// Nodes returns the number of nodes in the last run, or 0.
+func (d Directory) Nodes() int {
+	content, _ := os.ReadFile(filepath.Join(d.Path, nodesFile))
+	count, _ := strconv.Atoi(string(content))
+	return count
+}
+
+// SetNodes stores the number of nodes for the next run.
+func (d Directory) SetNodes(count int) error {
+	return os.WriteFile(filepath.Join(d.Path, nodesFile), []byte(strconv.Itoa(count)), 0o600)
 }
 
 // OpenLog opens the file for the logs of the server and the controllers.

@@ -61,10 +61,13 @@ func TestTestClusterSummary(t *testing.T) {
 	})
 }
 
-func TestServerRefusesATestClustersData(t *testing.T) {
+func TestTestClusterKeepsItsDirectory(t *testing.T) {
 	dir := " --data-dir=" + t.TempDir()
 	runWithTestClusters(t, consoleStep{
-		command: "pinnace test-cluster" + dir + " true; pinnace standalone --secure-port=0" + dir + " 2>&1 | grep -o 'belongs to a test cluster'",
+		command: "pinnace test-cluster --nodes=1" + dir + " true; pinnace test-cluster" + dir + " kubectl get nodes -o name",
+		output:  "node/node-1\n",
+	}, consoleStep{
+		command: "pinnace standalone --secure-port=0" + dir + " 2>&1 | grep -o 'belongs to a test cluster'",
 		output:  "belongs to a test cluster\n",
 	})
 }
