@@ -70,6 +70,7 @@ func testDiscovery(c client) {
 
 func testOpenAPI(c client) {
 	for _, path := range []string{"/openapi/v2", "/openapi/v3/apis/apps/v1"} {
+		c.send("GET", path, "") // with the race detector, building the document can outlast the request that starts it
 		document := string(c.must("GET", path, "").Raw)
 		for _, kind := range []string{"Deployment", "DaemonSet"} {
 			if !strings.Contains(document, `[{"group":"apps","kind":"`+kind+`","version":"v1"}]`) {
