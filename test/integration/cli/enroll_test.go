@@ -266,7 +266,7 @@ func testUnusableTokens(_ *testing.T, s session) {
 	require.Eventually(s.t, func() error {
 		return ts.DiffError(true, strings.Contains(s.ok("token list", ""), "Expired"))
 	})
-	s.machine().fails(expiring, "the enrollment token expired at.*token create")
+	s.machine().fails(expiring, `enrollment token \w+ expired at.*token create`)
 	ts.WriteFile(s.t, s.path("damaged"), token.Token+"!")
 	s.machine().fails(enroll+" --token-file=@damaged", "^error: reading the token from \\S+: an enrollment token has the form pinnace-enroll.NAME.SECRET\n$")
 }

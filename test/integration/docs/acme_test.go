@@ -40,7 +40,7 @@ const sitesScript = `
 settings() { pinnace acme "$@" --client="$0" > settings.sh; . ./settings.sh; apply; }
 certificates() { pinnace certificate list --name="$0" | grep 'ACME account' | grep -o 'DNS:[^ ]*' | sed "s/DNS://g; s/.$0.test//g" | sort; }
 {
-  settings create one.$0.test old.$0.test
+  settings create one.$0.test
   settings create "*.two.$0.test"; cp settings.sh second.sh
   id=$(pinnace acme list | awk "/one.$0/ {print \$1}")
   settings update $id old.$0.test new.$0.test
@@ -73,6 +73,7 @@ apply() { :; }
 renew() { sed 's/ run$/ renew --days=100 --no-random-sleep/' settings.sh second.sh | bash -e; }`,
 		"caddy": withFreePorts(t, `
 printf '{\nadmin off\nhttp_port 9080\nhttps_port 9443\n}\n' > Caddyfile
+export XDG_DATA_HOME=$PWD
 trap 'kill $(jobs -p) 2> /dev/null || true' EXIT
 apply() {
   caddy run &
