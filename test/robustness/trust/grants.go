@@ -36,6 +36,10 @@ func (m *model) machines() (latest []*certificate) {
 
 // checkNobodyLockedOut is the opposite of the other checks: whatever no step has ended must keep working.
 func checkNobodyLockedOut(r *run, v *view) {
+	// Doubt suspends grants. The checks after the step find those that have not resumed.
+	if r.unreadable {
+		return
+	}
 	machines := r.machines()
 	if !r.finished {
 		machines = machines[:min(len(machines), maxCheckedMachines)]
