@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Generates the server in test/customserver/testdata, and runs its tests: actions, streams and computed resources in both modes, and
-# the commands of docs/development/migrating-a-crd.md. Requires the Kubernetes binaries in KUBEBUILDER_ASSETS.
+# the commands of docs/extending/migrating-a-crd.md. Requires the Kubernetes binaries in KUBEBUILDER_ASSETS.
 #
 # Usage: hack/test-custom-server.sh [go test flags]
 

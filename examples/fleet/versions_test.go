@@ -35,7 +35,7 @@ func release(storage string, versions ...resource.Version) app.Options {
 	return o
 }
 
-// TestVersionLifecycle follows docs/development/api-versions.md. Each step restarts the server with the previous step's data.
+// TestVersionLifecycle follows docs/extending/api-versions.md. Each step restarts the server with the previous step's data.
 func TestVersionLifecycle(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -47,7 +47,7 @@ func registration(ctx context.Context, insp *inspection) ([]Finding, error) {
 		default:
 			out = append(out, Finding{
 				Status: Problem, Message: fmt.Sprintf("%s is the group of a CustomResourceDefinition, so kube-apiserver serves it itself", g.servedAs),
-				Remedy: "choose another " + g.nameSetting() + ", or move that group's custom resources as docs/development/migrating-a-crd.md describes",
+				Remedy: "choose another " + g.nameSetting() + ", or move that group's custom resources as docs/extending/migrating-a-crd.md describes",
 			})
 		}
 		if g.servedAs.Version == g.ServedVersions()[0].Name { // run these checks for only one version of each group

@@ -312,7 +312,7 @@ func checkCRDConflict(ctx context.Context, client dynamic.Interface, group regis
 		// Ignore a failed lookup, because a server that uses --tls-cert-file may lack permission to read APIServices.
 		if local, err := servedByCluster(ctx, client, gv); err == nil && local {
 			return fmt.Errorf("the cluster serves %s from CustomResourceDefinitions (APIService %s has no Service): "+
-				"use another group or version, or move the custom resources to this server as docs/development/migrating-a-crd.md describes", gv, apiServiceName(gv))
+				"use another group or version, or move the custom resources to this server as docs/extending/migrating-a-crd.md describes", gv, apiServiceName(gv))
 		}
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// testDifferences checks the differences that docs/development/existing-types.md lists.
+// testDifferences checks the differences that docs/extending/existing-types.md lists.
 func (s *servers) testDifferences(t *testing.T, route, widget object) {
 	route, widget = routes.named(route, "v1", "different"), widgets.named(widget, "v1", "different")
 	routePath, widgetPath := routes.path("v1", "different"), widgets.path("v1", "different")

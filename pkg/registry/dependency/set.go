@@ -3,7 +3,7 @@
 
 // Package dependency passes a custom server's own values, such as a database handle, to its strategies, handlers, admission
 // plugins and controllers. Each server has one [Set], in which a value is identified by its type. See
-// docs/development/custom-server.md.
+// docs/extending/custom-server.md.
 //
 // This package is meant for import by other modules.
 package dependency

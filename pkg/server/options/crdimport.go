@@ -28,7 +28,7 @@ func (o *Options) addImportFlags(flags *pflag.FlagSet) {
 	if len(o.extension.importableGroups()) > 0 {
 		flags.StringSliceVar(&o.ImportCRDs, "import-crds", o.ImportCRDs,
 			"API groups to take over from the cluster's CustomResourceDefinitions. Until a group's APIService refers to a Service, "+
-				"each startup copies its custom resources with their UIDs and status. See docs/development/migrating-a-crd.md.")
+				"each startup copies its custom resources with their UIDs and status. See docs/extending/migrating-a-crd.md.")
 	}
 }
 

@@ -27,7 +27,7 @@ import (
 )
 
 // Extension describes an API server that is built on Pinnace. The zero value is Pinnace itself. See
-// docs/development/custom-server.md.
+// docs/extending/custom-server.md.
 type Extension struct {
 	// Name is the name of the command, a DNS label such as "fleet". It determines the default data directory, and the
 	// default Service and serving Secret in aggregated mode.

@@ -135,7 +135,7 @@ type migration struct {
 }
 
 func newMigration(t *testing.T) *migration {
-	guide, err := os.ReadFile(filepath.Join(*checkout, "docs/development/migrating-a-crd.md"))
+	guide, err := os.ReadFile(filepath.Join(*checkout, "docs/extending/migrating-a-crd.md"))
 	require.NoError(t, err)
 	port, err := kube.HoldPort()
 	require.NoError(t, err)

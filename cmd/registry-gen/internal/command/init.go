@@ -88,7 +88,7 @@ func (c command) create(files map[string][]byte) error {
 			return err
 		case file != "README.md":
 			return fmt.Errorf("%s already exists; run registry-gen init in an empty directory, "+
-				"or add a server to this module as Pinnace's docs/development/existing-types.md describes", file)
+				"or add a server to this module as Pinnace's docs/extending/existing-types.md describes", file)
 		}
 	}
 	return write(".", changes, c.stdout)

@@ -25,7 +25,7 @@ const StorageFile = "storage/" + source.GeneratedPrefix + "storage.go"
 
 const (
 	storeType  = "github.com/pinnace-io/pinnace/pkg/registry/handlers.Store"
-	storeGuide = "docs/development/own-store.md"
+	storeGuide = "docs/extending/own-store.md"
 )
 
 // reportHubStore reports a store that would decode objects of the storage version into the hub's type.
