@@ -57,7 +57,7 @@ func measureACME(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	environment, err := describe(ctx, assets, program)
+	environment, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -96,11 +96,7 @@ func measureACME(ctx context.Context, args []string) (err error) {
 			s.name, medianAndRange(cpu, 1), digits(median(cpu) / median(servers[0].milliseconds[1:])), digits(median(s.rates[1:])),
 		})
 	}
-	report := markdown(rows) + "\n" + environment
-	if err := saveReport("make bench-acme", report); err != nil || *document == "" {
-		return err
-	}
-	return writeDocument(*document, acmeCommand, report)
+	return environment.publish(acmeCommand, markdown(rows), *document)
 }
 
 // responder serves the responses to http-01 challenges.

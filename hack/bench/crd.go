@@ -64,7 +64,7 @@ func compareWithCRD(ctx context.Context, args []string) (err error) {
 	if *profile && len(f.contenders) > 1 {
 		return errors.New("--profile needs --servers to select one server")
 	}
-	f.program, f.parts = webAppServer, [][]workload{webAppWorkloads(*profile)}
+	f.parts = [][]workload{webAppWorkloads(*profile)}
 	f.formatSummary = func(out *result) (string, error) { return out.crdSummary(f.contenders), nil }
 	return f.publish(ctx, "make bench-crd")
 }

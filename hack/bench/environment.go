@@ -5,53 +5,90 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
 
-func describe(ctx context.Context, assets, program string) (string, error) {
-	var text strings.Builder
-	line := func(name, value string) { fmt.Fprintf(&text, "- %s: %s\n", name, value) }
-	line("Date", time.Now().UTC().Format(time.DateOnly))
-	for _, c := range []struct {
-		name string
-		args []string
-	}{
-		{"Commit", []string{"git", "describe", "--always", "--dirty", "--abbrev=12"}},
-		{"Pinnace", []string{program, "version"}},
-		{"kube-apiserver", []string{filepath.Join(assets, "kube-apiserver"), "--version"}},
-		{"etcd", []string{filepath.Join(assets, "etcd"), "--version"}},
-		{"Kernel", []string{"uname", "-sr"}},
-	} {
-		output, err := exec.CommandContext(ctx, c.args[0], c.args[1:]...).Output()
-		if err != nil {
-			return "", fmt.Errorf("%s: %w", strings.Join(c.args, " "), err)
-		}
-		// For all of these commands, the version is the last word of the first line.
-		first, _, _ := strings.Cut(string(output), "\n")
-		line(c.name, first[strings.LastIndexByte(first, ' ')+1:])
+// environment says what was measured, and where.
+type environment struct {
+	date, commit, kubernetes, etcd, machine string
+	// busyCores is the CPU use of other processes before the run.
+	busyCores float64
+}
+
+func describe(ctx context.Context, assets string) (environment, error) {
+	commit, commitErr := versionOf(ctx, "git", "rev-parse", "--short=12", "HEAD")
+	// The pages that an earlier benchmark has rewritten do not affect this one.
+	if exec.CommandContext(ctx, "git", "diff", "--quiet", "HEAD", "--", ":!*.md", ":!*.svg").Run() != nil {
+		commit += "-dirty"
 	}
-	processor, err := procValue("cpuinfo", "model name")
+	kubernetes, kubernetesErr := versionOf(ctx, filepath.Join(assets, "kube-apiserver"), "--version")
+	etcd, etcdErr := versionOf(ctx, filepath.Join(assets, "etcd"), "--version")
+	machine, machineErr := describeMachine(ctx)
+	busy, busyErr := busyCores()
+	e := environment{
+		date: time.Now().UTC().Format(time.DateOnly), commit: commit, kubernetes: kubernetes, etcd: etcd, machine: machine, busyCores: busy,
+	}
+	return e, errors.Join(commitErr, kubernetesErr, etcdErr, machineErr, busyErr)
+}
+
+// versionOf returns the last word of the first line that a command prints.
+func versionOf(ctx context.Context, name string, args ...string) (string, error) {
+	output, err := exec.CommandContext(ctx, name, args...).Output()
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("%s %s: %w", name, strings.Join(args, " "), err)
 	}
-	total, err := procValue("meminfo", "MemTotal")
+	first, _, _ := strings.Cut(string(output), "\n")
+	return first[strings.LastIndexByte(first, ' ')+1:], nil
+}
+
+func describeMachine(ctx context.Context) (string, error) {
+	kernel, kernelErr := versionOf(ctx, "uname", "-r")
+	kernel, _, _ = strings.Cut(kernel, "-")
+	processor, processorErr := procValue("cpuinfo", "model name")
+	total, totalErr := procValue("meminfo", "MemTotal")
+	kibibytes, parseErr := strconv.ParseFloat(strings.TrimSuffix(total, " kB"), 64)
+	text := fmt.Sprintf("%d CPUs (%s), %.0f GiB of memory and Linux %s", runtime.NumCPU(), processor, kibibytes/(1<<20), kernel)
+	return text, errors.Join(kernelErr, processorErr, totalErr, parseErr)
+}
+
+// details returns the Markdown list for a full report.
+func (e environment) details() string {
+	return fmt.Sprintf("- Date: %s\n- Commit: %s\n- kube-apiserver: %s\n- etcd: %s\n- Machine: %s\n- CPU in use at start: %.2f cores\n",
+		e.date, e.commit, e.kubernetes, e.etcd, e.machine, e.busyCores)
+}
+
+// publish saves a table as the command's report. If document is set, the table also replaces the command's section there.
+func (e environment) publish(command, table, document string) error {
+	if err := saveReport(command, table+"\n"+e.details()); err != nil || document == "" {
+		return err
+	}
+	return e.writeTable(document, command, table)
+}
+
+// writeTable replaces the command's section of a page. The page describes its machine once, so only another one is named here.
+func (e environment) writeTable(document, command, table string) error {
+	page, err := os.ReadFile(document)
 	if err != nil {
-		return "", err
+		return err
 	}
-	busy, err := busyCores()
-	if err != nil {
-		return "", err
+	introduction, _, _ := strings.Cut(string(page), "<!-- BEGIN")
+	source := fmt.Sprintf("Measured at commit %s, with Kubernetes %s.", e.commit, e.kubernetes)
+	if !strings.Contains(introduction, e.machine) {
+		source += " The machine had " + e.machine + "."
 	}
-	line("Machine", fmt.Sprintf("%d CPUs, %s; %s of memory", runtime.NumCPU(), processor, total))
-	line("CPU in use at start", fmt.Sprintf("%.2f cores", busy))
-	return text.String(), nil
+	if e.busyCores > maxBackgroundCores {
+		source += " **It was busy at the start.**"
+	}
+	return writeDocument(document, command, table+"\n"+source+"\n")
 }
 
 // busyCores samples the CPU use of other processes. The load average would still show the build, or the previous benchmark.

@@ -64,7 +64,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	header, err := describe(ctx, assets, program)
+	conditions, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -103,11 +103,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 			rows = append(rows, []string{name, center(base), center(standIn), ratio(base, standIn), center(inProcess), ratio(base, inProcess)})
 		}
 	}
-	report := markdown(rows) + "\n" + header + fmt.Sprintf("- Rounds: %d\n", *rounds)
-	if err := saveReport(command, report); err != nil || *document == "" {
-		return err
-	}
-	return writeDocument(*document, command, report)
+	return conditions.publish(command, markdown(rows), *document)
 }
 
 // sampleEnvironments measures the environments in rotating order. The result is indexed by figure, environment and round.

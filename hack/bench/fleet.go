@@ -64,7 +64,7 @@ func measureFleet(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	environment, err := describe(ctx, assets, program)
+	environment, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -93,11 +93,7 @@ func measureFleet(ctx context.Context, args []string) (err error) {
 			fmt.Fprintln(os.Stderr, strings.Join(costs.row(), " | "))
 		}
 	}
-	report := markdown(rows) + "\n" + strings.TrimSuffix(environment, "\n") + "\n"
-	if err := saveReport(fleetCommand, report); err != nil || *document == "" {
-		return err
-	}
-	return writeDocument(*document, fleetCommand, report)
+	return environment.publish(fleetCommand, markdown(rows), *document)
 }
 
 type fleetMeasure func(ctx context.Context, dir string, machines int) (fleetCosts, error)

@@ -27,7 +27,7 @@ import (
 
 type flags struct {
 	run
-	program, before, document string
+	before, document string
 	// formatSummary is optional. If it is set, the Markdown document gets its result instead of the full report.
 	formatSummary func(*result) (string, error)
 	// readme is the path of the README to update, if any. The headline function returns the text to write there.
@@ -79,7 +79,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 func defaultRun() run { return run{rounds: 6, minRounds: 5, limit: 25 * time.Minute} }
 
 func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
-	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults, program: program}
+	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults}
 	set.IntVar(&f.rounds, "rounds", f.rounds, "number of times each server is measured; confidence intervals need at least 5")
 	set.Float64Var(&f.share, "share", 1, "scale factor for request counts; smaller is faster and less precise")
 	set.DurationVar(&f.limit, "limit", f.limit, "time limit; a measurement that would exceed it is not started")
@@ -155,7 +155,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		fmt.Printf("%6s  %s\n", time.Since(began).Round(time.Second), fmt.Sprintf(format, args...))
 	}
 
-	environment, err := describe(ctx, assets, f.program)
+	environment, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		}
 		body += "\n" + more
 	}
-	header := environment + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
+	header := environment.details() + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if err != nil {
 		return err
 	}
-	return writeDocument(f.document, command, summary+"\n"+strings.TrimSuffix(header, "\n"))
+	return environment.writeTable(f.document, command, summary+out.confidenceWarning(f.run))
 }
 
 // dataDir creates a directory for the servers' data. It is inside the repository, because the system's temporary directory may be
@@ -208,7 +208,7 @@ func dataDir() (dir string, remove func() error, err error) {
 }
 
 func resultPath(command, extension string) string {
-	return filepath.Join("bin", strings.TrimPrefix(command, "make ")+extension)
+	return filepath.Join("bin", strings.ReplaceAll(strings.TrimPrefix(command, "make "), " ", "-")+extension)
 }
 
 func saveReport(command, report string) error {

@@ -54,7 +54,7 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	environment, err := describe(ctx, assets, m.binary)
+	environment, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -79,11 +79,10 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 			return enrollment{nodes, 16, n}.warmUp(ctx, s)
 		}, csrKeys, recordKeys)
 	}
-	report := markdown(m.rows) + "\n" + environment
-	if err := errors.Join(err, saveReport(memoryCommand, report)); err != nil || *document == "" {
-		return err
+	if err != nil {
+		return errors.Join(err, saveReport(memoryCommand, markdown(m.rows)))
 	}
-	return writeDocument(*document, memoryCommand, report)
+	return environment.publish(memoryCommand, markdown(m.rows), *document)
 }
 
 // largeCSRs returns CSRs that an annotation brings to 2 KB of JSON.

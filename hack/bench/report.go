@@ -62,6 +62,10 @@ func center(values []float64) string {
 	if math.IsInf(summary.Lo, 0) {
 		return digits(summary.Center)
 	}
+	// One slow round can put the interval at many times the median, which a percentage shows badly.
+	if summary.Hi > 2*summary.Center {
+		return medianAndRange(values, 1)
+	}
 	return digits(summary.Center) + " ± " + summary.PctRangeString()
 }
 

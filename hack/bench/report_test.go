@@ -55,3 +55,10 @@ func TestConfidenceWarning(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestOutlierIsShownAsRange(t *testing.T) {
+	t.Parallel()
+	if got, want := center([]float64{17, 18, 19, 20, 306}), "19.0 (17.0 to 306)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -79,7 +79,7 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	environment, err := describe(ctx, assets, *binary)
+	environment, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -131,11 +131,7 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 			digits(s.slowestWrite.Seconds() * 1000), digits(memory / (1 << 20)),
 		})
 	}
-	report := markdown(rows) + "\n" + environment
-	if err := saveReport(revocationCommand, report); err != nil || *document == "" {
-		return err
-	}
-	return writeDocument(*document, revocationCommand, report)
+	return environment.publish(revocationCommand, markdown(rows), *document)
 }
 
 // observeWrites changes an object 50 times a second. Meanwhile the server counts its objects, compacts etcd, and looks

@@ -46,7 +46,7 @@ func measureTestCluster(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	header, err := describe(ctx, assets, program)
+	environment, err := describe(ctx, assets)
 	if err != nil {
 		return err
 	}
@@ -62,11 +62,7 @@ func measureTestCluster(ctx context.Context, args []string) error {
 		}
 		rows = append(rows, section...)
 	}
-	report := markdown(rows) + "\n" + header + fmt.Sprintf("- Rounds: %d\n", *rounds)
-	if err := saveReport(command, report); err != nil || *document == "" {
-		return err
-	}
-	return writeDocument(*document, command, report)
+	return environment.publish(command, markdown(rows), *document)
 }
 
 // compareClusters measures both clusters in alternating order, and returns table rows.
