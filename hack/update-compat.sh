@@ -3,11 +3,11 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Records the baselines for hack/verify-compat.sh from the released commit, never from the working tree. After a release,
-# add its commit to hack/releases.txt and run "make update-compat". Requires the git history and "make kube-binaries".
+# add it to hack/releases.txt and run "make update-compat". Requires the git history and "make kube-binaries".
 
 source "$(dirname "$0")/lib.sh"
 
-release=$(tail -n 1 hack/releases.txt)
+release=$(awk 'END { print $2 }' hack/releases.txt)
 
 git cat-file -e "$release^{commit}" || stale "Commit $release is not in this clone." 'git fetch --unshallow'
 tree=$(mktemp -d)

@@ -12,9 +12,10 @@ source "$(dirname "$0")/lib.sh"
 version=devel revision=
 # Without the test for .git, a source archive unpacked inside another repository would get that repository's version.
 if [[ -e .git ]] && revision=$(git rev-parse --verify --quiet HEAD); then
-  if ! version=$(git describe --tags --match='v[0-9]*' 2>/dev/null); then
-    # The pseudo-version that "go install" reports for the same commit.
-    version=v0.0.0-$(TZ=UTC git log -1 --no-show-signature --date=format-local:%Y%m%d%H%M%S --format=%cd)-${revision:0:12}
+  if ! version=$(git describe --tags --exact-match --match='v[0-9]*' 2>/dev/null); then
+    # A Go pseudo-version, which sorts after the last release. The list is also in clones that have no tags.
+    last=$(awk 'END { print $1 }' hack/releases.txt)
+    version=${last%.*}.$((${last##*.} + 1))-0.$(TZ=UTC git log -1 --no-show-signature --date=format-local:%Y%m%d%H%M%S --format=%cd)-${revision:0:12}
   fi
   [[ -z $(git status --porcelain --untracked-files=no) ]] || version+=+dirty
 fi

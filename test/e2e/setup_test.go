@@ -12,7 +12,7 @@ const buildTimeout = time.Hour
 
 // previousRelease returns the commit that the upgrade steps start from.
 func previousRelease(sh *shell) string {
-	return sh.run(`tail -n 1 "$ROOT/hack/releases.txt"`)
+	return sh.run(`awk 'END { print $2 }' "$ROOT/hack/releases.txt"`)
 }
 
 func installTools(sh *shell) {

@@ -99,9 +99,11 @@ func localLinks(file, markdown string) []string {
 	return targets
 }
 
-// isRedirect reports whether a page only points to moved content. Such pages keep the links in released alert rules working.
+// isRedirect reports whether a page only points to moved content. Such pages keep the links in released alerts and errors working.
 func isRedirect(target string) bool {
-	return path.Dir(target) == "docs" && !strings.HasPrefix(target, "docs/README.md")
+	file, _, _ := strings.Cut(target, "#")
+	text, err := fs.ReadFile(repository(), file)
+	return err == nil && strings.HasPrefix(string(text), "# This page has moved\n")
 }
 
 func TestDocsLinkChecker(t *testing.T) {
@@ -216,6 +218,20 @@ func TestEveryInternalFolderHasAFeature(t *testing.T) {
 	for _, folder := range folders {
 		if !slices.Contains(linked, folder) {
 			t.Errorf("%s is missing from the feature table in %s", folder, layersPage)
+		}
+	}
+}
+
+func TestChangelogHasEveryRelease(t *testing.T) {
+	t.Parallel()
+	files := readFiles(t, `^(releases\.txt|CHANGELOG\.md)$`)
+	entry := regexp.MustCompile(`^(v\d+\.\d+\.\d+) [0-9a-f]{7,40}\n$`)
+	for line := range strings.Lines(files["hack/releases.txt"]) {
+		match := entry.FindStringSubmatch(line)
+		if match == nil {
+			t.Errorf("hack/releases.txt: %q is not a version and a commit", line)
+		} else if !strings.Contains(files["CHANGELOG.md"], "\n## "+match[1]+" ") {
+			t.Errorf("CHANGELOG.md has no section for %s", match[1])
 		}
 	}
 }

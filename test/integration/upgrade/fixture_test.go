@@ -37,7 +37,12 @@ const (
 
 func (s since) commits(t *testing.T) []string {
 	t.Helper()
-	return strings.Fields(string(readFile(t, "../../../hack/releases.txt")))[s:]
+	var commits []string
+	for line := range strings.Lines(string(readFile(t, "../../../hack/releases.txt"))) {
+		_, commit, _ := strings.Cut(strings.TrimSpace(line), " ")
+		commits = append(commits, commit)
+	}
+	return commits[s:]
 }
 
 func dataDirFixture(release string) string { return filepath.Join("testdata", release, "data-dir.zip") }
