@@ -34,14 +34,14 @@ trap 'rm -rf "$work"' EXIT
 owner=(--uid=0 --gid=0)
 [[ $(tar --version) == *GNU* ]] && owner=(--owner=0 --group=0)
 
-cp LICENSE README.md CHANGELOG.md "$work"
+cp LICENSE README.md CHANGELOG.md artifacts/systemd/pinnace.service "$work"
 for platform; do
   echo "building pinnace $VERSION for $platform (several minutes with a cold build cache)"
   GOOS=${platform%/*} GOARCH=${platform#*/} hack/build-release.sh "$work/pinnace"
   GOOS=${platform%/*} GOARCH=${platform#*/} hack/licenses.sh >"$work/THIRD_PARTY_LICENSES"
   chmod a+rX "$work"/*
   tar -czf "$work/pinnace_${VERSION}_${platform/\//_}.tar.gz" --numeric-owner "${owner[@]}" -C "$work" \
-    pinnace LICENSE THIRD_PARTY_LICENSES README.md CHANGELOG.md
+    pinnace pinnace.service LICENSE THIRD_PARTY_LICENSES README.md CHANGELOG.md
 done
 
 mkdir -p "$dist"

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Exercises an installed binary in a temporary directory: checks its version, starts it in standalone mode, has it sign
-# an OpenSSL CSR, verifies the certificate and applies a DaemonSet.
+# an OpenSSL CSR, verifies the certificate and applies a DaemonSet. It then rolls that out in a test cluster.
 
 source "$(dirname "$0")/lib.sh"
 
@@ -73,7 +73,7 @@ expect 'smoke-test testers' kubectl --kubeconfig=/dev/null --server="$url" --cer
   --client-certificate=client.crt --client-key=client.key \
   auth whoami -o 'jsonpath={.status.userInfo.username} {.status.userInfo.groups[0]}'
 
-run kubectl apply -f - <<YAML
+cat >daemonset.yaml <<YAML
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: agent, namespace: default}
@@ -87,10 +87,14 @@ spec:
       containers:
       - {name: agent, image: example.com/agent:v1}
 YAML
+run kubectl apply -f daemonset.yaml
 expect 'example.com/agent:v1 RollingUpdate' kubectl get daemonset/agent --namespace=default \
   -o 'jsonpath={.spec.template.spec.containers[0].image} {.spec.updateStrategy.type}'
 
 kill "$server"
 wait "$server" || fail "the server exited with status $? after SIGTERM"
 server=
+
+expect 'successfully rolled out' "$pinnace" test-cluster -- \
+  sh -ec 'kubectl apply -f daemonset.yaml; kubectl rollout status daemonset/agent --timeout=2m'
 echo "PASS: pinnace $version"
