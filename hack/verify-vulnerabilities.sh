@@ -9,7 +9,7 @@ source "$(dirname "$0")/lib.sh"
 # These entries match all code of every k8s.io/kubernetes version, and govulncheck has no flag to exclude them.
 not_applicable=(
   GO-2025-3521 # the kubelet's gitRepo volumes; Pinnace runs no pods
-  GO-2025-3547 # the order in which a namespace's Pods and NetworkPolicies are deleted; Pinnace serves neither
+  GO-2025-3547 # the order in which a namespace's Pods and NetworkPolicies are deleted; only test servers have them, and no container runs there
 )
 
 status=0
