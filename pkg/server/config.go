@@ -231,6 +231,10 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	if c.options.LoopbackHTTP2 {
 		config.LoopbackClientConfig.Wrap(loopback.DialOnce())
 	}
+	if c.options.TestKinds() != nil {
+		// An idle HTTP/2 connection would delay the end of each test by a second.
+		c.serving.Disconnect = config.DrainedNotify()
+	}
 
 	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")

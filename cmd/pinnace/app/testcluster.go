@@ -99,7 +99,6 @@ func (f *testClusterFlags) serverOptions(cmd *cobra.Command, o Options) (none op
 	defaults.ServeTestKinds(o.TestKinds)
 	defaults.TestKinds().SetClusterNodes(f.nodes)
 	defaults.AllowPrivileged = true
-	defaults.LoopbackHTTP2 = true
 	defaults.SecureServing.BindPort = 0
 	var sets cliflag.NamedFlagSets
 	defaults.AddFlags(&sets)
@@ -127,6 +126,7 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	}
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 	configureProcess(cmd.Context())
+	gctuner.StartForTests()
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
 		if last := dir.LastError(); last != "" && dir.Temporary { // the log is about to be removed
@@ -137,7 +137,6 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	if err := dir.SetNodes(f.nodes); err != nil {
 		return errors.Join(err, cluster.Stop())
 	}
-	go gctuner.StartWithoutHeadroom() // its first collection need not delay the command
 	if len(args) == 0 {
 		err = serveUntilInterrupted(cmd, cluster)
 	} else {

@@ -149,8 +149,15 @@ func (l *trackingListener) closeAfter(ctx context.Context, timeout time.Duration
 		return
 	}
 	l.mu.Lock()
+	count := len(l.open)
+	l.mu.Unlock()
+	klog.FromContext(ctx).Error(nil, "Closing connections that are blocking shutdown", "count", count, "after", timeout)
+	l.closeAll()
+}
+
+func (l *trackingListener) closeAll() {
+	l.mu.Lock()
 	defer l.mu.Unlock()
-	klog.FromContext(ctx).Error(nil, "Closing connections that are blocking shutdown", "count", len(l.open), "after", timeout)
 	for c := range l.open {
 		// Close the TCP connection directly, because sending the TLS close_notify alert would also block.
 		_ = c.Conn.Close()

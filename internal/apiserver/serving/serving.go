@@ -27,6 +27,8 @@ type Config struct {
 	PreShutdownTimeout time.Duration
 	// Listeners are served beside the API.
 	Listeners []Listener
+	// Disconnect is optional. Once it is closed, the server closes all connections instead of waiting for their clients.
+	Disconnect <-chan struct{}
 }
 
 // Run serves until ctx is done and all connections have been drained or closed. The cancel argument must be the cancel function
@@ -45,6 +47,13 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 		limit += drainTimeout
 	}
 	go listener.closeAfter(ctx, limit, stopped)
+	go func() {
+		select {
+		case <-c.Disconnect:
+			listener.closeAll()
+		case <-stopped:
+		}
+	}()
 
 	stopListeners, err := startListeners(ctx, cancel, server, c.Listeners)
 	defer stopListeners()

@@ -120,6 +120,7 @@ func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) 
 }
 
 func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error {
+	gctuner.StartForTests()
 	config, err := server.NewConfig(ctx, o)
 	if err != nil {
 		return err
@@ -154,7 +155,6 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 	}()
 	if instance.WaitReady(waiting) == nil {
 		close(ready)
-		gctuner.StartWithoutHeadroom()
 		go gctuner.ReleaseWhenIdle(waiting)
 	}
 	<-waiting.Done()

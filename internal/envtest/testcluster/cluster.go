@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/pkg/server"
@@ -92,16 +91,8 @@ func (c *Cluster) Exited() <-chan struct{} { return c.exited }
 // Stop shuts the server down, and returns its error.
 func (c *Cluster) Stop() error {
 	c.stop()
-	// The server would wait a second for the HTTP/2 connection of its own clients, which becomes idle as their watches end.
-	transport, err := rest.TransportFor(c.loopback)
-	for {
-		select {
-		case <-c.exited:
-			return errors.Join(c.err, err)
-		case <-time.After(5 * time.Millisecond):
-			utilnet.CloseIdleConnectionsFor(transport)
-		}
-	}
+	<-c.exited
+	return c.err
 }
 
 // Environment returns the variables of a client. It omits those with which Helm, Ansible, client libraries or Terraform would reach

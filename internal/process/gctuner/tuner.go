@@ -30,10 +30,20 @@ const (
 const minGrowth = 48 << 20
 
 // Start frees the garbage left by startup, and then adjusts GOGC after every collection.
-func Start() { start(gcPercent) }
+func Start() {
+	debug.FreeOSMemory()
+	if os.Getenv("GOGC") == "" {
+		tuneAfterGC(gcState{usage: readUsage(), percent: 100}, gcPercent)
+	}
+}
 
-// StartWithoutHeadroom is like Start, but favors memory over CPU time. It is for test servers, of which many run at once.
-func StartWithoutHeadroom() { start(testServerPercent) }
+// StartForTests adjusts GOGC for a test server. Call it before the startup, which is much of such a server's work. It leaves
+// less headroom than Start, because many test servers run at once.
+func StartForTests() {
+	if os.Getenv("GOGC") == "" {
+		tuneAfterGC(gcState{usage: readUsage(), percent: 100}, testServerPercent)
+	}
+}
 
 // testServerPercent lets the heap grow by minGrowth, or by three quarters if that is more.
 func testServerPercent(heap, roots uint64, _ bool) int {
@@ -42,13 +52,6 @@ func testServerPercent(heap, roots uint64, _ bool) int {
 
 // policy chooses a GOGC value; see gcPercent.
 type policy func(heap, roots uint64, connectionBurst bool) int
-
-func start(choose policy) {
-	debug.FreeOSMemory()
-	if os.Getenv("GOGC") == "" {
-		tuneAfterGC(gcState{usage: readUsage(), percent: 100}, choose)
-	}
-}
 
 type gcState struct {
 	usage

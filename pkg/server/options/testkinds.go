@@ -5,6 +5,7 @@ package options
 
 import (
 	"errors"
+	"time"
 
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
@@ -26,6 +27,11 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 	o.testKinds = kinds.NewOptions()
 	if o.Cluster == nil {
 		o.CustomResources = true
+		// The server's own clients have over a hundred watches, which would otherwise each make a TLS handshake.
+		o.LoopbackHTTP2 = true
+		o.SecureServing.HTTP2MaxStreamsPerConnection = 1000
+		// Watches end gradually so that their clients do not overload other replicas, of which a test server has none.
+		o.ServerRun.ShutdownWatchTerminationGracePeriod = 20 * time.Millisecond
 		o.Authentication.APIAudiences = nil // as in kube-apiserver, the default is --service-account-issuer
 		optionalapis.EnableWebhooks(o.Admission)
 		o.testKinds.AddAdmissionPlugins(o.Admission)
