@@ -60,16 +60,19 @@ tool() {
 
 # golangci_lint runs the linter on every module.
 golangci_lint() {
-  local binary module flags status=0
+  local binary module packages=() status=0 config=--config=$PWD/.golangci.yml workspace=$PWD/bin/lint/go.work
   echo "preparing golangci-lint (several minutes the first time)" >&2
   binary=$(tool golangci-lint) || return
-  for module in $(code_modules); do
-    flags=("--config=$PWD/.golangci.yml")
-    # The type-aware linters would analyze most of Kubernetes for the one file in hack/kube. verify-vet.sh covers it.
-    [[ $1 == run && $module == hack/kube ]] && flags+=(--fast-only)
-    echo "golangci-lint $*: $module" >&2
-    (cd "$module" && "$binary" "$@" "${flags[@]}" ./...) || status=1
+  # The linter has a cache for each go.mod. In one workspace, it analyzes the Kubernetes libraries only once.
+  mkdir -p bin/lint && rm -f "$workspace" && GOWORK=$workspace go work init || return
+  for module in $(code_modules | grep -vx hack/kube); do
+    GOWORK=$workspace go work use "$PWD/$module" || return
+    packages+=("./$module/...")
   done
+  GOWORK=$workspace run "$binary" "$@" "$config" "${packages[@]}" || status=1
+  # The type-aware linters would analyze most of Kubernetes for the one file in hack/kube. verify-vet.sh covers it.
+  [[ $1 == run ]] && set -- "$@" --fast-only
+  (cd hack/kube && run "$binary" "$@" "$config" ./...) || status=1
   return "$status"
 }
 

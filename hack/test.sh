@@ -82,7 +82,8 @@ test_all() {
     # Those that the coverage gate applies to run a second time: with -race, counting statements needs slow atomic operations.
     # shellcheck disable=SC2206 # import paths have no spaces
     concurrent=("${race_suites[@]}" $concurrent)
-    go_test race -race "${concurrent[@]}" "$@"
+    # This compiles all dependencies again, and go test would drop their debug information anyway.
+    go_test race -race -gcflags=all=-dwarf=false "${concurrent[@]}" "$@"
     rest+=("${concurrent[@]}")
   fi
   # shellcheck disable=SC2046 # import paths have no spaces
