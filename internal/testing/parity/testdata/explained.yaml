@@ -77,15 +77,6 @@
   ours: '^Content-Type: text/plain; charset=utf-8$|^text$|^404 page not found\n$|^<not there>$'
   reason: In aggregated mode, the host kube-apiserver handles paths of versions that have no APIService.
   better: The 404 response is plain text, as for any API that the cluster lacks.
-- id: used-etcd
-  modes: [takeover, renamed]
-  scenarios: csr/watch/signername
-  exchanges: watch an old version
-  paths: [format, ""]
-  theirs: '^none$|^<not there>$'
-  ours: '^json$|"message": "too old resource version: 1 '
-  reason: In aggregated mode, the test's etcd has data before Pinnace starts, so resourceVersion 1 is too old to watch.
-  better: The client must relist, as after a kube-apiserver restart.
 - id: renamed-hash
   modes: [renamed]
   paths: [".*/storageVersionHash"]

@@ -42,7 +42,7 @@ steps:
 - name: watch {says}
   for:
   - {says: a field that is none, query: "fieldSelector=spec.frob%3D1"}
-  - {says: an old version, query: "resourceVersion=1&timeoutSeconds=1&fieldSelector=metadata.name%3D{id}none"}
+  - {says: an old version, query: "resourceVersion={rv}&timeoutSeconds=1&fieldSelector=metadata.name%3D{id}none"}
   - {says: initial events, query: "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true&timeoutSeconds=1&fieldSelector=metadata.name%3D{id}none"}
   do: GET {csrs}?watch=true&{query}
 - watch: t

@@ -2,6 +2,10 @@ shows: gracePeriodSeconds, propagationPolicy and orphanDependents in the query o
 rows: [parameter.delete]
 report: 76
 steps:
+# A fixed version would be compacted after the server has run for a few minutes.
+- name: a version that is older than the CSRs
+  do: GET {daemonsets}
+  save: {rv: /metadata/resourceVersion}
 - for:
   - {says: grace 0, q: gracePeriodSeconds=0}
   - {says: grace 1, q: gracePeriodSeconds=1}
@@ -29,7 +33,7 @@ steps:
   - {says: both ways and a wrong dry run, q: orphanDependents=true&propagationPolicy=Frob&dryRun=Frob}
   - {says: a uid, q: preconditions.uid=nope}
   - {says: preconditions as a text, q: preconditions=nope}
-  - {says: a version, q: resourceVersion=1}
+  - {says: a version, q: "resourceVersion={rv}"}
   - {says: an unknown parameter, q: frob=1}
   steps:
   - name: a CSR to delete, {says}
