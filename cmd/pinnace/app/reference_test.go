@@ -47,7 +47,9 @@ func renderReference(root *cobra.Command) string {
 	out.WriteString("| Command | Description |\n|-|-|\n")
 	var commands []*cobra.Command
 	visitCommands(root, func(cmd *cobra.Command) {
-		if !cmd.HasSubCommands() {
+		// A command that only groups others has no flags of its own.
+		isGroup := cmd.HasSubCommands() && !cmd.HasAvailableLocalFlags()
+		if cmd != root && !cmd.Hidden && !isGroup {
 			commands = append(commands, cmd)
 		}
 	})
