@@ -112,6 +112,3 @@ require (
 )
 
 replace github.com/pinnace-io/pinnace => ../..
-
-// Test the YAML parser that Pinnace ships, not the newer one in the module graph of zlint.
-replace go.yaml.in/yaml/v3 => go.yaml.in/yaml/v3 v3.0.4
