@@ -155,6 +155,23 @@ func (l *trackingListener) closeAfter(ctx context.Context, timeout time.Duration
 	l.closeAll()
 }
 
+// disconnectDelay lets the HTTP server write the last responses, which it does after their handlers have returned.
+const disconnectDelay = 100 * time.Millisecond
+
+// disconnectOn closes all connections shortly after the signal, unless the server has stopped first.
+func (l *trackingListener) disconnectOn(signal, stopped <-chan struct{}) {
+	select {
+	case <-signal:
+	case <-stopped:
+		return
+	}
+	select {
+	case <-time.After(disconnectDelay):
+		l.closeAll()
+	case <-stopped:
+	}
+}
+
 func (l *trackingListener) closeAll() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -4,6 +4,7 @@
 package serving
 
 import (
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -114,4 +115,24 @@ func TestRequestMarksConnectionUsed(t *testing.T) {
 		require.NoError(t, err)
 		_ = response.Body.Close()
 	}
+}
+
+func TestDisconnectWaitsForLastResponse(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		client, server := net.Pipe()
+		listener := newTrackingListener(nil)
+		listener.open[&trackedConn{Conn: server, listener: listener}] = struct{}{}
+		drained := make(chan struct{})
+		go listener.disconnectOn(drained, nil)
+		go func() {
+			time.Sleep(time.Minute)
+			close(drained)
+			time.Sleep(disconnectDelay / 2)
+			_, _ = io.WriteString(server, "response")
+		}()
+		if got, err := io.ReadAll(client); err != nil || string(got) != "response" {
+			t.Errorf("read %q and error %v until the connection closed, want the response", got, err)
+		}
+	})
 }

@@ -47,13 +47,7 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 		limit += drainTimeout
 	}
 	go listener.closeAfter(ctx, limit, stopped)
-	go func() {
-		select {
-		case <-c.Disconnect:
-			listener.closeAll()
-		case <-stopped:
-		}
-	}()
+	go listener.disconnectOn(c.Disconnect, stopped)
 
 	stopListeners, err := startListeners(ctx, cancel, server, c.Listeners)
 	defer stopListeners()

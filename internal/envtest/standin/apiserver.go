@@ -56,7 +56,7 @@ func (s *APIServer) Check() error {
 
 // complete adds the validation errors to those found earlier.
 func (s *APIServer) complete(earlier error) (options.CompletedOptions, error) {
-	s.options.LoopbackHTTP2 = !s.stopsGracefully()
+	s.options.LoopbackHTTP2 = s.options.TestKinds() != nil || !s.stopsGracefully()
 	completed, err := s.options.Complete()
 	if err == nil {
 		err = completed.Validate()
