@@ -22,6 +22,10 @@ type environment struct {
 	date, commit, kubernetes, etcd, machine string
 	// busyCores is the CPU use of other processes before the run.
 	busyCores float64
+	// rounds is 0 unless the benchmark has a flag for it.
+	rounds int
+	// binary is the path of the server, if the benchmark has a flag for it.
+	binary string
 }
 
 func describe(ctx context.Context, assets string) (environment, error) {
@@ -82,6 +86,12 @@ func (e environment) writeTable(document, command, table string) error {
 	}
 	introduction, _, _ := strings.Cut(string(page), "<!-- BEGIN")
 	source := fmt.Sprintf("Measured at commit %s, with Kubernetes %s.", e.commit, e.kubernetes)
+	if e.rounds > 0 {
+		source += fmt.Sprintf(" Rounds: %d.", e.rounds)
+	}
+	if e.binary != "" && e.binary != program {
+		source += " **The server was " + e.binary + ", which may be of another commit.**"
+	}
 	if !strings.Contains(introduction, e.machine) {
 		source += " The machine had " + e.machine + "."
 	}

@@ -19,6 +19,7 @@ func TestTableNamesOnlyUnusualConditions(t *testing.T) {
 	const end = "<!-- END results -->\n"
 	for addition, e := range map[string]environment{
 		"":                               {machine: "2 CPUs"},
+		" Rounds: 3.":                    {machine: "2 CPUs", rounds: 3, binary: program},
 		" The machine had 8 CPUs.":       {machine: "8 CPUs"},
 		" **It was busy at the start.**": {machine: "2 CPUs", busyCores: 1},
 	} {

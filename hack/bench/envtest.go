@@ -103,6 +103,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 			rows = append(rows, []string{name, center(base), center(standIn), ratio(base, standIn), center(inProcess), ratio(base, inProcess)})
 		}
 	}
+	conditions.rounds = *rounds
 	return conditions.publish(command, markdown(rows), *document)
 }
 

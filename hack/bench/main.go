@@ -193,6 +193,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if err != nil {
 		return err
 	}
+	environment.rounds = out.rounds
 	return environment.writeTable(f.document, command, summary+out.confidenceWarning(f.run))
 }
 

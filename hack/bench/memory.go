@@ -82,6 +82,7 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return errors.Join(err, saveReport(memoryCommand, markdown(m.rows)))
 	}
+	environment.binary = m.binary
 	return environment.publish(memoryCommand, markdown(m.rows), *document)
 }
 

@@ -131,6 +131,7 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 			digits(s.slowestWrite.Seconds() * 1000), digits(memory / (1 << 20)),
 		})
 	}
+	environment.binary = *binary
 	return environment.publish(revocationCommand, markdown(rows), *document)
 }
 

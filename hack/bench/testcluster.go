@@ -62,6 +62,7 @@ func measureTestCluster(ctx context.Context, args []string) error {
 		}
 		rows = append(rows, section...)
 	}
+	environment.rounds = *rounds
 	return environment.publish(command, markdown(rows), *document)
 }
 
