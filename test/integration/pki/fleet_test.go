@@ -64,16 +64,17 @@ func TestRenewalCheck(t *testing.T) {
 		return fmt.Sprintf("%s", regexp.MustCompile(`(?m)^`+pattern+`.*$`).FindAll(metrics, -1))
 	}
 
-	// Controllers also read from etcd, and a machine's tag changes once a day.
+	// Controllers also read from etcd, and a machine's tag changes once a day. Scraping the metrics lists the grants.
+	const checkedReads = `etcd_requests_total.*resource="(certificate|cluster|issued)`
 	require.Eventually(t, func() error {
 		_, tag := s.check(t, withCRL, "")
-		reads := metric("etcd_requests_total")
+		reads := metric(checkedReads)
 		for range 10 {
 			if code, _ := s.check(t, withCRL, tag); code != http.StatusNotModified {
 				return fmt.Errorf("got status %d without a change", code)
 			}
 		}
-		return ts.DiffError(reads, metric("etcd_requests_total"))
+		return ts.DiffError(reads, metric(checkedReads))
 	})
 	awaitChange(withCRL, func() { s.mustRevoke(t, other.credential) })
 	awaitChange(plain, func() {
