@@ -129,7 +129,9 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	gctuner.StartForTests()
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
-		if last := dir.LastError(); last != "" && dir.Temporary { // the log is about to be removed
+		// Only a failed wait needs the log. Other errors name their cause.
+		waited := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+		if last := dir.LastError(); last != "" && waited && dir.Temporary { // the log is about to be removed
 			cmd.PrintErrln("The last error in the log:", printable(last))
 		}
 		return err

@@ -179,7 +179,8 @@ func setGates() error {
 			return fmt.Errorf("adding the logging feature gates: %w", err)
 		}
 	}
-	if gates.Enabled(features.ShardedListAndWatch) || gates.ExplicitlySet(features.ShardedListAndWatch) {
+	// Query a copy, because --emulated-version warns when it changes a gate that has been queried.
+	if gates.DeepCopy().Enabled(features.ShardedListAndWatch) || gates.ExplicitlySet(features.ShardedListAndWatch) {
 		return nil
 	}
 	if err := gates.OverrideDefault(features.ShardedListAndWatch, true); err != nil {

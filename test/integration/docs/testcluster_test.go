@@ -61,6 +61,16 @@ func TestTestClusterSummary(t *testing.T) {
 	})
 }
 
+func TestTestClusterPrintsNoUnrelatedLogs(t *testing.T) {
+	runWithTestClusters(t, consoleStep{
+		command: "pinnace test-cluster --emulated-version=1.34 echo ready 2>&1 | grep -v '^Still waiting'",
+		output:  "ready\n",
+	}, consoleStep{
+		command: "pinnace test-cluster --server-flag=runtime-config=foo/v1=true true 2>&1; echo $?",
+		output:  "error: --runtime-config: foo/v1 cannot be served: this server lacks it, or its feature gate is off\n1\n",
+	})
+}
+
 func TestTestClusterKeepsItsDirectory(t *testing.T) {
 	dir := " --data-dir=" + t.TempDir()
 	runWithTestClusters(t, consoleStep{
