@@ -33,10 +33,17 @@ func grants(ctx context.Context, insp *inspection) ([]Finding, error) {
 // standaloneGrants also reports tokens, and the hold on self-renewal.
 func standaloneGrants(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var report grantreport.Report
-	if _, err := insp.read(ctx, grantreport.Path, &report); err != nil && !apierrors.IsNotFound(err) { // an older server has no report
+	_, err := insp.read(ctx, grantreport.Path, &report)
+	if apierrors.IsNotFound(err) { // an older server has no report
+		return nil, nil
+	}
+	if err != nil {
 		return nil, err
 	}
-	return grantFindings(report), nil
+	if out := grantFindings(report); len(out) > 0 {
+		return out, nil
+	}
+	return []Finding{{Status: OK, Message: "no grant is suspended"}}, nil
 }
 
 func grantFindings(report grantreport.Report) (out []Finding) {

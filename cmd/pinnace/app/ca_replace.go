@@ -237,8 +237,10 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 		write = c.report
 	}
 	write("Next steps:")
+	tokenStep := `Tokens still work. Delete any in "pinnace token list" that are not yours.`
 	for _, authority := range replaced {
 		if authority.Name == signers.OwnAuthority {
+			tokenStep = `All tokens end with CA pinnace. Delete the ended ones in "pinnace token list", and any that are not yours.`
 			write(`- Replace all copies of admin.kubeconfig, and reissue every other kubeconfig with "pinnace kubeconfig create".`)
 			// These steps apply only to external etcd. Always print them, because the API does not show which kind of etcd is used.
 			write("- Only with external etcd and several replicas:")
@@ -256,7 +258,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	write(`- "pinnace certificate list --state=retired" shows the certificates to reissue. For certificate files, use "pinnace certificate renew".`)
 	if !inCluster {
 		write(`- Those certificates can no longer renew themselves. Enroll their machines again.`)
-		write(`- All tokens end with CA pinnace. Delete the ended ones in "pinnace token list", and any that are not yours.`)
+		write("- %s", tokenStep)
 	}
 	write(`- ACME credentials end with their signer's CA, and with CA pinnace. Withdraw the ended ones in "pinnace acme list".`)
 	switch {

@@ -26,5 +26,6 @@ func TestCRDsDoNotMisleadCommands(t *testing.T) {
 	}
 	s.fails("ca list --api-group=certificates.example.com", "must be a group that serves CSRs")
 	s.ok("certificate revoke @web.crt", "Revoked")
-	s.ok("ca replace --all", "Enroll their machines again")
+	s.ok("ca replace pinnace-serving", "Tokens still work")
+	s.ok("ca replace --all", "Enroll their machines again.*All tokens end")
 }

@@ -51,7 +51,7 @@ func TestRevokedAdministratorResumesCredentials(t *testing.T) {
 
 		s.succeeds(t, "acme resume --all", "Resumed credential "+credential.name)
 		mustOrder(t, account)
-		s.succeeds(t, "doctor")
+		s.succeeds(t, "doctor", "no grant is suspended")
 	}
 }
 
