@@ -17,6 +17,8 @@ formatters:
       custom-order: true
   exclusions:
     generated: strict
+    # Unlike the linters, the formatters enter other modules, such as the one that "make e2e" scaffolds.
+    paths: [^bin/]
 
 linters:
   default: none
