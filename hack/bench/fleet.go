@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
@@ -45,7 +46,7 @@ func (c fleetCosts) row() []string {
 	perDay := c.idle + time.Duration(renewalsPerDay*float64(c.renewal))
 	milliseconds := func(d time.Duration) string { return digits(d.Seconds() * 1000) }
 	return []string{
-		c.name, strconv.Itoa(c.machines), digits(c.requests), milliseconds(c.renewal), milliseconds(perDay),
+		c.name, humanize.Comma(int64(c.machines)), digits(c.requests), milliseconds(c.renewal), milliseconds(perDay),
 		fmt.Sprintf("%.3f", perDay.Seconds()*largeFleet/day.Seconds()), digits(c.memory / (1 << 20)),
 		digits(c.bytesPerRecord * renewalsPerDay / 1024),
 	}

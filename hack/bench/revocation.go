@@ -22,6 +22,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"go.etcd.io/etcd/server/v3/lease"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -126,7 +127,7 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 			return err
 		}
 		rows = append(rows, []string{
-			strconv.Itoa(s.records), medianAndRange(s.milliseconds[reasons[0]], 1),
+			humanize.Comma(int64(s.records)), medianAndRange(s.milliseconds[reasons[0]], 1),
 			medianAndRange(s.milliseconds[reasons[1]], 1), digits(s.indexed.Seconds()),
 			digits(s.slowestWrite.Seconds() * 1000), digits(memory / (1 << 20)),
 		})
