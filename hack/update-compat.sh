@@ -25,3 +25,7 @@ run go -C "$tree" test -vet=off -run='^TestReleasedFlags$' ./$app -record-flags=
 
 run go -C "$tree" build -o pinnace ./cmd/pinnace
 run go test -vet=off -run='^TestFixtures$' ./test/integration/upgrade -record-with="$tree/pinnace" -record-release="$release"
+
+# In a subdirectory, git archives only that directory. Unlike "COMMIT:PATH", this takes the file times from the commit.
+chart=test/integration/upgrade/testdata/released-chart.tgz
+run git -C artifacts/charts/pinnace archive --prefix=pinnace/ --output="$PWD/$chart" "$release"
