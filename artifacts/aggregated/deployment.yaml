@@ -52,8 +52,7 @@ spec:
         ports:
         - name: https
           containerPort: 7443
-        # The probes exclude etcd. During an etcd outage Pinnace must keep serving discovery, or garbage collection stops in the
-        # whole cluster. Restarting Pinnace would not fix etcd either.
+        # The startup and liveness probes exclude etcd, because restarting Pinnace cannot fix it.
         startupProbe:
           httpGet:
             scheme: HTTPS
@@ -68,11 +67,13 @@ spec:
             path: /livez?exclude=etcd
           timeoutSeconds: 15
           failureThreshold: 8
+        # Readiness includes etcd. If discovery offers kinds that cannot be listed, the quota controller of a restarted
+        # kube-controller-manager waits for them for ever, whereas it skips an unavailable APIService. Garbage collection works either way.
         readinessProbe:
           httpGet:
             scheme: HTTPS
             port: https
-            path: /readyz?exclude=etcd&exclude=etcd-readiness
+            path: /readyz
           periodSeconds: 2
           timeoutSeconds: 15
         resources:

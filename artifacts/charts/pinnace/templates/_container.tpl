@@ -100,8 +100,9 @@
 {{- end }}
 
 {{/*
-The containers and volumes of a Pinnace pod. Liveness excludes external etcd, because restarting Pinnace cannot fix it. In aggregated mode, readiness
-excludes etcd too, because the cluster's garbage collector needs Pinnace's discovery.
+The containers and volumes of a Pinnace pod. Liveness excludes external etcd, because restarting Pinnace cannot fix it.
+Readiness includes it: if discovery offers kinds that cannot be listed, the quota controller of a restarted kube-controller-manager waits
+for them for ever, whereas it skips an unavailable APIService. Garbage collection works either way.
 */}}
 {{- define "pinnace.containers" -}}
 {{- $standalone := eq .Values.mode "standalone" }}
@@ -142,7 +143,7 @@ containers:
     httpGet:
       scheme: HTTPS
       port: https
-      path: /readyz{{ if not $standalone }}?exclude=etcd&exclude=etcd-readiness{{ end }}
+      path: /readyz
     periodSeconds: 2
     timeoutSeconds: 15
   resources: {{- toYaml .Values.resources | nindent 4 }}
