@@ -3,8 +3,9 @@
 
 # Lets Pinnace read the cluster's admission and flow control configuration, and apply it to its own resources.
 #
-# For a policy with a paramKind, also grant the service account list and watch on that kind. Otherwise the policy fails, and
-# rejects the requests that it matches unless its failurePolicy is Ignore.
+# If a policy with a paramKind matches Pinnace's resources, also grant get, list and watch on the objects that its bindings' paramRefs
+# select; "pinnace doctor" prints the commands. Otherwise the requests that the policy matches are refused or, if its failurePolicy is
+# Ignore, admitted without it. Policies about other resources need no permission.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -26,6 +26,9 @@ signersConfig: {}
 defaultSigner: auto
 # Existing namespaces in which renamed DaemonSets run pods.
 daemonSetNamespaces: []
+# The parameters that Pinnace may read for admission policies that match its resources. "pinnace doctor" prints the missing entries.
+# Each is {apiGroup, resource, namespace, name}, such as {resource: configmaps, namespace: policies, name: limits}.
+policyParameters: []
 # How long the record of a certificate is kept after it expires, such as 2160h. "" means the server's default.
 certificateRecordRetention: ""
 # Serves CRLs over plain HTTP, without authentication, on port 80 of the Service.

@@ -52,6 +52,14 @@ func renderChart(t *testing.T, args ...string) []byte {
 	return out
 }
 
+// expectRejected checks that the chart fails to render, with an error that contains want.
+func expectRejected(t *testing.T, want string, args ...string) {
+	t.Helper()
+	if _, err := helmTemplate(t, args...); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("%q: got error %v, want one that contains %q", args, err, want)
+	}
+}
+
 // normalize indexes objects by kind, namespace and name, and removes the intended differences between the chart and the overlays.
 func normalize(t *testing.T, manifests []byte) map[string]unstructured.Unstructured {
 	t.Helper()
@@ -158,11 +166,7 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"certificateRecordRetention=30d":                     "certificateRecordRetention",
 		"service.nodePort=30743":                             "requires service.type",
 	} {
-		t.Run(set, func(t *testing.T) {
-			if _, err := helmTemplate(t, "--set="+set); err == nil || !strings.Contains(err.Error(), want) {
-				t.Errorf("got error %v, want one that contains %q", err, want)
-			}
-		})
+		t.Run(set, func(t *testing.T) { expectRejected(t, want, "--set="+set) })
 	}
 }
 
