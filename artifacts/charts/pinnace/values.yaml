@@ -10,6 +10,9 @@ apiGroupSuffix: pinnace.dev
 formerTakeover: false
 # Standalone mode always has one replica.
 replicas: 2
+# For aggregated mode, if the control plane cannot reach port 7443 of the pods. See docs/operations/helm.md#host-network.
+hostNetwork: false
+securePort: 7443
 
 image:
   repository: pinnace
@@ -35,12 +38,14 @@ certificateRecordRetention: ""
 crl:
   enabled: false
   nodePort: 0
+  containerPort: 8080
 # Serves ACME on port 8443 of the Service. See docs/operations/acme.md.
 acme:
   enabled: false
   # Where clients reach that port. "" means https://pinnace.NAMESPACE.svc:8443.
   url: ""
   nodePort: 0
+  containerPort: 8443
 # Scheduled backups in aggregated mode. See docs/operations/backup-cluster.md.
 backup:
   # A cron expression, such as "0 3 * * *". "" disables backups.

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
@@ -30,11 +31,16 @@ const (
 // helmTemplate renders the chart, by default in pinnace-system. It skips the test if helm is not installed.
 func helmTemplate(t *testing.T, args ...string) ([]byte, error) {
 	t.Helper()
+	return helmTemplateOf(t, chart, args...)
+}
+
+func helmTemplateOf(t *testing.T, dir string, args ...string) ([]byte, error) {
+	t.Helper()
 	helm, err := exec.LookPath("helm")
 	if err != nil {
 		t.Skip(err)
 	}
-	command := exec.CommandContext(t.Context(), helm, "template", "pinnace", chart, "--kube-version=1.33.0", "--namespace=pinnace-system")
+	command := exec.CommandContext(t.Context(), helm, "template", "pinnace", dir, "--kube-version=1.33.0", "--namespace=pinnace-system")
 	command.Args = append(command.Args, args...)
 	var stderr bytes.Buffer
 	command.Stderr = &stderr
@@ -78,6 +84,17 @@ func normalize(t *testing.T, manifests []byte) map[string]unstructured.Unstructu
 		}
 		out[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()] = object
 	}
+	return out
+}
+
+// objectOf returns the object with a key such as Service/pinnace-system/pinnace.
+func objectOf[T any](t *testing.T, manifests []byte, key string) (out T) {
+	t.Helper()
+	object, found := normalize(t, manifests)[key]
+	if !found {
+		t.Fatalf("there is no %s", key)
+	}
+	require.NoError(t, runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, &out, true))
 	return out
 }
 

@@ -164,6 +164,7 @@ func TestCluster(t *testing.T) {
 	for overlay, apiServices := range apiServicePermissions() {
 		t.Run("grants only the expected permissions in "+overlay, func(t *testing.T) { checkPermissions(t, k, overlay, apiServices) })
 	}
+	t.Run("admits the host network in a privileged namespace", func(t *testing.T) { checkHostNetworkAdmitted(t, k) })
 	t.Run("grants all the permissions that Pinnace needs", func(t *testing.T) { checkPermissionsSuffice(t, k) })
 	t.Run("accepts renamed-demo", func(t *testing.T) {
 		k.apply(t, []byte(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "demo"}}`))

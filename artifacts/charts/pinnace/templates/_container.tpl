@@ -18,6 +18,9 @@
 - --service={{ .Release.Namespace }}/pinnace
 {{- end }}
 {{- end }}
+{{- if ne (include "pinnace.securePort" .) "7443" }}
+- --secure-port={{ include "pinnace.securePort" . }}
+{{- end }}
 {{- if eq .Values.mode "renamed" }}
 - --api-group-suffix={{ .Values.apiGroupSuffix }}
 {{- end }}
@@ -42,11 +45,11 @@
 - --certificate-record-retention={{ . }}
 {{- end }}
 {{- if (.Values.crl).enabled }}
-- --crl-address=:8080
+- --crl-address=:{{ include "pinnace.crlPort" . }}
 {{- end }}
 {{- if (.Values.acme).enabled }}
 - {{ .Values.acme.url | default (printf "https://pinnace.%s.svc:8443" .Release.Namespace) | print "--acme-url=" | quote }}
-- --acme-address=:8443
+- --acme-address=:{{ include "pinnace.acmePort" . }}
 {{- end }}
 {{- range .Values.extraArgs }}
 - {{ quote . }}
@@ -115,15 +118,12 @@ containers:
   env: {{- trim . | nindent 2 }}
   {{- end }}
   ports:
-  - name: https
-    containerPort: 7443
-  {{- if (.Values.crl).enabled }}
-  - name: crl
-    containerPort: 8080
-  {{- end }}
-  {{- if (.Values.acme).enabled }}
-  - name: acme
-    containerPort: 8443
+  {{- range include "pinnace.ports" . | fromYamlArray }}
+  - name: {{ .name }}
+    containerPort: {{ .number }}
+    {{- if $.Values.hostNetwork }}
+    hostPort: {{ .number }}
+    {{- end }}
   {{- end }}
   startupProbe:
     httpGet:

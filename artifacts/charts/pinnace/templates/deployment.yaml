@@ -14,8 +14,14 @@ spec:
       app.kubernetes.io/name: pinnace
   strategy:
     rollingUpdate:
+      {{- if .Values.hostNetwork }}
+      {{- /* Two pods cannot share a node's ports, so without a spare node a surge pod would never be scheduled. */}}
+      maxUnavailable: 1
+      maxSurge: 0
+      {{- else }}
       maxUnavailable: 0
       maxSurge: 1
+      {{- end }}
   template:
     metadata:
       labels:
@@ -29,6 +35,11 @@ spec:
       serviceAccountName: pinnace
       automountServiceAccountToken: true
       terminationGracePeriodSeconds: 80
+      {{- if .Values.hostNetwork }}
+      hostNetwork: true
+      {{- /* The node's resolver does not know the names of etcd and of webhook Services. */}}
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- end }}
       {{- include "pinnace.statelessSecurityContext" . | nindent 6 }}
       topologySpreadConstraints:
       - topologyKey: kubernetes.io/hostname

@@ -19,12 +19,15 @@ spec:
   - Ingress
   - Egress
   ingress:
-  - from:
+  - ports:
+    - port: client
+    {{- /* No selector matches a client in the host network. etcd still requires a client certificate. */}}
+    {{- if not .Values.hostNetwork }}
+    from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: pinnace
-    ports:
-    - port: client
+    {{- end }}
   - from:
     - podSelector:
         matchLabels:
