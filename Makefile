@@ -208,6 +208,10 @@ bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace,
 	hack/build-bench-server.sh
 	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
 
+.PHONY: bench-host
+bench-host: bench-tool kube-binaries ## Measure aggregated mode behind hosts of several sizes, and update that page (3 minutes)
+	bin/bench host --write=docs/reference/performance.md $(BENCH_FLAGS)
+
 .PHONY: bench-envtest
 bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (12 minutes)
 	go -C hack/bench build -ldflags='-s -w' -o ../../bin/envtestsuite ./envtestsuite

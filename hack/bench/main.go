@@ -67,6 +67,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"test-cluster": measureTestCluster,
 		"fleet":        measureFleet,
 		"flowcontrol":  measureFlowControl,
+		"host":         measureHost,
 		"issuance":     measureIssuance,
 		"memory":       measureMemory,
 		"pgo":          recordPGO,
