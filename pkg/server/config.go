@@ -30,6 +30,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
+	"github.com/pinnace-io/pinnace/internal/apiserver/policyparams"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/loopback"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
@@ -251,7 +252,10 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	dynamicClient, err := dynamic.NewForConfig(clientConfig)
+	// Admission reads policy parameters with this client while a request waits, so the requests in flight bound its rate.
+	unlimited := rest.CopyConfig(clientConfig)
+	unlimited.QPS = -1
+	dynamicClient, err := dynamic.NewForConfig(unlimited)
 	if err != nil {
 		return err
 	}
@@ -270,8 +274,9 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
+	parameters := policyparams.NewInitializer(c.Informers, dynamicClient, config.DrainedNotify())
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
-		config.EffectiveVersion, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
+		config.EffectiveVersion, parameters, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
 	if err == nil {
 		err = c.guardAdmission()
 	}
@@ -282,9 +287,12 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if config.FlowControl != nil { // keep ApplyTo from replacing the flow control that mode.configure set up
 		featureOptions.EnablePriorityAndFairness = false
 	}
-	if err := featureOptions.ApplyTo(config, client, c.Informers); err != nil {
+	// Readiness does not wait for the host's flow control configuration, because the built-in priority levels apply until it is read.
+	flowControlInformers := informers.NewSharedInformerFactory(client, informerResync)
+	if err := featureOptions.ApplyTo(config, client, flowControlInformers); err != nil {
 		return err
 	}
+	c.servingTasks = append(c.servingTasks, flowControlInformers.StartWithContext)
 	if err := o.Tracing.ApplyTo(nil, config); err != nil {
 		return fmt.Errorf("--tracing-config-file: %w", err)
 	}

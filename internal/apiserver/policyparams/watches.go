@@ -1,0 +1,184 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package policyparams
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
+)
+
+const (
+	// listTimeout counts from the start of a watch, so an unresponsive API delays only the first requests that need it.
+	listTimeout = 10 * time.Second
+	// retryDelay is how long a failed list is not repeated. It limits the load on the host.
+	retryDelay = 2 * time.Second
+	// idleTimeout ends a watch that no request has used, for example because its policy was deleted.
+	idleTimeout = 10 * time.Minute
+)
+
+// reference selects the parameters of one binding for one request. It has a name or a label selector.
+type reference struct {
+	resource                  schema.GroupVersionResource
+	namespace, name, selector string
+}
+
+// watches holds a watch for each reference that requests have used recently.
+type watches struct {
+	client dynamic.Interface
+	stop   <-chan struct{}
+
+	lock    sync.Mutex
+	running map[reference]*watchedObjects
+}
+
+func newWatches(client dynamic.Interface, stop <-chan struct{}) *watches {
+	return &watches{client: client, stop: stop, running: map[reference]*watchedObjects{}}
+}
+
+// watchedObjects is the store of one watch.
+type watchedObjects struct {
+	cache.Store
+	deadline time.Time
+	idle     *time.Timer
+
+	// listed is closed when the first list has succeeded or failed. err is valid from then on.
+	listed     chan struct{}
+	err        error
+	markListed sync.Once
+}
+
+// Replace implements cache.ReflectorStore.
+func (o *watchedObjects) Replace(objects []any, resourceVersion string) error {
+	err := o.Store.Replace(objects, resourceVersion)
+	o.finishList(err)
+	return err
+}
+
+func (o *watchedObjects) finishList(err error) {
+	o.markListed.Do(func() {
+		o.err = err
+		close(o.listed)
+	})
+}
+
+func (o *watchedObjects) awaitList() error {
+	select {
+	case <-o.listed:
+	case <-time.After(time.Until(o.deadline)):
+	}
+	select {
+	case <-o.listed:
+		return o.err
+	default:
+		return fmt.Errorf("no response within %s", listTimeout)
+	}
+}
+
+// read returns the referenced objects, which callers must not modify.
+func (w *watches) read(r reference) ([]runtime.Object, error) {
+	objects := w.use(r)
+	// A kind whose CRD was deleted has no objects, as in kube-apiserver's cache.
+	if err := objects.awaitList(); err != nil && !apierrors.IsNotFound(err) {
+		return nil, err
+	}
+	var found []runtime.Object
+	for _, cached := range objects.List() {
+		object, err := withGoType(cached.(*unstructured.Unstructured))
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, object)
+	}
+	return found, nil
+}
+
+// use returns the store for a reference, and starts its watch if necessary.
+func (w *watches) use(r reference) *watchedObjects {
+	w.lock.Lock()
+	defer w.lock.Unlock()
+	if objects, found := w.running[r]; found {
+		objects.idle.Reset(idleTimeout)
+		return objects
+	}
+	ctx, cancel := context.WithCancel(wait.ContextForChannel(w.stop))
+	objects := &watchedObjects{
+		Store:    cache.NewStore(cache.DeletionHandlingMetaNamespaceKeyFunc),
+		deadline: time.Now().Add(listTimeout),
+		idle:     time.AfterFunc(idleTimeout, cancel),
+		listed:   make(chan struct{}),
+	}
+	w.running[r] = objects
+	go func() {
+		defer cancel()
+		w.run(ctx, r, objects)
+		w.lock.Lock()
+		defer w.lock.Unlock()
+		objects.idle.Stop()
+		delete(w.running, r)
+	}()
+	return objects
+}
+
+// run lists and watches until that fails. The next request then starts again, so a store is never used without its watch.
+func (w *watches) run(ctx context.Context, r reference, objects *watchedObjects) {
+	client := w.client.Resource(r.resource).Namespace(r.namespace)
+	narrow := func(options metav1.ListOptions) metav1.ListOptions {
+		options.LabelSelector = r.selector
+		if r.name != "" {
+			options.FieldSelector = fields.OneTermEqualSelector(metav1.ObjectNameField, r.name).String()
+		}
+		return options
+	}
+	source := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+			options.ResourceVersion = "" // a consistent list, so that starting again cannot bring back older parameters
+			return client.List(ctx, narrow(options))
+		},
+		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+			return client.Watch(ctx, narrow(options))
+		},
+	}, w.client)
+	reflector := cache.NewNamedReflector(r.resource.GroupResource().String(), source, &unstructured.Unstructured{}, objects, 0)
+	err := reflector.ListAndWatchWithContext(ctx)
+	if err == nil {
+		// The reflector also returns nil if it is stopped before the list, which must not look like an empty one.
+		err = context.Canceled
+	}
+	objects.finishList(err)
+	if objects.err != nil {
+		sleep.For(ctx, retryDelay)
+	}
+}
+
+// withGoType converts an object of a built-in kind to the form that its informer would give to CEL.
+func withGoType(object *unstructured.Unstructured) (runtime.Object, error) {
+	typed, err := scheme.Scheme.New(object.GroupVersionKind())
+	if runtime.IsNotRegisteredError(err) {
+		return object, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, typed); err != nil {
+		return nil, err
+	}
+	typed.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	return typed, nil
+}
