@@ -19,8 +19,7 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 		return nil
 	}
 	done, err := c.deleteCopy(ctx, source)
-	// Do not wait in a terminating namespace: the namespace controller deletes the copy, and Pinnace's RoleBinding may be gone.
-	if done || c.isTerminating(ctx, source.Namespace) {
+	if done || c.goesWithNamespace(ctx, source) {
 		return c.sources.release(ctx, source)
 	}
 	if err != nil {
@@ -63,7 +62,17 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 	return false, err
 }
 
-func (c *controller) isTerminating(ctx context.Context, name string) bool {
-	namespace, err := c.host.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
-	return apierrors.IsNotFound(err) || (err == nil && namespace.DeletionTimestamp != nil)
+// goesWithNamespace reports whether the source's namespace is terminating or gone. The namespace controller then deletes the copy,
+// and Pinnace may have no RoleBinding with which to wait for that.
+func (c *controller) goesWithNamespace(ctx context.Context, source *appsv1.DaemonSet) bool {
+	namespace, err := c.getNamespace(ctx, source.Namespace)
+	if err != nil {
+		return false
+	}
+	if namespace == nil || namespace.DeletionTimestamp != nil {
+		return true
+	}
+	// A source without a recorded ID can be older than its namespace and still have a copy there, if it was restored.
+	r, _ := c.key.verify(source)
+	return r.Namespace != "" && c.key.outlivedNamespace(source, r, namespace)
 }

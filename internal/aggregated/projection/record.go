@@ -17,8 +17,8 @@ import (
 // maxRecordSize bounds the size of the record annotation, including its key.
 const maxRecordSize = 512
 
-// templateIDLength is the length of the pod template hash. It is truncated so that a record fits in maxRecordSize.
-const templateIDLength = 22
+// shortHashLength is the length of the hashes of the pod template and the namespace. They are truncated so that a record fits in maxRecordSize.
+const shortHashLength = 22
 
 // record is the projection state of a source DaemonSet. It is stored in an annotation, and signed together with every source
 // field that affects the native copy. A valid signature proves that all writes to those fields were authorized.
@@ -38,6 +38,9 @@ type record struct {
 	Template         string `json:"template,omitempty"`
 	// Adopting is true if a user has asked to adopt the existing native DaemonSet with CopyUID and CopyGeneration.
 	Adopting bool `json:"adopting,omitempty"`
+	// Namespace is the ID of the namespace in which the source was created or adopted, or last had a copy. No copy is created in
+	// another one. The records of v0.5.0 and earlier lack it.
+	Namespace string `json:"namespace,omitempty"`
 
 	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy cannot be read later from the
 	// orphan or foregroundDeletion finalizer: the source has no dependents, so the garbage collector removes those finalizers
@@ -58,7 +61,7 @@ func (r record) matchesCopy(native *appsv1.DaemonSet) bool {
 
 func (k signingKey) templateID(source *appsv1.DaemonSet) (string, error) {
 	encoded, err := json.Marshal(source.Spec.Template)
-	return k.mac("template", string(encoded))[:templateIDLength], err
+	return k.mac("template", string(encoded))[:shortHashLength], err
 }
 
 // revision returns a keyed hash of the content that is copied to the native DaemonSet. It cannot be predicted without the key.

@@ -5,6 +5,7 @@ package projection
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -77,10 +78,14 @@ func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) er
 	desired := source.DeepCopy()
 	removeFinalizer(desired)
 	delete(desired.Annotations, recordAnnotation)
-	if err := c.update(ctx, source, desired); !apierrors.IsNotFound(err) {
-		return err
+	err := c.update(ctx, source, desired)
+	// Admission also responds with NotFound if the namespace does not exist. The source then still has its finalizer.
+	if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsNotFound(err) {
+		if details := status.Status().Details; details == nil || details.Kind != "namespaces" {
+			return nil
+		}
 	}
-	return nil
+	return err
 }
 
 func removeFinalizer(source *appsv1.DaemonSet) {

@@ -123,6 +123,13 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 		// removal of the orphan or foregroundDeletion finalizer looks like such a change.
 		r.Deletion = propagationPolicy(source)
 	}
+	if adopting || old.UID == "" {
+		namespace, err := s.getNamespace(ctx, source.Namespace)
+		if err != nil {
+			return apierrors.NewServiceUnavailable(err.Error())
+		}
+		r.Namespace = s.key.namespaceID(namespace)
+	}
 	if !deleting && !slices.Contains(source.Finalizers, finalizer) {
 		source.Finalizers = append(source.Finalizers, finalizer)
 	}

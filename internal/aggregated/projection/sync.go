@@ -34,9 +34,25 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		c.confirmedCopies.Delete(name)
 		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
 	}
-	native, err := c.getNative(ctx, name.Namespace, name.Name)
-	if err != nil {
-		return c.reportFailure(ctx, source, source.DeepCopy(), err)
+	native, nativeErr := c.getNative(ctx, name.Namespace, name.Name)
+	// The namespace can have changed only if the recorded copy is not there. Without its RoleBinding, no copy can be read.
+	if native == nil || native.UID != r.CopyUID || r.Namespace == "" {
+		namespace, err := c.getNamespace(ctx, name.Namespace)
+		if err != nil {
+			return c.reportFailure(ctx, source, source.DeepCopy(), err)
+		}
+		if namespace == nil {
+			// Admission refuses to write the condition. Retrying writes it once the namespace is back.
+			return errors.New("the DaemonSet outlived its namespace, and will not start in a new one unless it is adopted")
+		}
+		if native == nil && c.key.outlivedNamespace(source, r, namespace) {
+			c.confirmedCopies.Delete(name)
+			return c.report(ctx, source, source.DeepCopy(), c.namespaceRecreated(source))
+		}
+		r.Namespace = c.key.namespaceID(namespace)
+	}
+	if nativeErr != nil {
+		return c.reportFailure(ctx, source, source.DeepCopy(), nativeErr)
 	}
 	if o, blocked := c.checkOwnership(source, native, r); blocked {
 		c.confirmedCopies.Delete(name)
@@ -117,7 +133,10 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 
 	desired := source.DeepCopy()
 	mirrorStatus(desired, native, true)
-	r = record{Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation, SourceGeneration: source.Generation, Template: template}
+	r = record{
+		Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation, SourceGeneration: source.Generation, Template: template,
+		Namespace: r.Namespace,
+	}
 	if err := c.key.sign(desired, r); err != nil {
 		return err
 	}
@@ -141,7 +160,10 @@ func (p *Projector) getNative(ctx context.Context, namespace, name string) (*app
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
-	return native, err
+	if err != nil {
+		return nil, err
+	}
+	return native, nil
 }
 
 // writeNative creates or updates a native DaemonSet. It uses strict validation, so an older host cluster rejects unknown fields.

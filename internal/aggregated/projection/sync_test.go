@@ -5,9 +5,12 @@ package projection
 
 import (
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -70,6 +73,31 @@ func TestDeletionWithOtherFinalizer(t *testing.T) {
 		}
 		if got, err := c.getNative(t.Context(), source.Namespace, source.Name); err != nil || (got != nil) != test.wantCopy {
 			t.Errorf("%s: copy exists = %t, error %v; want %t", name, got != nil, err, test.wantCopy)
+		}
+	}
+}
+
+func TestOutlivedNamespace(t *testing.T) {
+	written := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	namespace := func(uid types.UID, age time.Duration) *corev1.Namespace {
+		return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{UID: uid, CreationTimestamp: metav1.NewTime(written.Add(-age))}}
+	}
+	recorded := record{Namespace: testKey.namespaceID(namespace("first", 0))}
+	for name, test := range map[string]struct {
+		record    record
+		namespace *corev1.Namespace
+		want      bool
+	}{
+		"the same namespace":                      {recorded, namespace("first", time.Hour), false},
+		"the same namespace, by a faster clock":   {recorded, namespace("first", -time.Hour), false},
+		"recreated within a second":               {recorded, namespace("second", 0), true},
+		"deleted":                                 {recorded, nil, true},
+		"a released record in an older namespace": {record{}, namespace("first", time.Hour), false},
+		"a released record in a newer namespace":  {record{}, namespace("second", -time.Minute), true},
+	} {
+		source := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(written)}}
+		if got := testKey.outlivedNamespace(source, test.record, test.namespace); got != test.want {
+			t.Errorf("%s: outlivedNamespace = %t, want %t", name, got, test.want)
 		}
 	}
 }

@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
+)
+
+// getNamespace reads a namespace from the host, because a cache could still have an earlier one of that name. It returns nil if
+// the namespace does not exist.
+func (p *Projector) getNamespace(ctx context.Context, name string) (*corev1.Namespace, error) {
+	namespace, err := p.host.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("reading namespace %s: %w", name, err)
+	}
+	return namespace, nil
+}
+
+// namespaceID identifies a namespace among those that have had its name. A nil namespace gets an ID that no other has.
+func (k signingKey) namespaceID(namespace *corev1.Namespace) string {
+	uid := "none"
+	if namespace != nil {
+		uid = string(namespace.UID)
+	}
+	return k.mac("namespace", uid)[:shortHashLength]
+}
+
+// outlivedNamespace reports whether a source was not written or adopted in the given namespace, which is nil if it does not exist.
+func (k signingKey) outlivedNamespace(source *appsv1.DaemonSet, r record, namespace *corev1.Namespace) bool {
+	if r.Namespace == "" || namespace == nil {
+		return leftovers.Is(source, namespace)
+	}
+	return r.Namespace != k.namespaceID(namespace)
+}
+
+func (p *Projector) namespaceRecreated(source *appsv1.DaemonSet) outcome {
+	return p.needsAdoption(source, reasonNamespaceRecreated,
+		"This DaemonSet is from an earlier namespace of this name: it outlived that namespace, or was restored from a backup. "+
+			"Delete it, or review it and run")
+}
