@@ -114,6 +114,7 @@ func checks() []check {
 		{"native-csrs", nativeCSRs},
 		{"clock", clocks},
 		{"namespaces", namespaces},
+		{"leftovers", leftoverObjects},
 		{"kinds", kinds},
 	}
 }

@@ -28,6 +28,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/delegatedauth"
 	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
@@ -171,7 +172,7 @@ func (m aggregatedMode) coreClientConfig() *rest.Config {
 	return config
 }
 
-func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) error {
+func (m aggregatedMode) configure(ctx context.Context, client kubernetes.Interface) error {
 	o, config := m.options, m.Generic
 	auth := delegatedauth.Config{
 		ClientConfig:      m.cluster,
@@ -185,6 +186,10 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	if err := m.addSigners(ctx, auth); err != nil {
 		return err
 	}
+	if err := m.reportLeftovers(client); err != nil {
+		return err
+	}
+	openapi.ClaimOnlyOwnKinds(config, m.Served)
 
 	m.proxied = true
 	// Return 503 while etcd is unreachable. A hanging request would stall the cluster's controllers that list every resource,
