@@ -184,7 +184,8 @@ func (h *hostCluster) awaitDiscovery(ctx context.Context, groupVersions []string
 
 func (h *hostCluster) discovered(groupVersions []string) error {
 	_, all, err := h.discovery.ServerGroupsAndResources()
-	if err != nil {
+	// Another server's APIService may be unavailable.
+	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
 		return err
 	}
 	for _, served := range groupVersions {

@@ -92,6 +92,20 @@ func TestCluster(t *testing.T) {
 		}
 		requestCertificate(t, admin, "certificates.second.example")
 	})
+	t.Run("another server's APIService is unavailable", func(t *testing.T) {
+		services := dynamic.NewForConfigOrDie(admin).Resource(apiServices())
+		down, err := services.Create(t.Context(), &unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": map[string]any{"name": "v1.down.example"},
+			"spec": map[string]any{
+				"group": "down.example", "version": "v1", "groupPriorityMinimum": int64(1), "versionPriority": int64(1),
+				"service": map[string]any{"namespace": "default", "name": "missing"},
+			},
+		}}, metav1.CreateOptions{})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, services.Delete(t.Context(), down.GetName(), metav1.DeleteOptions{})) }()
+		startAggregated(t, admin, &Environment{})
+		requestCertificate(t, admin, "certificates.pinnace.dev")
+	})
 	t.Run("a server that stores nothing has no etcd", func(t *testing.T) { testWithoutEtcd(t, admin) })
 	t.Run("failed startup cleans up", func(t *testing.T) {
 		dir := isolateTempDir(t)
