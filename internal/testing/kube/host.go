@@ -13,6 +13,13 @@ func HostArgs(extra ...string) []string {
 	return withArgs(extra, "--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction")
 }
 
+// KubeadmArgs is like HostArgs, but also has kubeadm's other settings that an extension API server can notice. kubeadm does not forward
+// UIDs, and keeps the ServiceAccount admission plugin.
+func KubeadmArgs(extra ...string) []string {
+	return withArgs(extra, HostArgs("--requestheader-uid-headers=", "--disable-admission-plugins=", "--allow-privileged=true",
+		"--enable-bootstrap-token-auth=true")...)
+}
+
 // TakeoverArgs is like HostArgs, but turns off certificates.k8s.io/v1 so that Pinnace can serve it. It also disables the
 // PodCertificateRequest feature gate. Otherwise the Node authorizer would wait for that API, and kube-apiserver would never
 // become ready.

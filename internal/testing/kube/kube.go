@@ -105,6 +105,7 @@ type Cluster struct {
 	ports      []*Port
 	etcd       []*process
 	server     *process
+	manager    *process
 	processes  []*process
 }
 
@@ -221,6 +222,16 @@ func (c *Cluster) StopEtcd(ctx context.Context) error {
 		errs = append(errs, c.stopProcess(ctx, p))
 	}
 	c.etcd = nil
+	return errors.Join(errs...)
+}
+
+// StopEtcdMembers stops the given number of etcd members. To start them again, call StopEtcd and StartEtcd.
+func (c *Cluster) StopEtcdMembers(ctx context.Context, count int) error {
+	var errs []error
+	for _, p := range c.etcd[:count] {
+		errs = append(errs, c.stopProcess(ctx, p))
+	}
+	c.etcd = c.etcd[count:]
 	return errors.Join(errs...)
 }
 

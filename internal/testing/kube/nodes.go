@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,6 +24,8 @@ import (
 // missingImage is an image whose pods never start on a simulated node. The upstream tests use it to stall a rollout.
 const missingImage = "foo:non-existent"
 
+const nodePrefix = "node-"
+
 // SimulateNodes registers Ready nodes and acts as the scheduler and kubelet for daemon pods. It binds the pods, reports them
 // Ready and completes their deletion, until the returned function is called. No container runs. The nodes send no heartbeats, so
 // kube-controller-manager must run without its node lifecycle controller.
@@ -33,7 +36,7 @@ func (c *Cluster) SimulateNodes(ctx context.Context, count int) (stop func(), er
 	}
 	for i := range count {
 		node, err := client.CoreV1().Nodes().Create(ctx, &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("node-", i), Labels: map[string]string{corev1.LabelOSStable: "linux"}},
+			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(nodePrefix, i), Labels: map[string]string{corev1.LabelOSStable: "linux"}},
 			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
 		}, metav1.CreateOptions{})
 		if err != nil {
@@ -72,6 +75,8 @@ func advancePods(ctx context.Context, client kubernetes.Interface, pods cache.St
 func advancePod(ctx context.Context, client kubernetes.Interface, pod *corev1.Pod) error {
 	pods := client.CoreV1().Pods(pod.Namespace)
 	switch {
+	case pod.Spec.NodeName != "" && !strings.HasPrefix(pod.Spec.NodeName, nodePrefix):
+		// The pod is on a node that the test manages.
 	case pod.DeletionTimestamp != nil:
 		return pods.Delete(ctx, pod.Name, *metav1.NewDeleteOptions(0))
 	case pod.Spec.NodeName == "":

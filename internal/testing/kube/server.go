@@ -118,7 +118,16 @@ func (c *Cluster) StartControllerManager(ctx context.Context, args ...string) er
 	if err != nil {
 		return err
 	}
+	c.manager = p
 	return c.awaitHealthy(ctx, p, "https://127.0.0.1:"+port+"/healthz")
+}
+
+// StopControllerManager stops the kube-controller-manager that was started last.
+func (c *Cluster) StopControllerManager(ctx context.Context) error {
+	if c.manager == nil {
+		return errors.New("kube-controller-manager has not been started")
+	}
+	return c.stopProcess(ctx, c.manager)
 }
 
 func (c *Cluster) awaitHealthy(ctx context.Context, p *process, url string) error {

@@ -99,6 +99,7 @@ func TestPolicies(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	matching := "matchConstraints: {objectSelector: {matchLabels: {test: " + in + "}}, resourceRules: " + rules + "}"
 	post(t, "/api/v1/namespaces/"+in+"/configmaps", "{metadata: {name: limits}, data: {max: '5'}}")
+	grant(t, `{apiGroups: [""], resources: [configmaps], resourceNames: [limits], verbs: [get, list, watch]}`, "system:serviceaccount:pinnace-system:pinnace")
 	install(t, admissionAPI+"mutatingadmissionpolicies",
 		"{metadata: {name: "+in+"}, spec: {failurePolicy: Fail, reinvocationPolicy: Never, "+matching+", mutations: ["+
 			"{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: {\"seen\": request.kind.kind}}}'}}, "+
@@ -128,6 +129,13 @@ func TestPolicies(t *testing.T) {
 	if a.text("metadata.labels.seen") != "CertificateSigningRequest" || a.text("metadata.annotations.by") != "admin" {
 		t.Errorf("the policy did not mutate the CSR: %s", a.raw)
 	}
+
+	parameter := "/api/v1/namespaces/" + in + "/configmaps/limits"
+	slow.body = strings.Replace(slow.body, "name: a,", "name: b,", 1)
+	mustSend(t, config, merge(parameter, "{data: {max: '7'}}"))
+	awaitBoth(t, config, slow, "at most 7")
+	mustSend(t, config, call{method: http.MethodDelete, path: parameter})
+	awaitBoth(t, config, slow, "no params found")
 }
 
 // awaitBoth waits until the responses of both servers contain text. Each server loads admission rules independently.

@@ -45,7 +45,7 @@ type recoverable struct {
 func startRecoverable(t *testing.T) *recoverable {
 	t.Helper()
 	needCluster(t)
-	r := &recoverable{cluster: &kube.Cluster{Args: kube.HostArgs()}, started: make(chan *envtest.Environment, 1)}
+	r := &recoverable{cluster: &kube.Cluster{Args: kube.KubeadmArgs()}, started: make(chan *envtest.Environment, 1)}
 	require.NoError(t, r.cluster.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, r.cluster.Stop(cleanupContext(t))) })
 	config, err := r.cluster.User("admin", "system:masters")
@@ -54,13 +54,13 @@ func startRecoverable(t *testing.T) *recoverable {
 		Config: config, Client: kubernetes.NewForConfigOrDie(config), Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"},
 		Program: "/pinnace", Exec: r.exec(t), Timeout: require.Timeout, Progress: func(line string) { t.Log(line) },
 	}
-	r.args = []string{
-		"--kubeconfig=" + r.cluster.Kubeconfig(), "--etcd-servers=" + r.cluster.EtcdEndpoint(), "--api-group-suffix=pinnace.dev", "--daemonset-namespaces=default",
+	r.args = installed(t, r.cluster,
+		"--etcd-servers="+r.cluster.EtcdEndpoint(), "--api-group-suffix=pinnace.dev", "--daemonset-namespaces=default",
 		signersFlag(t, "authorities: [{name: devices}]\nsigners: [{signerName: example.com/device, authority: devices}]"),
-	}
-	mustSend(t, config, creation("/api/v1/namespaces", "{metadata: {name: pinnace-system}}"))
+	)
 	mustSend(t, config, creation("/apis/apps/v1/namespaces/pinnace-system/deployments", `{metadata: {name: pinnace}, spec: {selector: {matchLabels: {app: pinnace}},
-		template: {metadata: {labels: {app: pinnace}}, spec: {containers: [{name: pinnace, image: pinnace, args: [aggregated, "`+strings.Join(r.args, `", "`)+`"]}]}}}}`))
+		template: {metadata: {labels: {app: pinnace}}, spec: {serviceAccountName: pinnace,
+		containers: [{name: pinnace, image: pinnace, args: [aggregated, "`+strings.Join(r.args, `", "`)+`"]}]}}}}`))
 	r.createService(t)
 	go wait.UntilWithContext(t.Context(), r.markPodsRunning, 50*time.Millisecond)
 	return r

@@ -102,9 +102,17 @@ func TestCertificateCommands(t *testing.T) {
 				"-l app.kubernetes.io/managed-by=pinnace -o jsonpath={.items[*].metadata.name}")))
 		})
 	}
+	// upgrade changes the permissions along with the signers, as upgrading the Helm release does.
+	upgrade := func(config string) {
+		t.Helper()
+		next := signersFlag(t, config)
+		installed(t, cluster, "--api-group-suffix=example.test", next)
+		content, err := os.ReadFile(strings.TrimPrefix(next, "--signers-config="))
+		require.NoError(t, err)
+		ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="), string(content))
+	}
 	awaitBundles("example.com:pods:old", "example.com:web:web")
-	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="),
-		"apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: old}, {name: new}]"+fmt.Sprintf(podSigner, "new"))
+	upgrade("authorities: [{name: old}, {name: new}]" + fmt.Sprintf(podSigner, "new"))
 	awaitBundles("example.com:pods:new", "example.com:pods:old", "example.com:web:web")
 	run(0, "ca retire old", "example.com/pods no longer uses CA old, but still trusts")
 	run(1, "ca replace --all", `removed key of CA old; [^\n]*k8s.io/example.com:pods:old"\nerror: CA web is no longer configured[^\n]*example.test/example.com:web:web"`+
@@ -117,8 +125,7 @@ func TestCertificateCommands(t *testing.T) {
 	awaitBundles("example.com:pods:new")
 
 	// A certificate from a native CSR has a record, and a renewal through that group notices its revocation.
-	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="), "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+
-		"authorities: [{name: host}]\nsigners: [{signerName: example.com/host, authority: host, nativeRequests: true}]")
+	upgrade("authorities: [{name: host}]\nsigners: [{signerName: example.com/host, authority: host, nativeRequests: true}]")
 	awaitBundles("example.com:host:host", "example.com:pods:new", "example.com:host:host")
 	files = filepath.Join(dir, "host")
 	run(0, "certificate request "+files+" --dns=host.test --signer=example.com/host --approve --api-group=certificates.k8s.io", "Issued")
@@ -159,8 +166,7 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, "certificate revoke csr.certificates.example.test/twice", "Revoked certificate "+renamed)
 
 	// The host's bundle is not updated once nativeRequests is off, so replacing the key must name it.
-	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="), "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+
-		"authorities: [{name: host}]\nsigners: [{signerName: example.com/host, authority: host}, {signerName: example.com/off, authority: host}]")
+	upgrade("authorities: [{name: host}]\nsigners: [{signerName: example.com/host, authority: host}, {signerName: example.com/off, authority: host}]")
 	awaitBundles("example.com:host:host", "example.com:pods:new", "example.com:host:host", "example.com:off:host")
 	run(1, "ca replace host", `removed key of CA host; [^\n]*k8s.io/example.com:host:host"`)
 }

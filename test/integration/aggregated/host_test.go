@@ -70,7 +70,7 @@ func (h *host) startCluster(ctx context.Context) (err error) {
 		}
 		return err
 	}
-	h.cluster = &kube.Cluster{Args: kube.HostArgs(retryAfter)}
+	h.cluster = &kube.Cluster{Args: kube.KubeadmArgs(retryAfter)}
 	if err := h.cluster.Start(ctx); err != nil {
 		return err
 	}
@@ -181,7 +181,12 @@ func apiServices() schema.GroupVersionResource {
 }
 
 func (h *host) addReplica(ctx context.Context) error {
-	r, err := startReplica(ctx, h.service, "--kubeconfig="+h.cluster.Kubeconfig(), "--service="+hostNamespace+"/"+hostService,
+	const service = "--service=" + hostNamespace + "/" + hostService
+	kubeconfig, err := shippedKubeconfig(ctx, h.cluster, service)
+	if err != nil {
+		return err
+	}
+	r, err := startReplica(ctx, h.service, kubeconfig, service,
 		"--api-group-suffix=pinnace.dev", "--etcd-servers="+h.etcd.EtcdEndpoint(), "--shutdown-delay-duration=5s")
 	if r != nil {
 		h.replicas = append(h.replicas, r)

@@ -54,7 +54,7 @@ func TestTakeoverHostStartsWithoutPinnace(t *testing.T) {
 	t.Parallel()
 	needCluster(t)
 	apiServerFlags, controllerManagerFlags := takeoverFlags(t)
-	cluster := &kube.Cluster{Args: kube.HostArgs(apiServerFlags...)}
+	cluster := &kube.Cluster{Args: kube.KubeadmArgs(apiServerFlags...)}
 	err := cluster.Start(t.Context())
 	t.Cleanup(func() {
 		if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {

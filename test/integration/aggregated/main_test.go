@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,6 +39,9 @@ func run(m *testing.M) (code int) {
 	if _, shared.missing = kube.Assets(); shared.missing != nil {
 		return m.Run()
 	}
+	if _, shared.missing = exec.LookPath("helm"); shared.missing != nil {
+		return m.Run()
+	}
 	ctx := context.Background()
 	if err := startShared(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "setup failed:", err)
@@ -54,7 +59,7 @@ func startShared(ctx context.Context) (err error) {
 	if shared.allowsTakeover, err = kube.AllowsTakeover(ctx); err != nil {
 		return err
 	}
-	shared.cluster = &kube.Cluster{Args: kube.HostArgs()}
+	shared.cluster = &kube.Cluster{Args: kube.KubeadmArgs()}
 	if err := shared.cluster.Start(ctx); err != nil {
 		return err
 	}
@@ -69,7 +74,7 @@ func startShared(ctx context.Context) (err error) {
 
 // start starts a kube-apiserver with extra flags, and an aggregated Pinnace that serves the renamed groups.
 func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Cluster, *envtest.Environment, error) {
-	cluster := &kube.Cluster{Args: kube.HostArgs(clusterArgs...)}
+	cluster := &kube.Cluster{Args: kube.KubeadmArgs(clusterArgs...)}
 	if err := cluster.Start(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -80,13 +85,22 @@ func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Clu
 	return cluster, server, nil
 }
 
+// startAggregated starts a server and registers its APIServices. Without --kubeconfig, it gets the chart's permissions.
 func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {
 		return nil, err
 	}
+	if flagValue(args, "kubeconfig", "") == "" {
+		kubeconfig, err := shippedKubeconfig(ctx, cluster, args...)
+		if err != nil {
+			return nil, err
+		}
+		args = append(slices.Clip(args), kubeconfig)
+	}
 	server := &envtest.Environment{Cluster: config, Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 	_, err = server.Start(ctx)
+	server.Config = config // Start takes it from --kubeconfig, but the tests act as an administrator
 	return server, err
 }
 

@@ -36,10 +36,10 @@ func TestMoveFromTakeover(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = service.listener.Close() })
 	start := func(suffix string) (*replica, error) {
-		return startReplica(t.Context(), service, "--api-group-suffix="+suffix, "--kubeconfig="+h.cluster.Kubeconfig(), "--service="+ns+"/pinnace",
+		return startReplica(t.Context(), service, installed(t, h.cluster, "--api-group-suffix="+suffix, "--service="+ns+"/pinnace",
 			"--etcd-servers="+shared.cluster.EtcdEndpoint(), "--etcd-compaction-interval=0", "--shutdown-delay-duration=0",
 			"--tls-cert-file="+serving.ServingCertFile, "--tls-private-key-file="+serving.ServingKeyFile,
-			signersFlag(t, "authorities: [{name: devices}]\nsigners: [{signerName: "+signer+", authority: devices}]"))
+			signersFlag(t, "authorities: [{name: devices}]\nsigners: [{signerName: "+signer+", authority: devices}]"))...)
 	}
 	run := func(suffix, group string) (*replica, signingServer) {
 		r, err := start(suffix)

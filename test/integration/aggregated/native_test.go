@@ -13,27 +13,24 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/asn1"
-	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/certificate"
 	csrutil "k8s.io/client-go/util/certificate/csr"
-	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
@@ -55,31 +52,14 @@ type nativeServer struct {
 	configFile      string
 }
 
-// grantChartRules gives a user the rules of the ClusterRole that the chart derives from a signers configuration.
-func grantChartRules(t *testing.T, helm, config, user string) {
-	t.Helper()
-	out, err := exec.CommandContext(t.Context(), helm, "template", "pinnace", "../../../artifacts/charts/pinnace", "--kube-version=1.37.0",
-		"--kubeconfig="+shared.cluster.Kubeconfig(), "--set=etcd.generateCertificates=false", "--show-only=templates/rbac/native-signers.yaml",
-		"--values="+writeSignersFile(t, "signersConfig: "+strings.Replace(config, "apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration, ", "", 1))).Output()
-	if failure, ok := errors.AsType[*exec.ExitError](err); ok {
-		t.Fatalf("%v: %s", err, failure.Stderr)
-	}
-	var role rbacv1.ClusterRole
-	require.NoError(t, yaml.Unmarshal(out, &role))
-	rules, err := json.Marshal(role.Rules)
-	require.NoError(t, err)
-	grant(t, string(rules[1:len(rules)-1]), user)
-}
-
 func TestNativeCSRs(t *testing.T) {
 	t.Parallel()
-	helm, err := exec.LookPath("helm")
-	if err != nil {
-		t.Skip(err)
-	}
 	ns := namespace(t)
 	s := nativeServer{configFile: writeSignersFile(t, fmt.Sprintf(nativeSigners, false))}
-	server, err := startServer(t, "--kubeconfig="+signerKubeconfig(t, ns), "--service="+ns+"/pinnace", "--signers-config="+s.configFile)
+	service := "--service=" + ns + "/pinnace"
+	kubeconfig, err := shippedKubeconfig(t.Context(), shared.cluster, service, signersFlag(t, "authorities: [{name: devices}]"))
+	require.NoError(t, err)
+	server, err := startServer(t, kubeconfig, service, "--signers-config="+s.configFile)
 	require.NoError(t, err)
 	s.renamed = signingServer{server: server, host: admin(t), group: renamedCertificates, namespace: ns}.as(admin(t))
 	s.native = signingServer{server: admin(t), host: admin(t), group: certificatesv1.GroupName, namespace: ns}
@@ -93,7 +73,7 @@ func TestNativeCSRs(t *testing.T) {
 	if a := awaitText(t, s.renamed.server, ca, "status.message", "publishing ClusterTrustBundle "+wildcardBundle); a.text("status.keys.1.nextPhaseTime") != "" {
 		t.Errorf("the switch is scheduled although the host lacks the new root: %s", a.raw)
 	}
-	grantChartRules(t, helm, fmt.Sprintf(nativeSigners, true), ns)
+	installed(t, shared.cluster, service, "--signers-config="+writeSignersFile(t, fmt.Sprintf(nativeSigners, true)))
 	s.leaf(t, waiting, "native.test:manual:devices")
 	awaitText(t, s.renamed.server, ca, "status.keys.1.nextPhaseTime", "")
 	if roots := strings.Count(s.roots(t, wildcardBundle), "BEGIN CERTIFICATE"); roots != 2 {
@@ -313,10 +293,10 @@ func (s nativeServer) testRecordRefused(t *testing.T) {
 }
 
 // testNativeCSRsWithoutBundles signs a CSR and starts a rotation on a host that lacks v1 ClusterTrustBundles.
-func testNativeCSRsWithoutBundles(t *testing.T, host *rest.Config, kubeconfig string) {
+func testNativeCSRsWithoutBundles(t *testing.T, host *rest.Config, cluster *kube.Cluster) {
 	t.Helper()
-	server, err := startServer(t, "--kubeconfig="+kubeconfig, "--service=default/pinnace",
-		signersFlag(t, "authorities: [{name: devices}]\nsigners: [{signerName: native.test/older, authority: devices, nativeRequests: true}]"))
+	server, err := startServer(t, installed(t, cluster, "--service=default/pinnace",
+		signersFlag(t, "authorities: [{name: devices}]\nsigners: [{signerName: native.test/older, authority: devices, nativeRequests: true}]"))...)
 	require.NoError(t, err)
 	native := signingServer{server: host, host: host, group: certificatesv1.GroupName, namespace: "default"}
 	native.wantIssued(t, native.approve(t, native.request(t, "native.test/older")))

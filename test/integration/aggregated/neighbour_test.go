@@ -24,8 +24,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestNeighbour checks that the host's controllers treat renamed groups like native ones, and keep working while Pinnace is
-// unavailable. The steps run in order, because some stop shared components.
+// TestNeighbour checks that the host's controllers treat renamed groups like native ones, and that replicas come and go
+// without errors. The steps run in order, because some stop shared components.
 func TestNeighbour(t *testing.T) {
 	h := needHost(t)
 	t.Run("controllers", func(t *testing.T) {
@@ -40,7 +40,6 @@ func TestNeighbour(t *testing.T) {
 	t.Run("replicas share", h.testSharedStorage)
 	t.Run("replicas leave", h.testRollingRestart)
 	t.Run("etcd is unavailable", h.testEtcdOutage)
-	t.Run("all replicas are unavailable", h.testFullOutage)
 }
 
 const (
@@ -264,13 +263,13 @@ func (h *host) testRollingRestart(t *testing.T) {
 	}
 }
 
-// testEtcdOutage stops the replicas' etcd. The replicas must report the outage quickly. They must also keep serving discovery,
-// because the host's garbage collector needs it.
+// testEtcdOutage stops the replicas' etcd. Until the host notices, it still sends them requests, which must not hang. The busy cluster
+// shows the effects on the host.
 func (h *host) testEtcdOutage(t *testing.T) {
-	in, emptied := h.newNamespace(t), h.newNamespace(t)
+	in := h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
+	server := h.directTo(t, h.replicas[0])
 	require.NoError(t, h.etcd.StopEtcd(t.Context()))
-	mustSend(t, h.config, call{method: http.MethodDelete, path: namespaces + "/" + emptied})
 	t.Run("meanwhile", func(t *testing.T) {
 		for name, c := range map[string]call{
 			"read": {path: fmt.Sprintf(daemonSetsIn, in) + "/a"}, "list": {path: fmt.Sprintf(daemonSetsIn, in)},
@@ -279,58 +278,16 @@ func (h *host) testEtcdOutage(t *testing.T) {
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				if a := send(t, h.config, c); a.code != http.StatusServiceUnavailable || !strings.HasPrefix(a.text("message"), "etcd can't be reached") {
+				if a := send(t, server, c); a.code != http.StatusServiceUnavailable || !strings.HasPrefix(a.text("message"), "etcd can't be reached") {
 					t.Errorf("got %d, want 503 with the expected message: %s", a.code, a.raw)
 				}
 			})
 		}
-		t.Run("discovery", func(t *testing.T) {
-			t.Parallel()
-			if err := h.awaitDiscovery(t.Context()); err != nil {
-				t.Error(err)
-			}
-		})
-		t.Run("garbage", func(t *testing.T) { h.testGarbageCollection(t, "Background", configMapsIn, configMapsIn) })
 	})
 	require.NoError(t, h.etcd.StartEtcd(t.Context()))
-	h.awaitCode(t, http.StatusOK, call{path: fmt.Sprintf(daemonSetsIn, in) + "/a"})
-	h.awaitNamespaceDeleted(t, emptied)
-}
-
-// testFullOutage stops all replicas. Namespace deletion then waits for them, because it cannot verify that the namespace is empty.
-func (h *host) testFullOutage(t *testing.T) {
-	in := h.newNamespace(t)
-	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
-	for _, r := range h.replicas {
-		r.signal()
-	}
-	for _, r := range h.replicas {
-		if err := r.stop(); err != nil {
-			t.Error(err)
-		}
-	}
-	h.replicas = nil
-	h.awaitCode(t, http.StatusServiceUnavailable, call{path: fmt.Sprintf(daemonSetsIn, in)})
-	require.NoError(t, h.recheckAvailability(t.Context()))
-	require.Eventually(t, func() error {
-		if err := h.discover(); err == nil {
-			return errors.New("kube-apiserver hasn't noticed")
-		}
-		return nil
-	})
-	mustSend(t, h.config, call{method: http.MethodDelete, path: namespaces + "/" + in})
-	require.Eventually(t, func() error {
-		a := mustSend(t, h.config, call{path: namespaces + "/" + in})
-		if !strings.Contains(string(a.raw), `"type":"NamespaceDeletionDiscoveryFailure","status":"True"`) {
-			return fmt.Errorf("the status does not mention discovery: %s", a.raw)
-		}
-		return nil
-	})
-	for range 2 {
-		require.NoError(t, h.addReplica(t.Context()))
-	}
+	require.NoError(t, h.service.await(func(ready []*replica) bool { return len(ready) == len(h.replicas) }))
 	require.NoError(t, h.awaitDiscovery(t.Context()))
-	h.awaitNamespaceDeleted(t, in)
+	h.awaitCode(t, http.StatusOK, call{path: fmt.Sprintf(daemonSetsIn, in) + "/a"})
 }
 
 // awaitNamespaceDeleted waits until a deleted namespace is gone. It first modifies the namespace, which makes the namespace

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/types"
+	applymetav1 "k8s.io/client-go/applyconfigurations/meta/v1"
+	"k8s.io/client-go/discovery"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -25,10 +27,10 @@ const olderHostEnv = "PINNACE_TEST_OLDER_KUBE_APISERVER"
 
 func TestOlderHost(t *testing.T) {
 	needCluster(t)
-	cluster := &kube.Cluster{Args: kube.HostArgs(), APIServer: os.Getenv(olderHostEnv)}
+	cluster := &kube.Cluster{Args: kube.KubeadmArgs(), APIServer: os.Getenv(olderHostEnv)}
 	if cluster.APIServer == "" {
 		// Ignore kube.APIServerVariable, because a newer kube-apiserver cannot emulate this version.
-		cluster.APIServer, cluster.Args = filepath.Join(shared.cluster.Assets, "kube-apiserver"), kube.HostArgs("--emulated-version=1.34")
+		cluster.APIServer, cluster.Args = filepath.Join(shared.cluster.Assets, "kube-apiserver"), kube.KubeadmArgs("--emulated-version=1.34")
 	}
 	require.NoError(t, cluster.Start(t.Context()))
 	server, err := startAggregated(t.Context(), cluster)
@@ -45,7 +47,15 @@ func TestOlderHost(t *testing.T) {
 	create := call{method: http.MethodPost, path: renamed(nativeDaemonSetsPath("default")), body: renamed(nativeDaemonSet("a", "test: older"))}
 	mustSend(t, config, create)
 
-	t.Run("signs native CSRs", func(t *testing.T) { testNativeCSRsWithoutBundles(t, config, cluster.Kubeconfig()) })
+	t.Run("signs native CSRs", func(t *testing.T) { testNativeCSRsWithoutBundles(t, config, cluster) })
+
+	t.Run("no two OpenAPI definitions claim one kind", func(t *testing.T) {
+		require.Until(t, "the host to merge the document", func() bool {
+			return strings.Contains(string(mustSend(t, config, call{path: "/openapi/v2"}).raw), `"dev.pinnace.apps.v1.DaemonSet"`)
+		})
+		_, err := applymetav1.NewUnstructuredExtractor(discovery.NewDiscoveryClientForConfigOrDie(config))
+		require.NoError(t, err)
+	})
 
 	t.Run("validating policies still apply", func(t *testing.T) {
 		mustSend(t, config, call{method: http.MethodPost, path: admissionAPI + "validatingadmissionpolicies",

@@ -55,7 +55,7 @@ rules:
   verbs: [create, update]
   resources: [{group: apps}]
 `), 0o600))
-	c.Cluster = &kube.Cluster{Args: kube.HostArgs("--shutdown-send-retry-after=true", "--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
+	c.Cluster = &kube.Cluster{Args: kube.KubeadmArgs("--shutdown-send-retry-after=true", "--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
 	require.NoError(t, c.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, c.Stop(cleanupContext(t))) })
 	var err error

@@ -31,7 +31,8 @@ func TestProjection(t *testing.T) {
 	phase("enabled", func(t *testing.T) {
 		c.serve(t, enableProjection)
 		if err := c.StartControllerManager(t.Context(), "--use-service-account-credentials=true", "--kube-api-qps=500", "--kube-api-burst=500",
-			"--concurrent-daemonset-syncs=10", "--controllers=daemonset-controller,garbage-collector-controller,namespace-controller"); err != nil {
+			"--concurrent-daemonset-syncs=10",
+			"--controllers=daemonset-controller,garbage-collector-controller,namespace-controller,serviceaccount-controller"); err != nil {
 			t.Fatal(err)
 		}
 		c.runAll(t, map[string]func(*testing.T, daemonSetRef){

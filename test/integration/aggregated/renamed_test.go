@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -242,7 +241,7 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 	for _, part := range []string{"paths", "definitions"} {
 		was, is, native := before.object[part].(map[string]any), after.object[part].(map[string]any), natives.object[part].(map[string]any)
 		for name := range was {
-			if diff := cmp.Diff(was[name], withoutRenamedKinds(is[name])); diff != "" {
+			if diff := cmp.Diff(was[name], is[name]); diff != "" {
 				t.Errorf("%s of %s has changed (-before +after):\n%s", name, part, diff)
 			}
 			delete(is, name)
@@ -262,17 +261,6 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 			}
 		}
 	}
-}
-
-// withoutRenamedKinds returns a shared definition, such as DeleteOptions, without the renamed kinds.
-func withoutRenamedKinds(definition any) any {
-	object, _ := definition.(map[string]any)
-	if _, ok := object[groupVersionKinds].([]any); !ok {
-		return definition
-	}
-	out := maps.Clone(object)
-	out[groupVersionKinds] = filterItems(out[groupVersionKinds], "group", func(group string) bool { return !strings.HasSuffix(group, ".pinnace.dev") })
-	return out
 }
 
 // TestRenamedOpenAPIV3 compares the documents of the renamed groups with those of the native groups.

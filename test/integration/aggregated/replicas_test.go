@@ -4,6 +4,7 @@
 package aggregated
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -11,10 +12,15 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server"
@@ -23,6 +29,7 @@ import (
 
 type replica struct {
 	address string
+	probe   *corev1.Probe
 	// Calling signal starts a graceful shutdown, like SIGTERM. The ended channel is closed when the server has stopped, and err
 	// then holds the server's result.
 	signal context.CancelFunc
@@ -30,7 +37,24 @@ type replica struct {
 	err    error
 }
 
+// shippedProbe returns the readiness probe of the manifests.
+func shippedProbe() (*corev1.Probe, error) {
+	manifest, err := os.ReadFile("../../../artifacts/aggregated/deployment.yaml")
+	if err != nil {
+		return nil, err
+	}
+	var deployment appsv1.Deployment
+	if err := yaml.Unmarshal(manifest, &deployment); err != nil {
+		return nil, err
+	}
+	return deployment.Spec.Template.Spec.Containers[0].ReadinessProbe, nil
+}
+
 func startReplica(ctx context.Context, service *endpoints, args ...string) (*replica, error) {
+	probe, err := shippedProbe()
+	if err != nil {
+		return nil, err
+	}
 	o, err := options.NewAggregated()
 	if err != nil {
 		return nil, err
@@ -50,7 +74,7 @@ func startReplica(ctx context.Context, service *endpoints, args ...string) (*rep
 	if err != nil {
 		return nil, err
 	}
-	r := &replica{address: strings.TrimPrefix(s.URL(), "https://"), ended: make(chan struct{})}
+	r := &replica{address: strings.TrimPrefix(s.URL(), "https://"), probe: probe, ended: make(chan struct{})}
 	// Delay shutdown until the Service has removed this endpoint. On a busy machine, no fixed delay is long enough.
 	err = s.Generic.AddPreShutdownHook("endpoints", func() error {
 		return service.await(func(ready []*replica) bool { return !slices.Contains(ready, r) })
@@ -113,18 +137,24 @@ func newEndpoints(ctx context.Context) (*endpoints, error) {
 
 func (e *endpoints) port() int { return e.listener.Addr().(*net.TCPAddr).Port }
 
-// watch probes a replica's readiness until it stops, as the kubelet does with the manifests in artifacts/.
+// watch probes a replica's readiness until it stops. It probes more often than a kubelet, but tolerates failures for as long.
 func (e *endpoints) watch(r *replica) {
+	const defaultFailureThreshold = 3
+	tolerance := time.Duration((cmp.Or(r.probe.FailureThreshold, defaultFailureThreshold)-1)*r.probe.PeriodSeconds) * time.Second
+	var lastSuccess time.Time
 	for ended := false; !ended; {
 		select {
 		case <-r.ended:
 			ended = true
-		case <-time.After(50 * time.Millisecond):
+		case <-time.After(100 * time.Millisecond):
 		}
-		ready := e.isReady(r)
+		passed, terminating := e.check(r)
+		if passed {
+			lastSuccess = time.Now()
+		}
 		e.lock.Lock()
 		e.ready = slices.DeleteFunc(e.ready, func(other *replica) bool { return other == r })
-		if ready {
+		if !terminating && time.Since(lastSuccess) <= tolerance {
 			e.ready = append(e.ready, r)
 		}
 		e.changed.Broadcast()
@@ -132,14 +162,21 @@ func (e *endpoints) watch(r *replica) {
 	}
 }
 
-func (e *endpoints) isReady(r *replica) bool {
-	response, err := e.probe.Get("https://" + r.address + "/readyz?exclude=etcd&exclude=etcd-readiness")
+// check sends a replica's probe. A Service drops a terminating pod without waiting for further failures.
+func (e *endpoints) check(r *replica) (passed, terminating bool) {
+	response, err := e.probe.Get("https://" + r.address + r.probe.HTTPGet.Path)
 	if err != nil {
-		return false
+		return false, true
 	}
 	defer func() { _ = response.Body.Close() }()
-	_, err = io.Copy(io.Discard, response.Body)
-	return err == nil && response.StatusCode == http.StatusOK
+	body, err := io.ReadAll(response.Body)
+	return err == nil && response.StatusCode == http.StatusOK, strings.Contains(string(body), "[-]shutdown")
+}
+
+func (e *endpoints) has(r *replica) bool {
+	e.lock.Lock()
+	defer e.lock.Unlock()
+	return slices.Contains(e.ready, r)
 }
 
 func (e *endpoints) await(enough func(ready []*replica) bool) error {
@@ -188,7 +225,7 @@ func (e *endpoints) forward(client net.Conn) {
 		sendToBoth.Go(func() {
 			// Ignore errors, because the client and the server detect a closed or broken connection themselves.
 			_, _ = io.Copy(to, from)
-			_ = to.(*net.TCPConn).CloseWrite()
+			_ = to.(interface{ CloseWrite() error }).CloseWrite()
 		})
 	}
 	sendToBoth.Wait()

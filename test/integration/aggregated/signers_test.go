@@ -21,7 +21,6 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
-	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -38,34 +37,6 @@ func writeSignersFile(t *testing.T, content string) string {
 func signersFlag(t *testing.T, body string) string {
 	t.Helper()
 	return "--signers-config=" + writeSignersFile(t, "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+body)
-}
-
-// signerKubeconfig returns the kubeconfig of a user that has the base permissions and those in docs/reference/signers.md.
-func signerKubeconfig(t *testing.T, ns string) string {
-	t.Helper()
-	for in, rules := range map[string]string{
-		"kube-system": `{apiGroups: [""], resources: [configmaps], resourceNames: [extension-apiserver-authentication], verbs: [get, list, watch]}`,
-		"default":     `{apiGroups: [""], resources: [events], verbs: [create, patch]}`,
-		ns: `{apiGroups: [""], resources: [secrets], resourceNames: [pinnace-ca-devices, pinnace-ca-pods], verbs: [get, create, patch]},
-			{apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]},
-			{apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [pinnace-certificates], verbs: [get, update]}`,
-	} {
-		rbac := "/apis/rbac.authorization.k8s.io/v1/namespaces/" + in
-		post(t, rbac+"/roles", fmt.Sprintf("{metadata: {name: %s}, rules: [%s]}", ns, rules))
-		post(t, rbac+"/rolebindings", fmt.Sprintf("{metadata: {name: %[1]s}, roleRef: {kind: Role, name: %[1]s}, subjects: [{kind: User, name: %[1]s}]}", ns))
-	}
-	grant(t, `{apiGroups: [""], resources: [namespaces], verbs: [get, list, watch]},
-		{apiGroups: [admissionregistration.k8s.io, flowcontrol.apiserver.k8s.io], resources: ["*"], verbs: [list, watch]},
-		{apiGroups: [authorization.k8s.io], resources: [subjectaccessreviews], verbs: [create]},
-		{apiGroups: [certificates.k8s.io], resources: [podcertificaterequests], verbs: [list, watch]},
-		{apiGroups: [certificates.k8s.io], resources: [podcertificaterequests/status], verbs: [update]},
-		{apiGroups: [certificates.k8s.io], resources: [signers], resourceNames: [example.com/pods], verbs: [sign, attest]},
-		{apiGroups: [certificates.k8s.io], resources: [clustertrustbundles], resourceNames: ["example.com:pods:pods"], verbs: [create, patch]}`, ns)
-	config, path := user(t, ns), filepath.Join(t.TempDir(), "kubeconfig")
-	awaitText(t, config, "/api/v1/namespaces/"+ns+"/secrets/pinnace-ca-pods", "reason", "NotFound")
-	awaitText(t, config, "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication", "kind", "ConfigMap")
-	require.NoError(t, kube.WriteKubeconfig(path, config))
-	return path
 }
 
 func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a reply) {
@@ -144,10 +115,9 @@ func TestSigners(t *testing.T) {
 	require.NoError(t, err)
 	proxy := shared.cluster.FrontProxyCA()
 	proxyFiles := fmt.Sprintf("certificateFile: %q, keyFile: %q", writeSignersFile(t, string(proxy.CertPEM)), writeSignersFile(t, string(proxy.KeyPEM)))
-	identity := []string{"--kubeconfig=" + signerKubeconfig(t, ns), "--service=" + ns + "/pinnace"}
-	args := append([]string{
-		"--api-group-suffix=pinnace.dev", "--etcd-servers=" + shared.cluster.EtcdEndpoint(), "--etcd-prefix=/" + ns, "--shutdown-delay-duration=0",
-		"--tls-cert-file=" + serving.ServingCertFile, "--tls-private-key-file=" + serving.ServingKeyFile, signersFlag(t, `
+	args := installed(t, shared.cluster, "--service="+ns+"/pinnace",
+		"--api-group-suffix=pinnace.dev", "--etcd-servers="+shared.cluster.EtcdEndpoint(), "--etcd-prefix=/"+ns, "--shutdown-delay-duration=0",
+		"--tls-cert-file="+serving.ServingCertFile, "--tls-private-key-file="+serving.ServingKeyFile, signersFlag(t, `
 authorities: [{name: devices}, {name: pods}, {name: proxy, `+proxyFiles+`}]
 signers:
 - {signerName: example.com/device, authority: devices, approval: [{name: all, expression: "true"}]}
@@ -159,7 +129,8 @@ podSigners:
   trustDomain: example.com
   dnsNames: "[pod.serviceAccountName + '.' + pod.namespace + '.svc']"
   rules: [{name: web, expression: "pod.serviceAccountName.startsWith('web')", message: only for web}]
-`)}, identity...)
+`))
+	identity := []string{"--kubeconfig=" + flagValue(args, "kubeconfig", ""), "--service=" + ns + "/pinnace"}
 	service, err := newEndpoints(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = service.listener.Close() })
@@ -274,10 +245,10 @@ func TestSignersInTakeover(t *testing.T) {
 	h := needHost(t)
 	s := signingServer{host: h.config, group: certificatesv1.GroupName, namespace: h.newNamespace(t)}
 	start := func(signer string) (*rest.Config, error) {
-		return startServer(t, "--kubeconfig="+h.cluster.Kubeconfig(), "--api-group-suffix=", "--service="+s.namespace+"/pinnace", signersFlag(t, `
+		return startServer(t, installed(t, h.cluster, "--api-group-suffix=", "--service="+s.namespace+"/pinnace", signersFlag(t, `
 authorities: [{name: devices}, {name: pods}]
 signers: [{signerName: `+signer+`, authority: devices}]
-podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: example.com}]`))
+podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: example.com}]`))...)
 	}
 	_, err := start(certificatesv1.KubeletServingSignerName)
 	if want := "kube-controller-manager serves this signer"; err == nil || !strings.Contains(err.Error(), want) {

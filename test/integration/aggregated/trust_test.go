@@ -87,7 +87,7 @@ func TestAuthenticatedUser(t *testing.T) {
 		header      http.Header
 		want        string
 	}{
-		"front proxy with a user header":                 {proxy, alice, "201 alice 42 [devs ops system:authenticated] map[acme.com/project:[p1]]"},
+		"front proxy with a user header":                 {proxy, alice, "201 alice  [devs ops system:authenticated] map[acme.com/project:[p1]]"},
 		"front proxy with two user headers":              {proxy, http.Header{"X-Remote-User": {"alice", "admin"}}, "201 alice  [system:authenticated] map[]"},
 		"front proxy without a user header":              {proxy, nil, unknown},
 		"front proxy CA with a name that is not allowed": {other, alice, unknown},
@@ -129,13 +129,28 @@ func identity(a reply) string {
 	}
 }
 
+// The UID reaches Pinnace only through a kube-apiserver flag that kubeadm does not set.
 func TestImpersonation(t *testing.T) {
-	config := rest.CopyConfig(admin(t))
-	config.Impersonate = rest.ImpersonationConfig{UserName: "alice", UID: "77", Groups: []string{"system:masters"}, Extra: map[string][]string{"scopes": {"view"}}}
-	got := sendToBoth(t, config, call{method: http.MethodPost, path: nativeCSRsPath + "?dryRun=All",
-		body: signingRequest("a", "example.com/robot", "", gen.RobotRequest())})
+	t.Parallel()
+	request := call{method: http.MethodPost, path: nativeCSRsPath + "?dryRun=All", body: signingRequest("a", "example.com/robot", "", gen.RobotRequest())}
+	asAlice := func(config *rest.Config) *rest.Config {
+		config = rest.CopyConfig(config)
+		config.Impersonate = rest.ImpersonationConfig{
+			UserName: "alice", UID: "77", Groups: []string{"system:masters"}, Extra: map[string][]string{"scopes": {"view"}},
+		}
+		return config
+	}
+	got := send(t, asAlice(admin(t)), call{method: request.method, path: renamed(request.path), body: renamed(request.body)})
+	if want := "201 alice  [system:masters system:authenticated] map[scopes:[view]]"; identity(got) != want {
+		t.Errorf("without the flag: got %s, want %s", identity(got), want)
+	}
+
+	cluster, server, err := start(t.Context(), []string{"--requestheader-uid-headers=X-Remote-Uid"})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, stop(cleanupContext(t), cluster, server)) })
+	got = sendToBoth(t, asAlice(server.Config), request)
 	if want := "201 alice 77 [system:masters system:authenticated] map[scopes:[view]]"; identity(got) != want {
-		t.Errorf("got %s, want %s", identity(got), want)
+		t.Errorf("with the flag: got %s, want %s", identity(got), want)
 	}
 }
 
@@ -221,8 +236,8 @@ func TestTrust(t *testing.T) {
 	webhookConfig := filepath.Join(t.TempDir(), "webhook")
 	webhookClient := &rest.Config{Host: authorizer.URL, TLSClientConfig: rest.TLSClientConfig{CAData: caPEM(authorizer.Server)}}
 	require.NoError(t, kube.WriteKubeconfig(webhookConfig, webhookClient))
-	cluster := &kube.Cluster{Args: []string{"--requestheader-allowed-names=",
-		"--authorization-mode=Node,Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file=" + webhookConfig}}
+	cluster := &kube.Cluster{Args: kube.KubeadmArgs("--requestheader-allowed-names=",
+		"--authorization-mode=Node,Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file="+webhookConfig)}
 	require.NoError(t, cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := cluster.Stop(cleanupContext(t)); err != nil {
@@ -233,7 +248,7 @@ func TestTrust(t *testing.T) {
 	t.Run("no allowed names", c.testNoAllowedNames)
 	c.publish(t, allowedNames, `["`+frontProxy+`"]`)
 	var err error
-	if c.ours, err = startServer(t, "--kubeconfig="+cluster.Kubeconfig()); err != nil {
+	if c.ours, err = startServer(t, installed(t, cluster)...); err != nil {
 		t.Fatal(err)
 	}
 	t.Run("allowed names change", c.testAllowedNamesChange)
@@ -286,7 +301,7 @@ func (s *trustSteps) awaitCode(t *testing.T, proxy pki.KeyPair, code int) {
 }
 
 func (s *trustSteps) testNoAllowedNames(t *testing.T) {
-	kubeconfig := "--kubeconfig=" + s.cluster.Kubeconfig()
+	kubeconfig := installed(t, s.cluster)[0]
 	_, err := startServer(t, kubeconfig)
 	if err == nil || !strings.Contains(err.Error(), allowedNames) || !strings.Contains(err.Error(), "--allow-any-proxy-name") {
 		t.Errorf("got the error %v, want one that names requestheader-allowed-names and --allow-any-proxy-name", err)
@@ -399,7 +414,7 @@ func (s *trustSteps) testNoFrontProxy(t *testing.T) {
 		return err
 	})
 	s.awaitCode(t, s.cluster.FrontProxyClient(), http.StatusUnauthorized)
-	ours, err := startServer(t, "--kubeconfig="+s.cluster.Kubeconfig())
+	ours, err := startServer(t, installed(t, s.cluster)...)
 	require.NoError(t, err)
 	if a := asAdmin(t, ours, s.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
 		t.Errorf("got %d, want 401: %s", a.code, a.raw)
