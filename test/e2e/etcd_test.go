@@ -28,6 +28,32 @@ func doctorReports(sh *shell, text string) {
 	sh.Log(sh.retry(`if pinnace doctor > doctor.txt; then false; fi; grep -F '` + text + `' doctor.txt`))
 }
 
+// restartControllersWithoutQuorum checks that the host's quota controller starts while Pinnace cannot list its kinds.
+func restartControllersWithoutQuorum(sh *shell) {
+	const (
+		available = `kubectl get apiservices -l app.kubernetes.io/name=pinnace -o 'jsonpath={..conditions[0].status}'`
+		leader    = `kubectl get lease kube-controller-manager -n kube-system -o 'jsonpath={.spec.holderIdentity}'`
+	)
+	// The cordon keeps the two members from coming back.
+	sh.run(`kubectl cordon "$CLUSTER-control-plane"; kubectl delete pods -n pinnace-system pinnace-etcd-1 pinnace-etcd-2`)
+	sh.eventually(available, "False False False")
+	before := sh.run(leader)
+	sh.run(`docker exec "$CLUSTER-control-plane" pkill -x kube-controller`)
+	sh.retry(`leader=$(` + leader + `); [[ -n $leader && $leader != ` + before + ` ]]`)
+
+	sh.run(`kubectl create namespace limited; kubectl create quota limits -n limited --hard=secrets=1`)
+	sh.retry(`kubectl create secret generic first -n limited`)
+	sh.expectError(`kubectl create secret generic second -n limited`, "exceeded quota")
+	sh.run(`kubectl delete secret first -n limited`)
+	sh.retry(`kubectl create secret generic second -n limited`)
+	doctorReports(sh, "etcd has no quorum")
+
+	sh.run(`kubectl delete namespace limited --wait=false; kubectl uncordon "$CLUSTER-control-plane"`)
+	sh.retry(etcdReady)
+	sh.eventually(available, "True True True")
+	sh.eventually(`kubectl get namespace limited --ignore-not-found`, "")
+}
+
 // loseOneVolume replaces the volume of the member that created the cluster, which is usually the leader.
 func loseOneVolume(sh *shell) {
 	sh.eventually(etcdServersUp, "1 1 1")

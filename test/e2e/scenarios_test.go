@@ -55,8 +55,9 @@ func scenarios() []scenario {
 			{"doctor", doctor},
 		}},
 		{"helm", []step{
-			{"cluster", documented(mtlsPage, "Create a cluster", 1)},
-			{"install", documented(mtlsPage, "Install Pinnace", 1)},
+			{"cluster", createReadmeCluster},
+			{"quick-start", followQuickStart},
+			{"install", installForMTLS},
 			{"doctor", doctor},
 			{"sign", signRenamed},
 			{"revoke", revokeRenamed},
@@ -116,7 +117,9 @@ func scenarios() []scenario {
 		}},
 		{"etcd", []step{
 			{"cluster", createOneNodeCluster},
-			{"install", documented(helmPage, "Renamed groups", 1)},
+			{"previous-release", installPreviousChart},
+			{"upgrade", upgradeReusingValues},
+			{"no-quorum", restartControllersWithoutQuorum},
 			{"one-lost-volume", loseOneVolume},
 			{"restart", restartEtcd},
 			{"two-lost-volumes", loseTwoVolumes},

@@ -12,10 +12,29 @@ import (
 	"time"
 )
 
+const chartPath = "artifacts/charts/pinnace"
+
 func installPrevious(sh *shell, overlay string) {
 	sh.run(`kind load docker-image pinnace:previous
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -
 		kubectl kustomize previous/artifacts/overlays/` + overlay + ` | sed s/pinnace:dev/pinnace:previous/ | kubectl apply -f -`)
+}
+
+func installPreviousChart(sh *shell) {
+	sh.run(`kind load docker-image pinnace:previous
+		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -`)
+	sh.run(strings.Replace(sh.docs(helmPage, "Renamed groups", 1), chartPath, "previous/"+chartPath, 1) + ` --set=image.tag=previous`)
+	// A rollout replaces all members at once unless they have been ready for the minReadySeconds of the new StatefulSet.
+	sh.run(`sleep 15`)
+}
+
+// upgradeReusingValues renders the current chart with the defaults of the previous one, which lack every new value.
+func upgradeReusingValues(sh *shell) {
+	sh.preserves(secretChecksum("pinnace-serving pinnace-etcd-server pinnace-etcd-client"), func() {
+		rollOut(sh, `helm upgrade pinnace `+chartPath+` -n pinnace-system --reuse-values --set=image.tag=dev --wait --timeout=10m`)
+	})
+	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
+	doctor(sh)
 }
 
 // underWrites keeps creating objects while action runs, and fails the test if an acknowledged write is lost. It returns the
