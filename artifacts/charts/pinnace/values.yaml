@@ -82,6 +82,12 @@ standalone:
   # Required for webhooks and JWT issuers.
   allowEgress: false
 
+# For aggregated mode: a Secret with tls.crt and tls.key for pinnace.NAMESPACE.svc. "" lets Pinnace generate the certificate and set the
+# APIServices' caBundle. See docs/operations/helm.md#serving-certificate-from-cert-manager.
+servingCertificateSecret: ""
+apiService:
+  annotations: {}
+
 service:
   type: ClusterIP
   nodePort: 0

@@ -24,6 +24,10 @@
 {{- if eq .Values.mode "renamed" }}
 - --api-group-suffix={{ .Values.apiGroupSuffix }}
 {{- end }}
+{{- if .Values.servingCertificateSecret }}
+- --tls-cert-file=/etc/pinnace/serving/tls.crt
+- --tls-private-key-file=/etc/pinnace/serving/tls.key
+{{- end }}
 {{- if include "pinnace.etcdClientSecret" . }}
 - --etcd-cafile=/etc/pinnace/etcd/ca.crt
 - --etcd-certfile=/etc/pinnace/etcd/tls.crt
@@ -71,6 +75,11 @@
 - name: data
   mountPath: /data
 {{- end }}
+{{- if .Values.servingCertificateSecret }}
+- name: serving-certificate
+  mountPath: /etc/pinnace/serving
+  readOnly: true
+{{- end }}
 {{- if include "pinnace.etcdClientSecret" . }}
 - name: etcd-client
   mountPath: /etc/pinnace/etcd
@@ -87,6 +96,11 @@
 {{- end }}
 
 {{- define "pinnace.volumes" -}}
+{{- with .Values.servingCertificateSecret }}
+- name: serving-certificate
+  secret:
+    secretName: {{ quote . }}
+{{- end }}
 {{- with include "pinnace.etcdClientSecret" . }}
 - name: etcd-client
   secret:

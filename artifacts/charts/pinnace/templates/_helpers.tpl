@@ -15,6 +15,11 @@
 {{- end }}
 {{- end }}
 
+{{/* Non-empty if the serving certificate comes from files. Pinnace then neither generates one, nor writes the caBundle. */}}
+{{- define "pinnace.providedCertificate" -}}
+{{- if or .Values.servingCertificateSecret (join " " .Values.extraArgs | contains "--tls-cert-file") }}true{{ end }}
+{{- end }}
+
 {{/* The space-separated DNS names of the bundled etcd's members. */}}
 {{- define "pinnace.etcdMembers" -}}
 {{- range $i := until 3 }}{{ if $i }} {{ end }}pinnace-etcd-{{ $i }}.pinnace-etcd.{{ $.Release.Namespace }}.svc{{ end }}

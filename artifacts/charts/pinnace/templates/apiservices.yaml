@@ -7,10 +7,13 @@
 {{- range include "pinnace.apiServices" . | splitList " " }}
 {{- $name := splitn "." 2 . }}
 ---
-# Pinnace sets the caBundle.
+# Pinnace sets the caBundle, unless it is given a certificate.
 apiVersion: apiregistration.k8s.io/v1
 kind: APIService
 {{ include "pinnace.metadata" (list .) }}
+  {{- with ($.Values.apiService).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   group: {{ $name._1 }}
   version: {{ $name._0 }}

@@ -26,6 +26,6 @@ spec:
       serverName: pinnace.{{ .Release.Namespace }}.svc
       ca:
         secret:
-          name: pinnace-serving
+          name: {{ .Values.servingCertificateSecret | default "pinnace-serving" | quote }}
           key: ca.crt
 {{- end }}

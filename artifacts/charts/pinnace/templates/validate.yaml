@@ -16,6 +16,14 @@
 {{- if and .Values.serviceMonitor.enabled (eq .Values.mode "standalone") }}
 {{- fail "serviceMonitor.enabled requires aggregated mode: a standalone server does not accept the cluster's tokens" }}
 {{- end }}
+{{- if and (or .Values.servingCertificateSecret (.Values.apiService).annotations) (eq .Values.mode "standalone") }}
+{{- fail "servingCertificateSecret and apiService.annotations require aggregated mode" }}
+{{- end }}
+{{- range $key, $_ := (.Values.apiService).annotations }}
+{{- if and (regexMatch "/inject-(apiserver-)?ca" $key) (not (include "pinnace.providedCertificate" $)) }}
+{{- fail (printf "the annotation %s requires servingCertificateSecret: otherwise Pinnace overwrites the injected caBundle" $key) }}
+{{- end }}
+{{- end }}
 {{- if and .Values.service.nodePort (eq .Values.service.type "ClusterIP") }}
 {{- fail "service.nodePort requires service.type=NodePort or LoadBalancer" }}
 {{- end }}

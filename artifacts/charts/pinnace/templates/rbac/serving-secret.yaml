@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- if ne .Values.mode "standalone" }}
+{{- if and (ne .Values.mode "standalone") (not (include "pinnace.providedCertificate" .)) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
