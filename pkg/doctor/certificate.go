@@ -178,7 +178,7 @@ func (insp *inspection) servingChain(ctx context.Context, s *apiService) (chain 
 // says so. If its certificate cannot be parsed, err wraps errInvalidSecret.
 func (insp *inspection) storedChain(ctx context.Context) (chain []*x509.Certificate, absentReason, err error) {
 	// If the pods cannot be listed, assume that they do not set --tls-cert-file.
-	if pods, _ := insp.pods(ctx); hasTLSCertFile(pods) {
+	if insp.newestPod(ctx).flag("--tls-cert-file") != "" {
 		return nil, errors.New("its certificate is from --tls-cert-file"), nil
 	}
 	secret, err := insp.secret(ctx)

@@ -184,12 +184,14 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 	report := tc.expect(t, target{}, healthy(
 		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
 		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it cannot read .* → .*: kubectl --namespace kube-system create rolebinding .*`,
-		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 6 more: .* → .*`,
+		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 4 more: .* → .*`,
+		`problem  permissions   .* may not get namespaces: .* → .*`,
+		`warning  permissions   .* may not list, watch flowschemas and prioritylevelconfigurations: it uses only the built-in .* → .*`,
 		`warning  permissions   .* may not patch flowschemas/status: .* → .*`,
 		`problem  permissions   .* may not get, create, update, patch secrets/pinnace-serving: .*, and does not start → .*`,
 		`problem  permissions   .* may not get, patch apiservices/v1\.apps\.pinnace\.dev, apiservices/v1\.certificates\.pinnace\.dev and apiservices/v1alpha1\.pki\.pinnace\.dev: .* → .*`,
 	))
-	if report.Problems != 5 || report.Warnings != 1 || report.Skipped != 0 {
+	if report.Problems != 6 || report.Warnings != 2 || report.Skipped != 0 {
 		t.Errorf("the report counts %d problems, %d warnings, %d skipped", report.Problems, report.Warnings, report.Skipped)
 	}
 	tc.applyRemedies(t, report)

@@ -197,7 +197,7 @@ func (insp *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
 	if len(pods.Items) == 0 && service.Spec.Type == corev1.ServiceTypeExternalName {
 		return nil, errOutOfCluster
 	}
-	return pods.Items, nil
+	return slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return pod.Labels[backupHelperLabel] != "" }), nil
 }
 
 // secret returns the serving certificate's Secret, or an empty Secret if it does not exist.

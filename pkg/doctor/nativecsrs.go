@@ -119,7 +119,7 @@ func (insp *inspection) explainServed(ctx context.Context, queue signerQueue, si
 			Status: Warning, Message: describeWaiting(queue.pending, "approval"),
 			Remedy: "review the request, and then run kubectl certificate approve or deny", Command: describeCommand(&queue.pending[0]),
 		}
-		if missing := insp.missingForApproval(ctx, signer); len(missing.objects) > 0 {
+		if missing := insp.missingForApproval(ctx, signer); len(missing) > 0 {
 			finding.Message += fmt.Sprintf("; approval rules cannot apply, because Pinnace may not %s", missing)
 		}
 		out = append(out, finding)

@@ -18,18 +18,22 @@ func nativePermission(resource, subresource, name string, verbs ...string) permi
 	return permission{group: certificatesv1.GroupName, resource: resource, subresource: subresource, name: name, verbs: verbs}
 }
 
-// nativeRequirements returns the permissions that every signer with nativeRequests needs in the host cluster.
-func (insp *inspection) nativeRequirements(ctx context.Context) []requirement {
-	// Ignore the error, because the native-csrs check reports it.
-	configured, _ := insp.renamedSigners(ctx)
+// bundlePermission returns the permission to publish a signer's roots.
+func bundlePermission(signerName, authority string) permission {
+	return nativePermission("clustertrustbundles", "", strings.ReplaceAll(signerName, "/", ":")+":"+authority, "create", "patch")
+}
+
+// nativeRequirements returns the permissions that the signers with nativeRequests need in the host cluster.
+func nativeRequirements(configured []configuredSigner) []requirement {
 	if len(nativeSignerNames(configured)) == 0 {
 		return nil
 	}
+	remedy := featureRemedy("the signer in signersConfig", "native-signers")
 	serve := requirement{
 		needs:  []permission{nativePermission(csrResource, "", "", "list", "watch"), nativePermission(csrResource, "status", "", "update")},
-		impact: "its signers with nativeRequests cannot serve the cluster's CSRs", native: true,
-		remedy: "upgrade the Helm release with the signer in signersConfig, or name the signer in the RBAC rules of artifacts/components/native-signers",
+		impact: "its signers with nativeRequests cannot serve the cluster's CSRs", native: true, remedy: remedy,
 	}
+	approve := requirement{impact: "its approval rules do not apply to the cluster's CSRs", remedy: remedy}
 	for _, signer := range configured {
 		if !signer.native {
 			continue
@@ -39,23 +43,26 @@ func (insp *inspection) nativeRequirements(ctx context.Context) []requirement {
 		serve.needs = append(serve.needs,
 			nativePermission("signers", "", signer.name, "sign"),
 			nativePermission("signers", "", published, "attest"),
-			nativePermission("clustertrustbundles", "", strings.ReplaceAll(published, "/", ":")+":"+signer.authority, "create", "patch"))
-	}
-	return []requirement{serve}
-}
-
-// missingForApproval returns the permissions that Pinnace lacks to approve a signer's native CSRs. They are no requirement, because
-// only a signer with approval rules needs them.
-func (insp *inspection) missingForApproval(ctx context.Context, signer configuredSigner) (missing missingPermissions) {
-	if insp.account == "" {
-		return missing
-	}
-	for _, n := range []permission{nativePermission("signers", "", signer.name, "approve"), nativePermission(csrResource, "approval", "", "update")} {
-		// Ignore the error, because the permissions check has already reported it.
-		_ = insp.reviewAccess(ctx, insp.account, n, &missing)
-		if len(missing.objects) > 0 {
-			break
+			bundlePermission(published, signer.authority))
+		if signer.approves {
+			approve.needs = append(approve.needs, nativePermission("signers", "", signer.name, "approve"))
 		}
 	}
-	return missing
+	if len(approve.needs) > 0 {
+		approve.needs = append(approve.needs, nativePermission(csrResource, "approval", "", "update"))
+	}
+	return []requirement{serve, approve}
+}
+
+// missingForApproval returns the first permission that Pinnace lacks to approve a signer's native CSRs, whether or not the signer
+// has approval rules.
+func (insp *inspection) missingForApproval(ctx context.Context, signer configuredSigner) missingPermissions {
+	if insp.account == "" {
+		return nil
+	}
+	// Ignore the error, because the permissions check has already reported it.
+	missing, _ := insp.reviewAccess(ctx, []permission{
+		nativePermission("signers", "", signer.name, "approve"), nativePermission(csrResource, "approval", "", "update"),
+	})
+	return missing[:min(1, len(missing))]
 }

@@ -8,15 +8,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 )
 
 // requirement is a set of permissions that one feature of Pinnace needs.
@@ -30,12 +25,6 @@ type requirement struct {
 	// native is true if the permissions are for serving the host's CSRs.
 	native          bool
 	remedy, command string
-}
-
-type permission struct {
-	group, resource, subresource string
-	namespace, name              string // empty matches all namespaces or names
-	verbs                        []string
 }
 
 // These are the kubectl apply arguments for Pinnace's RBAC manifests.
@@ -67,9 +56,6 @@ func baseRequirements(account string) []requirement {
 		rules = append(rules, permission{group: "admissionregistration.k8s.io", resource: resource, verbs: watch})
 	}
 	const flowControl = "flowcontrol.apiserver.k8s.io"
-	for _, resource := range []string{"flowschemas", "prioritylevelconfigurations"} {
-		rules = append(rules, permission{group: flowControl, resource: resource, verbs: watch})
-	}
 	return []requirement{
 		{
 			needs: []permission{
@@ -91,7 +77,18 @@ func baseRequirements(account string) []requirement {
 		},
 		requirement{
 			needs:  rules,
-			impact: "it cannot read the admission and flow control configuration, and does not become ready",
+			impact: "it cannot read the admission configuration, and does not become ready",
+		}.grantedBy(account, baseManifests),
+		requirement{
+			needs:  []permission{{resource: "namespaces", verbs: []string{"get"}}},
+			impact: "it refuses requests in a namespace that is not in its cache yet",
+		}.grantedBy(account, baseManifests),
+		requirement{
+			needs: []permission{
+				{group: flowControl, resource: "flowschemas", verbs: watch},
+				{group: flowControl, resource: "prioritylevelconfigurations", verbs: watch},
+			},
+			impact: "it uses only the built-in priority levels exempt and catch-all", status: Warning,
 		}.grantedBy(account, baseManifests),
 		requirement{
 			needs:  []permission{{group: flowControl, resource: "flowschemas", subresource: "status", verbs: []string{"patch"}}},
@@ -146,26 +143,26 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 		return nil, err
 	}
 	// Without pods, assume that the service account is named after the Service, as in the manifests.
-	account, hasCertFile := insp.Service.Namespace+":"+insp.Service.Name, false
-	if len(pods) > 0 {
-		account, hasCertFile = insp.Service.Namespace+":"+pods[0].Spec.ServiceAccountName, hasTLSCertFile(pods)
-	}
+	pod := newestOf(pods)
+	account := insp.Service.Namespace + ":" + cmp.Or(pod.Spec.ServiceAccountName, insp.Service.Name)
 	insp.account = account
-	serving, servingErr := insp.servingRequirements(ctx, account, hasCertFile)
+	serving, servingErr := insp.servingRequirements(ctx, account, pod.flag("--tls-cert-file") != "")
 	var out []Finding
 	checked := 0
-	for _, d := range slices.Concat(baseRequirements(account), insp.leaderElection(account), serving, insp.nativeRequirements(ctx)) {
-		missing := missingPermissions{}
+	for _, d := range slices.Concat(
+		baseRequirements(account), insp.leaderElection(account), serving, insp.projectionRequirements(pod), insp.signerRequirements(ctx, pod),
+	) {
 		for _, n := range d.needs {
 			checked += len(n.verbs)
-			if err := insp.reviewAccess(ctx, account, n, &missing); err != nil {
-				return out, err
-			}
 		}
-		if len(missing.objects) > 0 && (!d.minor || len(out) == 0) {
+		denied, err := insp.reviewAccess(ctx, d.needs)
+		if err != nil {
+			return out, err
+		}
+		if len(denied) > 0 && (!d.minor || len(out) == 0) {
 			insp.nativeDenied = insp.nativeDenied || d.native
 			out = append(out, Finding{
-				Status: cmp.Or(d.status, Problem), Message: fmt.Sprintf("service account %s may not %s: %s", account, missing, d.impact),
+				Status: cmp.Or(d.status, Problem), Message: fmt.Sprintf("service account %s may not %s: %s", account, denied, d.impact),
 				Remedy: d.remedy, Command: d.command,
 			})
 		}
@@ -174,48 +171,4 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("service account %s has the %d permissions that Pinnace needs", account, checked)})
 	}
 	return out, servingErr
-}
-
-// hasTLSCertFile reports whether the pods set --tls-cert-file, in which case Pinnace does not generate a certificate.
-func hasTLSCertFile(pods []corev1.Pod) bool {
-	return len(pods) > 0 && slices.ContainsFunc(pods[0].Spec.Containers, func(c corev1.Container) bool {
-		return slices.ContainsFunc(slices.Concat(c.Command, c.Args), func(argument string) bool {
-			name, _, _ := strings.Cut(argument, "=")
-			return name == "--tls-cert-file"
-		})
-	})
-}
-
-type missingPermissions struct{ verbs, objects []string }
-
-func (r missingPermissions) String() string {
-	return strings.Join(r.verbs, ", ") + " " + summarizeNames(r.objects)
-}
-
-// reviewAccess sends a SubjectAccessReview for each verb, and records the denied verbs in the missingPermissions argument.
-func (insp *inspection) reviewAccess(ctx context.Context, account string, n permission, missing *missingPermissions) error {
-	namespace, name, _ := strings.Cut(account, ":")
-	object := path.Join(n.resource, n.subresource, n.name)
-	for _, verb := range n.verbs {
-		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-			User: serviceaccount.MakeUsername(namespace, name), Groups: append(serviceaccount.MakeGroupNames(namespace), "system:authenticated"),
-			ResourceAttributes: &authorizationv1.ResourceAttributes{
-				Verb: verb, Group: n.group, Resource: n.resource, Subresource: n.subresource, Namespace: n.namespace, Name: n.name,
-			},
-		}}
-		response, err := insp.Kube.AuthorizationV1().SubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{})
-		if err != nil {
-			return err
-		}
-		if response.Status.Allowed {
-			continue
-		}
-		if !slices.Contains(missing.verbs, verb) {
-			missing.verbs = append(missing.verbs, verb)
-		}
-		if !slices.Contains(missing.objects, object) {
-			missing.objects = append(missing.objects, object)
-		}
-	}
-	return nil
 }

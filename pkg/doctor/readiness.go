@@ -40,9 +40,7 @@ func readiness(ctx context.Context, insp *inspection) ([]Finding, error) {
 
 // podReadiness reports whether Pinnace's pods are ready, according to their status.
 func podReadiness(pods []corev1.Pod) []Finding {
-	pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool {
-		return pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
-	})
+	pods = activePods(pods)
 	if len(pods) == 0 {
 		return nil // the availability check reports this case
 	}

@@ -43,11 +43,8 @@ func (insp *inspection) leaderElection(account string) []requirement {
 	if insp.Server == nil || !insp.Server.HasControllers {
 		return nil
 	}
-	create := permission{group: "coordination.k8s.io", resource: "leases", namespace: insp.Service.Namespace, verbs: []string{"create"}}
-	renew := create
-	renew.name, renew.verbs = insp.Service.Name+"-controllers", []string{"get", "update"}
 	return []requirement{{
-		needs: []permission{create, renew}, impact: "it cannot elect a leader, so its controllers do not run",
+		needs: insp.leasePermissions("controllers"), impact: "it cannot elect a leader, so its controllers do not run",
 		remedy: "bind " + account + " to a Role with these permissions",
 	}}
 }

@@ -20,6 +20,8 @@ type configuredSigner struct {
 	name, authority string
 	// native is true if it has nativeRequests.
 	native bool
+	// approves is true if it is known to have approval rules.
+	approves bool
 }
 
 // renamedSigners returns the signers of a server with renamed groups. It reads them from the CertificateAuthorities, which show the

@@ -7,10 +7,7 @@ import (
 	"context"
 	"fmt"
 	"path"
-	"slices"
-	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -20,22 +17,9 @@ import (
 // signersConfig validates the ConfigMap that the pods mount as --signers-config. Running replicas keep their previous
 // configuration if it is invalid, so no other check notices that until a pod restarts.
 func signersConfig(ctx context.Context, insp *inspection) ([]Finding, error) {
-	// Ignore the error, because earlier checks have already reported it.
-	pods, _ := insp.pods(ctx)
-	if len(pods) == 0 {
-		return nil, nil
-	}
-	name, key := signersConfigMap(slices.MaxFunc(pods, func(a, b corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }).Spec)
-	if name == "" {
-		return nil, nil
-	}
-	configMap, err := insp.Kube.CoreV1().ConfigMaps(insp.Service.Namespace).Get(ctx, name, metav1.GetOptions{})
-	if err != nil {
+	name, content, err := insp.signersFile(ctx, insp.newestPod(ctx))
+	if err != nil || name == "" {
 		return nil, err
-	}
-	content := configMap.BinaryData[key]
-	if content == nil {
-		content = []byte(configMap.Data[key])
 	}
 	config, err := signers.Read(content)
 	if err == nil {
@@ -51,25 +35,19 @@ func signersConfig(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return []Finding{{Status: OK, Message: "the signer configuration in ConfigMap " + name + " is valid"}}, nil
 }
 
-// signersConfigMap returns the ConfigMap and key of --signers-config, or "" unless the file's directory is a whole ConfigMap.
-func signersConfigMap(pod corev1.PodSpec) (name, key string) {
-	for _, c := range pod.Containers {
-		var file string
-		args := slices.Concat(c.Command, c.Args)
-		for i, arg := range args {
-			if value, found := strings.CutPrefix(arg, "--signers-config="); found {
-				file = value
-			} else if i > 0 && args[i-1] == "--signers-config" {
-				file = arg
-			}
-		}
-		for _, mount := range c.VolumeMounts {
-			for _, volume := range pod.Volumes {
-				if source := volume.ConfigMap; source != nil && len(source.Items) == 0 && volume.Name == mount.Name && path.Clean(mount.MountPath) == path.Dir(file) {
-					return source.Name, path.Base(file)
-				}
-			}
-		}
+// signersFile returns the content of --signers-config, and its ConfigMap. That is "" unless the file's directory is a whole ConfigMap.
+func (insp *inspection) signersFile(ctx context.Context, pod serverPod) (configMapName string, content []byte, _ error) {
+	file := pod.flag("--signers-config")
+	source := pod.volumeOf(file).ConfigMap
+	if source == nil || len(source.Items) > 0 {
+		return "", nil, nil
 	}
-	return "", ""
+	configMap, err := insp.Kube.CoreV1().ConfigMaps(insp.Service.Namespace).Get(ctx, source.Name, metav1.GetOptions{})
+	if err != nil {
+		return "", nil, err
+	}
+	if content, found := configMap.BinaryData[path.Base(file)]; found {
+		return source.Name, content, nil
+	}
+	return source.Name, []byte(configMap.Data[path.Base(file)]), nil
 }
