@@ -47,7 +47,7 @@ func (m missingPermissions) String() string {
 }
 
 // appendNew appends the items that the list does not have yet.
-func appendNew(list []string, items ...string) []string {
+func appendNew[T comparable](list []T, items ...T) []T {
 	for _, item := range items {
 		if !slices.Contains(list, item) {
 			list = append(list, item)

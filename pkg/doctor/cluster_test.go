@@ -206,6 +206,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev", "pki.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"services", "secrets"}, ResourceNames: []string{"pinnace", "pinnace-serving"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
+			rbacv1.PolicyRule{APIGroups: []string{"admissionregistration.k8s.io"}, Resources: []string{"*"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{"batch"}, Resources: []string{"cronjobs"}, ResourceNames: []string{"pinnace-backup"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
 		)
@@ -224,6 +225,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			`skipped  certificate   you cannot list resource "apiservices" .*`,
 			`skipped  front-proxy   you cannot get resource "configmaps" .*`,
 			`skipped  permissions   you cannot get resource "services" .*`,
+			`skipped  policies      you cannot list resource "apiservices" .*`,
 			`skipped  discovery     you cannot list resource "apiservices" .*`,
 			`skipped  etcd          you cannot list resource "pods" .*`,
 			`skipped  storage       you cannot list resource "apiservices" .*`,
@@ -234,6 +236,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			`skipped  kinds         you cannot list resource "apiservices" .*`,
 		))
 	})
+	t.Run("policies", tc.testPolicies)
 }
 
 func (tc *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {

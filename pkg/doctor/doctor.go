@@ -103,6 +103,7 @@ func checks() []check {
 		{"certificate", certificate},
 		{"front-proxy", frontProxy},
 		{"permissions", permissions},
+		{"policies", policies},
 		{"discovery", discovery},
 		{"etcd", bundledEtcd},
 		{"storage", storage},

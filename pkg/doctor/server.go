@@ -26,10 +26,13 @@ func (s *Server) groups() []registry.Group {
 	return s.Groups
 }
 
+// isCustom reports whether the server is not Pinnace itself, so that Pinnace's chart and manifests do not apply.
+func (s *Server) isCustom() bool { return s != nil && s.Name != "" }
+
 // rename replaces "Pinnace" in a finding with the custom server's name, and replaces any remedy that refers to Pinnace's
 // manifests.
 func (s *Server) rename(f *Finding) {
-	if s == nil || s.Name == "" {
+	if !s.isCustom() {
 		return
 	}
 	if strings.Contains(f.Remedy+f.Command, " artifacts/") {

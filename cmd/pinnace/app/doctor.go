@@ -44,8 +44,9 @@ For a standalone server, it checks only the CAs and the state of grants.
 Each check reports ok, warning, problem, or skipped if it could not run. Users
 other than cluster administrators need these permissions:
 
-    list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs, and
-            Pinnace's resources
+    list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
+            namespaces, admission policies and their bindings, and Pinnace's
+            resources
     get     Pinnace's Service, Secret and signer ConfigMap, the backup CronJob
             and its PersistentVolumeClaim, and the ConfigMap
             kube-system/extension-apiserver-authentication
