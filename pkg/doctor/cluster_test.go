@@ -42,7 +42,9 @@ func TestOnKubeAPIServer(t *testing.T) {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}
 	// kube.TakeoverArgs is not used because it disables the PodCertificateRequest feature gate, which a pod in testNative needs.
-	tc := &testCluster{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
+	tc := &testCluster{cluster: &kube.Cluster{Args: []string{
+		"--runtime-config=certificates.k8s.io/v1=false", "--requestheader-uid-headers=X-Remote-Uid",
+	}}}
 	require.NoError(t, tc.cluster.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, tc.cluster.Stop(context.WithoutCancel(t.Context()))) })
 	var err error
