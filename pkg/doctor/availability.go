@@ -29,6 +29,7 @@ func availability(ctx context.Context, insp *inspection) ([]Finding, error) {
 		})
 	}
 	for _, o := range outages(slices.DeleteFunc(slices.Clone(services), func(s apiService) bool { return slices.Contains(stale, s.Name) })) {
+		o = insp.refine(ctx, o)
 		out = append(out, Finding{
 			Status: Problem, Message: fmt.Sprintf("%s cannot be reached, which blocks namespace deletion: %s", joinNames(o.names), o.what),
 			Remedy: o.remedy, Command: o.command,
@@ -124,13 +125,14 @@ type cause struct {
 	do           action
 }
 
-// action selects the kubectl command to suggest.
+// action is what the user should do next. It selects the kubectl command to suggest.
 type action int
 
 const (
 	noCommand action = iota
 	showPods
 	deleteAPIServices
+	allowTraffic
 )
 
 // outages groups unavailable APIServices by cause, because one fault in a server affects all of its APIServices.
@@ -151,7 +153,7 @@ func outages(services []apiService) []outage {
 			out[i].command = fmt.Sprintf("kubectl --namespace %s get pods,events", s.Spec.Service.Namespace)
 		case deleteAPIServices:
 			out[i].command = deleteCommand(out[i].names)
-		case noCommand:
+		case noCommand, allowTraffic:
 		}
 	}
 	return out
@@ -181,6 +183,8 @@ func diagnose(s *apiService) cause {
 	}
 }
 
+const allowTrafficRemedy = "allow traffic from kube-apiserver to the server's port in firewalls and NetworkPolicies"
+
 // discoveryFailure explains a FailedDiscoveryCheck message, and appends the original error.
 func discoveryFailure(message string) cause {
 	message = regexp.MustCompile(`^failing or missing response from \S+: (Get "\S+": )?`).ReplaceAllString(message, "")
@@ -193,7 +197,13 @@ func discoveryFailure(message string) cause {
 		{`valid for`, cause{"the certificate is for another name", "see the certificate check", noCommand}},
 		{`expired or is not yet valid`, cause{"the certificate has expired, or is not valid yet", "see the certificate check", noCommand}},
 		{`connection refused`, cause{"the connection is refused", "check that the server is running", showPods}},
-		{`timeout|timed out|deadline exceeded`, cause{"the request timed out", "allow traffic from kube-apiserver to the pods in firewalls and NetworkPolicies", noCommand}},
+		{`timeout|timed out|deadline exceeded`, cause{"the request timed out", allowTrafficRemedy, allowTraffic}},
+		{`no route to host|network is unreachable|Address is not allowed`, cause{"there is no route to the server", allowTrafficRemedy, allowTraffic}},
+		{`unsupported service type "ExternalName"`, cause{
+			"kube-apiserver has --enable-aggregator-routing, and so connects only to endpoints, which an ExternalName Service lacks",
+			"replace it with a ClusterIP Service that has the APIServices' port and no selector, and add an EndpointSlice with the server's port " +
+				"and an IP address other than loopback; or start kube-apiserver without that flag", noCommand,
+		}},
 		{`bad status 40[13]`, cause{"the server does not trust kube-apiserver as its front proxy", "see the front-proxy check", noCommand}},
 		{`bad status 404`, cause{"the server does not serve this API group", "start it with the matching --api-group-suffix, or delete the APIServices", deleteAPIServices}},
 	} {

@@ -25,21 +25,21 @@ const (
 // bundledEtcd checks the pods of the bundled etcd, if there are any. Pinnace works with two of the three, so no other check
 // notices a lost member.
 func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
-	list, err := insp.Kube.CoreV1().Pods(insp.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=" + etcdName})
-	if err != nil || len(list.Items) == 0 {
+	pods, err := insp.etcdPods(ctx)
+	if err != nil || len(pods) == 0 {
 		return nil, err
 	}
 	kubectl := "kubectl --namespace " + insp.Service.Namespace
 	var out []Finding
 	for n := range etcdMembers {
 		name := fmt.Sprintf("%s-%d", etcdName, n)
-		i := slices.IndexFunc(list.Items, func(pod corev1.Pod) bool { return pod.Name == name })
+		i := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pod.Name == name })
 		if i < 0 {
 			out = append(out, Finding{
 				Status: Problem, Message: "there is no pod " + name,
 				Remedy: "check the StatefulSet's replicas and Events", Command: kubectl + " describe statefulset " + etcdName,
 			})
-		} else if pod := &list.Items[i]; pod.DeletionTimestamp != nil || podCondition(pod, corev1.PodReady).Status != corev1.ConditionTrue {
+		} else if pod := &pods[i]; pod.DeletionTimestamp != nil || !isReady(*pod) {
 			out = append(out, insp.unreadyEtcdMember(ctx, pod, kubectl))
 		}
 	}
@@ -55,6 +55,14 @@ func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
 			Remedy: "bring the members back, and delete no volume, because it may hold the only copy of the data; see docs/operations/etcd.md",
 		}), nil
 	}
+}
+
+func (insp *inspection) etcdPods(ctx context.Context) ([]corev1.Pod, error) {
+	list, err := insp.Kube.CoreV1().Pods(insp.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=" + etcdName})
+	if err != nil {
+		return nil, err
+	}
+	return list.Items, nil
 }
 
 func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {

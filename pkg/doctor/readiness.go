@@ -46,9 +46,7 @@ func podReadiness(pods []corev1.Pod) []Finding {
 	}
 	var unready []string
 	for _, pod := range pods {
-		if !slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}) {
+		if !isReady(pod) {
 			unready = append(unready, pod.Name)
 		}
 	}
@@ -57,10 +55,23 @@ func podReadiness(pods []corev1.Pod) []Finding {
 		finding.Status, finding.Remedy = Warning, "check the Events and the log of "+summarizeNames(unready)
 		finding.Command = fmt.Sprintf("kubectl --namespace %s logs %s", pods[0].Namespace, unready[0])
 	}
+	// A pod that is not scheduled has no log.
+	if i := slices.IndexFunc(pods, isUnschedulable); i >= 0 {
+		finding.Message += fmt.Sprintf("; %s cannot be scheduled: %q", pods[i].Name, podCondition(&pods[i], corev1.PodScheduled).Message)
+		finding.Command = fmt.Sprintf("kubectl --namespace %s describe pod %s", pods[i].Namespace, pods[i].Name)
+		finding.Remedy = "provide a node for it"
+		if pods[i].Spec.HostNetwork {
+			finding.Remedy += "; with hostNetwork, each replica needs its own node, on which its ports are free"
+		}
+	}
 	if len(unready) == len(pods) {
 		finding.Status = Problem
 	}
 	return []Finding{finding}
+}
+
+func isUnschedulable(pod corev1.Pod) bool {
+	return podCondition(&pod, corev1.PodScheduled).Status == corev1.ConditionFalse
 }
 
 // externalReadiness queries a server outside the cluster directly. It verifies the server's certificate and sends no credentials.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,9 @@ import (
 
 // backupHelperLabel marks the temporary pods of backups and restores. They have the server's labels, but not its flags.
 const backupHelperLabel = "pinnace.dev/backup-helper"
+
+// defaultSecurePort is the default of --secure-port.
+const defaultSecurePort = 7443
 
 // serverPod is a pod of the server. The zero value has no flags and no volumes.
 type serverPod struct{ corev1.Pod }
@@ -77,6 +81,14 @@ func (p serverPod) flag(flag string) string {
 // listFlag returns the elements of a flag that takes a comma-separated list, and can be repeated.
 func (p serverPod) listFlag(flag string) []string {
 	return strings.FieldsFunc(strings.Join(p.flagValues(flag), ","), func(r rune) bool { return r == ',' })
+}
+
+// securePort returns the port on which the pod serves HTTPS.
+func (p serverPod) securePort() int {
+	if port, err := strconv.Atoi(p.flag("--secure-port")); err == nil {
+		return port
+	}
+	return defaultSecurePort
 }
 
 // volumeOf returns the volume that is mounted as the directory of a file, or the zero value.

@@ -48,7 +48,7 @@ other than cluster administrators need these permissions:
             namespaces, admission policies and their bindings, and Pinnace's
             resources
     get     Pinnace's Service, Secret and signer ConfigMap, the backup CronJob
-            and its PersistentVolumeClaim, and the ConfigMap
+            and its PersistentVolumeClaim, pods/proxy, and the ConfigMap
             kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 
