@@ -10,7 +10,10 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +21,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 )
 
@@ -30,9 +34,12 @@ func certificate(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	var insecure, withoutBundle []string
+	var insecure, withoutBundle, injected []string
 	var bundled []apiService
 	for _, s := range services {
+		if s.hasCAInjector() {
+			injected = append(injected, s.Name)
+		}
 		switch {
 		case s.Spec.InsecureSkipTLSVerify:
 			insecure = append(insecure, s.Name)
@@ -43,6 +50,12 @@ func certificate(ctx context.Context, insp *inspection) ([]Finding, error) {
 		}
 	}
 	var out []Finding
+	if pod := insp.newestPod(ctx); len(injected) > 0 && pod.Name != "" && pod.flag("--tls-cert-file") == "" {
+		out = append(out, Finding{
+			Status: Problem, Message: "a CA injector and Pinnace both write the caBundle of " + joinNames(injected),
+			Remedy: "give Pinnace a certificate from the injected CA with --tls-cert-file, or remove the injector's annotation",
+		})
+	}
 	if len(insecure) > 0 {
 		out = append(out, Finding{
 			Status: Problem, Message: "insecureSkipTLSVerify is set in " + joinNames(insecure) + ", so kube-apiserver does not verify Pinnace's identity",
@@ -76,9 +89,16 @@ func certificate(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return append(out, insp.verifyChain(chain, from, bundled)), nil
 }
 
+// injectorAnnotation matches the annotations with which cert-manager and OpenShift set a caBundle.
+var injectorAnnotation = regexp.MustCompile(`/inject-(apiserver-)?ca`)
+
+func (s *apiService) hasCAInjector() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(s.Annotations)), injectorAnnotation.MatchString)
+}
+
 var errInvalidSecret = errors.New("damaged")
 
-const caBundleRemedy = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself"
+const caBundleRemedy = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself or with a CA injector"
 
 // verifyChain verifies a serving certificate as kube-apiserver does, using kube-apiserver's clock.
 func (insp *inspection) verifyChain(chain []*x509.Certificate, from string, services []apiService) Finding {
@@ -156,7 +176,12 @@ func (insp *inspection) servingChain(ctx context.Context, s *apiService) (chain 
 	if err != nil {
 		return nil, "", err
 	}
-	in := "in Secret " + insp.Service.Namespace + "/" + insp.ServingSecret
+	secret := insp.ServingSecret
+	if provided, name := insp.providedChain(ctx); provided != nil {
+		stored = provided
+		secret = name
+	}
+	in := "in Secret " + insp.Service.Namespace + "/" + secret
 	host := service.Spec.ClusterIP
 	if service.Spec.Type == corev1.ServiceTypeExternalName {
 		host = service.Spec.ExternalName
@@ -192,6 +217,26 @@ func (insp *inspection) storedChain(ctx context.Context) (chain []*x509.Certific
 		return nil, nil, fmt.Errorf("%w: tls.crt in Secret %s/%s: %w", errInvalidSecret, insp.Service.Namespace, insp.ServingSecret, err)
 	}
 	return chain, nil, nil
+}
+
+// providedChain returns the chain in --tls-cert-file, and its Secret. The chain is nil unless the file's directory is a whole Secret
+// that the user can read.
+func (insp *inspection) providedChain(ctx context.Context) (chain []*x509.Certificate, secretName string) {
+	pod := insp.newestPod(ctx)
+	file := pod.flag("--tls-cert-file")
+	source := pod.volumeOf(file).Secret
+	if source == nil || len(source.Items) > 0 {
+		return nil, ""
+	}
+	secret, err := insp.Kube.CoreV1().Secrets(insp.Service.Namespace).Get(ctx, source.SecretName, metav1.GetOptions{})
+	if err != nil {
+		return nil, ""
+	}
+	chain, err = cert.ParseCertsPEM(secret.Data[path.Base(file)])
+	if err != nil {
+		return nil, ""
+	}
+	return chain, secret.Name
 }
 
 // handshake connects as kube-apiserver does and returns the server's certificate chain, even if it fails verification.

@@ -379,10 +379,19 @@ func TestCertificateInTheCluster(t *testing.T) {
 	outside := service(corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "127.0.0.1"})
 	selecting := service(corev1.ServiceSpec{ClusterIP: "127.0.0.1", Selector: map[string]string{"a": "b"}})
 	unreachable := service(corev1.ServiceSpec{ClusterIP: "127.0.0.2", Selector: map[string]string{"a": "b"}})
+	provided := secret(wrong)
+	provided.Name = "provided"
+	mounting := serverPod(0, "--tls-cert-file=/tls/tls.crt")
+	mounting.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "tls", MountPath: "/tls"}}
+	mounting.Spec.Volumes = []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "provided"}}}}
 	for name, test := range map[string]struct {
 		objects []runtime.Object
 		want    string
 	}{
+		"--tls-cert-file from a Secret": {
+			objects: []runtime.Object{unreachable, mounting, provided},
+			want:    `problem  certificate   the serving certificate in Secret pinnace-system/provided is for pinnace\.default\.svc, `,
+		},
 		"in the Secret": {
 			objects: []runtime.Object{inside, secret(wrong)},
 			want:    `problem  certificate   the serving certificate in Secret pinnace-system/pinnace-serving is for pinnace\.default\.svc, but kube-apiserver expects pinnace\.pinnace-system\.svc → `,
@@ -408,5 +417,19 @@ func TestCertificateInTheCluster(t *testing.T) {
 				t.Errorf("the report is\n%s\nwant a match of\n%s", got, test.want)
 			}
 		})
+	}
+}
+
+func TestCAInjector(t *testing.T) {
+	t.Parallel()
+	injected := availableAPIService("apps.pinnace.dev").(map[string]any)
+	injected["metadata"].(map[string]any)["annotations"] = map[string]string{"cert-manager.io/inject-ca-from": "pinnace-system/pinnace"}
+	const conflict = "problem  certificate   a CA injector and Pinnace both write the caBundle of v1.apps.pinnace.dev → "
+	for arg, want := range map[string]bool{"--v=2": true, "--tls-cert-file=/a": false} {
+		pod := serverPod(time.Hour, arg)
+		report := newFakeCluster([]any{injected}, nil, service(corev1.ServiceSpec{Selector: pod.Labels}), pod).report(t)
+		if got := strings.Contains(report, conflict); got != want {
+			t.Errorf("with %s, a conflict is reported: %t, want %t:\n%s", arg, got, want, report)
+		}
 	}
 }
