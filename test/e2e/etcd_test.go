@@ -42,7 +42,8 @@ func restartControllersWithoutQuorum(sh *shell) {
 	sh.retry(`leader=$(` + leader + `); [[ -n $leader && $leader != ` + before + ` ]]`)
 
 	sh.run(`kubectl create namespace limited; kubectl create quota limits -n limited --hard=secrets=1`)
-	sh.retry(`kubectl create secret generic first -n limited`)
+	sh.eventually(`kubectl get quota limits -n limited -o 'jsonpath={.status.used.secrets}'`, "0")
+	sh.run(`kubectl create secret generic first -n limited`)
 	sh.expectError(`kubectl create secret generic second -n limited`, "exceeded quota")
 	sh.run(`kubectl delete secret first -n limited`)
 	sh.retry(`kubectl create secret generic second -n limited`)

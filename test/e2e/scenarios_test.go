@@ -104,7 +104,7 @@ func scenarios() []scenario {
 			{"generate", generateScaffold},
 			{"run", runScaffold},
 			{"image", buildScaffoldImage},
-			{"cluster", func(sh *shell) { sh.run(`kind create cluster`) }},
+			{"cluster", func(sh *shell) { sh.run(`kind create cluster; kubectl apply -f testdata/policy.yaml`) }},
 			{"deploy", deployScaffold},
 			{"kubectl", useWidgets},
 			{"namespace-deletion", deleteWidgetNamespace},

@@ -254,7 +254,7 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 	}
 	defer func() { _ = log.Close() }()
 	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = append(os.Environ(), c.Env...), log, log
-	p.cmd.SysProcAttr = dieWithParent()
+	p.cmd.SysProcAttr = DieWithParent()
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}

@@ -7,5 +7,5 @@ package kube
 
 import "syscall"
 
-// dieWithParent does nothing, because only Linux has Pdeathsig.
-func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }
+// DieWithParent does nothing, because only Linux has Pdeathsig.
+func DieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }

@@ -36,6 +36,8 @@ func TestBusyCluster(t *testing.T) {
 		{"upgrade", c.testUpgrade},
 		{"restart behind a failing webhook", c.testRestart},
 		{"unreadable parameter", c.testUnreadableParameter},
+		// The remaining phases delete namespaces, which any unavailable APIService blocks.
+		{"remove the other server", func(t *testing.T) { c.objects.kubectl(t, "", "delete", "apiservices/"+downAPIService) }},
 		{"recreated namespace", c.testRecreatedNamespace},
 		{"outages", c.testOutages},
 	} {
@@ -139,7 +141,6 @@ func (c *busyCluster) testUnreadableParameter(t *testing.T) {
 
 // testRecreatedNamespace deletes a namespace while Pinnace has no APIServices, and creates it again.
 func (c *busyCluster) testRecreatedNamespace(t *testing.T) {
-	c.objects.kubectl(t, "", "delete", "apiservices/"+downAPIService)
 	source := c.objects.source(t, "agent").in("recreated")
 	unwanted := c.objects.source(t, "unwanted").in("recreated")
 	source.start()

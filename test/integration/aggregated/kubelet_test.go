@@ -201,6 +201,7 @@ func (k *kubelet) start(ctx context.Context, pod *corev1.Pod) (*container, error
 	command.Args = append(command.Args, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port.Number), "--shutdown-delay-duration=2s")
 	command.Stdout = log
 	command.Stderr = log
+	command.SysProcAttr = kube.DieWithParent()
 	if err := command.Start(); err != nil {
 		_ = port.Close()
 		return nil, err

@@ -187,8 +187,10 @@ func (c *busyCluster) checkQuota(t *testing.T, works bool) {
 	}
 	core := "/api/v1/namespaces/" + c.newNamespace(t)
 	mustSend(t, c.config, creation(core+"/resourcequotas", "{metadata: {name: q}, spec: {hard: {secrets: 1}}}"))
-	c.awaitCode(t, http.StatusCreated, creation(core+"/secrets", "{metadata: {name: first}}"))
-	c.awaitCode(t, http.StatusForbidden, creation(core+"/secrets?dryRun=All", "{metadata: {name: second}}"))
-	mustSend(t, c.config, call{method: http.MethodDelete, path: core + "/secrets/first"})
-	c.awaitCode(t, http.StatusCreated, creation(core+"/secrets", "{metadata: {name: second}}"))
+	c.objects.await(t, core+"/resourcequotas/q", "the usage", func(a reply) bool { return a.text("status.used.secrets") == "0" })
+	// Admission enforces the quota once its cache has that status.
+	create := creation(core+"/secrets", "{metadata: {generateName: counted-}}")
+	c.awaitCode(t, http.StatusForbidden, create)
+	mustSend(t, c.config, call{method: http.MethodDelete, path: core + "/secrets"})
+	c.awaitCode(t, http.StatusCreated, create)
 }
