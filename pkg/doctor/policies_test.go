@@ -264,7 +264,8 @@ func (tc *testCluster) testPolicies(t *testing.T) {
 	create("validatingadmissionpolicybindings", `{metadata: {name: limits}, spec: {policyName: limits, validationActions: [Audit],
 		paramRef: {namespace: default, name: limits, parameterNotFoundAction: Allow}}}`)
 	create("mutatingadmissionpolicies", `{metadata: {name: priority}, spec: {`+onDaemonSets+`, reinvocationPolicy: Never,
-		paramKind: {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass}, mutations: [{patchType: JSONPatch, jsonPatch: {expression: "[]"}}]}}`)
+		paramKind: {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass},
+		mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: "Object{}"}}]}}`)
 	create("mutatingadmissionpolicybindings", `{metadata: {name: priority}, spec: {policyName: priority,
 		paramRef: {selector: {}, parameterNotFoundAction: Allow}}}`)
 	report := tc.expect(t, target{}, `\nproblem  policies      ValidatingAdmissionPolicy "limits" .* configmaps "limits" in namespace "default": .*\n`+

@@ -85,12 +85,12 @@ func TestChartRejectsUnusablePorts(t *testing.T) {
 		"mode=standalone,hostNetwork=true":  "require aggregated mode",
 		"mode=standalone,securePort=9443":   "require aggregated mode",
 		"extraArgs={--secure-port=9443}":    "set securePort instead",
-		"extraArgs={--secure-port,9443}":    "set securePort instead",
 
 		"hostNetwork=true,securePort=30743,service.type=NodePort,service.nodePort=30743": "because service.nodePort uses",
 	} {
 		expectRejected(t, want, "--set=etcd.generateCertificates=false,"+set)
 	}
+	expectRejected(t, "set securePort instead", `--set-json=extraArgs=["--secure-port", "9443"]`)
 }
 
 // checkHostNetworkAdmitted follows the chart's advice in a namespace whose Pod Security level is restricted.
