@@ -198,7 +198,9 @@ func discoveryFailure(message string) cause {
 		{`expired or is not yet valid`, cause{"the certificate has expired, or is not valid yet", "see the certificate check", noCommand}},
 		{`connection refused`, cause{"the connection is refused", "check that the server is running", showPods}},
 		{`timeout|timed out|deadline exceeded`, cause{"the request timed out", allowTrafficRemedy, allowTraffic}},
-		{`no route to host|network is unreachable|Address is not allowed`, cause{"there is no route to the server", allowTrafficRemedy, allowTraffic}},
+		{`no route to host|network is unreachable|Address is not allowed`, cause{
+			"there is no route to the server", allowTrafficRemedy, allowTraffic,
+		}},
 		{`unsupported service type "ExternalName"`, cause{
 			"kube-apiserver has --enable-aggregator-routing, and so connects only to endpoints, which an ExternalName Service lacks",
 			"replace it with a ClusterIP Service that has the APIServices' port and no selector, and add an EndpointSlice with the server's port " +

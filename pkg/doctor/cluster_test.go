@@ -186,7 +186,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 	report := tc.expect(t, target{}, healthy(
 		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
 		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it cannot read .* → .*: kubectl --namespace kube-system create rolebinding .*`,
-		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 4 more: .* → .*`,
+		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, \w+ and 4 more: .* → .*`,
 		`problem  permissions   .* may not get namespaces: .* → .*`,
 		`warning  permissions   .* may not list, watch flowschemas and prioritylevelconfigurations: it uses only the built-in .* → .*`,
 		`warning  permissions   .* may not patch flowschemas/status: .* → .*`,

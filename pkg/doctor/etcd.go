@@ -58,7 +58,8 @@ func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
 }
 
 func (insp *inspection) etcdPods(ctx context.Context) ([]corev1.Pod, error) {
-	list, err := insp.Kube.CoreV1().Pods(insp.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=" + etcdName})
+	options := metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=" + etcdName}
+	list, err := insp.Kube.CoreV1().Pods(insp.Service.Namespace).List(ctx, options)
 	if err != nil {
 		return nil, err
 	}

@@ -383,7 +383,9 @@ func TestCertificateInTheCluster(t *testing.T) {
 	provided.Name = "provided"
 	mounting := serverPod(0, "--tls-cert-file=/tls/tls.crt")
 	mounting.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "tls", MountPath: "/tls"}}
-	mounting.Spec.Volumes = []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "provided"}}}}
+	mounting.Spec.Volumes = []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{
+		Secret: &corev1.SecretVolumeSource{SecretName: "provided"},
+	}}}
 	for name, test := range map[string]struct {
 		objects []runtime.Object
 		want    string

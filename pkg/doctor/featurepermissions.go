@@ -122,7 +122,9 @@ func podSignerRequirement(podSigners []signers.PodSigner) requirement {
 		impact: "its pod signers issue no certificates", remedy: featureRemedy("the signer in signersConfig", "pod-signers"),
 	}
 	for _, s := range podSigners {
-		out.needs = append(out.needs, nativePermission("signers", "", s.SignerName, "sign", "attest"), bundlePermission(s.SignerName, s.Authority))
+		out.needs = append(out.needs,
+			nativePermission("signers", "", s.SignerName, "sign", "attest"),
+			bundlePermission(s.SignerName, s.Authority))
 	}
 	return out
 }

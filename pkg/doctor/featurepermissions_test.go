@@ -21,13 +21,14 @@ func TestFeaturePermissions(t *testing.T) {
 	pod.Spec.Volumes = []corev1.Volume{{Name: "signers", VolumeSource: corev1.VolumeSource{
 		ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "config"}},
 	}}}
-	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: "config"}, Data: map[string]string{"signers.yaml": `
+	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: "config"}}
+	config.Data = map[string]string{"signers.yaml": `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 authorities: [{name: web}, {name: pods}, {name: corp, certificateFile: /ca.crt, keyFile: /ca.key}]
 signers: [{signerName: example.com/web, authority: web, nativeRequests: true, approval: [{name: all}]}]
 podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: example.com}]
-`}}
+`}
 	// These pods are newer, but do not show the server's configuration.
 	helper := serverPod(0)
 	helper.Name = "helper"

@@ -94,8 +94,9 @@ func TestUnschedulableReplica(t *testing.T) {
 	pending.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "no free ports"}}
 	cluster := newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, nil,
 		service(corev1.ServiceSpec{Selector: pending.Labels}), serverPod(time.Hour), pending)
-	const want = `warning 1 of 2 pods are ready; pinnace-1 cannot be scheduled: "no free ports" → provide a node for it; with hostNetwork, ` +
-		"each replica needs its own node, on which its ports are free: kubectl --namespace pinnace-system describe pod pinnace-1"
+	const want = `warning 1 of 2 pods are ready; pinnace-1 cannot be scheduled: "no free ports" → provide a node for it; ` +
+		"with hostNetwork, each replica needs its own node, on which its ports are free: " +
+		"kubectl --namespace pinnace-system describe pod pinnace-1"
 	if got := findingsOf(cluster.report(t), "readiness"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

@@ -52,7 +52,9 @@ func policies(ctx context.Context, insp *inspection) ([]Finding, error) {
 }
 
 // checkPolicy checks a policy that matches the requests. reads is true if a binding makes the server read parameters.
-func (insp *inspection) checkPolicy(ctx context.Context, p admissionPolicy, requests []admittedRequest) (out []Finding, reads bool, _ error) {
+func (insp *inspection) checkPolicy(
+	ctx context.Context, p admissionPolicy, requests []admittedRequest,
+) (out []Finding, reads bool, _ error) {
 	paramKind := fmt.Sprintf("paramKind %q of %q", p.Spec.ParamKind.Kind, p.Spec.ParamKind.APIVersion)
 	params, err := insp.resolveKind(ctx, *p.Spec.ParamKind)
 	switch {
@@ -111,7 +113,9 @@ func (p admissionPolicy) failure(requests []admittedRequest, reason string) Find
 }
 
 // checkScope reports a paramRef whose namespace does not suit the parameters' scope. It returns the requests for which it does.
-func (p admissionPolicy) checkScope(b policyBinding, params metav1.APIResource, requests []admittedRequest) ([]admittedRequest, []Finding) {
+func (p admissionPolicy) checkScope(
+	b policyBinding, params metav1.APIResource, requests []admittedRequest,
+) ([]admittedRequest, []Finding) {
 	if !params.Namespaced && b.Spec.ParamRef.Namespace != "" {
 		finding := p.failure(requests, fmt.Sprintf("its binding %q names a namespace for a cluster-scoped paramKind", b.Name))
 		finding.Remedy = "remove the binding's paramRef.namespace"

@@ -28,9 +28,10 @@ const (
 
 	configMapKind = `paramKind: {apiVersion: v1, kind: ConfigMap}`
 	limitsRef     = `paramRef: {namespace: policies, name: limits}`
-	onDaemonSets  = `matchConstraints: {resourceRules: [{apiGroups: [apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], operations: [CREATE]}]}`
-	anyRule       = `{apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"]}`
-	onEverything  = `matchConstraints: {resourceRules: [` + anyRule + `]}`
+	onDaemonSets  = `matchConstraints: {resourceRules: [
+		{apiGroups: [apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], operations: [CREATE]}]}`
+	anyRule      = `{apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"]}`
+	onEverything = `matchConstraints: {resourceRules: [` + anyRule + `]}`
 )
 
 func fromYAML(t *testing.T, text string) (out map[string]any) {
@@ -75,7 +76,8 @@ func findingsOf(report, check string) string {
 func TestPolicyMatching(t *testing.T) {
 	t.Parallel()
 	rule := func(group, version, resource, operation, more string) string {
-		return fmt.Sprintf(`[{apiGroups: [%q], apiVersions: [%q], resources: [%q], operations: [%q], %s}]`, group, version, resource, operation, more)
+		return fmt.Sprintf(`[{apiGroups: [%q], apiVersions: [%q], resources: [%q], operations: [%q], %s}]`,
+			group, version, resource, operation, more)
 	}
 	const (
 		all        = "resourceRules: [" + anyRule + "]"
@@ -98,7 +100,10 @@ func TestPolicyMatching(t *testing.T) {
 		"all excluded":        {policy: all, binding: "excludeResourceRules: [" + anyRule + "]"},
 		"a narrower binding":  {policy: all, binding: "resourceRules: " + rule("*", "*", "daemonsets", "*", ""), want: daemonSets},
 		"a binding for Pods":  {policy: all, binding: "resourceRules: " + rule("", "v1", "pods", "*", "")},
-		"disjoint operations": {policy: "resourceRules: " + rule("*", "*", "*", "CREATE", ""), binding: "resourceRules: " + rule("*", "*", "*", "UPDATE", "")},
+		"disjoint operations": {
+			policy:  "resourceRules: " + rule("*", "*", "*", "CREATE", ""),
+			binding: "resourceRules: " + rule("*", "*", "*", "UPDATE", ""),
+		},
 		"one excluded name": {
 			policy:  "resourceRules: " + rule("*", "*", "daemonsets", "*", ""),
 			binding: "excludeResourceRules: " + rule("*", "*", "*", "*", "resourceNames: [a]"), want: daemonSets,
@@ -114,7 +119,8 @@ func TestPolicyMatching(t *testing.T) {
 		if test.kind == "" {
 			test.kind = "validating"
 		}
-		cluster := policyCluster(t, test.kind, configMapKind+", matchConstraints: {"+test.policy+"}", limitsRef+", matchResources: {"+test.binding+"}")
+		cluster := policyCluster(t, test.kind,
+			configMapKind+", matchConstraints: {"+test.policy+"}", limitsRef+", matchResources: {"+test.binding+"}")
 		got := regexp.MustCompile(`^problem \w+ "p" matches (.*?), but .*`).ReplaceAllString(findingsOf(cluster.report(t), "policies"), "$1")
 		if got != test.want {
 			t.Errorf("%s: got %q, want a problem with %q", name, got, test.want)
@@ -143,11 +149,17 @@ func TestPolicyFindings(t *testing.T) {
 		// want is the finding. "…" stands for any text.
 		want string
 	}{
-		"Fail":           {policy: configMapKind, bindings: []string{limitsRef, limitsRef}, want: "problem " + denied + limits + refused + grant},
-		"no binding":     {policy: configMapKind},
-		"no paramRef":    {policy: configMapKind, bindings: []string{""}},
-		"no paramKind":   {policy: "failurePolicy: Fail", bindings: []string{limitsRef}},
-		"has permission": {policy: capKind, bindings: []string{"paramRef: {name: a}"}, want: `ok Pinnace may read the parameters of ValidatingAdmissionPolicy "p"`},
+		"Fail": {
+			policy: configMapKind, bindings: []string{limitsRef, limitsRef},
+			want: "problem " + denied + limits + refused + grant,
+		},
+		"no binding":   {policy: configMapKind},
+		"no paramRef":  {policy: configMapKind, bindings: []string{""}},
+		"no paramKind": {policy: "failurePolicy: Fail", bindings: []string{limitsRef}},
+		"has permission": {
+			policy: capKind, bindings: []string{"paramRef: {name: a}"},
+			want: `ok Pinnace may read the parameters of ValidatingAdmissionPolicy "p"`,
+		},
 		"Ignore": {
 			policy: configMapKind + ", failurePolicy: Ignore", bindings: []string{limitsRef},
 			want: "warning " + denied + limits + ": the policy is silently not enforced for these resources" + grant,
@@ -161,7 +173,8 @@ func TestPolicyFindings(t *testing.T) {
 		},
 		"cluster-scoped parameters": {
 			policy: capKind, bindings: []string{"paramRef: {name: a}", "paramRef: {selector: {}}"}, forbidden: "caps",
-			want: "problem " + denied + `get, list, watch its parameters, caps.example.com "a" cluster-wide and caps.example.com cluster-wide` + refused +
+			want: "problem " + denied +
+				`get, list, watch its parameters, caps.example.com "a" cluster-wide and caps.example.com cluster-wide` + refused +
 				` → add {apiGroup: "example.com", resource: "caps", name: "a"}, {apiGroup: "example.com", resource: "caps"} to …` +
 				": kubectl create clusterrole pinnace:p:caps.example.com:a … && kubectl create clusterrolebinding pinnace:p:caps.example.com …",
 		},
@@ -170,7 +183,8 @@ func TestPolicyFindings(t *testing.T) {
 			bindings: []string{
 				"paramRef: {name: limits}, matchResources: {namespaceSelector: {matchExpressions: [{key: team, operator: NotIn, values: [db]}]}}",
 			},
-			want: "problem " + denied + `…configmaps "limits" cluster-wide` + refused + ` → add {resource: "configmaps", name: "limits"} to …`,
+			want: "problem " + denied + `…configmaps "limits" cluster-wide` + refused +
+				` → add {resource: "configmaps", name: "limits"} to …`,
 		},
 		"selected namespaces": {
 			policy: configMapKind, bindings: []string{"paramRef: {name: limits}, matchResources: {namespaceSelector: {matchLabels: {team: web}}}"},
@@ -178,7 +192,8 @@ func TestPolicyFindings(t *testing.T) {
 		},
 		"a name that a shell or terminal would interpret": {
 			policy: configMapKind, bindings: []string{`paramRef: {namespace: policies, name: "$(id)\e[2J"}`},
-			want: "problem " + denied + `…configmaps "$(id)\x1b[2J" in…name: "$(id)\x1b[2J"} to the chart's policyParameters, or grant the permission with RBAC`,
+			want: "problem " + denied + `…configmaps "$(id)\x1b[2J" in…name: "$(id)\x1b[2J"} ` +
+				`to the chart's policyParameters, or grant the permission with RBAC`,
 		},
 		"an unknown kind": {
 			policy: "paramKind: {apiVersion: v1, kind: Cap}", bindings: []string{""},
@@ -211,7 +226,8 @@ func TestPolicyFindings(t *testing.T) {
 func TestPolicyWithoutNamespaceForClusterScopedRequests(t *testing.T) {
 	t.Parallel()
 	cluster := policyCluster(t, "validating", configMapKind+", "+onEverything, "paramRef: {name: limits}")
-	want := regexp.MustCompile(`^problem .* matches certificatesigningrequests\S+ and clustertrustbundles\S+ but .* has no paramRef.namespace.*\n` +
+	want := regexp.MustCompile(`^problem .* matches certificatesigningrequests\S+ and clustertrustbundles\S+ ` +
+		`but .* has no paramRef.namespace.*\n` +
 		`problem .* matches daemonsets\S+ and controllerrevisions\S+ but .* "limits" cluster-wide.*$`)
 	if got := findingsOf(cluster.report(t), "policies"); !want.MatchString(got) {
 		t.Errorf("got\n%s\nwant a match of\n%s", got, want)
@@ -232,8 +248,10 @@ func TestPolicyOfCustomServer(t *testing.T) {
 	const rules = `resourceRules: [{apiGroups: [fleet.example], apiVersions: [v2], resources: ["ships/*"], operations: [CONNECT]}]`
 	for matchPolicy, want := range map[string]string{
 		"Exact": "",
-		"Equivalent": `problem ValidatingAdmissionPolicy "p" matches ships.fleet.example, but service account pinnace-system:custom may not get, list, ` +
-			`watch its parameters, configmaps "limits" in namespace "policies": the requests that it matches are refused → grant the permission with RBAC`,
+		"Equivalent": `problem ValidatingAdmissionPolicy "p" matches ships.fleet.example, ` +
+			`but service account pinnace-system:custom may not get, list, ` +
+			`watch its parameters, configmaps "limits" in namespace "policies": ` +
+			`the requests that it matches are refused → grant the permission with RBAC`,
 	} {
 		cluster := policyCluster(t, "validating", configMapKind+", matchConstraints: {matchPolicy: "+matchPolicy+", "+rules+"}", limitsRef)
 		cluster.paths[apiServicesPath] = map[string]any{"items": []any{availableAPIService("fleet.example")}}
@@ -256,11 +274,13 @@ func (tc *testCluster) testPolicies(t *testing.T) {
 		object := fromYAML(t, text)
 		tc.post(t, admissionPath+path, object)
 		t.Cleanup(func() {
-			request := tc.client.Discovery().RESTClient().Delete().AbsPath(admissionPath, path, object["metadata"].(map[string]any)["name"].(string))
+			name := object["metadata"].(map[string]any)["name"].(string)
+			request := tc.client.Discovery().RESTClient().Delete().AbsPath(admissionPath, path, name)
 			require.NoError(t, request.Do(context.WithoutCancel(t.Context())).Error())
 		})
 	}
-	create("validatingadmissionpolicies", `{metadata: {name: limits}, spec: {`+configMapKind+`, `+onDaemonSets+`, validations: [{expression: "true"}]}}`)
+	create("validatingadmissionpolicies", `{metadata: {name: limits}, spec: {`+configMapKind+`, `+onDaemonSets+`,
+		validations: [{expression: "true"}]}}`)
 	create("validatingadmissionpolicybindings", `{metadata: {name: limits}, spec: {policyName: limits, validationActions: [Audit],
 		paramRef: {namespace: default, name: limits, parameterNotFoundAction: Allow}}}`)
 	create("mutatingadmissionpolicies", `{metadata: {name: priority}, spec: {`+onDaemonSets+`, reinvocationPolicy: Never,
@@ -268,8 +288,11 @@ func (tc *testCluster) testPolicies(t *testing.T) {
 		mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: "Object{}"}}]}}`)
 	create("mutatingadmissionpolicybindings", `{metadata: {name: priority}, spec: {policyName: priority,
 		paramRef: {selector: {}, parameterNotFoundAction: Allow}}}`)
-	report := tc.expect(t, target{}, `\nproblem  policies      ValidatingAdmissionPolicy "limits" .* configmaps "limits" in namespace "default": .*\n`+
-		`problem  policies      MutatingAdmissionPolicy "priority" .* list, watch its parameters, priorityclasses.scheduling.k8s.io cluster-wide: `)
+	report := tc.expect(t, target{}, `\nproblem  policies      ValidatingAdmissionPolicy "limits" `+
+		`.* configmaps "limits" in namespace "default": .*\n`+
+		`problem  policies      MutatingAdmissionPolicy "priority" `+
+		`.* list, watch its parameters, priorityclasses.scheduling.k8s.io cluster-wide: `)
 	tc.applyRemedies(t, report)
-	tc.expect(t, target{}, `\nok       permissions .*\nok       policies      Pinnace may read the parameters of \w+ "limits" and \w+ "priority"\n`)
+	tc.expect(t, target{}, `\nok       permissions .*\n`+
+		`ok       policies      Pinnace may read the parameters of \w+ "limits" and \w+ "priority"\n`)
 }

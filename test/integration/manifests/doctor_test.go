@@ -35,7 +35,8 @@ func TestChartGrantsWhatDoctorChecks(t *testing.T) {
 	const (
 		signers = `--set-json=signersConfig.signers=`
 		cas     = `--set-json=signersConfig.authorities=[{"name": "a"}, {"name": "b", "certificateFile": "/ca.crt", "keyFile": "/ca.key"}]`
-		native  = `[{"signerName": "example.com/a", "authority": "a", "nativeRequests": true}, {"signerName": "example.com/b", "authority": "b"}]`
+		native  = `[{"signerName": "example.com/a", "authority": "a", "nativeRequests": true},
+			{"signerName": "example.com/b", "authority": "b"}]`
 		approve = `[{"signerName": "example.com/*", "authority": "a", "nativeRequests": true, "approval": [{"name": "all"}]},
 			{"signerName": "example.org/b", "authority": "b", "nativeRequests": true},
 			{"signerName": "example.org/c", "authority": "b", "approval": [{"name": "all"}]}]`
@@ -55,7 +56,8 @@ func TestChartGrantsWhatDoctorChecks(t *testing.T) {
 		"provided certificate":         {"--set=servingCertificateSecret=tls"},
 		"takeover with a certificate":  {"--set=servingCertificateSecret=tls,mode=takeover"},
 		"certificate in extraArgs":     {"--set=extraArgs={--tls-cert-file,/tls.crt}"},
-		"listeners and backups":        {"--set=hostNetwork=true,crl.enabled=true,acme.enabled=true,backup.schedule=@daily,backup.volume.nfs.server=a"},
+		"listeners":                    {"--set=hostNetwork=true,crl.enabled=true,acme.enabled=true"},
+		"backups":                      {"--set=backup.schedule=@daily,backup.volume.nfs.server=a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			compareWithDoctor(t, renderChart(t, append(args, "--set=etcd.generateCertificates=false")...))

@@ -36,7 +36,8 @@ func TestChartLeavesCertificateToCertManager(t *testing.T) {
 	}
 	// A mount with a subPath would not see a renewal.
 	volume := c.pod.Spec.Volumes[0]
-	if diff := cmp.Diff(corev1.VolumeMount{Name: volume.Name, MountPath: "/etc/pinnace/serving", ReadOnly: true}, c.VolumeMounts[0]); diff != "" {
+	wantMount := corev1.VolumeMount{Name: volume.Name, MountPath: "/etc/pinnace/serving", ReadOnly: true}
+	if diff := cmp.Diff(wantMount, c.VolumeMounts[0]); diff != "" {
 		t.Errorf("mount (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(&corev1.SecretVolumeSource{SecretName: "pinnace-tls"}, volume.Secret); diff != "" {
