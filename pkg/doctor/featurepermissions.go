@@ -11,8 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
-	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -60,7 +58,7 @@ func (insp *inspection) projectionRequirements(pod serverPod) []requirement {
 	}
 	return []requirement{
 		{
-			needs:  []permission{insp.keyPermission(projection.Name)},
+			needs:  []permission{insp.keyPermission("pinnace-projection")},
 			impact: "it cannot store the key that authorizes DaemonSets, and does not start", remedy: remedy,
 		},
 		{needs: insp.leasePermissions("daemonsets"), impact: "it cannot elect a leader, so renamed DaemonSets run no pods", remedy: remedy},
@@ -92,7 +90,7 @@ func (insp *inspection) signerRequirements(ctx context.Context, pod serverPod) [
 	generated := requirement{impact: "it cannot store its CAs, and does not start", remedy: remedy}
 	provided := requirement{impact: "it cannot keep a copy of an intermediate CA for a rotation", status: Warning, remedy: remedy}
 	for _, authority := range config.Authorities {
-		secret := insp.keyPermission(casecrets.Name(insp.Service.Name, authority.Name))
+		secret := insp.keyPermission(insp.Service.Name + "-ca-" + authority.Name)
 		if authority.CertificateFile != "" && authority.ExternalKey == nil {
 			provided.needs = append(provided.needs, secret)
 		} else {
