@@ -59,7 +59,7 @@ func TestDoctor(t *testing.T) {
 		"help": {args: []string{"--help"}, stdout: `(?s)^Diagnose an aggregated .*\n    list    apiservices.*--kubeconfig string .*--service string .*\(default "pinnace-system/pinnace"\)`},
 		"nothing found": {
 			args:   []string{"--kubeconfig=" + quiet},
-			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){16}\nno problems, 16 checks skipped\n$`,
+			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){17}\nno problems, 17 checks skipped\n$`,
 		},
 		"a problem": {
 			args: []string{"--kubeconfig=" + faulty}, code: 1,
