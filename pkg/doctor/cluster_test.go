@@ -177,6 +177,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			`ok       storage       Pinnace reads from its etcd within .* m?s`,
 			`ok       clock         the clocks of Pinnace and kube-apiserver agree`,
 			`ok       namespaces    no other APIService blocks namespace deletion`,
+			`ok       leftovers     no object has outlived its namespace`,
 			`ok       kinds         no native API group is taken over`,
 		)...)
 	}
@@ -204,7 +205,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 		require.NoError(t, err)
 		tc.grant(t, "visitor",
 			rbacv1.PolicyRule{APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, Verbs: []string{"list"}},
-			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"list"}},
+			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods", "namespaces"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev", "pki.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"services", "secrets"}, ResourceNames: []string{"pinnace", "pinnace-serving"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
