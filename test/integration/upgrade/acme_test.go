@@ -59,14 +59,14 @@ type acmeServer struct {
 	http *http.Client
 }
 
-func startACME(t *testing.T, r *recorder) acmeServer {
+func startACME(t *testing.T, r *recorder, args ...string) acmeServer {
 	t.Helper()
 	port, err := kube.HoldPort()
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, port.Close()) })
 	address := fmt.Sprint("127.0.0.1:", port.Number)
-	env := startStandalone(t, r.dir, r.program, "--key-program-dir="+filepath.Join(r.dir, "device"),
-		"--acme-url="+acmeURL, "--acme-address="+address, "--acme-serving-signer=example.com/web")
+	env := startStandalone(t, r.dir, r.program, append(args,
+		"--acme-url="+acmeURL, "--acme-address="+address, "--acme-serving-signer=example.com/web")...)
 	r.kubeconfig = env.KubeconfigPath
 	roots, err := cert.NewPoolFromBytes(readFile(t, r.dir, "root.crt"))
 	require.NoError(t, err)
@@ -78,6 +78,8 @@ func startACME(t *testing.T, r *recorder) acmeServer {
 		},
 	}}}
 }
+
+func (r *recorder) deviceFlag() string { return "--key-program-dir=" + filepath.Join(r.dir, "device") }
 
 // register creates an account with the credential NAME.json.
 func (s acmeServer) register(t *testing.T, name string) error {
@@ -137,7 +139,7 @@ func recordACME(t *testing.T) {
 	r.writeFile(t, "signers.yaml", []byte(intermediateSigners))
 	r.writeLongLivedCA(t, serverPKI)
 	require.NoError(t, os.Rename(offlineroot.NewDevice(t, "hsm").Dir, filepath.Join(r.dir, "device")))
-	s := startACME(t, r)
+	s := startACME(t, r, r.deviceFlag())
 	for _, ca := range []string{"web", "hsm"} {
 		r.writeFile(t, ca+"-ca.crt", root.Sign(r.run(t, "ca", "csr", ca, "--subject=CN="+ca), days-1, offlineroot.CA))
 		r.run(t, "ca", "import", ca, ca+"-ca.crt", "root.crt", "--publish-for=0s")
@@ -145,7 +147,7 @@ func recordACME(t *testing.T) {
 	}
 	// After a restart, the listener has a certificate from the intermediate.
 	require.NoError(t, s.env.Stop(t.Context()))
-	s = startACME(t, r)
+	s = startACME(t, r, r.deviceFlag())
 
 	for name, ca := range map[string]string{"web": "web", "hsm": "hsm", "withdrawn": "web", "unused": "web"} {
 		r.writeFile(t, name+".json", r.run(t, "acme", "create", orderedName, "--signer=example.com/"+ca, "--output=json"))
@@ -166,7 +168,7 @@ func TestReleasedACME(t *testing.T) {
 	eachRelease(t, releasesWithACME, func(t *testing.T, release string) {
 		r := &recorder{dir: unpack(t, acmeFixture(release)), program: program}
 		r.extendExpiration(t, "acmecredentials")
-		s := startACME(t, r)
+		s := startACME(t, r, r.deviceFlag())
 		t.Run("an account orders from an imported intermediate", func(t *testing.T) { s.wantCertificate(t, "web", "web") })
 		t.Run("a key in a device signs", func(t *testing.T) { s.wantCertificate(t, "hsm", "hsm") })
 		t.Run("an unused credential registers", func(t *testing.T) {
@@ -206,7 +208,7 @@ func TestReleasedHold(t *testing.T) {
 				} else {
 					r.run(t, "restore", "backup.tar.gz", "--data-dir=data")
 				}
-				s := startACME(t, r)
+				s := startACME(t, r, r.deviceFlag())
 				_, err := s.obtain(t, "web")
 				wantError(t, err, "hold")
 				r.run(t, "certificate", "resume-renewals")

@@ -123,26 +123,39 @@ func upgrade(t *testing.T, release, program string) upgraded {
 	r := &recorder{dir: unpack(t, enrollmentFixture(release)), program: program}
 	r.extendExpiration(t, "enrollmenttokens")
 	env := startStandalone(t, r.dir, "")
-	// The server listens on another port than when it was recorded.
+	r.setServerURL(t, env.Config.Host)
+	return upgraded{r, env}
+}
+
+// setServerURL updates the files of the clients, because the server listens on another port after each startup.
+func (r *recorder) setServerURL(t *testing.T, url string) {
+	t.Helper()
 	recorded := readFile(t, r.dir, "server-url")
 	for _, pattern := range []string{"*.sh", ".*.state", "*.kubeconfig"} {
 		paths, err := filepath.Glob(filepath.Join(r.dir, pattern))
 		require.NoError(t, err)
 		for _, path := range paths {
-			r.writeFile(t, filepath.Base(path), bytes.ReplaceAll(readFile(t, path), recorded, []byte(env.Config.Host)))
+			r.writeFile(t, filepath.Base(path), bytes.ReplaceAll(readFile(t, path), recorded, []byte(url)))
 		}
 	}
-	return upgraded{r, env}
+	r.writeFile(t, "server-url", []byte(url))
+}
+
+// openDatabase starts the embedded etcd of a server that is not running.
+func (r *recorder) openDatabase(t *testing.T) (_ clientv3.KV, stop func()) {
+	t.Helper()
+	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: filepath.Join(r.dir, "data", "etcd")})
+	require.NoError(t, err)
+	return database.KV(), func() { require.NoError(t, database.Close(t.Context())) }
 }
 
 // extendExpiration makes the stored objects of a resource expire in a day, and changes nothing else in them. The API allows
 // no long-lived ones.
 func (r *recorder) extendExpiration(t *testing.T, resource string) {
 	t.Helper()
-	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: filepath.Join(r.dir, "data", "etcd")})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, database.Close(t.Context())) }()
-	stored, err := database.KV().Get(t.Context(), "/registry/pki.pinnace.dev/"+resource+"/", clientv3.WithPrefix())
+	database, stop := r.openDatabase(t)
+	defer stop()
+	stored, err := database.Get(t.Context(), "/registry/pki.pinnace.dev/"+resource+"/", clientv3.WithPrefix())
 	require.NoError(t, err)
 	if len(stored.Kvs) == 0 {
 		t.Fatalf("the fixture has no %s", resource)
@@ -153,7 +166,7 @@ func (r *recorder) extendExpiration(t *testing.T, resource string) {
 		if extended == string(kv.Value) {
 			t.Fatalf("found no expiration time in %s", kv.Value)
 		}
-		_, err := database.KV().Put(t.Context(), string(kv.Key), extended)
+		_, err := database.Put(t.Context(), string(kv.Key), extended)
 		require.NoError(t, err)
 	}
 }
