@@ -5,4 +5,5 @@
 //
 // "make update-compat" runs the latest released binary on the YAML files in testdata, and records the results in
 // testdata/<commit>. The fixtures of earlier releases stay. Their private keys are used only by these tests.
+// testdata/released-chart.tgz is the Helm chart of the latest release.
 package upgrade

@@ -33,6 +33,8 @@ const (
 	releasesWithEnrollment
 	// releasesWithACME also have ACME objects, imported intermediates, keys in a device and holds.
 	releasesWithACME
+	// releasesWithGrantStates also have approvals of grants, ended holds, clock records and test clusters.
+	releasesWithGrantStates
 )
 
 func (s since) commits(t *testing.T) []string {

@@ -45,6 +45,10 @@ func TestFixtures(t *testing.T) {
 		recordEnrollment(t)
 		recordCustomResources(t)
 		recordACME(t)
+		recordGrants(t)
+		recordReplacedCA(t)
+		recordClock(t)
+		recordTestCluster(t)
 	}
 	entries, err := os.ReadDir("testdata")
 	require.NoError(t, err)
