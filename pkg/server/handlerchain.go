@@ -12,6 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
+	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 )
 
@@ -25,6 +26,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, streams)
 	handler = watchhandler.WithRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
+	if c.proxied {
+		handler = readiness.WithDiscoveryOnlyWhenReady(handler, config.Serializer)
+	}
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	limitMemory := func(next http.Handler) http.Handler { return c.capacity.Filter(next, config.Serializer) }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package readiness adds the checks of a custom server to /readyz.
+// Package readiness adds the checks of a custom server to /readyz, and withholds discovery from a host while /readyz fails.
 package readiness
 
 import (
