@@ -187,17 +187,22 @@ func TestEndedWatchIsNotTrusted(t *testing.T) {
 		})
 		f.want(t, byName, limits("5"))
 		f.listError.Store(apierrors.NewServiceUnavailable("down"))
+		f.want(t, byName, limits("5"))
+		time.Sleep(retryDelay + time.Millisecond)
 		if got, err := f.collect(t, byName); !apierrors.IsServiceUnavailable(err) {
 			t.Errorf("got %v, %v; want the error of a new list", got, err)
 		}
 	})
 }
 
-func TestDeletedKindHasNoParameters(t *testing.T) {
+func TestUnservedKindIsNotAMissingParameter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
 		f.listError.Store(apierrors.NewNotFound(configMaps.GroupResource(), ""))
-		f.want(t, byName)
+		allow := &admissionregistrationv1.ParamRef{Name: "limits", ParameterNotFoundAction: new(admissionregistrationv1.AllowAction)}
+		if got, err := f.collect(t, allow); err == nil || !strings.Contains(err.Error(), "does not serve configmaps in version v1") {
+			t.Errorf("got %v, %v; want an error that names the resource", got, err)
+		}
 	})
 }
 

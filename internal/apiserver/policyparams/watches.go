@@ -27,7 +27,7 @@ import (
 const (
 	// listTimeout counts from the start of a watch, so an unresponsive API delays only the first requests that need it.
 	listTimeout = 10 * time.Second
-	// retryDelay is how long a failed list is not repeated. It limits the load on the host.
+	// retryDelay is how long a failed list or watch is not repeated. It limits the load on the host.
 	retryDelay = 2 * time.Second
 	// idleTimeout ends a watch that no request has used, for example because its policy was deleted.
 	idleTimeout = 10 * time.Minute
@@ -94,8 +94,12 @@ func (o *watchedObjects) awaitList() error {
 // read returns the referenced objects, which callers must not modify.
 func (w *watches) read(r reference) ([]runtime.Object, error) {
 	objects := w.use(r)
-	// A kind whose CRD was deleted has no objects, as in kube-apiserver's cache.
-	if err := objects.awaitList(); err != nil && !apierrors.IsNotFound(err) {
+	err := objects.awaitList()
+	if apierrors.IsNotFound(err) {
+		// The objects may still exist in another version. A binding could allow a request for which the error is NotFound.
+		return nil, fmt.Errorf("the cluster does not serve %s in version %s", r.resource.GroupResource(), r.resource.Version)
+	}
+	if err != nil {
 		return nil, err
 	}
 	var found []runtime.Object
@@ -136,7 +140,8 @@ func (w *watches) use(r reference) *watchedObjects {
 	return objects
 }
 
-// run lists and watches until that fails. The next request then starts again, so a store is never used without its watch.
+// run lists and watches until that fails, and the next request then starts again. Like an informer, it keeps the objects while the
+// host refuses connections.
 func (w *watches) run(ctx context.Context, r reference, objects *watchedObjects) {
 	client := w.client.Resource(r.resource).Namespace(r.namespace)
 	narrow := func(options metav1.ListOptions) metav1.ListOptions {
@@ -159,12 +164,11 @@ func (w *watches) run(ctx context.Context, r reference, objects *watchedObjects)
 	err := reflector.ListAndWatchWithContext(ctx)
 	if err == nil {
 		// The reflector also returns nil if it is stopped before the list, which must not look like an empty one.
-		err = context.Canceled
+		objects.finishList(context.Canceled)
+		return
 	}
 	objects.finishList(err)
-	if objects.err != nil {
-		sleep.For(ctx, retryDelay)
-	}
+	sleep.For(ctx, retryDelay)
 }
 
 // withGoType converts an object of a built-in kind to the form that its informer would give to CEL.
