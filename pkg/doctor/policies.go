@@ -88,7 +88,7 @@ func (insp *inspection) checkPolicy(
 			return append(out, Finding{Status: Skipped, Message: message}), true, nil
 		}
 		reads = true
-		denied, err := insp.reviewParameters(ctx, p, b, params)
+		denied, err := insp.reviewParameters(ctx, p, b, params, usable)
 		if err != nil {
 			return out, true, err
 		}

@@ -223,6 +223,14 @@ func TestPolicyFindings(t *testing.T) {
 	}
 }
 
+func TestPolicyOnDeletionsNeedsClusterWidePermission(t *testing.T) {
+	cluster := policyCluster(t, "validating", strings.Replace(onDaemonSets, "CREATE", "DELETE", 1)+", "+configMapKind,
+		"paramRef: {name: limits}, matchResources: {namespaceSelector: {matchLabels: {team: web}}}")
+	if got, want := findingsOf(cluster.report(t), "policies"), `configmaps "limits" cluster-wide`; !strings.Contains(got, want) {
+		t.Errorf("got %s, want %q", got, want)
+	}
+}
+
 func TestPolicyWithoutNamespaceForClusterScopedRequests(t *testing.T) {
 	t.Parallel()
 	cluster := policyCluster(t, "validating", configMapKind+", "+onEverything, "paramRef: {name: limits}")

@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
 )
 
 // maxParameterNamespaces is the most namespaces for which a remedy suggests separate Roles.
@@ -21,7 +22,7 @@ const maxParameterNamespaces = 5
 
 // reviewParameters returns the permissions that the server lacks for the parameters that a binding selects.
 func (insp *inspection) reviewParameters(
-	ctx context.Context, p admissionPolicy, b policyBinding, params metav1.APIResource,
+	ctx context.Context, p admissionPolicy, b policyBinding, params metav1.APIResource, requests []admittedRequest,
 ) (missingPermissions, error) {
 	ref := b.Spec.ParamRef
 	need := permission{group: params.Group, resource: params.Name, namespace: ref.Namespace, name: ref.Name, verbs: []string{"list", "watch"}}
@@ -31,6 +32,10 @@ func (insp *inspection) reviewParameters(
 	missing, err := insp.reviewAccess(ctx, []permission{need})
 	if err != nil || len(missing) == 0 || !params.Namespaced || ref.Namespace != "" {
 		return missing, err
+	}
+	// The deletion of a namespace can remove its RoleBinding first, and would then never finish.
+	if slices.ContainsFunc(requests, admittedRequest.isPartOfDeletion) {
+		return missing, nil
 	}
 	// The parameters are in the namespace of each request, so Roles suffice if the policy applies to only some namespaces.
 	namespaces, limited := insp.selectedNamespaces(ctx, p.Spec.MatchConstraints.NamespaceSelector, b.Spec.MatchResources.NamespaceSelector)
@@ -47,6 +52,11 @@ func (insp *inspection) reviewParameters(
 		return missing, nil
 	}
 	return perNamespace, err
+}
+
+// isPartOfDeletion reports whether deleting an object can need this request. Finalizers are removed by updates.
+func (r admittedRequest) isPartOfDeletion() bool {
+	return r.operation == admission.Delete || r.operation == admission.Update
 }
 
 // selectedNamespaces returns the namespaces that match all selectors. limited is false if those also select a new namespace without
