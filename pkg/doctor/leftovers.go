@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"net/url"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,57 +25,49 @@ func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if len(resources) == 0 {
 		return nil, nil
 	}
+	namespaces := map[string]*corev1.Namespace{}
+	var found []string
+	visit := func(resource schema.GroupResource, object *metav1.PartialObjectMetadata) error {
+		namespace, known := namespaces[object.Namespace]
+		if !known {
+			var err error
+			if namespace, err = leftovers.GetNamespace(ctx, insp.Kube.CoreV1().Namespaces(), object.Namespace); err != nil {
+				return err
+			}
+			namespaces[object.Namespace] = namespace
+		}
+		if leftovers.Is(object, namespace) {
+			found = append(found, fmt.Sprintf("%s %q", resource, object.Namespace+"/"+object.Name))
+		}
+		return nil
+	}
+	// One list saves a request for each namespace that existed before the objects are listed.
 	list, err := insp.Kube.CoreV1().Namespaces().List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return nil, err
 	}
-	namespaces := map[string]*corev1.Namespace{}
 	for _, namespace := range list.Items {
 		namespaces[namespace.Name] = &namespace
 	}
-	var missing, recreated []string
 	for _, resource := range resources {
-		err := insp.eachObject(ctx, resource, func(object *metav1.PartialObjectMetadata) {
-			name := fmt.Sprintf("%s %q", resource.GroupResource(), object.Namespace+"/"+object.Name)
-			if namespace := namespaces[object.Namespace]; namespace == nil {
-				missing = append(missing, name)
-			} else if leftovers.Is(object, namespace) {
-				recreated = append(recreated, name)
-			}
-		})
-		if err != nil {
+		if err := insp.eachObject(ctx, resource, visit); err != nil {
 			return nil, err
 		}
 	}
-	return leftoverFindings(missing, recreated), nil
-}
-
-func leftoverFindings(missing, recreated []string) (out []Finding) {
-	if len(missing) > 0 {
-		out = append(out, Finding{
-			Status: Warning, Message: "these objects are in a namespace that does not exist: " + summarizeNames(missing),
-			Remedy: "create the namespace to keep them, or create it and delete it again to delete them",
-		})
+	if len(found) == 0 {
+		return []Finding{{Status: OK, Message: "no object has outlived its namespace"}}, nil
 	}
-	if len(recreated) > 0 {
-		out = append(out, Finding{
-			Status:  Warning,
-			Message: "these objects outlived an earlier namespace of the same name, or were restored into a new one: " + summarizeNames(recreated),
-			Remedy:  "delete those that you do not want; a change, such as an annotation or an adoption, marks an object as reviewed",
-		})
-	}
-	if len(out) == 0 {
-		out = append(out, Finding{Status: OK, Message: "no object has outlived its namespace"})
-	}
-	return out
+	return []Finding{{
+		Status: Warning, Message: "these objects outlived their namespace, or were restored into a new one: " + summarizeNames(found),
+		Remedy: "delete them; to keep one, create its namespace if that is missing, and then adopt or annotate the object",
+	}}, nil
 }
 
 // deletedWithNamespace returns the resources whose objects the namespace controller would have deleted, each in one version.
 func deletedWithNamespace(groups []group) (out []schema.GroupVersionResource) {
 	for _, g := range groups {
 		for _, r := range g.Resources {
-			deletable := slices.Contains(r.Verbs, "list") && slices.Contains(r.Verbs, "delete")
-			if r.Namespaced && deletable && g.servedAs.Version == g.HubVersion(r) {
+			if r.Namespaced && leftovers.Possible(r.Verbs) && g.servedAs.Version == g.HubVersion(r) {
 				out = append(out, g.servedAs.WithResource(r.Plural))
 			}
 		}
@@ -84,7 +75,9 @@ func deletedWithNamespace(groups []group) (out []schema.GroupVersionResource) {
 	return out
 }
 
-func (insp *inspection) eachObject(ctx context.Context, resource schema.GroupVersionResource, visit func(*metav1.PartialObjectMetadata)) error {
+func (insp *inspection) eachObject(
+	ctx context.Context, resource schema.GroupVersionResource, visit func(schema.GroupResource, *metav1.PartialObjectMetadata) error,
+) error {
 	path := fmt.Sprintf("/apis/%s/%s?limit=%d", resource.GroupVersion(), resource.Resource, leftoverPageSize)
 	for next := path; ; {
 		var page metav1.PartialObjectMetadataList
@@ -92,7 +85,9 @@ func (insp *inspection) eachObject(ctx context.Context, resource schema.GroupVer
 			return err
 		}
 		for _, object := range page.Items {
-			visit(&object)
+			if err := visit(resource.GroupResource(), &object); err != nil {
+				return err
+			}
 		}
 		if page.Continue == "" {
 			return nil

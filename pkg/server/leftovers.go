@@ -5,7 +5,6 @@ package server
 
 import (
 	"context"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
@@ -21,7 +20,7 @@ func (m aggregatedMode) reportLeftovers(host kubernetes.Interface) error {
 	var resources []schema.GroupVersionResource
 	for _, group := range m.Served {
 		for _, resource := range group.Resources {
-			if resource.Namespaced && resource.Stored() && slices.Contains(resource.Verbs, "list") {
+			if resource.Namespaced && resource.Stored() && leftovers.Possible(resource.Verbs) {
 				resources = append(resources, schema.GroupVersionResource{
 					Group: group.As.Group, Version: group.HubVersion(resource), Resource: resource.Plural,
 				})

@@ -48,8 +48,8 @@ other than cluster administrators need these permissions:
             namespaces, admission policies and their bindings, and Pinnace's
             resources
     get     Pinnace's Service, Secret and signer ConfigMap, the backup CronJob
-            and its PersistentVolumeClaim, pods/proxy, and the ConfigMap
-            kube-system/extension-apiserver-authentication
+            and its PersistentVolumeClaim, pods/proxy, namespaces, and the
+            ConfigMap kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 
 The exit status is 0 if there are no problems, 1 if there are, and 2 for an

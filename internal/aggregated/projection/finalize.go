@@ -19,7 +19,7 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 		return nil
 	}
 	done, err := c.deleteCopy(ctx, source)
-	if done || c.goesWithNamespace(ctx, source) {
+	if done || c.goesWithNamespace(ctx, source, err) {
 		return c.sources.release(ctx, source)
 	}
 	if err != nil {
@@ -62,9 +62,9 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 	return false, err
 }
 
-// goesWithNamespace reports whether the source's namespace is terminating or gone. The namespace controller then deletes the copy,
-// and Pinnace may have no RoleBinding with which to wait for that.
-func (c *controller) goesWithNamespace(ctx context.Context, source *appsv1.DaemonSet) bool {
+// goesWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or
+// gone. Pinnace may then have no RoleBinding with which to wait for the copy. copyErr is the result of deleting it.
+func (c *controller) goesWithNamespace(ctx context.Context, source *appsv1.DaemonSet, copyErr error) bool {
 	namespace, err := c.getNamespace(ctx, source.Namespace)
 	if err != nil {
 		return false
@@ -72,7 +72,6 @@ func (c *controller) goesWithNamespace(ctx context.Context, source *appsv1.Daemo
 	if namespace == nil || namespace.DeletionTimestamp != nil {
 		return true
 	}
-	// A source without a recorded ID can be older than its namespace and still have a copy there, if it was restored.
 	r, _ := c.key.verify(source)
-	return r.Namespace != "" && c.key.outlivedNamespace(source, r, namespace)
+	return apierrors.IsForbidden(copyErr) && c.key.outlivedNamespace(source, r, namespace)
 }

@@ -5,12 +5,9 @@ package projection
 
 import (
 	"context"
-	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
 )
@@ -18,14 +15,7 @@ import (
 // getNamespace reads a namespace from the host, because a cache could still have an earlier one of that name. It returns nil if
 // the namespace does not exist.
 func (p *Projector) getNamespace(ctx context.Context, name string) (*corev1.Namespace, error) {
-	namespace, err := p.host.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("reading namespace %s: %w", name, err)
-	}
-	return namespace, nil
+	return leftovers.GetNamespace(ctx, p.host.CoreV1().Namespaces(), name)
 }
 
 // namespaceID identifies a namespace among those that have had its name. A nil namespace gets an ID that no other has.
@@ -45,8 +35,8 @@ func (k signingKey) outlivedNamespace(source *appsv1.DaemonSet, r record, namesp
 	return r.Namespace != k.namespaceID(namespace)
 }
 
-func (p *Projector) namespaceRecreated(source *appsv1.DaemonSet) outcome {
-	return p.needsAdoption(source, reasonNamespaceRecreated,
-		"This DaemonSet is from an earlier namespace of this name: it outlived that namespace, or was restored from a backup. "+
+func (p *Projector) leftover(source *appsv1.DaemonSet) outcome {
+	return p.needsAdoption(source, reasonOutlivedNamespace,
+		"The namespace in which this DaemonSet was written has been deleted, or the DaemonSet was restored into another one. "+
 			"Delete it, or review it and run")
 }

@@ -79,7 +79,7 @@ func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) er
 	removeFinalizer(desired)
 	delete(desired.Annotations, recordAnnotation)
 	err := c.update(ctx, source, desired)
-	// Admission also responds with NotFound if the namespace does not exist. The source then still has its finalizer.
+	// A policy or webhook that needs a missing namespace also causes NotFound. The source then still has its finalizer.
 	if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsNotFound(err) {
 		if details := status.Status().Details; details == nil || details.Kind != "namespaces" {
 			return nil

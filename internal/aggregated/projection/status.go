@@ -18,7 +18,7 @@ const conditionProjected appsv1.DaemonSetConditionType = "Projected"
 const (
 	reasonSynced              = "Synced"
 	reasonNamespaceNotEnabled = "NamespaceNotEnabled"
-	reasonNamespaceRecreated  = "NamespaceRecreated"
+	reasonOutlivedNamespace   = "OutlivedNamespace"
 	reasonNotAuthorized       = "NotAuthorized"
 	reasonNameConflict        = "NameConflict"
 	reasonSourceOutdated      = "SourceOutdated"

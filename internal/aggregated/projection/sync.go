@@ -35,19 +35,19 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
 	}
 	native, nativeErr := c.getNative(ctx, name.Namespace, name.Name)
-	// The namespace can have changed only if the recorded copy is not there. Without its RoleBinding, no copy can be read.
+	// Pinnace loses its RoleBinding along with a namespace, so Forbidden can mean that there is no copy.
+	if nativeErr != nil && !apierrors.IsForbidden(nativeErr) {
+		return c.reportFailure(ctx, source, source.DeepCopy(), nativeErr)
+	}
+	// If the recorded copy exists, so does the recorded namespace.
 	if native == nil || native.UID != r.CopyUID || r.Namespace == "" {
 		namespace, err := c.getNamespace(ctx, name.Namespace)
 		if err != nil {
 			return c.reportFailure(ctx, source, source.DeepCopy(), err)
 		}
-		if namespace == nil {
-			// Admission refuses to write the condition. Retrying writes it once the namespace is back.
-			return errors.New("the DaemonSet outlived its namespace, and will not start in a new one unless it is adopted")
-		}
 		if native == nil && c.key.outlivedNamespace(source, r, namespace) {
 			c.confirmedCopies.Delete(name)
-			return c.report(ctx, source, source.DeepCopy(), c.namespaceRecreated(source))
+			return c.report(ctx, source, source.DeepCopy(), c.leftover(source))
 		}
 		r.Namespace = c.key.namespaceID(namespace)
 	}

@@ -4,11 +4,13 @@
 package projection
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
@@ -98,6 +100,29 @@ func TestOutlivedNamespace(t *testing.T) {
 		source := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(written)}}
 		if got := testKey.outlivedNamespace(source, test.record, test.namespace); got != test.want {
 			t.Errorf("%s: outlivedNamespace = %t, want %t", name, got, test.want)
+		}
+	}
+}
+
+// A namespace that is created again has no RoleBinding for Pinnace.
+func TestLeftoverIsDeletedWithoutRoleBinding(t *testing.T) {
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "agents", UID: "second", CreationTimestamp: metav1.Now()}}
+	forbidden := apierrors.NewForbidden(appsv1.Resource(daemonSets), "agent", errors.New("no RoleBinding"))
+	for name, test := range map[string]struct {
+		record  record
+		copyErr error
+		want    bool
+	}{
+		"from an earlier namespace": {record{Namespace: "first"}, forbidden, true},
+		"with a released record":    {record{}, forbidden, true},
+		"from this namespace":       {record{Namespace: testKey.namespaceID(namespace)}, forbidden, false},
+		"restored with its copy":    {record{}, nil, false},
+	} {
+		source := signedSource(t, test.record)
+		source.CreationTimestamp = metav1.NewTime(namespace.CreationTimestamp.Add(-time.Hour))
+		c := &controller{Projector: &Projector{key: testKey, host: fake.NewClientset(namespace)}}
+		if got := c.goesWithNamespace(t.Context(), source, test.copyErr); got != test.want {
+			t.Errorf("%s: goesWithNamespace = %t, want %t", name, got, test.want)
 		}
 	}
 }

@@ -7,10 +7,15 @@
 package leftovers
 
 import (
+	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
 // clockTolerance allows for a difference between the two servers' clocks. It hides no leftover, because kube-controller-manager
@@ -31,4 +36,21 @@ func Is(object metav1.Object, namespace *corev1.Namespace) bool {
 	}
 	// The objects of a custom server's own store may have no times.
 	return !written.IsZero() && namespace.CreationTimestamp.Sub(written) >= clockTolerance
+}
+
+// Possible reports whether the namespace controller deletes the objects of a namespaced resource with these verbs.
+func Possible(verbs []string) bool {
+	return slices.Contains(verbs, "list") && slices.Contains(verbs, "delete")
+}
+
+// GetNamespace reads a namespace for Is. It returns nil if the namespace does not exist.
+func GetNamespace(ctx context.Context, client corev1client.NamespaceInterface, name string) (*corev1.Namespace, error) {
+	namespace, err := client.Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("reading namespace %s: %w", name, err)
+	}
+	return namespace, nil
 }

@@ -7,7 +7,6 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -119,9 +118,5 @@ func (r *Reporter) getNamespace(ctx context.Context, name string) (*corev1.Names
 	if namespace, err := r.cached.Get(name); err == nil {
 		return namespace, nil
 	}
-	namespace, err := r.host.Get(ctx, name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	return namespace, err
+	return GetNamespace(ctx, r.host, name)
 }

@@ -145,23 +145,28 @@ func (c *busyCluster) testRecreatedNamespace(t *testing.T) {
 	unwanted := c.objects.source(t, "unwanted").in("recreated")
 	source.start()
 	unwanted.start()
+	c.objects.kubectl(t, "", "create", "namespace", "abandoned")
+	abandoned := c.objects.source(t, "stored").in("abandoned")
+	abandoned.create("")
 	source.do(creation(fmt.Sprintf(revisionsIn, "recreated"), "{metadata: {name: history}, revision: 1, data: {a: b}}"))
 
 	c.objects.kubectl(t, "", "delete", "apiservices", "--selector=app.kubernetes.io/name=pinnace")
 	c.objects.deleteNamespace(t, "recreated")
+	c.objects.deleteNamespace(t, "abandoned")
 	c.objects.kubectl(t, "", "create", "namespace", "recreated")
 	c.upgrade(t)
 
-	message := projectedCondition(source.awaitProblem("NamespaceRecreated", "earlier namespace")).Message
-	unwanted.awaitProblem("NamespaceRecreated", "")
+	message := projectedCondition(source.awaitProblem("OutlivedNamespace", "has been deleted")).Message
+	unwanted.awaitProblem("OutlivedNamespace", "")
 	source.native().expectAbsent()
 	c.awaitLog(t, "outlived their namespace", "controllerrevisions.apps.pinnace.dev", `namespace="recreated"`)
-	c.awaitCommand(t, "doctor", 0, "warning", "leftovers", "recreated/agent", "recreated/history")
+	c.awaitCommand(t, "doctor", 0, "warning", "leftovers", "recreated/history", "abandoned/stored", "recreated/agent")
+	abandoned.remove()
 
 	// A write is not a request to start it.
 	unwanted.patch("{metadata: {labels: {a: b}}}")
 	unwanted.resync()
-	unwanted.awaitProblem("NamespaceRecreated", "")
+	unwanted.awaitProblem("OutlivedNamespace", "")
 	unwanted.remove()
 	unwanted.native().expectAbsent()
 
