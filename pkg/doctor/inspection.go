@@ -218,8 +218,9 @@ func joinNames(names []string) string {
 }
 
 // summarizeNames formats names as "a, b, c and 2 more".
-func summarizeNames(names []string) string {
-	const most = 3
+func summarizeNames(names []string) string { return joinAtMost(names, 3) }
+
+func joinAtMost(names []string, most int) string {
 	if len(names) <= most {
 		return joinNames(names)
 	}

@@ -15,7 +15,11 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
 )
 
-const leftoverPageSize = 500
+const (
+	leftoverPageSize = 500
+	// maxLeftoverNames is larger than for other findings, because no other command lists these objects.
+	maxLeftoverNames = 50
+)
 
 // leftoverObjects reports objects that have outlived their namespace, which happens if it is deleted while there is no APIService.
 func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
@@ -58,8 +62,9 @@ func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
 		return []Finding{{Status: OK, Message: "no object has outlived its namespace"}}, nil
 	}
 	return []Finding{{
-		Status: Warning, Message: "these objects outlived their namespace, or were restored into a new one: " + summarizeNames(found),
-		Remedy: "delete them; to keep one, create its namespace if that is missing, and then adopt or annotate the object",
+		Status:  Warning,
+		Message: "these objects outlived their namespace, or were restored into a new one: " + joinAtMost(found, maxLeftoverNames),
+		Remedy:  "delete them; to keep one, create its namespace if that is missing, and then adopt or annotate the object",
 	}}, nil
 }
 
