@@ -111,7 +111,8 @@ func (p parameters) read() ([]runtime.Object, error) {
 		return found, nil
 	}
 	if refusal, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsForbidden(refusal) {
-		err = fmt.Errorf("%w; this API server needs permission to get, list and watch them", refusal)
+		err = fmt.Errorf("%w; the extension API server needs permission to get, list and watch them, "+
+			"and its doctor command shows how to grant that", refusal)
 	}
 	return nil, fmt.Errorf("reading the parameters of policy %s: %w", strings.Join(p.factory.policiesUsing(p.reference), ", "), err)
 }

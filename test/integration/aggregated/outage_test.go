@@ -48,7 +48,7 @@ func (c *busyCluster) testOutages(t *testing.T) {
 		readyPods   int
 		begin, end  func(*testing.T)
 	}{
-		{"One replica", 1, func(*testing.T) { c.kubelet.capacity.Store(1) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
+		{"One of several replicas", 1, func(*testing.T) { c.kubelet.capacity.Store(1) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
 		{"All replicas", 0, func(*testing.T) { c.kubelet.capacity.Store(0) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
 		{"Pinnace's etcd, or its quorum", 0, c.breakQuorum, c.restoreQuorum},
 	} {
