@@ -213,8 +213,6 @@ func encoded(t *testing.T, object any) reply {
 	return out
 }
 
-const groupVersionKinds = "x-kubernetes-group-version-kind"
-
 // Pinnace's OpenAPI definitions must have their own names and leave the host's definitions unchanged. kube-aggregator merges
 // definitions that have the same name, and renames one of them if their contents differ.
 func TestRenamedOpenAPIV2(t *testing.T) {
