@@ -148,7 +148,10 @@ func TestFollowsChanges(t *testing.T) {
 		f.want(t, byName, limits("6"))
 
 		time.Sleep(idleTimeout + time.Second)
-		if running := len(f.factory.watches.running); running > 0 {
+		f.factory.watches.lock.Lock()
+		running := len(f.factory.watches.running)
+		f.factory.watches.lock.Unlock()
+		if running > 0 {
 			t.Errorf("%d unused watches still run", running)
 		}
 		patch("7")
