@@ -71,6 +71,18 @@ func updateWithMaxSurge(sh *shell) {
 	awaitAgent(sh, "v3 v3 v3", 3, 3)
 }
 
+// restartThroughCopy checks that kubectl can restart the pods, and that a change which Pinnace would revert costs no pod.
+func restartThroughCopy(sh *shell) {
+	before := strings.Fields(sh.run(`kubectl get` + agentPods + `-o name`))
+	sh.run(`kubectl rollout restart` + nativeAgent + `; kubectl rollout status` + nativeAgent + `--timeout=3m`)
+	awaitAgent(sh, "v3 v3 v3", 3, 3)
+	sh.expect(`kubectl get -n demo --ignore-not-found -o name `+strings.Join(before, " "), "")
+	sh.preserves(`kubectl get`+agentPods+uids, func() {
+		sh.expectError(`kubectl set image`+nativeAgent+`agent=other`, "Pinnace would revert the change")
+		sh.run(`kubectl wait` + agent + `--for=condition=Ready`)
+	})
+}
+
 func updateOnDelete(sh *shell) {
 	setUpdateStrategy(sh, "type: OnDelete, rollingUpdate: null")
 	updateAgent(sh, "v4", openPort)

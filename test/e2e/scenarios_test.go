@@ -67,6 +67,7 @@ func scenarios() []scenario {
 			{"daemonset", createAgent},
 			{"max-unavailable", updateWithMaxUnavailable},
 			{"max-surge", updateWithMaxSurge},
+			{"restart", restartThroughCopy},
 			{"on-delete", updateOnDelete},
 			{"drain", drainNode},
 			{"authorization", requireNativePermission},

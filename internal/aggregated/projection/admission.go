@@ -12,16 +12,14 @@ import (
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
 // permissionCheck admits a write to a source DaemonSet only if the user may make the same write to its native copy. It runs as
 // validating admission, so it sees each object after mutation. For deletecollection, it is called once per object.
-type permissionCheck struct {
-	*Projector
-	authorizer authorizer.UnconditionalAuthorizer
-}
+type permissionCheck struct{ *Projector }
 
 var _ admission.ValidationInterface = permissionCheck{}
 
@@ -40,21 +38,30 @@ func (c permissionCheck) Validate(ctx context.Context, a admission.Attributes, _
 	if err != nil {
 		return admission.NewForbidden(a, err)
 	}
-	for _, p := range required {
-		decision, _, err := c.authorizer.Authorize(ctx, authorizer.AttributesRecord{
-			User: a.GetUserInfo(), Verb: p.verb, ResourceRequest: true,
-			APIGroup: appsv1.GroupName, APIVersion: "v1", Resource: daemonSets, Namespace: a.GetNamespace(), Name: p.name,
+	missing, err := c.missingPermission(ctx, a.GetUserInfo(), a.GetNamespace(), required)
+	if missing == nil {
+		return err
+	}
+	return admission.NewForbidden(a, fmt.Errorf("DaemonSets in namespace %q run as native DaemonSets, and user %q cannot %s daemonsets.apps there",
+		a.GetNamespace(), a.GetUserInfo().GetName(), missing.verb))
+}
+
+// missingPermission returns the first required permission that the user lacks, or nil.
+func (p *Projector) missingPermission(ctx context.Context, who user.Info, namespace string, required []permission) (*permission, error) {
+	for _, needed := range required {
+		decision, _, err := p.authorizer.Authorize(ctx, authorizer.AttributesRecord{
+			User: who, Verb: needed.verb, ResourceRequest: true,
+			APIGroup: appsv1.GroupName, APIVersion: "v1", Resource: daemonSets, Namespace: namespace, Name: needed.name,
 		})
 		if decision == authorizer.DecisionAllow {
 			continue
 		}
 		if err != nil {
-			return apierrors.NewServiceUnavailable(fmt.Sprintf("checking the permission to %s daemonsets.apps: %v", p.verb, err))
+			return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("checking the permission to %s daemonsets.apps: %v", needed.verb, err))
 		}
-		return admission.NewForbidden(a, fmt.Errorf("DaemonSets in namespace %q run as native DaemonSets, and user %q cannot %s daemonsets.apps there",
-			a.GetNamespace(), a.GetUserInfo().GetName(), p.verb))
+		return &needed, nil
 	}
-	return nil
+	return nil, nil
 }
 
 func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.Attributes) ([]permission, error) {
@@ -76,11 +83,11 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 		if value := source.Annotations[adoptAnnotation]; value != "true" {
 			return nil, fmt.Errorf(`annotation %s must be "true", not %q`, adoptAnnotation, value)
 		}
-		required = append(required, permission{"create", ""}, permission{"update", source.Name})
+		required = append(required, adoptionPermissions(source)...)
 	}
 	// Setting an owner reference requires delete permission, because it can make the garbage collector delete the DaemonSet.
 	changesOwners := old != nil && !apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)
-	if len(source.OwnerReferences) > 0 && (adopting || changesOwners) {
+	if len(source.OwnerReferences) > 0 && changesOwners {
 		required = append(required, permission{"delete", source.Name})
 	}
 	if a.GetSubresource() == "" || adopting {
@@ -93,6 +100,15 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 		return nil, err
 	}
 	return required, nil
+}
+
+// adoptionPermissions returns what a user needs to make a source overwrite a native DaemonSet.
+func adoptionPermissions(source *appsv1.DaemonSet) []permission {
+	required := []permission{{"create", ""}, {"update", source.Name}}
+	if len(source.OwnerReferences) > 0 {
+		required = append(required, permission{"delete", source.Name}) // the garbage collector can then delete the DaemonSet
+	}
+	return required
 }
 
 // requestsAdoption reports whether this write adds the adopt annotation. An annotation that is already stored is ignored: it was

@@ -56,7 +56,10 @@ func syncDisabled(ctx context.Context, sources *sourceClient, source *appsv1.Dae
 		return sources.release(ctx, source)
 	}
 	desired := source.DeepCopy()
-	setCondition(&desired.Status, outcome{reasonNamespaceNotEnabled,
-		"This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces."})
+	setOutcome(desired, namespaceNotEnabled)
+	// A source that was never projected may get its observed generation from another controller.
+	if slices.Contains(source.Finalizers, finalizer) {
+		clearObservedGeneration(desired)
+	}
 	return sources.update(ctx, source, desired)
 }

@@ -13,16 +13,21 @@ package projection
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
 // Name is used as the name of the Secret with the signing key, as the field manager, and as the source of Events.
@@ -69,6 +74,8 @@ type Projector struct {
 	sources      *sourceClient
 	host         kubernetes.Interface
 	hostMetadata metadata.Interface
+	// authorizer is set by Install.
+	authorizer authorizer.UnconditionalAuthorizer
 }
 
 // New creates a Projector. It loads the signing key, or generates it.
@@ -97,7 +104,22 @@ func New(ctx context.Context, c Config) (_ *Projector, err error) {
 // Install adds permission checks and record signing to a server. Call it after admission and storage are configured. The
 // permission check is deliberately not a named admission plugin, so that no flag can disable it while signing stays enabled.
 func (p *Projector) Install(config *genericapiserver.Config) {
-	check := permissionCheck{Projector: p, authorizer: config.Authorization.Authorizer}
-	config.AdmissionControl = admission.NewChainHandler(check, config.AdmissionControl)
+	p.authorizer = config.Authorization.Authorizer
+	config.AdmissionControl = admission.NewChainHandler(permissionCheck{p}, config.AdmissionControl)
 	config.RESTOptionsGetter = signingOptionsGetter{RESTOptionsGetter: config.RESTOptionsGetter, projector: p}
+	build := config.BuildHandlerChainFunc
+	config.BuildHandlerChainFunc = func(next http.Handler, config *genericapiserver.Config) http.Handler {
+		return build(p.withHostDecision(next), config)
+	}
+}
+
+// withHostDecision leaves the decision about privileged containers to the host, in the namespaces in which it validates a copy.
+func (p *Projector) withHostDecision(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		info, found := request.RequestInfoFrom(r.Context())
+		if found && info.APIGroup == p.sources.resource.Group && info.Resource == daemonSets && p.namespaces.Has(info.Namespace) {
+			r = r.WithContext(privileged.WithHostDecision(r.Context()))
+		}
+		next.ServeHTTP(w, r)
+	})
 }

@@ -17,7 +17,7 @@ import (
 // maxRecordSize bounds the size of the record annotation, including its key.
 const maxRecordSize = 512
 
-// shortHashLength is the length of the hashes of the pod template and the namespace. They are truncated so that a record fits in maxRecordSize.
+// shortHashLength is the length of the hashes other than revisions. They are truncated so that a record fits in maxRecordSize.
 const shortHashLength = 22
 
 // record is the projection state of a source DaemonSet. It is stored in an annotation, and signed together with every source
@@ -33,11 +33,15 @@ type record struct {
 	// on the copy, because a mutating webhook could change the generation during the write that stores them.
 	CopyUID        types.UID `json:"copyUID,omitempty"`
 	CopyGeneration int64     `json:"copyGeneration,omitempty"`
+	// CopySpec is the hash of the copy's spec at that generation. The records of v0.5.0 and earlier lack it.
+	CopySpec string `json:"copySpec,omitempty"`
 	// SourceGeneration and Template are the source's generation and pod template hash at the controller's last write.
 	SourceGeneration int64  `json:"sourceGeneration,omitempty"`
 	Template         string `json:"template,omitempty"`
 	// Adopting is true if a user has asked to adopt the existing native DaemonSet with CopyUID and CopyGeneration.
 	Adopting bool `json:"adopting,omitempty"`
+	// Restored identifies the revision of a copy that the source may adopt, because a backup tool exported both together.
+	Restored string `json:"restored,omitempty"`
 	// Namespace is the ID of the namespace in which the source was created or adopted, or last had a copy. No copy is created in
 	// another one. The records of v0.5.0 and earlier lack it.
 	Namespace string `json:"namespace,omitempty"`

@@ -97,6 +97,7 @@ func TestSignatureCoverage(t *testing.T) {
 func TestLargestRecordFits(t *testing.T) {
 	source := signedSource(t, record{Applied: testKey.mac(), Pending: testKey.mac(), CopyUID: uuid.NewUUID(),
 		SourceGeneration: math.MaxInt64, Template: testKey.mac()[:shortHashLength], Namespace: testKey.namespaceID(nil),
+		CopySpec: testKey.mac()[:shortHashLength], Restored: testKey.revisionID(strings.Repeat("x", maxRecordSize)),
 		CopyGeneration: math.MaxInt64, Adopting: true, Deletion: metav1.DeletePropagationForeground})
 	if size := len(recordAnnotation) + len(source.Annotations[recordAnnotation]); size > maxRecordSize {
 		t.Errorf("the record has %d bytes, want at most %d", size, maxRecordSize)

@@ -10,11 +10,26 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
-const conditionProjected appsv1.DaemonSetConditionType = "Projected"
+// The conditions of a source. kstatus, the library with which Helm and Flux wait, reads a DaemonSet's counters only in the group
+// apps. In any other group it waits while Ready is false, and gives up if Stalled is true.
+const (
+	conditionProjected                               = privileged.ConditionProjected
+	conditionReady     appsv1.DaemonSetConditionType = "Ready"
+	conditionStalled   appsv1.DaemonSetConditionType = "Stalled"
+)
 
-// These reasons are used in the Projected condition and in Events on the source DaemonSet.
+// These reasons are used only in the Ready condition.
+const (
+	reasonPending    = "Pending"
+	reasonRollingOut = "RollingOut"
+	reasonRolledOut  = "RolledOut"
+)
+
+// These reasons are used in all conditions and in Events on the source DaemonSet.
 const (
 	reasonSynced              = "Synced"
 	reasonNamespaceNotEnabled = "NamespaceNotEnabled"
@@ -32,16 +47,32 @@ const (
 	reasonSourceMissing = "SourceMissing"
 )
 
-type outcome struct{ reason, message string }
+type outcome struct {
+	reason, message string
+	// stalled is true if a person must act.
+	stalled bool
+}
+
+var namespaceNotEnabled = outcome{
+	reason:  reasonNamespaceNotEnabled,
+	message: "This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.",
+	stalled: true,
+}
 
 func copyFailed(err error) outcome {
-	return outcome{reasonCopyFailed, fmt.Sprintf("%.1024s", err.Error())}
+	return outcome{reason: reasonCopyFailed, message: fmt.Sprintf("%.1024s", err.Error())}
 }
 
 // needsAdoption returns a condition whose message ends with the kubectl command that requests adoption.
 func (p *Projector) needsAdoption(source *appsv1.DaemonSet, reason, explanation string) outcome {
-	return outcome{reason, fmt.Sprintf("%s: kubectl annotate -n %s %s %s=true",
+	return outcome{reason: reason, stalled: true, message: fmt.Sprintf("%s: kubectl annotate -n %s %s %s=true",
 		explanation, source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)}
+}
+
+// awaitsAdoption reports whether a Projected condition, which may be nil, has a problem that no change of the spec resolves.
+func awaitsAdoption(projected *appsv1.DaemonSetCondition) bool {
+	reasons := []string{reasonOutlivedNamespace, reasonNameConflict, reasonSourceOutdated, reasonCopyMissing}
+	return projected != nil && slices.Contains(reasons, projected.Reason)
 }
 
 func (p *Projector) notAuthorized(source *appsv1.DaemonSet) outcome {
@@ -49,24 +80,77 @@ func (p *Projector) notAuthorized(source *appsv1.DaemonSet) outcome {
 		"This DaemonSet was written while projection was off, so its author's permissions were not checked. Review it, then run")
 }
 
-func setCondition(status *appsv1.DaemonSetStatus, o outcome) bool {
-	condition := appsv1.DaemonSetCondition{
-		Type: conditionProjected, Status: corev1.ConditionFalse, Reason: o.reason, Message: o.message, LastTransitionTime: metav1.Now(),
-	}
+// setOutcome sets all of Pinnace's conditions from the result of a sync, and reports whether the Projected condition changed.
+func setOutcome(source *appsv1.DaemonSet, o outcome) bool {
+	status := &source.Status
+	changed := setCondition(status, conditionProjected, o.reason == reasonSynced, o)
+	readiness := o
 	if o.reason == reasonSynced {
+		readiness = rollout(source)
+	}
+	setCondition(status, conditionReady, readiness.reason == reasonRolledOut, readiness)
+	if o.stalled {
+		setCondition(status, conditionStalled, true, o)
+	} else {
+		removeCondition(status, conditionStalled)
+	}
+	return changed
+}
+
+// setPending withdraws the verdict on an earlier version of a source. It must be stored by the write that changes the source,
+// because kstatus takes an object without an observed generation and without a Ready condition as finished.
+func setPending(status *appsv1.DaemonSetStatus) {
+	setCondition(status, conditionReady, false,
+		outcome{reason: reasonPending, message: "Waiting for Pinnace to write the native DaemonSet."})
+	removeCondition(status, conditionStalled)
+}
+
+// rollout judges the mirrored counters by kstatus's rule for apps/v1, which also waits for the pods of the OnDelete strategy.
+func rollout(source *appsv1.DaemonSet) outcome {
+	s := source.Status
+	switch {
+	case s.ObservedGeneration != source.Generation:
+		return outcome{reason: reasonRollingOut, message: "Waiting for the cluster's DaemonSet controller."}
+	case min(s.CurrentNumberScheduled, s.UpdatedNumberScheduled, s.NumberReady, s.NumberAvailable) < s.DesiredNumberScheduled:
+		return outcome{reason: reasonRollingOut, message: fmt.Sprintf("Desired pods: %d, updated: %d, available: %d.",
+			s.DesiredNumberScheduled, s.UpdatedNumberScheduled, s.NumberAvailable)}
+	default:
+		return outcome{reason: reasonRolledOut, message: "All pods are updated and available."}
+	}
+}
+
+// findCondition returns the condition of a type, or nil.
+func findCondition(status *appsv1.DaemonSetStatus, kind appsv1.DaemonSetConditionType) *appsv1.DaemonSetCondition {
+	for i := range status.Conditions {
+		if status.Conditions[i].Type == kind {
+			return &status.Conditions[i]
+		}
+	}
+	return nil
+}
+
+func setCondition(status *appsv1.DaemonSetStatus, kind appsv1.DaemonSetConditionType, isTrue bool, o outcome) (changed bool) {
+	condition := appsv1.DaemonSetCondition{
+		Type: kind, Status: corev1.ConditionFalse, Reason: o.reason, Message: o.message, LastTransitionTime: metav1.Now(),
+	}
+	if isTrue {
 		condition.Status = corev1.ConditionTrue
 	}
-	i := slices.IndexFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == conditionProjected })
-	if i < 0 {
+	existing := findCondition(status, kind)
+	if existing == nil {
 		status.Conditions = append(status.Conditions, condition)
 		return true
 	}
-	old := status.Conditions[i]
-	if old.Status == condition.Status {
-		condition.LastTransitionTime = old.LastTransitionTime
+	if existing.Status == condition.Status {
+		condition.LastTransitionTime = existing.LastTransitionTime
 	}
-	status.Conditions[i] = condition
-	return old != condition
+	changed = *existing != condition
+	*existing = condition
+	return changed
+}
+
+func removeCondition(status *appsv1.DaemonSetStatus, kind appsv1.DaemonSetConditionType) {
+	status.Conditions = slices.DeleteFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == kind })
 }
 
 // mirrorStatus copies the pod counts from the native DaemonSet's status to the source DaemonSet's status. upToDate is true if the
@@ -84,3 +168,6 @@ func mirrorStatus(source, native *appsv1.DaemonSet, upToDate bool) {
 	}
 	source.Status = status
 }
+
+// clearObservedGeneration is for a stalled source. kstatus reads no condition while an older generation is the observed one.
+func clearObservedGeneration(source *appsv1.DaemonSet) { source.Status.ObservedGeneration = 0 }

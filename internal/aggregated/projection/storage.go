@@ -5,6 +5,7 @@ package projection
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -41,9 +42,9 @@ func (g signingOptionsGetter) GetRESTOptions(resource schema.GroupResource, exam
 	return options, err
 }
 
-// signingStorage maintains the signed record annotation and the finalizer on a source DaemonSet. Mutating admission cannot do
-// this: it runs before the UID and generation are assigned, cannot change an object on deletion, and would return valid
-// signatures in dry runs.
+// signingStorage maintains the signed record annotation, the finalizer and the first conditions of a source DaemonSet. Mutating
+// admission cannot do this: it runs before the UID and generation are assigned, cannot change the status or an object that is
+// being deleted, and would return valid signatures in dry runs.
 type signingStorage struct {
 	storage.Interface
 	*Projector
@@ -51,22 +52,16 @@ type signingStorage struct {
 
 // Create implements storage.Interface.
 func (s signingStorage) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
-	if s.namespaces.Has(request.NamespaceValue(ctx)) {
-		source := obj.(*appsv1.DaemonSet).DeepCopy()
-		if err := s.prepareUserWrite(ctx, source, &appsv1.DaemonSet{}); err != nil {
-			return err
-		}
-		obj = source
+	source := obj.(*appsv1.DaemonSet).DeepCopy()
+	if err := s.prepareWrite(ctx, source, &appsv1.DaemonSet{}); err != nil {
+		return err
 	}
-	return s.Interface.Create(ctx, key, obj, out, ttl)
+	return s.Interface.Create(ctx, key, source, out, ttl)
 }
 
 // GuaranteedUpdate implements storage.Interface.
 func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
 	preconditions *storage.Preconditions, update storage.UpdateFunc, cached runtime.Object) error {
-	if !s.namespaces.Has(request.NamespaceValue(ctx)) {
-		return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, update, cached)
-	}
 	updateAndSign := func(existing runtime.Object, meta storage.ResponseMeta) (runtime.Object, *uint64, error) {
 		old := existing.(*appsv1.DaemonSet).DeepCopy() // copy it, because update modifies the object in place on deletion
 		updated, ttl, err := update(existing, meta)
@@ -74,10 +69,10 @@ func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 			return nil, nil, err
 		}
 		source := updated.(*appsv1.DaemonSet).DeepCopy()
-		if isController(ctx) {
+		if isController(ctx) && s.namespaces.Has(source.Namespace) {
 			return controllerWrite(source, old), ttl, nil
 		}
-		return source, ttl, s.prepareUserWrite(ctx, source, old)
+		return source, ttl, s.prepareWrite(ctx, source, old)
 	}
 	return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, updateAndSign, cached)
 }
@@ -98,10 +93,41 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return old
 }
 
+// prepareWrite completes a source before it is stored, and warns if the write will not reach any pod. On creation, old is empty.
+func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
+	deleting := source.DeletionTimestamp != nil
+	if !s.namespaces.Has(source.Namespace) {
+		if source.Generation != old.Generation && !deleting {
+			setOutcome(source, namespaceNotEnabled)
+			warnNotProjected(ctx, namespaceNotEnabled.message)
+		}
+		return nil
+	}
+	before, errBefore := s.key.revision(old)
+	after, errAfter := s.key.revision(source)
+	if err := errors.Join(errBefore, errAfter); err != nil {
+		return err
+	}
+	adopting := requestsAdoption(source, old)
+	if !deleting && (before != after || adopting || findCondition(&source.Status, conditionReady) == nil) {
+		setPending(&source.Status)
+	}
+	// Stalled is absent for a moment after each change, but Projected keeps the last problem.
+	if problem := findCondition(&old.Status, conditionProjected); !deleting && !adopting && before != after && awaitsAdoption(problem) {
+		warnNotProjected(ctx, problem.Message)
+	}
+	return s.prepareUserWrite(ctx, source, old)
+}
+
+func warnNotProjected(ctx context.Context, cause string) {
+	warning.AddWarning(ctx, "", "not projected: "+cause)
+}
+
 // prepareUserWrite signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty.
 func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old) && !deleting
+	exported := source.Annotations[recordAnnotation]
 	delete(source.Annotations, adoptAnnotation)
 	delete(source.Annotations, recordAnnotation)
 
@@ -111,11 +137,15 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 		if r, err = s.adoptionRecord(ctx, source, r); err != nil {
 			return err
 		}
-	case !valid && old.UID != "":
+	case old.UID == "":
+		if r.Restored, err = s.restoredID(ctx, source, exported); err != nil {
+			return err
+		}
+	case !valid:
 		// The stored object has no valid signature. Leave it unsigned, because signing would also authorize stored fields that no
 		// permission check has covered.
 		if !deleting {
-			warning.AddWarning(ctx, "", "not projected: "+s.notAuthorized(source).message)
+			warnNotProjected(ctx, s.notAuthorized(source).message)
 		}
 		return nil
 	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):

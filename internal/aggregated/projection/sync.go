@@ -7,12 +7,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/cache"
 )
+
+// replacementPeriod is how long a name conflict of a new source does not count as stalled. When the apiVersion in a manifest
+// changes, deployment tools create the source first, and then delete the native DaemonSet that it replaces.
+const replacementPeriod = 10 * time.Second
 
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	source, err := c.sources.get(ctx, name)
@@ -56,13 +61,17 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	}
 	if o, blocked := c.checkOwnership(source, native, r); blocked {
 		c.confirmedCopies.Delete(name)
+		if left := time.Until(source.CreationTimestamp.Add(replacementPeriod)); left > 0 && o.reason == reasonNameConflict {
+			o.stalled = false
+			c.queue.AddAfter(name, left)
+		}
 		return c.report(ctx, source, source.DeepCopy(), o)
 	}
 	if native != nil && r.owns(source, native) {
 		c.confirmedCopies.Store(name, r.CopyUID)
 	}
 	if native != nil && native.DeletionTimestamp != nil {
-		return c.report(ctx, source, source.DeepCopy(), outcome{reasonCopyFailed, "The native DaemonSet is being deleted."})
+		return c.report(ctx, source, source.DeepCopy(), copyFailed(errors.New("the native DaemonSet is being deleted")))
 	}
 	return c.project(ctx, source, native, r)
 }
@@ -76,7 +85,7 @@ func (c *controller) checkOwnership(source, native *appsv1.DaemonSet, r record) 
 		}
 		return c.needsAdoption(source, reasonCopyMissing,
 			"The native DaemonSet was deleted while Pinnace was not managing it, or this DaemonSet was restored from a backup. To recreate it, run"), true
-	case r.owns(source, native), r.Adopting && r.matchesCopy(native):
+	case r.owns(source, native), r.Adopting && r.matchesCopy(native), c.key.isRestoredCopy(native, r):
 		return outcome{}, false
 	case native.Labels[sourceUIDLabel] == string(source.UID) && native.Annotations[revisionAnnotation] != "":
 		return c.needsAdoption(source, reasonSourceOutdated,
@@ -98,6 +107,9 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 		return err
 	}
 	owned := native != nil && r.owns(source, native)
+	if owned && c.key.isOnlyRestarted(native, r) {
+		r.CopyGeneration = native.Generation
+	}
 	applied := r.Applied == revision && r.Pending == ""
 	// Compare revisions and generations instead of specs. Host cluster defaults and webhooks can make the specs of the source and
 	// the copy differ permanently.
@@ -113,6 +125,9 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 			}
 		}
 		next := desiredCopy(source, native, c.sources.qualifiedName(source.Name), revision)
+		if native != nil {
+			keepRestart(next, native, r, template)
+		}
 		if owned {
 			keepHostChanges(next, source, native, r, template)
 		}
@@ -131,16 +146,21 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 		native = written
 	}
 
+	copySpec, err := c.key.copySpecID(native)
+	if err != nil {
+		return err
+	}
 	desired := source.DeepCopy()
 	mirrorStatus(desired, native, true)
 	r = record{
 		Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation, SourceGeneration: source.Generation, Template: template,
-		Namespace: r.Namespace,
+		CopySpec: copySpec, Restored: r.Restored, Namespace: r.Namespace,
 	}
 	if err := c.key.sign(desired, r); err != nil {
 		return err
 	}
-	if err := c.report(ctx, source, desired, outcome{reasonSynced, "The native DaemonSet of the same name is up to date."}); err != nil {
+	synced := outcome{reason: reasonSynced, message: "The native DaemonSet of the same name is up to date."}
+	if err := c.report(ctx, source, desired, synced); err != nil {
 		return err
 	}
 	c.confirmedCopies.Store(cache.MetaObjectToName(source), native.UID)
@@ -175,9 +195,12 @@ func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet) (
 	return client.Update(ctx, native, metav1.UpdateOptions{FieldManager: Name, FieldValidation: metav1.FieldValidationStrict})
 }
 
-// report sets the Projected condition to o and writes the desired object. It emits an Event if the condition shows a new problem.
+// report sets the conditions from o and writes the desired object. It emits an Event if o is a new problem.
 func (c *controller) report(ctx context.Context, source, desired *appsv1.DaemonSet, o outcome) error {
-	changed := setCondition(&desired.Status, o)
+	changed := setOutcome(desired, o)
+	if o.stalled {
+		clearObservedGeneration(desired)
+	}
 	if err := c.sources.update(ctx, source, desired); err != nil {
 		return err
 	}

@@ -39,9 +39,11 @@ func TestOwnershipAfterInterruptedSync(t *testing.T) {
 		"restored during an update": {record{Applied: "a", Pending: "b"}, native("c"), reasonSourceOutdated},
 		"before the adoption":       {record{Adopting: true, CopyUID: "copy", CopyGeneration: 2}, native("c"), ""},
 		"restored during adoption":  {record{Adopting: true, CopyUID: "copy", CopyGeneration: 1}, native("c"), reasonSourceOutdated},
+		"exported together":         {record{Restored: testKey.revisionID("c")}, native("c"), ""},
+		"exported before the copy":  {record{Restored: testKey.revisionID("b")}, native("c"), reasonSourceOutdated},
 		"replaced during adoption":  {record{Adopting: true, CopyUID: "other", CopyGeneration: 2}, native(""), reasonNameConflict},
 	} {
-		c := &controller{Projector: &Projector{sources: &sourceClient{}}}
+		c := &controller{Projector: &Projector{key: testKey, sources: &sourceClient{}}}
 		if o, blocked := c.checkOwnership(source, test.native, test.record); o.reason != test.want || blocked != (test.want != "") {
 			t.Errorf("%s: reason %q, blocked %t; want reason %q", name, o.reason, blocked, test.want)
 		}

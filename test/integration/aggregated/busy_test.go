@@ -86,6 +86,7 @@ func (c *busyCluster) testUpgrade(t *testing.T) {
 	c.upgrade(t)
 	c.awaitReadyPods(t, 2)
 	c.wantServing(t, "upgraded")
+	source.awaitCopyPolicy()
 	if diff := cmp.Diff(pods, source.do(call{path: source.podsPath()}).field("items")); diff != "" {
 		t.Errorf("the upgrade changed the daemon pods (-before +after):\n%s", diff)
 	}

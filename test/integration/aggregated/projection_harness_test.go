@@ -25,7 +25,7 @@ const (
 	projectionPrefix = "projection.pinnace.dev/"
 	adoptPatch       = `{metadata: {annotations: {` + projectionPrefix + `adopt: "true"}}}`
 	// Projection is enabled for the namespace "unbound", but that namespace has no RoleBinding for Pinnace.
-	enableProjection = "--daemonset-namespaces=agents,unbound,deleted-enabled,deleted-disabled,deleted-uninstalled"
+	enableProjection = "--daemonset-namespaces=agents,demo,recreated,unbound,deleted-enabled,deleted-disabled,deleted-uninstalled"
 	projectionEtcd   = "/pinnace"
 )
 
@@ -65,21 +65,23 @@ rules:
 	require.NoError(t, err)
 	t.Cleanup(stopNodes)
 
-	for _, name := range []string{"pinnace-system", "agents", "unbound", "unlisted", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+	for _, name := range []string{"pinnace-system", "agents", "recreated", "unbound", "unlisted", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
 		mustSend(t, c.admin, call{method: http.MethodPost, path: "/api/v1/namespaces",
 			body: "{metadata: {name: " + name + ", labels: {pod-security.kubernetes.io/enforce: baseline}}}"})
 	}
+	// The namespace demo allows privileged pods, and has the shipped policy for copies.
+	mustSend(t, c.admin, call{method: http.MethodPost, path: "/api/v1/namespaces", body: "{metadata: {name: demo}}"})
 	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
 	require.NoError(t, err)
 	_, rbac, _ := strings.Cut(string(page), "```yaml")
 	rbac, _, _ = strings.Cut(strings.ReplaceAll(rbac, "\n   ", "\n"), "```")
 	binding := strings.Split(rbac, "---")[1]
-	for _, name := range []string{"deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+	for _, name := range []string{"demo", "recreated", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
 		rbac += "---" + strings.Replace(binding, "agents", name, 1)
 	}
 	args := []string{"create", "--validate=false", "-f", "-", "-f", "testdata/projection-policies.yaml"}
 	for _, file := range []string{"aggregated/rbac/serviceaccount", "aggregated/rbac/admission", "aggregated/rbac/delegation",
-		"aggregated/rbac/serving-secret", "components/renamed/rbac"} {
+		"aggregated/rbac/serving-secret", "components/renamed/rbac", "components/daemonsets/policy"} {
 		args = append(args, "-f", "../../../artifacts/"+file+".yaml")
 	}
 	c.kubectl(t, rbac, args...)
@@ -105,13 +107,19 @@ func (c *projectionCluster) serve(t *testing.T, args ...string) {
 
 func (c *projectionCluster) kubectl(t *testing.T, stdin string, args ...string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), c.Kubectl(), append([]string{"--kubeconfig=" + c.Kubeconfig(), "--cache-dir=" + t.TempDir()}, args...)...)
-	cmd.Stdin = strings.NewReader(stdin)
-	out, err := cmd.CombinedOutput()
+	out, err := c.tryKubectl(t, stdin, args...)
 	if err != nil {
 		t.Fatalf("kubectl %q: %v: %s", args, err, out)
 	}
-	return string(out)
+	return out
+}
+
+func (c *projectionCluster) tryKubectl(t *testing.T, stdin string, args ...string) (string, error) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), c.Kubectl(), append([]string{"--kubeconfig=" + c.Kubeconfig(), "--cache-dir=" + t.TempDir()}, args...)...)
+	cmd.Stdin = strings.NewReader(stdin)
+	out, err := cmd.CombinedOutput()
+	return string(out), err
 }
 
 // user returns the client config of a new user with permissions in the namespace "agents". The user may do anything with Pinnace
@@ -290,15 +298,27 @@ func (d daemonSetRef) awaitRollout() *appsv1.DaemonSet {
 	d.t.Helper()
 	return d.await("the rollout", func(ds *appsv1.DaemonSet) bool {
 		return projectedCondition(ds).Status == "True" && ds.Status.ObservedGeneration == ds.Generation &&
-			ds.Status.UpdatedNumberScheduled == 2 && ds.Status.NumberAvailable == 2
+			ds.Status.UpdatedNumberScheduled == 2 && ds.Status.NumberAvailable == 2 && verdictOn(d.t, ds) == finished
 	})
 }
 
+// awaitProblem waits until d is not projected for the reason. Deployment tools must give up, unless Pinnace retries.
 func (d daemonSetRef) awaitProblem(reason, message string) *appsv1.DaemonSet {
 	d.t.Helper()
+	want := failed
+	if reason == "CopyFailed" {
+		want = inProgress
+	}
 	return d.await(reason+": "+message, func(ds *appsv1.DaemonSet) bool {
 		condition := projectedCondition(ds)
-		return condition.Status == "False" && condition.Reason == reason && strings.Contains(condition.Message, message)
+		if condition.Status != "False" || condition.Reason != reason || !strings.Contains(condition.Message, message) {
+			return false
+		}
+		got := verdictOn(d.t, ds)
+		if got.kstatus == finished.kstatus || got.argoCD == finished.argoCD {
+			d.t.Fatalf("%s is not projected (%s), but the verdict is %v", d.path(), reason, got)
+		}
+		return got == want
 	})
 }
 

@@ -68,6 +68,7 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 		projectionPrefix, untouched.get().Annotations[projectionPrefix+"record"]))})
 	mustSend(t, unprivileged, c.source(t, "edited").patchCall("", "{spec: {template: {spec: {hostPID: true}}}}"))
 
+	c.testPrivilegedWithoutProjection(t)
 	c.deleteNamespace(t, terminating.namespace)
 	untouched.awaitProblem("NamespaceNotEnabled", "")
 	untouched.native().expect("agent:1", 1)

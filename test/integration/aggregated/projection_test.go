@@ -36,26 +36,37 @@ func TestProjection(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.runAll(t, map[string]func(*testing.T, daemonSetRef){
-			"rollout":        testProjectedRollout,
-			"metadata":       testProjectedMetadata,
-			"replace":        testReplacingSource,
-			"drift":          testCopyDrift,
-			"conflict":       testCopyNameConflict,
-			"selector":       testAdoptingOtherSelector,
-			"rejected":       testRejectedCopy,
-			"mutated-copy":   testMutatedCopy,
-			"mutated-once":   testCopyMutatedOnCreate,
-			"owned":          testAdoptingOwnedDaemonSet,
-			"mutated-source": testMutatedSource,
-			"mutated-status": testMutatedSourceStatus,
-			"permissions":    testProjectionPermissions,
-			"pod-security":   testProjectedPodSecurity,
-			"background":     testBackgroundSourceDeletion,
-			"foreground":     testForegroundSourceDeletion,
-			"orphan":         testOrphanSourceDeletion,
-			"namespaces":     testUnprojectedNamespaces,
-			"terminating":    testTerminatingProjectedNamespace,
-			"prepare":        func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
+			"rollout":         testProjectedRollout,
+			"metadata":        testProjectedMetadata,
+			"replace":         testReplacingSource,
+			"drift":           testCopyDrift,
+			"conflict":        testCopyNameConflict,
+			"selector":        testAdoptingOtherSelector,
+			"rejected":        testRejectedCopy,
+			"mutated-copy":    testMutatedCopy,
+			"mutated-once":    testCopyMutatedOnCreate,
+			"owned":           testAdoptingOwnedDaemonSet,
+			"mutated-source":  testMutatedSource,
+			"mutated-status":  testMutatedSourceStatus,
+			"permissions":     testProjectionPermissions,
+			"pod-security":    testProjectedPodSecurity,
+			"background":      testBackgroundSourceDeletion,
+			"foreground":      testForegroundSourceDeletion,
+			"orphan":          testOrphanSourceDeletion,
+			"namespaces":      testUnprojectedNamespaces,
+			"terminating":     testTerminatingProjectedNamespace,
+			"verdicts":        testVerdicts,
+			"on-delete":       testOnDeleteVerdicts,
+			"first-verdict":   testFirstVerdict,
+			"helm":            testHelmWait,
+			"helm-migration":  testHelmReplacingNative,
+			"restart":         testRestartingCopy,
+			"mutated-restart": testRestartingMutatedCopy,
+			"guarded":         testCopyPolicy,
+			"mutated-guarded": testCopyPolicyWithMutation,
+			"privileged":      testPrivilegedSource,
+			"recreated":       testRecreatedNamespace,
+			"prepare":         func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
 		})
 	})
 	phase("disabled", c.testDisabled)
@@ -84,8 +95,8 @@ func testProjectedRollout(t *testing.T, source daemonSetRef) {
 	source.setImage("agent:2")
 	status := source.awaitRollout().Status
 	source.native().expect("agent:2", 2)
-	if len(status.Conditions) != 2 || status.Conditions[0].Type != "Other" {
-		t.Errorf("conditions = %v, want Other and Projected", status.Conditions)
+	if len(status.Conditions) != 3 || status.Conditions[0].Type != "Other" {
+		t.Errorf("conditions = %v, want Other, Ready and Projected", status.Conditions)
 	}
 	status.Conditions = nil
 	want := appsv1.DaemonSetStatus{ObservedGeneration: 2, DesiredNumberScheduled: 2, CurrentNumberScheduled: 2,

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -37,8 +38,8 @@ func (Strategy) PrepareForCreate(_ context.Context, ds *appsv1.DaemonSet) {
 }
 
 // Validate validates a new DaemonSet.
-func (Strategy) Validate(_ context.Context, ds *appsv1.DaemonSet) field.ErrorList {
-	return apps.ValidateDaemonSet(ds)
+func (Strategy) Validate(ctx context.Context, ds *appsv1.DaemonSet) field.ErrorList {
+	return privileged.Exempt(ctx, ds, nil, apps.ValidateDaemonSet(ds))
 }
 
 // WarningsOnCreate returns warnings about the pod template.
@@ -90,8 +91,8 @@ func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 }
 
 // ValidateUpdate validates an update of a DaemonSet.
-func (Strategy) ValidateUpdate(_ context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
-	return apps.ValidateDaemonSetUpdate(ds, old)
+func (Strategy) ValidateUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
+	return privileged.Exempt(ctx, ds, old, apps.ValidateDaemonSetUpdate(ds, old))
 }
 
 // WarningsOnUpdate returns warnings about the pod template if it changed.

@@ -8,7 +8,7 @@ metadata: {name: mutated-copy}
 spec:
   matchConstraints:
     resourceRules:
-    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-copy], operations: [CREATE, UPDATE]}
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-copy, mutated-guarded], operations: [CREATE, UPDATE]}
   reinvocationPolicy: Never
   mutations:
   - patchType: JSONPatch
@@ -81,7 +81,7 @@ metadata: {name: mutated-once}
 spec:
   matchConstraints:
     resourceRules:
-    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-once], operations: [CREATE]}
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-once, mutated-restart], operations: [CREATE]}
   reinvocationPolicy: Never
   mutations:
   - patchType: JSONPatch

@@ -1,0 +1,73 @@
+{{- /*
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+{{- if .Values.daemonSetNamespaces }}
+# Tells users about changes to a copy that Pinnace would revert. It is no security boundary, so it ignores its own errors.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+{{ include "pinnace.metadata" (list "pinnace-daemonset-copies") }}
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [apps]
+      apiVersions: [v1]
+      resources: [daemonsets]
+      operations: [UPDATE, DELETE]
+    objectSelector:
+      matchExpressions:
+      - {key: projection.pinnace.dev/source-uid, operator: Exists}
+  matchConditions:
+  # A request that removes the label detaches the copy.
+  - name: stays-a-copy
+    expression: >-
+      [oldObject, object].all(o, o == null || o.metadata.?labels['projection.pinnace.dev/source-uid'].hasValue())
+  # The garbage collector must be able to remove finalizers, even if a webhook changes the spec in that request.
+  - name: not-terminating
+    expression: '!has(oldObject.metadata.deletionTimestamp)'
+  # Pinnace updates with its field manager, and deletes with preconditions, as the garbage collector does.
+  - name: not-from-pinnace
+    expression: >-
+      request.options.?fieldManager.orValue('') != 'pinnace-projection' && !has(request.options.preconditions)
+  variables:
+  - name: source
+    expression: oldObject.metadata.?annotations['projection.pinnace.dev/source'].orValue('its source')
+  # The old and the new spec, without the annotation of "kubectl rollout restart".
+  - name: specs
+    expression: >-
+      [oldObject, object].map(o, [
+        dyn(o.spec.?minReadySeconds.orValue(0)), dyn(o.spec.revisionHistoryLimit), dyn(o.spec.updateStrategy),
+        dyn(o.spec.template.spec), dyn(o.spec.template.?metadata.labels.orValue({})),
+        dyn(o.spec.template.?metadata.annotations.orValue({}).transformMap(k, v, k != 'kubectl.kubernetes.io/restartedAt', v))])
+  validations:
+  - expression: object == null || variables.specs[0] == variables.specs[1]
+    reason: Forbidden
+    messageExpression: >-
+      'this DaemonSet is a copy, and Pinnace would revert the change. Change ' + variables.source +
+      ' instead, or detach the copy by removing its label projection.pinnace.dev/source-uid'
+  - expression: object != null || has(namespaceObject.metadata.deletionTimestamp)
+    messageExpression: >-
+      'this DaemonSet is a copy, and Pinnace recreates it and its pods while ' + variables.source + ' exists'
+{{- range $operation, $action := dict "update" "Deny" "delete" "Warn" }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+{{ include "pinnace.metadata" (list (print "pinnace-daemonset-copies-" $operation)) }}
+spec:
+  policyName: pinnace-daemonset-copies
+  validationActions: [{{ $action }}]
+  matchResources:
+    resourceRules:
+    - apiGroups: [apps]
+      apiVersions: [v1]
+      resources: [daemonsets]
+      operations: [{{ upper $operation }}]
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: In
+        values: {{ toJson $.Values.daemonSetNamespaces }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,70 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package privileged_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/apis/apps"
+)
+
+// The errors come from upstream's validation, so this test fails if their wording changes.
+func TestExempt(t *testing.T) {
+	ds := &appsv1.DaemonSet{}
+	require.NoError(t, yaml.UnmarshalStrict([]byte(`
+metadata: {namespace: agents, name: agent, generation: 2}
+spec:
+  selector: {matchLabels: {app: agent}}
+  template:
+    metadata: {labels: {app: agent}}
+    spec:
+      activeDeadlineSeconds: 1
+      hostNetwork: true
+      securityContext: {windowsOptions: {hostProcess: true}}
+      initContainers: [{name: setup, image: agent, securityContext: {privileged: true}}]
+      containers: [{name: agent, image: agent, securityContext: {privileged: true}}]
+`), ds))
+	apps.SetObjectDefaults_DaemonSet(ds)
+	stored := func(generation int64, condition appsv1.DaemonSetConditionType) *appsv1.DaemonSet {
+		old := ds.DeepCopy()
+		old.Generation = generation
+		old.Status.Conditions = []appsv1.DaemonSetCondition{{Type: condition}}
+		return old
+	}
+	const pod = "spec.template.spec"
+	unrelated := []string{pod + ".activeDeadlineSeconds"}
+	all := []string{
+		pod + ".containers[0].securityContext.privileged", pod + ".initContainers[0].securityContext.privileged", pod, unrelated[0],
+	}
+	for name, test := range map[string]struct {
+		enabled bool
+		old     *appsv1.DaemonSet
+		want    []string
+	}{
+		"only stored":                 {false, nil, all},
+		"only stored, same spec":      {false, stored(2, "Other"), all},
+		"projected":                   {true, nil, unrelated},
+		"projected, new spec":         {true, stored(1, privileged.ConditionProjected), unrelated},
+		"projected before, same spec": {false, stored(2, privileged.ConditionProjected), unrelated},
+		"projected before, new spec":  {false, stored(1, privileged.ConditionProjected), all},
+	} {
+		ctx := t.Context()
+		if test.enabled {
+			ctx = privileged.WithHostDecision(ctx)
+		}
+		var got []string
+		for _, err := range privileged.Exempt(ctx, ds, test.old, apps.ValidateDaemonSet(ds)) {
+			got = append(got, err.Field)
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s: fields with errors (-want +got):\n%s", name, diff)
+		}
+	}
+}

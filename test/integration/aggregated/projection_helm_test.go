@@ -1,0 +1,74 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+// deploy installs or upgrades d with Helm, and waits as a pipeline would.
+func (d daemonSetRef) deploy(image string) error {
+	timeout := require.Timeout.String()
+	if image == brokenImage {
+		timeout = "5s" // Helm must fail, however long it waits
+	}
+	_, err := helm(d.t.Context(), d.cluster.Cluster, nil, "upgrade", "--install", d.name, "testdata/agent-chart", "--namespace="+d.namespace,
+		"--set=group="+d.group+",image="+image, "--wait", "--rollback-on-failure", "--timeout="+timeout)
+	return err
+}
+
+func (d daemonSetRef) expectFailedDeployment(image, message string) {
+	d.t.Helper()
+	if err := d.deploy(image); err == nil || !strings.Contains(err.Error(), message) {
+		d.t.Fatalf("deploying %s with the image %s: got error %v, want one with %q", d.path(), image, err, message)
+	}
+}
+
+// expectRunning checks, without waiting, that both pods are ready and have the image.
+func (d daemonSetRef) expectRunning(image string) {
+	d.t.Helper()
+	pods := d.do(call{path: d.podsPath()})
+	for _, pod := range []string{"items.0", "items.1"} {
+		if pods.text(pod+".spec.containers.0.image") != image || pods.text(pod+".status.phase") != "Running" {
+			d.t.Fatalf("the pods of %s do not all run %s: %s", d.path(), image, pods.raw)
+		}
+	}
+}
+
+func testHelmWait(t *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	for _, d := range source.twins() {
+		d.expectFailedDeployment(brokenImage, "not ready. status: ")
+		d.cluster.awaitGone(t, d.path())
+		d.cluster.awaitGone(t, d.native().path())
+
+		for _, image := range []string{"agent:1", "agent:2"} {
+			require.NoError(t, d.deploy(image))
+			d.expectRunning(image)
+		}
+		d.expectFailedDeployment(brokenImage, "not ready. status: ")
+		d.awaitPods(2, 2, finished)
+		d.expect("agent:2", 4)
+		d.expectRunning("agent:2")
+
+		_, err := helm(t.Context(), d.cluster.Cluster, nil, "uninstall", d.name, "--namespace="+d.namespace, "--wait")
+		require.NoError(t, err)
+		d.cluster.awaitGone(t, d.native().path())
+	}
+	source.in("unlisted").expectFailedDeployment("agent:1", "status: Failed, message: This DaemonSet is only stored")
+}
+
+// Helm creates the source before it deletes the native DaemonSet. That conflict must not end its wait.
+func testHelmReplacingNative(t *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	require.NoError(t, source.native().deploy("agent:1"))
+	require.NoError(t, source.deploy("agent:2"))
+	source.native().await("the copy", func(ds *appsv1.DaemonSet) bool { return ds.Labels[projectionPrefix+"source-uid"] != "" })
+	source.expectVerdict(source.get(), finished)
+}

@@ -1,0 +1,219 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+
+	lua "github.com/yuin/gopher-lua"
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+// brokenImage is an image whose pods never become ready on a simulated node.
+const brokenImage = "foo:non-existent"
+
+// verdict is what deployment tools conclude from a DaemonSet. Helm 4 and Flux use kstatus.
+type verdict struct {
+	kstatus kstatus.Status
+	argoCD  string
+}
+
+var (
+	finished   = verdict{kstatus.CurrentStatus, "Healthy"}
+	inProgress = verdict{kstatus.InProgressStatus, "Progressing"}
+	failed     = verdict{kstatus.FailedStatus, "Degraded"}
+)
+
+// verdictOn leaves argoCD empty for a native DaemonSet, whose health check is built into Argo CD.
+func verdictOn(t *testing.T, ds *appsv1.DaemonSet) verdict {
+	t.Helper()
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(ds)
+	require.NoError(t, err)
+	result, err := kstatus.Compute(&unstructured.Unstructured{Object: content})
+	require.NoError(t, err)
+	if ds.APIVersion == "apps/v1" {
+		return verdict{kstatus: result.Status}
+	}
+	return verdict{result.Status, argoCDHealth(t, content)}
+}
+
+var healthCheck = sync.OnceValues(func() (string, error) {
+	text, err := os.ReadFile("../../../artifacts/examples/argocd-health.yaml")
+	if err != nil {
+		return "", err
+	}
+	var patch struct {
+		Data map[string]string `json:"data"`
+	}
+	err = yaml.UnmarshalStrict(text, &patch)
+	return patch.Data["resource.customizations.health."+renamedApps+"_DaemonSet"], err
+})
+
+// argoCDHealth runs the shipped health check in Argo CD's Lua interpreter. As in Argo CD, it lacks the string and math libraries.
+func argoCDHealth(t *testing.T, object map[string]any) string {
+	t.Helper()
+	script, err := healthCheck()
+	require.NoError(t, err)
+	state := lua.NewState(lua.Options{SkipOpenLibs: true})
+	defer state.Close()
+	lua.OpenBase(state)
+	state.SetGlobal("obj", toLua(state, object))
+	require.NoError(t, state.DoString(script))
+	return state.GetField(state.Get(-1), "status").String()
+}
+
+func toLua(state *lua.LState, value any) lua.LValue {
+	switch value := value.(type) {
+	case string:
+		return lua.LString(value)
+	case int64:
+		return lua.LNumber(value)
+	case bool:
+		return lua.LBool(value)
+	case []any:
+		table := state.NewTable()
+		for _, item := range value {
+			table.Append(toLua(state, item))
+		}
+		return table
+	case map[string]any:
+		table := state.NewTable()
+		for key, item := range value {
+			table.RawSetString(key, toLua(state, item))
+		}
+		return table
+	}
+	return lua.LNil
+}
+
+// twins returns d, and a native DaemonSet that is not its copy.
+func (d daemonSetRef) twins() []daemonSetRef {
+	native := d.native()
+	native.name += "-native"
+	return []daemonSetRef{d, native}
+}
+
+// awaitPods waits until the status of the current generation has these counters, and then checks the verdict.
+func (d daemonSetRef) awaitPods(updated, available int32, want verdict) {
+	d.t.Helper()
+	d.expectVerdict(d.await(fmt.Sprintf("%d updated and %d available pods", updated, available), func(ds *appsv1.DaemonSet) bool {
+		return ds.Status.ObservedGeneration == ds.Generation && ds.Status.CurrentNumberScheduled == 2 &&
+			ds.Status.UpdatedNumberScheduled == updated && ds.Status.NumberAvailable == available
+	}), want)
+}
+
+func (d daemonSetRef) expectVerdict(ds *appsv1.DaemonSet, want verdict) {
+	d.t.Helper()
+	if d.group == "apps" {
+		want.argoCD = ""
+	}
+	if got := verdictOn(d.t, ds); got != want {
+		d.t.Errorf("%s at generation %d: verdict %v, want %v for %+v", d.path(), ds.Generation, got, want, ds.Status)
+	}
+}
+
+// record watches d. The result returns each version of d that was stored before its deletion, and waits for that deletion.
+func (d daemonSetRef) record() func() []*appsv1.DaemonSet {
+	d.t.Helper()
+	response := open(d.t, d.cluster.admin, call{path: d.collection() + "?watch=true&fieldSelector=metadata.name=" + d.name})
+	d.t.Cleanup(func() { _ = response.Body.Close() })
+	return func() (versions []*appsv1.DaemonSet) {
+		events := json.NewDecoder(response.Body)
+		for {
+			var event metav1.WatchEvent
+			require.NoError(d.t, events.Decode(&event))
+			if event.Type == "DELETED" {
+				return versions
+			}
+			versions = append(versions, d.decode(reply{raw: event.Object.Raw}))
+		}
+	}
+}
+
+func testVerdicts(t *testing.T, source daemonSetRef) {
+	for _, d := range source.twins() {
+		history := d.record()
+		d.do(call{method: http.MethodPost, path: d.collection(),
+			body: strings.Replace(d.manifest("finalizers: [example.com/hold]"), "agent:1", brokenImage, 1)})
+		d.awaitPods(2, 0, inProgress)
+		d.setImage("agent:1")
+		d.awaitPods(2, 2, finished)
+		d.setImage(brokenImage)
+		d.awaitPods(1, 1, inProgress)
+		d.setImage("agent:2")
+		d.awaitPods(2, 2, finished)
+		d.delete("Background")
+		if got := verdictOn(t, d.get()).kstatus; got != kstatus.TerminatingStatus {
+			t.Errorf("%s is %s after its deletion, want Terminating", d.path(), got)
+		}
+		d.do(call{method: http.MethodPatch, path: d.path(), contentType: "application/json-patch+json",
+			body: `[{"op": "remove", "path": "/metadata/finalizers/0"}]`})
+
+		// A tool can read any of these versions. None may end its wait early.
+		for _, ds := range history() {
+			rolledOut := ds.Spec.Template.Spec.Containers[0].Image != brokenImage && ds.Status.ObservedGeneration == ds.Generation &&
+				ds.Status.UpdatedNumberScheduled == 2 && ds.Status.NumberAvailable == 2
+			if !rolledOut && ds.DeletionTimestamp == nil {
+				d.expectVerdict(ds, inProgress)
+			}
+		}
+	}
+}
+
+func testOnDeleteVerdicts(_ *testing.T, source daemonSetRef) {
+	for _, d := range source.twins() {
+		d.create("")
+		d.patch("{spec: {updateStrategy: {type: OnDelete, rollingUpdate: null}}}")
+		d.awaitPods(2, 2, finished)
+		d.setImage("agent:2")
+		// kstatus waits until somebody deletes the pods. Argo CD does not.
+		d.awaitPods(0, 2, verdict{inProgress.kstatus, finished.argoCD})
+		d.do(call{method: http.MethodDelete, path: d.podsPath()})
+		d.awaitPods(2, 2, finished)
+	}
+}
+
+// The response to a write is what a tool reads if it is faster than the controller.
+func testFirstVerdict(t *testing.T, source daemonSetRef) {
+	apply := func(d daemonSetRef, metadata string) reply {
+		return d.do(call{method: http.MethodPatch, path: d.path() + "?fieldManager=test", contentType: applyPatch, body: d.manifest(metadata)})
+	}
+	expectWarning := func(a reply, want string) {
+		t.Helper()
+		if got := a.header.Get("Warning"); !strings.Contains(got, want) || (want == "" && got != "") {
+			t.Errorf("warning = %q, want %q", got, want)
+		}
+	}
+	unlisted := apply(source.in("unlisted"), "")
+	source.expectVerdict(source.decode(unlisted), failed)
+	expectWarning(unlisted, "not projected: This DaemonSet is only stored")
+
+	source.native().create("")
+	source.expectVerdict(source.decode(apply(source, "")), inProgress)
+	source.awaitProblem("NameConflict", "")
+	expectWarning(source.patch("{spec: {revisionHistoryLimit: 3}}"), "not projected: A native DaemonSet of this name exists")
+	source.awaitProblem("NameConflict", "")
+	adopted := source.patch(adoptPatch)
+	source.expectVerdict(source.decode(adopted), inProgress)
+	expectWarning(adopted, "")
+	source.awaitRollout()
+
+	// A label does not change the generation, but the host can still refuse it on the copy.
+	source.expectVerdict(source.decode(apply(source, "labels: {team: a}")), inProgress)
+	source.awaitRollout()
+	source.expectVerdict(source.decode(apply(source, "labels: {team: a}, annotations: {note: x}")), finished)
+}
