@@ -82,6 +82,14 @@ func isTrackingKey(key string) bool {
 	}, func(tool string) bool { return domain == tool || strings.HasSuffix(domain, "."+tool) })
 }
 
+// isClaimed reports whether a deployment tool has applied an apps/v1 manifest to a copy, as in a rollback to a release from before
+// the source. The tool deletes the source next, and expects its DaemonSet to stay. desiredCopy never writes these keys.
+func isClaimed(native *appsv1.DaemonSet) bool {
+	return native.Annotations["meta.helm.sh/release-name"] != "" ||
+		native.Annotations["argocd.argoproj.io/tracking-id"] != "" ||
+		native.Labels["kustomize.toolkit.fluxcd.io/name"] != ""
+}
+
 // preventsPruning reports whether the annotation can tell a deployment tool to keep an object. Some tools, such as
 // Helm, prune by their own inventory, so removing the tracking keys does not stop them.
 func preventsPruning(key string) bool {

@@ -42,7 +42,7 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		return false, err
 	case native == nil || !r.owns(source, native):
 		return true, nil
-	case r.Deletion == metav1.DeletePropagationOrphan:
+	case r.Deletion == metav1.DeletePropagationOrphan, isClaimed(native):
 		detach(native)
 		_, err := c.writeNative(ctx, native)
 		return err == nil, err

@@ -31,13 +31,12 @@ func (k signingKey) isOnlyRestarted(native *appsv1.DaemonSet, r record) bool {
 	return err == nil && id == r.CopySpec
 }
 
-// keepRestart carries the time of a restart into a write that reverts or adopts a native DaemonSet, because dropping it would
-// replace every pod again. template is the ID of the source's pod template, which takes precedence once it changes.
+// keepRestart carries the time of a restart into a write of the copy. Otherwise a revert, an adoption or a rollback would produce
+// a template that no running pod has. A time in the source takes precedence once its template, whose ID is given, changes.
 func keepRestart(desired, native *appsv1.DaemonSet, r record, template string) {
 	restartedAt, restarted := native.Spec.Template.Annotations[restartedAtAnnotation]
 	_, sourceHasOwn := desired.Spec.Template.Annotations[restartedAtAnnotation]
-	adopting := r.Template == ""
-	if restarted && (r.Template == template || (adopting && !sourceHasOwn)) {
+	if restarted && (!sourceHasOwn || r.Template == template) {
 		metav1.SetMetaDataAnnotation(&desired.Spec.Template.ObjectMeta, restartedAtAnnotation, restartedAt)
 	}
 }

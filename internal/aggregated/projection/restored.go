@@ -49,5 +49,6 @@ func (k signingKey) revisionID(revision string) string {
 // isRestoredCopy reports whether native was exported with the source of r. A copy that was written from a later version of the
 // source has another revision, so restoring only the source does not roll it back.
 func (k signingKey) isRestoredCopy(native *appsv1.DaemonSet, r record) bool {
-	return r.Restored == k.revisionID(native.Annotations[revisionAnnotation]) && metav1.GetControllerOf(native) == nil
+	detached := native.Labels[sourceUIDLabel] == ""
+	return !detached && r.Restored == k.revisionID(native.Annotations[revisionAnnotation]) && metav1.GetControllerOf(native) == nil
 }

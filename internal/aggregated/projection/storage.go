@@ -96,8 +96,9 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 // prepareWrite completes a source before it is stored, and warns if the write will not reach any pod. On creation, old is empty.
 func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
 	deleting := source.DeletionTimestamp != nil
+	adopting := requestsAdoption(source, old)
 	if !s.namespaces.Has(source.Namespace) {
-		if source.Generation != old.Generation && !deleting {
+		if !deleting && (source.Generation != old.Generation || adopting) {
 			setOutcome(source, namespaceNotEnabled)
 			warnNotProjected(ctx, namespaceNotEnabled.message)
 		}
@@ -108,7 +109,6 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	if err := errors.Join(errBefore, errAfter); err != nil {
 		return err
 	}
-	adopting := requestsAdoption(source, old)
 	if !deleting && (before != after || adopting || findCondition(&source.Status, conditionReady) == nil) {
 		setPending(&source.Status)
 	}

@@ -59,6 +59,12 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	if nativeErr != nil {
 		return c.reportFailure(ctx, source, source.DeepCopy(), nativeErr)
 	}
+	if native != nil && r.owns(source, native) {
+		c.confirmedCopies.Store(name, r.CopyUID)
+	}
+	if native != nil && native.DeletionTimestamp != nil {
+		return c.report(ctx, source, source.DeepCopy(), copyFailed(errors.New("the native DaemonSet is being deleted")))
+	}
 	if o, blocked := c.checkOwnership(source, native, r); blocked {
 		c.confirmedCopies.Delete(name)
 		if left := time.Until(source.CreationTimestamp.Add(replacementPeriod)); left > 0 && o.reason == reasonNameConflict {
@@ -66,12 +72,6 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 			c.queue.AddAfter(name, left)
 		}
 		return c.report(ctx, source, source.DeepCopy(), o)
-	}
-	if native != nil && r.owns(source, native) {
-		c.confirmedCopies.Store(name, r.CopyUID)
-	}
-	if native != nil && native.DeletionTimestamp != nil {
-		return c.report(ctx, source, source.DeepCopy(), copyFailed(errors.New("the native DaemonSet is being deleted")))
 	}
 	return c.project(ctx, source, native, r)
 }
@@ -141,7 +141,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 		}
 		if applied && (native == nil || written.Generation != native.Generation) {
 			c.warn(appsv1.SchemeGroupVersion, written, reasonReverted,
-				fmt.Sprintf("Reverted a direct change to this DaemonSet. Change or delete %s instead.", c.sources.qualifiedName(source.Name)))
+				fmt.Sprintf("Reverted a direct change to this DaemonSet, or its deletion. Change or delete %s instead.", c.sources.qualifiedName(source.Name)))
 		}
 		native = written
 	}

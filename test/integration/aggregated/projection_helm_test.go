@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -71,4 +72,39 @@ func testHelmReplacingNative(t *testing.T, source daemonSetRef) {
 	require.NoError(t, source.deploy("agent:2"))
 	source.native().await("the copy", func(ds *appsv1.DaemonSet) bool { return ds.Labels[projectionPrefix+"source-uid"] != "" })
 	source.expectVerdict(source.get(), finished)
+}
+
+func (d daemonSetRef) helm(args ...string) {
+	d.t.Helper()
+	_, err := helm(d.t.Context(), d.cluster.Cluster, nil, append(args, "--namespace="+d.namespace, "--timeout="+require.Timeout.String())...)
+	require.NoError(d.t, err)
+}
+
+// testHelmMovingRelease follows "Move an installed release" in docs/operations/daemonsets.md.
+func testHelmMovingRelease(t *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	native := source.native()
+	require.NoError(t, native.deploy("agent:1"))
+	pods := source.podUIDs()
+	move := func(image string) {
+		native.patch("{metadata: {annotations: {helm.sh/resource-policy: keep}}}")
+		source.helm("upgrade", source.name, "testdata/agent-chart", "--set=group="+source.group+",image="+image)
+		source.patch(adoptPatch)
+		source.awaitRollout()
+	}
+	move("agent:1")
+
+	// Helm applies the native manifest to the copy, and then deletes the source.
+	source.helm("rollback", source.name, "1")
+	source.cluster.awaitGone(t, source.path())
+	native.expect("agent:1", 1)
+	if diff := cmp.Diff(pods, source.podUIDs()); diff != "" {
+		t.Errorf("the pods changed (-before +after):\n%s", diff)
+	}
+
+	// A rollback that changes the copy's spec is refused while the source exists.
+	move("agent:2")
+	source.cluster.kubectl(t, "", "delete", "-n=demo", "daemonsets."+source.group+"/"+source.name, "--cascade=orphan")
+	source.helm("rollback", source.name, "1", "--force-conflicts", "--wait")
+	native.expectRunning("agent:1")
 }

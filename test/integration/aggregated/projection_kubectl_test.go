@@ -53,6 +53,16 @@ func testRestartingCopy(t *testing.T, source daemonSetRef) {
 	native := source.native()
 	pods := source.podUIDs()
 
+	// A rollback spares the pod that the failed update has not reached.
+	source.setImage(brokenImage)
+	source.awaitPods(1, 1, inProgress)
+	source.setImage("agent:1")
+	source.awaitRollout()
+	if after := source.podUIDs(); !slices.Contains(after, pods[0]) && !slices.Contains(after, pods[1]) {
+		t.Errorf("the pods were %q, and are %q after the rollback; want one kept", pods, after)
+	}
+	pods = source.podUIDs()
+
 	// Neither a change besides the template, nor a revert, nor an adoption repeats the restart.
 	source.patch("{metadata: {labels: {team: a}}, spec: {revisionHistoryLimit: 3}}")
 	source.awaitRollout()
@@ -73,11 +83,6 @@ func testRestartingCopy(t *testing.T, source daemonSetRef) {
 		t.Errorf("the copy was restarted at %q, want the source's value", got)
 	}
 	source.restart()
-	source.patch("{spec: {template: {metadata: {annotations: null}}}}")
-	source.awaitRollout()
-	if got := native.get().Spec.Template.Annotations; len(got) > 0 {
-		t.Errorf("after a change of the source's template, the copy's has the annotations %v, want none", got)
-	}
 }
 
 func testRestartingMutatedCopy(_ *testing.T, source daemonSetRef) {

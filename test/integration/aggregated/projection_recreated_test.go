@@ -29,7 +29,7 @@ func (d daemonSetRef) export() call {
 
 func testRecreatedNamespace(t *testing.T, source daemonSetRef) {
 	c := source.cluster
-	names := []string{"copy-first", "source-first", "source-only", "outdated", "unprivileged"}
+	names := []string{"copy-first", "source-first", "source-only", "outdated", "detached", "unprivileged"}
 	in := func(name string) daemonSetRef { return c.source(t, name).in("recreated") }
 	for _, name := range names {
 		in(name).create("")
@@ -42,12 +42,17 @@ func testRecreatedNamespace(t *testing.T, source daemonSetRef) {
 			in(name).setImage("agent:newer")
 			in(name).awaitRollout()
 		}
+		if name == "detached" {
+			in(name).native().patch("{metadata: {labels: {" + projectionPrefix + "source-uid: null}}}")
+			in(name).native().setImage("agent:newer")
+		}
 		copies[name] = in(name).native().export()
 	}
 	// Deleting the sources first spares the namespace controller a second pass.
 	for _, name := range names {
 		in(name).remove()
 	}
+	in("detached").native().remove()
 	c.deleteNamespace(t, "recreated")
 
 	source.do(call{method: http.MethodPost, path: "/api/v1/namespaces", body: "{metadata: {name: recreated}}"})
@@ -61,6 +66,7 @@ func testRecreatedNamespace(t *testing.T, source daemonSetRef) {
 		sources["source-first"], copies["source-first"],
 		sources["source-only"],
 		copies["outdated"], sources["outdated"],
+		copies["detached"], sources["detached"],
 		copies["unprivileged"],
 	} {
 		source.do(request)
@@ -73,6 +79,12 @@ func testRecreatedNamespace(t *testing.T, source daemonSetRef) {
 		in(name).resync() // spares the wait for the next retry
 	}
 
+	// If Pinnace has been faster, a tool may write the saved metadata over the new copy.
+	late := in("source-only")
+	uid := late.awaitRollout().UID
+	late.native().patch(copies[late.name].body)
+	late.native().await("the adoption", func(ds *appsv1.DaemonSet) bool { return ds.Labels[projectionPrefix+"source-uid"] == string(uid) })
+
 	for _, name := range []string{"copy-first", "source-first", "source-only"} {
 		in(name).awaitRollout()
 		in(name).native().expect("agent:1", 1)
@@ -80,7 +92,9 @@ func testRecreatedNamespace(t *testing.T, source daemonSetRef) {
 		in(name).awaitRollout()
 		in(name).expectRunning("agent:2")
 	}
-	in("outdated").awaitProblem("NameConflict", "")
-	in("outdated").native().expect("agent:newer", 1)
+	for _, name := range []string{"outdated", "detached"} {
+		in(name).awaitProblem("NameConflict", "")
+		in(name).native().expect("agent:newer", 1)
+	}
 	in("unprivileged").awaitProblem("NameConflict", "")
 }

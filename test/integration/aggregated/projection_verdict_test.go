@@ -217,3 +217,14 @@ func testFirstVerdict(t *testing.T, source daemonSetRef) {
 	source.awaitRollout()
 	source.expectVerdict(source.decode(apply(source, "labels: {team: a}, annotations: {note: x}")), finished)
 }
+
+// Nobody needs to act on a conflict with a DaemonSet that is being deleted.
+func testTerminatingConflict(_ *testing.T, source daemonSetRef) {
+	native := source.native()
+	native.create("finalizers: [example.com/hold]")
+	native.delete("Background")
+	source.create("")
+	source.awaitProblem("CopyFailed", "is being deleted")
+	native.patch("{metadata: {finalizers: null}}")
+	source.awaitRollout()
+}
