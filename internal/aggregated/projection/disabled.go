@@ -56,7 +56,7 @@ func syncDisabled(ctx context.Context, sources *sourceClient, source *appsv1.Dae
 		return sources.release(ctx, source)
 	}
 	desired := source.DeepCopy()
-	setOutcome(desired, namespaceNotEnabled)
+	setOutcome(desired, namespaceNotEnabled())
 	// A source that was never projected may get its observed generation from another controller.
 	if slices.Contains(source.Finalizers, finalizer) {
 		clearObservedGeneration(desired)

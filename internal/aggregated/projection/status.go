@@ -53,10 +53,12 @@ type outcome struct {
 	stalled bool
 }
 
-var namespaceNotEnabled = outcome{
-	reason:  reasonNamespaceNotEnabled,
-	message: "This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.",
-	stalled: true,
+func namespaceNotEnabled() outcome {
+	return outcome{
+		reason:  reasonNamespaceNotEnabled,
+		message: "This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.",
+		stalled: true,
+	}
 }
 
 func copyFailed(err error) outcome {

@@ -39,7 +39,7 @@ func TestVerdictEqualsNative(t *testing.T) {
 		source := &appsv1.DaemonSet{}
 		source.Generation = int64(1 + bit(6))
 		source.Status.ObservedGeneration = int64(bit(7))
-		setOutcome(source, namespaceNotEnabled)
+		setOutcome(source, namespaceNotEnabled())
 
 		mirrorStatus(source, native, true)
 		setOutcome(source, outcome{reason: reasonSynced})

@@ -99,8 +99,8 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	adopting := requestsAdoption(source, old)
 	if !s.namespaces.Has(source.Namespace) {
 		if !deleting && (source.Generation != old.Generation || adopting) {
-			setOutcome(source, namespaceNotEnabled)
-			warnNotProjected(ctx, namespaceNotEnabled.message)
+			setOutcome(source, namespaceNotEnabled())
+			warnNotProjected(ctx, namespaceNotEnabled().message)
 		}
 		return nil
 	}
