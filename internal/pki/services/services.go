@@ -62,6 +62,8 @@ type Config struct {
 	// SteadyClock decides when expired objects and retiring keys are removed.
 	Clock, SteadyClock clock.PassiveClock
 	Scheme             *scheme.Scheme
+	// Rollback is nil for embedded etcd.
+	Rollback *rollback.Monitor
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -97,7 +99,7 @@ func New(c Config) (*Services, error) {
 	s.updateAuthorities = func() {}
 	s.grants = &grantstate.Inventory{Server: &grantstate.Server{Catalog: s.catalog, Revocations: s.revocations, Hold: c.Hold, Clock: c.Clock}}
 	if !c.EmbeddedEtcd {
-		s.revocations.BeforeRelist = func(ctx context.Context, wentBack bool) error { return c.Hold.DetectRestore(ctx, time.Now(), wentBack) }
+		s.revocations.BeforeRelist = c.Rollback.BeforeRelist(c.Hold)
 	}
 	client, err := s.client("certificate-records")
 	if err != nil {
