@@ -202,6 +202,9 @@ func (s *Server) renewalInfo(w http.ResponseWriter, r *http.Request) error {
 		s.Revocations.Lookup(found.Certificate) != nil {
 		suggested = window{found.NotBefore, found.NotBefore.Add(time.Second)} // a window in the past means now
 	}
+	if now := s.Clock.Now().Truncate(time.Second); now.Before(found.NotBefore) { // the clock was ahead when it was issued
+		suggested = window{now.Add(-time.Hour), now.Add(-time.Hour + time.Second)}
+	}
 	w.Header().Set("Retry-After", strconv.Itoa(int(min(max(lifetime/24, time.Minute), 6*time.Hour).Seconds())))
 	return writeJSON(w, http.StatusOK, map[string]window{"suggestedWindow": suggested})
 }
