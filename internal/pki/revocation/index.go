@@ -302,7 +302,7 @@ func (x *Index) findSome(
 	for _, name := range sets.List(names)[:min(len(names), limit)] {
 		switch record, err := x.records.API.Get(ctx, name, metav1.GetOptions{}); {
 		case apierrors.IsNotFound(err):
-		case isUnreadable(err) && suspects.Has(name):
+		case IsUnreadable(err) && suspects.Has(name):
 			warning.AddWarning(ctx, "", fmt.Sprintf("record %s cannot be read; if it has the same key or series, its certificate stays valid", name))
 		case err != nil:
 			return nil, err
@@ -313,6 +313,7 @@ func (x *Index) findSome(
 	return found, nil
 }
 
-func isUnreadable(err error) bool {
+// IsUnreadable reports whether an error of the API means that a stored object cannot be decoded.
+func IsUnreadable(err error) bool {
 	return apierrors.IsInternalError(err) || apierrors.IsStoreReadError(err)
 }

@@ -68,6 +68,7 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		}
 		open(c.Etcd, options)
 	}
+	s.authorities = authorities
 	s.checker.Authorities, _ = authorities.(rest.Lister)
 	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)
 	for name, subresource := range s.intermediates.Subresources() {

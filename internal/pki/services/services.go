@@ -14,6 +14,9 @@ import (
 	"net/url"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/server/healthz"
@@ -21,6 +24,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
@@ -33,6 +37,7 @@ import (
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -91,6 +96,9 @@ type Services struct {
 	grants          *grantstate.Inventory
 	// updateAuthorities makes the leader update the status of the CAs.
 	updateAuthorities func()
+	// checkCAFiles is nil if signers is. It reads from authorities.
+	checkCAFiles func(context.Context, pkicontrollers.StoredStatus) error
+	authorities  rest.Getter
 }
 
 // New creates the services. The caller must also call ExtendEndpoints, register PostStartHook and start RunCleaner.
@@ -132,8 +140,26 @@ func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
 		Programs: s.intermediates.Programs, Manage: func(store cacontroller.Store, update func()) {
 			s.intermediates.Store, s.updateAuthorities = store, update
 		},
+		AtStartup:    func(check func(context.Context, pkicontrollers.StoredStatus) error) { s.checkCAFiles = check },
 		TryListeners: s.acme.TryAuthority, ListenerProblem: s.listenerProblem, LastUse: s.lastUse, SteadyClock: s.config.SteadyClock,
 	}
+}
+
+// CheckCAFiles checks the CA files that have changed while no server ran. Call it after ExtendEndpoints, and before serving.
+func (s *Services) CheckCAFiles(ctx context.Context) error {
+	if s.checkCAFiles == nil {
+		return nil
+	}
+	return s.checkCAFiles(ctx, func(ctx context.Context, name string) (pkiv1alpha1.CertificateAuthorityStatus, error) {
+		stored, err := s.authorities.Get(serveruser.Context(ctx), name, &metav1.GetOptions{})
+		if authority, ok := stored.(*pkiv1alpha1.CertificateAuthority); ok && err == nil {
+			return authority.Status, nil
+		}
+		if apierrors.IsNotFound(err) || revocation.IsUnreadable(err) { // only a running server can delete a corrupt object
+			err = nil
+		}
+		return pkiv1alpha1.CertificateAuthorityStatus{}, err
+	})
 }
 
 func (s *Services) recorder() certrecords.Recorder {
