@@ -61,6 +61,11 @@ func (s ClusterSource) prepare(ctx context.Context, now time.Time) (_ Manifest, 
 		if cluster.Revision, err = d.settledRevision(ctx); err != nil {
 			return Manifest{}, nil, err
 		}
+		base, err := d.readState(ctx, baselineKey)
+		if err != nil {
+			return Manifest{}, nil, err
+		}
+		cluster.Lineage = parseBaseline(base).Lineage
 	}
 	return Manifest{}, nil, errors.New("the Secrets keep changing: try again")
 }
