@@ -179,7 +179,7 @@ func TestEventsAndGrants(t *testing.T) {
 			s := event(t)
 			s.succeeds(t, "acme list", want[name][3])
 			before := s.use()
-			for _, command := range []string{"certificate resume-renewals", "acme resume --all", "token resume abcdef"} {
+			for _, command := range []string{"certificate resume-renewals", "acme resume " + s.credential.name, "token resume abcdef"} {
 				t.Log(s.try(t, command))
 			}
 			var got []string
