@@ -205,6 +205,10 @@ func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager,
 	s.catalog.Own, s.clientCA = ca.Ring, extraCA
 	s.enforcer = revocation.NewEnforcer(s.revocations, config.SecureServing.ClientCA)
 	s.enforcer.KeysConfirmedAt, s.enforcer.FindRecord = ca.KeysConfirmedAt, s.index.SeriesRecord
+	s.enforcer.IsOwn = func(certificate *x509.Certificate) bool {
+		_, _, found := s.catalog.Issuer(certificate)
+		return found
+	}
 	config.Authentication.Authenticator = s.enforcer.Authenticator(config.Authentication.Authenticator)
 	config.AddReadyzChecks(s.ReadyCheck())
 	return func(ctx context.Context) { ca.ReplaceRevokedAdmin(ctx, s.revocations) }

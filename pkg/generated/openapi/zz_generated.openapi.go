@@ -1634,7 +1634,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.Referen
 					},
 					"notAfter": {
 						SchemaProps: spec.SchemaProps{
-							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the last certificate for that key can expire.",
+							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the last certificate for that key can expire. For a login, it also covers a renewal that a restore may have lost.",
 							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
 						},
 					},
