@@ -67,6 +67,7 @@ require (
 	k8s.io/kube-proxy v0.37.3
 	k8s.io/kube-scheduler v0.37.3
 	k8s.io/kubectl v0.37.3
+	k8s.io/kubelet v0.37.3
 	k8s.io/kubernetes v1.37.3
 	k8s.io/metrics v0.37.3
 	k8s.io/mount-utils v0.37.3
@@ -173,7 +174,6 @@ require (
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1 // indirect
 	gopkg.in/yaml.v3 v3.0.1 // indirect
-	k8s.io/kubelet v0.37.3 // indirect
 	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.36.0 // indirect
 )
 

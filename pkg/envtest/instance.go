@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
@@ -20,6 +21,8 @@ type instance struct {
 	err  error
 	// The ready function blocks until the server is ready.
 	ready func(context.Context) (serverInfo, error)
+	// assumed is nil except in a test cluster.
+	assumed *assumptions.Log
 }
 
 type serverInfo struct {
@@ -75,6 +78,9 @@ func serve(ctx context.Context, o options.CompletedOptions, groups []registry.Gr
 	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	i := &instance{stop: stop}
+	if kinds := o.TestKinds(); kinds != nil && kinds.ClusterControllers() != nil {
+		i.assumed = kinds.Assumptions()
+	}
 	i.ready = func(ctx context.Context) (serverInfo, error) {
 		if err := s.WaitReady(ctx); err != nil {
 			return serverInfo{}, err

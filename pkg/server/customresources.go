@@ -47,7 +47,7 @@ func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Han
 		Discovery:    c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
 		Compiled:     c.compiledGroups(),
 		TestKinds:    c.testKinds.OpenAPI,
-		Services:     c.serviceResolver(),
+		Services:     orDNS(c.testKinds.ConversionServices),
 		NotFound:     notFound,
 		Guard:        replacement.Guard{Latest: c.pki.Replacement},
 	})
@@ -102,13 +102,19 @@ func (c *Config) webhookInitializer() genericadmission.PluginInitializer {
 	if !c.options.CustomResources {
 		return genericadmission.PluginInitializers{}
 	}
-	return webhookinit.NewPluginInitializer(replacement.Guard{Latest: c.pki.Replacement}.WrapResolver, c.serviceResolver())
+	wrap := func(resolver webhook.AuthenticationInfoResolver) webhook.AuthenticationInfoResolver {
+		if c.testKinds.WrapWebhooks != nil {
+			resolver = c.testKinds.WrapWebhooks(resolver)
+		}
+		return replacement.Guard{Latest: c.pki.Replacement}.WrapResolver(resolver)
+	}
+	return webhookinit.NewPluginInitializer(wrap, orDNS(c.testKinds.AdmissionServices))
 }
 
-// serviceResolver finds the Services of webhooks. Only a test server stores Services, so others use DNS.
-func (c *Config) serviceResolver() webhook.ServiceResolver {
-	if c.testKinds.Services != nil {
-		return c.testKinds.Services
+// orDNS returns a test server's resolver for the Services of webhooks. Other servers store no Services, and use DNS.
+func orDNS(resolver webhook.ServiceResolver) webhook.ServiceResolver {
+	if resolver != nil {
+		return resolver
 	}
 	return webhook.NewDefaultServiceResolver()
 }

@@ -24,10 +24,11 @@ import (
 )
 
 type testClusterFlags struct {
-	nodes       int
-	dataDir     string
-	verbose     bool
-	serverFlags []string
+	nodes             int
+	dataDir           string
+	verbose           bool
+	failOnAssumptions bool
+	serverFlags       []string
 }
 
 func newTestCluster(o Options) *cobra.Command {
@@ -35,10 +36,11 @@ func newTestCluster(o Options) *cobra.Command {
 		Use:   "test-cluster [flags] [-- COMMAND [ARGS]]",
 		Short: "Run a command against a simulated cluster, without containers",
 		Long: `Start a cluster with Kubernetes' scheduler and controllers, and simulated nodes.
-Pods that can be scheduled become ready, but no container runs.
+Pods that can be scheduled become ready, but no container runs. Jobs, Helm tests
+and webhooks are assumed to work, and are listed on stderr at the end.
 
 The command gets KUBECONFIG, and its signals and exit code pass through. If it
-fails, a summary lists the workloads that are not ready. Without a command,
+fails, a summary explains what was not ready or not deleted. Without a command,
 print the path of the kubeconfig, and serve on loopback until interrupted.`,
 		Example: `  pinnace test-cluster -- helm install web ./chart --wait
 
@@ -50,11 +52,13 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	flags.IntVar(&f.nodes, "nodes", 3, "Number of nodes. An existing cluster keeps its number unless you set this.")
 	flags.StringVar(&f.dataDir, "data-dir", "", "Directory that keeps the cluster between runs. It must be new, empty or a test cluster's. Defaults to a temporary one.")
 	flags.BoolVar(&f.verbose, "verbose", false, "Print the logs, instead of writing them to server.log in the data directory.")
+	flags.BoolVar(&f.failOnAssumptions, "fail-on-assumptions", false,
+		"Exit with 1 if anything was assumed, such as a Helm test that did not run, even if the command succeeds.")
 	flags.StringArrayVar(&f.serverFlags, "server-flag", nil, serverFlagUsage)
 	flags.String("controllers", "*", "Controllers to run. For example, '*,-scheduler' runs all but the scheduler.")
 	flags.String("emulated-version", "", emulatedVersionUsage)
-	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of only recording a warning.")
-	flags.Bool("skip-service-webhooks", false, "Skip the admission webhooks that name a Service, because no container answers them.")
+	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of reporting that at the end.")
+	flags.Bool("skip-service-webhooks", false, "Skip all admission webhooks that name a Service, even if it has no ready pod.")
 	command.RunE = func(cmd *cobra.Command, args []string) error {
 		if f.dataDir != "" && !flags.Changed("nodes") {
 			f.nodes = cmp.Or(testcluster.Directory{Path: f.dataDir}.Nodes(), f.nodes)
@@ -144,7 +148,28 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	} else {
 		err = runInCluster(cmd, args, cluster)
 	}
+	if assumed := f.reportAssumptions(cmd, cluster); err == nil {
+		err = assumed
+	}
 	return errors.Join(err, cluster.Stop())
+}
+
+// reportAssumptions returns an error only with --fail-on-assumptions.
+func (f *testClusterFlags) reportAssumptions(cmd *cobra.Command, cluster *testcluster.Cluster) error {
+	lines, err := cluster.Assumptions(cmd.Context())
+	if err != nil {
+		cmd.PrintErrln("warning: cannot list all assumptions:", printable(err.Error()))
+	}
+	if len(lines) > 0 {
+		cmd.PrintErrln("Assumed, because the test cluster runs no containers:")
+	}
+	for _, line := range lines {
+		cmd.PrintErrln("  " + printable(line))
+	}
+	if f.failOnAssumptions && (len(lines) > 0 || err != nil) {
+		return errors.New("--fail-on-assumptions is set, and the result rests on assumptions")
+	}
+	return nil
 }
 
 func serveUntilInterrupted(cmd *cobra.Command, cluster *testcluster.Cluster) error {
@@ -166,19 +191,19 @@ func runInCluster(cmd *cobra.Command, args []string, cluster *testcluster.Cluste
 		cancel() // a command that polls would otherwise wait forever
 	}()
 	cmd.SetContext(ctx)
+	if err := cluster.RecordHistory(ctx); err != nil {
+		return err
+	}
 	started, failure := runChild(cmd, args, cluster.Environment(os.Environ()))
 	if failure == nil || !started {
 		return failure
 	}
 	lines, err := cluster.Summary(cmd.Context())
 	if err != nil {
-		cmd.PrintErrln("warning: cannot list the workloads:", err)
-	}
-	if len(lines) > 0 {
-		cmd.PrintErrln("Not ready in the test cluster:")
+		cmd.PrintErrln("warning: cannot complete the summary:", printable(err.Error()))
 	}
 	for _, line := range lines {
-		cmd.PrintErrln("  " + printable(line))
+		cmd.PrintErrln(printable(line))
 	}
 	return failure
 }

@@ -9,8 +9,11 @@ import (
 	"fmt"
 
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
+	aggregatorclient "k8s.io/kube-aggregator/pkg/client/clientset_generated/clientset"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 )
 
@@ -24,6 +27,9 @@ func (o *Options) ClusterControllers() []string {
 	}
 	return simulation.ClusterControllers()
 }
+
+// Assumptions implements testkinds.Options.
+func (o *Options) Assumptions() *assumptions.Log { return &o.assumed }
 
 func (o *Options) validateCluster() error {
 	switch {
@@ -46,7 +52,12 @@ type cluster struct {
 
 func (k *kinds) newCluster() (*cluster, error) {
 	metadataClient, err := metadata.NewForConfig(k.ClientConfig)
+	var apiServices aggregatorclient.Interface
+	if err == nil && k.aggregator == nil {
+		apiServices, err = aggregatorclient.NewForConfig(rest.AddUserAgent(rest.CopyConfig(k.ClientConfig), "aggregator"))
+	}
 	return &cluster{started: make(chan struct{}), Cluster: simulation.Cluster{
+		Assumed: &k.options.assumed, APIServices: apiServices,
 		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
 		Nodes: k.options.clusterNodes, Enabled: k.RunsController, StrictReferences: k.options.strictReferences,
 	}}, err

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	batch   = "/apis/batch/v1/namespaces/default/"
-	running = `"phase":"Running"`
+	batch     = "/apis/batch/v1/namespaces/default/"
+	running   = `"phase":"Running"`
+	succeeded = `"phase":"Succeeded"`
 )
 
 func newCluster(nodes int, args ...string) *envtest.Environment {
@@ -48,10 +49,9 @@ func withCPUs(count int) string {
 const needsSecret = "containers: [{name: c, image: i, env: [{name: A, valueFrom: {secretKeyRef: {name: later, key: a}}}]}]"
 
 func testBrokenPods(c client) {
-	const claim = container + ", volumes: [{name: v, persistentVolumeClaim: {claimName: missing}}]"
+	claim := mounting("persistentVolumeClaim: {claimName: missing}")
 	for i, pod := range []struct{ spec, want string }{
 		{withCPUs(500), "Insufficient cpu"},
-		{withCPUs(500) + ", nodeName: node-1", "OutOfcpu"},
 		{claim, `\"missing\" not found`},
 		{claim + ", nodeName: node-1", "missing or not bound"},
 		{`containers: [{name: c, image: "repo/app:"}]`, "InvalidImageName"},
@@ -157,12 +157,12 @@ func testCronJob(c client) {
 }
 
 func testHelmHooks(c client) {
-	for hook, want := range map[string]string{"pre-install": `"phase":"Succeeded"`, "test": running} {
+	for _, hook := range []string{"pre-install", "test"} {
 		metadata, spec := "metadata: {name: "+hook+", annotations: {helm.sh/hook: "+hook+"}}", "spec: {restartPolicy: Never, "+container+"}"
 		c.must("POST", core+"pods", "{"+metadata+", "+spec+"}")
 		c.must("POST", batch+"jobs", "{"+metadata+", spec: {template: {"+spec+"}}}")
-		c.await("GET", core+"pods/"+hook, "", want)
-		c.await("GET", core+"pods?labelSelector=job-name="+hook, "", want)
+		c.await("GET", core+"pods/"+hook, "", succeeded)
+		c.await("GET", core+"pods?labelSelector=job-name="+hook, "", succeeded)
 	}
 }
 
@@ -184,7 +184,9 @@ func TestClusterFlagsAndRestart(t *testing.T) {
 	first := newCluster(2, "--strict-references")
 	first.DataDir = t.TempDir()
 	c := start(t, first)
-	c.createPod("optional", container+", nodeName: node-2, volumes: [{name: v, configMap: {name: missing, optional: true}}]")
+	c.createPod("optional", mounting("configMap: {name: missing, optional: true}")+", nodeName: node-2")
+	c.createPod("unmounted", container+", volumes: [{name: v, secret: {secretName: missing}}]")
+	c.await("GET", core+"pods/unmounted", "", running)
 	c.await("GET", core+"pods/optional", "", running)
 	c.createPod("strict", needsSecret+", nodeName: node-1")
 	c.await("GET", core+"pods/strict", "", "CreateContainerConfigError")

@@ -78,7 +78,11 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences,
 		Roles: bootstrappolicy.ClusterRoles(), Bindings: bootstrappolicy.ClusterRoleBindings(),
 		Open: k.open, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
-		SetClientCAs: k.setClientCAs, Services: k.services,
+		SetClientCAs:      k.setClientCAs,
+		AdmissionServices: withAdvice(k.services, admissionAdvice), ConversionServices: withAdvice(k.services, conversionAdvice),
+	}
+	if o.clusterNodes > 0 {
+		parts.WrapWebhooks = k.assumeWebhooks
 	}
 	if o.proxyCertFile != "" {
 		k.aggregator = &aggregator{own: k.OwnResources}
@@ -100,8 +104,8 @@ func (k *kinds) completeComponents(server *genericapiserver.GenericAPIServer, st
 	if k.aggregator != nil {
 		errs[0] = k.openAggregator(server, storage)
 	}
-	if k.options.skipServiceWebhooks {
-		errs[1] = k.skipServiceWebhooks()
+	if k.options.skipServiceWebhooks || k.options.clusterNodes > 0 {
+		errs[1] = k.transformWebhooks()
 	}
 	if k.options.clusterNodes > 0 {
 		k.cluster, errs[2] = k.newCluster()

@@ -21,6 +21,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/defaulttolerationseconds"
 	netutils "k8s.io/utils/net"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
@@ -35,6 +36,7 @@ type Options struct {
 
 	clusterNodes                          int
 	strictReferences, skipServiceWebhooks bool
+	assumed                               assumptions.Log
 
 	serviceRanges      string
 	nodePorts          utilnet.PortRange

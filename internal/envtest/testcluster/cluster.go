@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package testcluster runs the server of "pinnace test-cluster", and explains which of its workloads are not ready.
+// Package testcluster runs the server of "pinnace test-cluster", and explains what it assumed and what is not ready.
 package testcluster
 
 import (
@@ -16,6 +16,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -31,6 +32,8 @@ type Cluster struct {
 	Kubeconfig string
 
 	loopback *rest.Config
+	assumed  *assumptions.Log
+	history  history
 	stop     context.CancelFunc
 	// exited is closed once err is set.
 	exited chan struct{}
@@ -40,7 +43,7 @@ type Cluster struct {
 // Start returns once the cluster is ready. The cluster then runs until Stop, even if ctx is done.
 func Start(ctx context.Context, o options.CompletedOptions, progress io.Writer) (*Cluster, error) {
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	c := &Cluster{stop: stop, exited: make(chan struct{})}
+	c := &Cluster{assumed: o.TestKinds().Assumptions(), stop: stop, exited: make(chan struct{})}
 	config, err := server.NewConfig(running, o)
 	if err != nil {
 		return nil, err
@@ -83,6 +86,14 @@ func awaitReady(ctx context.Context, instance *server.Server, progress io.Writer
 		}
 		_, _ = fmt.Fprintf(progress, "Still waiting for %s; --verbose shows the logs\n", pending)
 	}
+}
+
+// Assumptions returns lines that say what the cluster has taken for granted. It returns none if there is nothing.
+func (c *Cluster) Assumptions(ctx context.Context) ([]string, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), summaryTimeout)
+	defer cancel()
+	all, err := c.assumed.List(ctx)
+	return assumptions.Report(all), err
 }
 
 // Exited is closed once the server has stopped or failed.

@@ -4,7 +4,6 @@
 package testcluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +25,8 @@ const (
 	summaryTimeout = 30 * time.Second
 )
 
-// Summary returns lines that say which workloads are not ready, and why. It returns none if all are ready.
+// Summary returns lines that say which workloads are or were not ready, and which deletions are stuck. With an error, they may be
+// incomplete.
 func (c *Cluster) Summary(ctx context.Context) ([]string, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), summaryTimeout)
 	defer cancel()
@@ -34,7 +34,37 @@ func (c *Cluster) Summary(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return summarize(ctx, client)
+	s, err := takeSnapshot(ctx, client)
+	if err != nil {
+		return nil, err
+	}
+	unready := s.explainUnready()
+	stuck, err := stuckDeletions(ctx, c.loopback)
+	return slices.Concat(
+		section("Not ready in the test cluster:", unready),
+		section("Never ready, and since deleted or rolled back:", c.history.explain(s, unready)),
+		section("Not deleted yet:", stuck),
+	), err
+}
+
+// finding is an object, such as "Deployment default/web", with an optional state and cause.
+type finding struct{ object, state, cause string }
+
+func section(heading string, findings []finding) (lines []string) {
+	if len(findings) == 0 {
+		return nil
+	}
+	lines = append(lines, heading)
+	for _, f := range findings[:min(len(findings), maxListed)] {
+		lines = append(lines, strings.TrimSuffix("  "+f.object+": "+f.state, ": "))
+		if f.cause != "" {
+			lines = append(lines, "    "+f.cause)
+		}
+	}
+	if len(findings) > maxListed {
+		lines = append(lines, fmt.Sprintf("  and %d more", len(findings)-maxListed))
+	}
+	return lines
 }
 
 // snapshot holds the objects of all namespaces.
@@ -49,7 +79,7 @@ type snapshot struct {
 	events       *corev1.EventList
 }
 
-func summarize(ctx context.Context, client kubernetes.Interface) (lines []string, _ error) {
+func takeSnapshot(ctx context.Context, client kubernetes.Interface) (snapshot, error) {
 	var s snapshot
 	var errs [8]error
 	var all metav1.ListOptions
@@ -61,20 +91,15 @@ func summarize(ctx context.Context, client kubernetes.Interface) (lines []string
 	s.pods, errs[5] = client.CoreV1().Pods("").List(ctx, all)
 	s.claims, errs[6] = client.CoreV1().PersistentVolumeClaims("").List(ctx, all)
 	s.events, errs[7] = client.CoreV1().Events("").List(ctx, metav1.ListOptions{FieldSelector: "type=" + corev1.EventTypeWarning})
-	if err := errors.Join(errs[:]...); err != nil {
-		return nil, err
+	return s, errors.Join(errs[:]...)
+}
+
+func (s snapshot) explainUnready() (findings []finding) {
+	causes := s.causes()
+	for _, w := range s.unready() {
+		findings = append(findings, finding{fmt.Sprintf("%s %s/%s", w.kind, w.Namespace, w.Name), w.state, causes[w.UID]})
 	}
-	unready, causes := s.unready(), s.causes()
-	for _, w := range unready[:min(len(unready), maxListed)] {
-		lines = append(lines, fmt.Sprintf("%s %s/%s: %s", w.kind, w.Namespace, w.Name, w.state))
-		if cause := cmp.Or(causes[w.UID], helmTestCause(w.ObjectMeta)); cause != "" {
-			lines = append(lines, "  "+cause)
-		}
-	}
-	if len(unready) > maxListed {
-		lines = append(lines, fmt.Sprintf("and %d more", len(unready)-maxListed))
-	}
-	return lines, nil
+	return findings
 }
 
 type workload struct {
@@ -141,9 +166,14 @@ func (s snapshot) causes() map[types.UID]string {
 			causes[owner.UID] = causes[object.GetUID()]
 		}
 	}
-	for _, pod := range s.pods.Items {
-		causes[pod.UID] = podCause(&pod)
-		passToOwner(&pod)
+	// A stated cause wins over that of a replacement pod which nothing has looked at yet.
+	for _, stated := range []bool{false, true} {
+		for _, pod := range s.pods.Items {
+			if (statedCause(&pod) != "") == stated {
+				causes[pod.UID] = podCause(&pod)
+				passToOwner(&pod)
+			}
+		}
 	}
 	for _, set := range s.replicaSets.Items {
 		if set.Status.AvailableReplicas < *set.Spec.Replicas {
@@ -155,14 +185,31 @@ func (s snapshot) causes() map[types.UID]string {
 
 // podCause returns "" for a pod that is ready or has succeeded.
 func podCause(pod *corev1.Pod) string {
-	if pod.Status.Phase == corev1.PodSucceeded {
+	switch {
+	case pod.Status.Phase == corev1.PodSucceeded:
 		return ""
+	case isReady(pod) && pod.Annotations["helm.sh/hook"] != "":
+		return "a Helm hook or test never ends with restartPolicy: Always"
+	case isReady(pod):
+		return ""
+	case statedCause(pod) != "":
+		return statedCause(pod)
+	case pod.Spec.NodeName == "":
+		return fmt.Sprintf("pod %s waits for the scheduler %q", pod.Name, pod.Spec.SchedulerName)
 	}
+	return fmt.Sprintf("pod %s is %s on node %s, and not ready", pod.Name, pod.Status.Phase, pod.Spec.NodeName)
+}
+
+func isReady(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// statedCause returns what the scheduler or the kubelet has said about a pod that does not run, or "".
+func statedCause(pod *corev1.Pod) string {
 	for _, condition := range pod.Status.Conditions {
-		switch {
-		case condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue:
-			return helmTestCause(pod.ObjectMeta)
-		case condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse:
+		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
 			// The further sentences say that preemption would not help.
 			first, _, _ := strings.Cut(condition.Message, ". ")
 			return condition.Reason + ": " + first
@@ -173,15 +220,8 @@ func podCause(pod *corev1.Pod) string {
 			return waiting.Reason + ": " + waiting.Message
 		}
 	}
-	if pod.Spec.NodeName == "" {
-		return fmt.Sprintf("pod %s waits for the scheduler %q", pod.Name, pod.Spec.SchedulerName)
-	}
-	return cmp.Or(pod.Status.Message, fmt.Sprintf("pod %s is %s on node %s, and not ready", pod.Name, pod.Status.Phase, pod.Spec.NodeName))
-}
-
-func helmTestCause(object metav1.ObjectMeta) string {
-	if strings.Contains(object.Annotations["helm.sh/hook"], "test") {
-		return "a Helm test cannot finish, because no container runs"
+	if pod.Status.Message != "" {
+		return pod.Status.Reason + ": " + pod.Status.Message
 	}
 	return ""
 }

@@ -28,6 +28,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/kube-openapi/pkg/common"
 	"k8s.io/kube-openapi/pkg/validation/spec"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
 
 // FlagSection names the flag set to which Options adds its flags.
@@ -42,6 +44,8 @@ type Options interface {
 	SetClusterNodes(count int)
 	// ClusterControllers returns the names that a test cluster adds to --controllers, or nil for another server.
 	ClusterControllers() []string
+	// Assumptions holds what the server has taken for granted because it runs no containers.
+	Assumptions() *assumptions.Log
 	Validate() []error
 	// New is called before the server configures authentication and admission.
 	New(Server) (Parts, error)
@@ -96,8 +100,10 @@ type Parts struct {
 	SetClientCAs func([]dynamiccertificates.CAContentProvider)
 	// Filter, if set, gets the authorized requests.
 	Filter func(http.Handler) http.Handler
-	// Services finds the Services of webhooks.
-	Services webhook.ServiceResolver
+	// AdmissionServices and ConversionServices find the Services of webhooks.
+	AdmissionServices, ConversionServices webhook.ServiceResolver
+	// WrapWebhooks, if set, changes the clients of admission webhooks.
+	WrapWebhooks webhook.AuthenticationInfoResolverWrapper
 
 	Initializers admission.PluginInitializers
 	// NamespaceDelay holds back the namespace controller. Many suites finalize a namespace themselves, and fail on a conflict.

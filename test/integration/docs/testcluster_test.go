@@ -24,7 +24,7 @@ func runWithTestClusters(t *testing.T, steps ...consoleStep) {
 	t.Parallel()
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test is about Pinnace")
-	requireTools(t, "bash", "kubectl", "helm")
+	requireTools(t, "bash", "kubectl", "helm", "ct")
 	steps = append([]consoleStep{{command: cliSetup(t) + "; export TMPDIR=" + t.TempDir()}}, steps...)
 	steps = append(steps, consoleStep{command: `find "$TMPDIR" "$HOME" -mindepth 1`})
 	for i, output := range runSession(t, filepath.Join("..", "..", ".."), steps) {
@@ -59,6 +59,47 @@ func TestTestClusterSummary(t *testing.T) {
 9
 `,
 	})
+}
+
+func TestTestClusterSummaryAfterCleanup(t *testing.T) {
+	chart := filepath.Join(t.TempDir(), "web")
+	runWithTestClusters(t, consoleStep{
+		// These are the steps of "helm install --atomic", without a timeout that a busy machine could reach first.
+		command: `helm create ` + chart + ` >/dev/null; pinnace test-cluster --nodes=1 sh -ec '
+			helm install web ` + chart + ` -n tests --create-namespace --set=nodeSelector.disk=ssd
+			until kubectl get pods -n tests -o yaml | grep -q Unschedulable; do sleep 0.2; done
+			helm uninstall web -n tests --wait
+			kubectl create configmap held -n tests
+			kubectl patch configmap held -n tests -p "metadata: {finalizers: [example.com/cleanup]}"
+			kubectl delete namespace tests --wait=false
+			kubectl wait configmap/held -n tests "--for=jsonpath={.metadata.deletionTimestamp}" --timeout=2m
+			exit 9' >/dev/null; echo $?`,
+		output: `Never ready, and since deleted or rolled back:
+  Deployment tests/web
+    Unschedulable: 0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector
+Not deleted yet:
+  ConfigMap tests/held: waits for the finalizers example.com/cleanup
+  Namespace tests: waits for its objects
+9
+`,
+	})
+}
+
+func TestTestClusterReportsAssumptions(t *testing.T) {
+	const create = ` kubectl run web --image=a --overrides='{"spec": {"containers": [
+		{"name": "web", "image": "a", "envFrom": [{"secretRef": {"name": "typo"}}]}]}}' >/dev/null; echo $?`
+	const report = `Assumed, because the test cluster runs no containers:
+  Pods need these objects, which are missing:
+    Secret default/typo (for Pod default/web)
+`
+	runWithTestClusters(t,
+		consoleStep{command: "pinnace test-cluster" + create, output: report + "0\n"},
+		consoleStep{
+			command: "pinnace test-cluster --fail-on-assumptions" + create,
+			output:  report + "error: --fail-on-assumptions is set, and the result rests on assumptions\n1\n",
+		},
+		consoleStep{command: "pinnace test-cluster --fail-on-assumptions kubectl run web --image=a; echo $?", output: "pod/web created\n0\n"},
+	)
 }
 
 func TestTestClusterPrintsNoUnrelatedLogs(t *testing.T) {

@@ -12,6 +12,9 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
+	aggregatorclient "k8s.io/kube-aggregator/pkg/client/clientset_generated/clientset"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
 
 // MaxClusterNodes is the size that Kubernetes supports.
@@ -29,6 +32,10 @@ type Cluster struct {
 	Enabled func(name string) bool
 	// StrictReferences keeps a pod pending while one of its Secrets or ConfigMaps is missing.
 	StrictReferences bool
+	// Assumed receives what the cluster takes for granted.
+	Assumed *assumptions.Log
+	// APIServices is nil if kube-aggregator decides on their availability.
+	APIServices aggregatorclient.Interface
 }
 
 // Bootstrap creates the nodes and the StorageClass. It can be repeated.

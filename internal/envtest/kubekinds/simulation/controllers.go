@@ -125,6 +125,7 @@ func clusterControllers() constructors {
 	all := constructors{
 		"scheduler":                 newScheduler,
 		"kubelet":                   newKubelet,
+		"apiservice-availability":   newAPIServiceController,
 		"node-lifecycle-controller": newNodeLifecycle,
 		"resourcequota-controller":  newQuotaController,
 		"service-lb-controller":     newLoadBalancers,

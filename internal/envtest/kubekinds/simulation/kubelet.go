@@ -7,8 +7,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -22,14 +22,18 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
+	"k8s.io/client-go/util/flowcontrol"
+	"k8s.io/client-go/util/workqueue"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 	kubecontroller "k8s.io/kubernetes/pkg/controller"
 	nodeutil "k8s.io/kubernetes/pkg/controller/util/node"
 )
 
 const (
-	kubeletWorkers     = 8
-	helmHookAnnotation = "helm.sh/hook"
+	kubeletWorkers = 8
+
+	firstRejectionDelay = 50 * time.Millisecond
+	maxRejectionDelay   = 20 * time.Second
 )
 
 // kubelet writes the status of the pods on all nodes.
@@ -39,6 +43,10 @@ type kubelet struct {
 	pods      cache.Indexer
 	addresses *addressPool
 	events    record.EventRecorder
+	queue     workqueue.TypedDelayingInterface[string]
+	missing   *missingReferences
+	// rejections slows down the controllers whose pods are rejected, by their UID.
+	rejections *flowcontrol.Backoff
 
 	mu sync.Mutex
 	// admitted has the pods of each node that passed admit. The cache may not show that yet.
@@ -50,13 +58,18 @@ func newKubelet(ctx context.Context, p parts) (controller, error) {
 	if err := kubecontroller.AddPodNodeNameIndexer(pods.Informer()); err != nil {
 		return nil, err
 	}
+	if err := pods.Informer().AddIndexers(cache.Indexers{claimIndex: indexByClaim}); err != nil {
+		return nil, err
+	}
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx))
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: p.Client.CoreV1().Events(metav1.NamespaceAll)})
 	k := &kubelet{
 		Cluster: p.Cluster, nodes: nodes.Lister(), pods: pods.Informer().GetIndexer(), addresses: newAddressPool(podRange),
 		events: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "kubelet"}), admitted: map[string]sets.Set[types.UID]{},
+		missing: newMissingReferences(p.Cluster), rejections: flowcontrol.NewBackOff(firstRejectionDelay, maxRejectionDelay),
 	}
 	r, podErr := newReconciler(pods.Informer(), k.sync)
+	k.queue = r.queue
 	nodeErr := onChange(nodes.Informer(), func(node string) {
 		for _, pod := range k.podsOn(node) {
 			r.queue.Add(cache.MetaObjectToName(pod).String())
@@ -67,7 +80,10 @@ func newKubelet(ctx context.Context, p parts) (controller, error) {
 		for _, pod := range stored {
 			k.addresses.skip(pod.Status.PodIP)
 		}
+		var running sync.WaitGroup
+		running.Go(func() { k.missing.run(ctx) })
 		r.Run(ctx, kubeletWorkers)
+		running.Wait()
 	}), errors.Join(podErr, nodeErr)
 }
 
@@ -92,7 +108,32 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 	case podutil.IsPodTerminal(pod):
 		return nil
 	}
+	if left, limited := timeLeft(pod); limited {
+		if left <= 0 {
+			return k.endAtDeadline(ctx, pod)
+		}
+		k.queue.AddAfter(cache.MetaObjectToName(pod).String(), left)
+	}
 	return k.run(ctx, pod, node)
+}
+
+// timeLeft returns the rest of a pod's activeDeadlineSeconds, which count from when the kubelet first saw it.
+func timeLeft(pod *corev1.Pod) (left time.Duration, limited bool) {
+	if pod.Spec.ActiveDeadlineSeconds == nil || pod.Status.StartTime == nil {
+		return 0, false
+	}
+	return time.Duration(*pod.Spec.ActiveDeadlineSeconds)*time.Second - time.Since(pod.Status.StartTime.Time), true
+}
+
+func (k *kubelet) endAtDeadline(ctx context.Context, pod *corev1.Pod) error {
+	status := podStatus(Failed, pod, func() string { return "" })
+	status.Reason = "DeadlineExceeded"
+	status.Message = "Pod was active on the node longer than the specified deadline"
+	if err := updateStatus(ctx, k.Client, pod, status); err != nil {
+		return err
+	}
+	k.events.Event(pod, corev1.EventTypeNormal, status.Reason, status.Message)
+	return nil
 }
 
 // syncWithoutNode removes the pods of a deleted node. Kubernetes' controller for that would link most of the kubelet.
@@ -127,7 +168,7 @@ func (k *kubelet) run(ctx context.Context, pod *corev1.Pod, node *corev1.Node) e
 		return err
 	}
 	if found != nil {
-		return cmp.Or(updateStatus(ctx, k.Client, pod, found.statusOf(pod)), errCheckAgain)
+		return k.refuse(ctx, pod, *found)
 	}
 	state := cmp.Or(pod.Annotations[StateAnnotation], node.Annotations[StateAnnotation])
 	if state == "" {
@@ -146,21 +187,4 @@ func (k *kubelet) run(ctx context.Context, pod *corev1.Pod, node *corev1.Node) e
 		status.HostIP, status.HostIPs = hostIP, []corev1.HostIP{{IP: hostIP}}
 	}
 	return updateStatus(ctx, k.Client, pod, status)
-}
-
-// finalState lets Jobs and Helm's hooks succeed, so that an installation can go on. A test must not pass, because nothing ran.
-func (k *kubelet) finalState(ctx context.Context, pod *corev1.Pod) (string, error) {
-	hooks := pod.Annotations[helmHookAnnotation]
-	finishes := hooks != "" && pod.Spec.RestartPolicy != corev1.RestartPolicyAlways
-	if defaultState(pod) == Succeeded {
-		job, err := k.Client.BatchV1().Jobs(pod.Namespace).Get(ctx, metav1.GetControllerOf(pod).Name, metav1.GetOptions{})
-		if err != nil {
-			return "", err
-		}
-		hooks, finishes = job.Annotations[helmHookAnnotation], true
-	}
-	if finishes && !strings.Contains(hooks, "test") {
-		return Succeeded, nil
-	}
-	return Ready, nil
 }

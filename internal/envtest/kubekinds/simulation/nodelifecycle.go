@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	nodehelpers "k8s.io/component-helpers/node/util"
+	kubeletapis "k8s.io/kubelet/pkg/apis"
 
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
@@ -90,6 +91,9 @@ func (l nodeLifecycle) sync(ctx context.Context, node *corev1.Node) (err error) 
 		}
 	}
 	changed.Labels = withDefaultLabels(changed)
+	// Older charts still select on these labels, which every kubelet sets.
+	changed.Labels[kubeletapis.LabelOS] = changed.Labels[corev1.LabelOSStable]
+	changed.Labels[kubeletapis.LabelArch] = changed.Labels[corev1.LabelArchStable]
 	taintByConditions(changed)
 	if !labels.Equals(node.Labels, changed.Labels) || !equality.Semantic.DeepEqual(node.Spec.Taints, changed.Spec.Taints) {
 		_, err = l.client.Update(ctx, changed, metav1.UpdateOptions{})

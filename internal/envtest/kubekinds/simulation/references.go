@@ -6,20 +6,48 @@ package simulation
 import (
 	"context"
 	"fmt"
-	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/rest"
 	"k8s.io/kubernetes/pkg/controller/certificates/rootcacertpublisher"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
 
 const (
-	secretKind    = "secret"
-	configMapKind = "configmap"
+	secretKind    = "Secret"
+	configMapKind = "ConfigMap"
 )
+
+// target is a Secret or a ConfigMap that a pod needs. The key is empty if any content will do.
+type target struct{ kind, namespace, name, key string }
+
+// gap is a target that is missing.
+type gap struct {
+	target
+	// onlyKey is true if the object exists.
+	onlyKey bool
+}
+
+func (g gap) String() string {
+	object := fmt.Sprintf("%s %s/%s", g.kind, g.namespace, g.name)
+	if g.onlyKey {
+		return fmt.Sprintf("%s, key %q", object, g.key)
+	}
+	return object
+}
+
+func (g gap) message() string {
+	if g.onlyKey {
+		return fmt.Sprintf("%s %q has no key %q", strings.ToLower(g.kind), g.name, g.key)
+	}
+	return fmt.Sprintf("%s %q not found", strings.ToLower(g.kind), g.name)
+}
 
 // reference is a pod's use of a Secret or a ConfigMap.
 type reference struct {
@@ -29,14 +57,14 @@ type reference struct {
 }
 
 func volumeReferences(pod *corev1.Pod) (all []reference) {
-	for _, volume := range pod.Spec.Volumes {
+	for _, volume := range usedVolumes(pod) {
 		if s := volume.Secret; s != nil {
 			all = append(all, reference{secretKind, s.SecretName, s.Optional, s.Items})
 		}
 		if c := volume.ConfigMap; c != nil {
 			all = append(all, reference{configMapKind, c.Name, c.Optional, c.Items})
 		}
-		for _, source := range ptr.Deref(volume.Projected, corev1.ProjectedVolumeSource{}).Sources {
+		for _, source := range projectionsOf(volume) {
 			if s := source.Secret; s != nil {
 				all = append(all, reference{secretKind, s.Name, s.Optional, s.Items})
 			}
@@ -50,7 +78,7 @@ func volumeReferences(pod *corev1.Pod) (all []reference) {
 }
 
 func environmentReferences(pod *corev1.Pod) (all []reference) {
-	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+	for _, container := range containersOf(pod) {
 		for _, source := range container.EnvFrom {
 			if s := source.SecretRef; s != nil {
 				all = append(all, reference{secretKind, s.Name, s.Optional, nil})
@@ -72,44 +100,80 @@ func environmentReferences(pod *corev1.Pod) (all []reference) {
 	return all
 }
 
-// checkReferences reads from the server, because a cache could miss an object that was created just before the pod.
-func (k *kubelet) checkReferences(ctx context.Context, pod *corev1.Pod) (*obstacle, error) {
-	if found, err := k.firstMissing(ctx, pod.Namespace, volumeReferences(pod), creating); found != nil || err != nil {
-		return found, err
+// pullReferences never block a pod: a kubelet tries the image without a missing pull secret.
+func pullReferences(pod *corev1.Pod) (all []reference) {
+	for _, secret := range pod.Spec.ImagePullSecrets {
+		if secret.Name != "" {
+			all = append(all, reference{kind: secretKind, name: secret.Name})
+		}
 	}
-	return k.firstMissing(ctx, pod.Namespace, environmentReferences(pod), invalidConfig)
+	return all
 }
 
-func (k *kubelet) firstMissing(ctx context.Context, namespace string, references []reference, reason string) (*obstacle, error) {
-	for _, r := range references {
-		if ptr.Deref(r.optional, false) {
-			continue
-		}
-		keys, err := k.keysOf(ctx, namespace, r)
-		if apierrors.IsNotFound(err) {
-			return &obstacle{reason, fmt.Sprintf("%s %q not found", r.kind, r.name)}, nil
-		}
+// checkReferences lets a pod start without its Secrets and ConfigMaps, unless StrictReferences is set. The operator or Job that
+// would create them does not run here.
+func (k *kubelet) checkReferences(ctx context.Context, pod *corev1.Pod) (*obstacle, error) {
+	for _, group := range []struct {
+		references []reference
+		obstacle   func(message string) *obstacle
+		blocks     bool
+	}{
+		{volumeReferences(pod), mountError, k.StrictReferences},
+		{environmentReferences(pod), configError, k.StrictReferences},
+		{pullReferences(pod), configError, false},
+	} {
+		gaps, err := k.findGaps(ctx, pod.Namespace, group.references)
 		if err != nil {
 			return nil, err
 		}
-		for _, item := range r.items {
-			if !keys.Has(item.Key) {
-				return &obstacle{reason, fmt.Sprintf("%s %q has no key %q", r.kind, r.name, item.Key)}, nil
+		for _, g := range gaps {
+			found := group.obstacle(g.message())
+			if group.blocks {
+				return found, nil
 			}
+			k.events.Event(pod, corev1.EventTypeWarning, found.event, found.message)
+			k.missing.add(g, assumptions.WorkloadOf(pod))
 		}
 	}
 	return nil, nil
 }
 
-func (k *kubelet) keysOf(ctx context.Context, namespace string, r reference) (sets.Set[string], error) {
-	if r.kind == secretKind {
-		secret, err := k.Client.CoreV1().Secrets(namespace).Get(ctx, r.name, metav1.GetOptions{})
+// findGaps reads from the server, because a cache could miss an object that was created just before the pod.
+func (c Cluster) findGaps(ctx context.Context, namespace string, references []reference) (gaps []gap, _ error) {
+	for _, r := range references {
+		if ptr.Deref(r.optional, false) {
+			continue
+		}
+		object := target{kind: r.kind, namespace: namespace, name: r.name}
+		keys, err := c.keysOf(ctx, object)
+		if err != nil && !apierrors.IsNotFound(err) {
+			return nil, err
+		}
+		exists := err == nil
+		if !exists && len(r.items) == 0 {
+			gaps = append(gaps, gap{target: object})
+		}
+		for _, item := range r.items {
+			if !keys.Has(item.Key) {
+				gaps = append(gaps, gap{target{r.kind, namespace, r.name, item.Key}, exists})
+			}
+		}
+	}
+	return gaps, nil
+}
+
+func (c Cluster) keysOf(ctx context.Context, t target) (sets.Set[string], error) {
+	if len(rest.IsValidPathSegmentName(t.name)) > 0 || t.name == "" { // the client would refuse to ask
+		return nil, apierrors.NewNotFound(corev1.Resource(t.kind), t.name)
+	}
+	if t.kind == secretKind {
+		secret, err := c.Client.CoreV1().Secrets(t.namespace).Get(ctx, t.name, metav1.GetOptions{})
 		if err != nil {
 			return nil, err
 		}
 		return sets.KeySet(secret.Data), nil
 	}
-	configMap, err := k.Client.CoreV1().ConfigMaps(namespace).Get(ctx, r.name, metav1.GetOptions{})
+	configMap, err := c.Client.CoreV1().ConfigMaps(t.namespace).Get(ctx, t.name, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package kubekinds_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+func TestAssumptions(t *testing.T) {
+	t.Parallel()
+	environment := newCluster(2)
+	c := start(t, environment)
+	expect := func(want ...envtest.Assumption) {
+		t.Helper()
+		got, err := environment.Assumptions(t.Context())
+		require.NoError(t, err)
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("assumptions (-want +got):\n%s", diff)
+		}
+	}
+	expect()
+
+	// This does not wait for the pods.
+	c.must("POST", apps+"deployments", replicated("web", 1, needsSecret))
+	expect(envtest.Assumption{Kind: "Reference", Subject: "Secret default/later", Detail: "for Deployment default/web"})
+	c.await("GET", apps+"deployments/web", "", `"availableReplicas":1`)
+	c.must("POST", core+"secrets", "metadata: {name: later}")
+	expect(envtest.Assumption{Kind: "Reference", Subject: `Secret default/later, key "a"`, Detail: "for Deployment default/web"})
+	c.must("PATCH", core+"secrets/later", "stringData: {a: b}")
+	expect()
+
+	c.each(map[string]func(client){"hooks": testHelmHooks, "Service": testServiceBackends, "shared volume": func(c client) {
+		c.must("POST", core+"persistentvolumeclaims", "{metadata: {name: data}, "+claimSpec+"}")
+		c.must("POST", apps+"deployments", replicated("db", 2, mounting("persistentVolumeClaim: {claimName: data}")))
+		c.await("GET", apps+"deployments/db", "", `"availableReplicas":2`)
+	}})
+	const service = "Service default/operator"
+	expect([]envtest.Assumption{
+		{Kind: "APIService", Subject: "v1.example.com", Detail: service},
+		{Kind: "HelmHook", Subject: "Job default/pre-install"},
+		{Kind: "HelmHook", Subject: "Pod default/pre-install"},
+		{Kind: "HelmTest", Subject: "Job default/test"},
+		{Kind: "HelmTest", Subject: "Pod default/test"},
+		{Kind: "SharedVolume", Subject: "PersistentVolumeClaim default/data", Detail: "for Deployment default/db"},
+		{Kind: "Webhook", Subject: "limitranges.example.com", Detail: service},
+		{Kind: "Webhook", Subject: "podtemplates.example.com", Detail: service},
+	}...)
+}
+
+// Webhooks and APIServices work exactly while a ready pod is behind their Service.
+func testServiceBackends(c client) {
+	const (
+		apiService = "/apis/apiregistration.k8s.io/v1/apiservices/v1.example.com"
+		reference  = "namespace: default, name: operator"
+		validated  = core + "limitranges?dryRun=All"
+		mutated    = core + "podtemplates?dryRun=All"
+		template   = "{metadata: {name: a}, template: {spec: {" + container + "}}}"
+	)
+	c.must("POST", "/apis/apiregistration.k8s.io/v1/apiservices", `{metadata: {name: v1.example.com},
+		spec: {group: example.com, version: v1, groupPriorityMinimum: 1, versionPriority: 1, service: {`+reference+`}}}`)
+	c.must("POST", webhookConfigurations, "{metadata: {name: a}, webhooks: ["+
+		webhookFor("limitranges", "{service: {"+reference+", path: /validate}}")+", "+
+		webhookFor("resourcequotas", "{service: {"+reference+", path: /unused}}")+"]}")
+	// The caBundle is the placeholder that kubebuilder used to write.
+	c.must("POST", strings.Replace(webhookConfigurations, "validating", "mutating", 1), "{metadata: {name: a}, webhooks: ["+
+		strings.Replace(webhookFor("podtemplates", "{caBundle: Cg==, service: {"+reference+"}}"), "Versions: [v1]", "Versions: [v1beta1]", 1)+"]}")
+	expectUnavailable := func(reason, message string) {
+		c.Helper()
+		c.await("GET", apiService, "", `"reason":"`+reason)
+		c.await("POST", validated, "metadata: {name: a}", message)
+		c.await("POST", mutated, template, message)
+	}
+	expectUnavailable("ServiceNotFound", "not found")
+	c.must("POST", core+"services", "{metadata: {name: operator}, spec: {selector: {app: operator}, ports: [{port: 80}]}}")
+	expectUnavailable("ServicePortError", "has no port 443")
+	c.must("PATCH", core+"services/operator", "spec: {ports: [{port: 443, targetPort: typo}]}")
+	c.createPod("operator", "containers: [{name: c, image: i, ports: [{name: https, containerPort: 9443}]}]")
+	c.await("GET", core+"pods/operator", "", running)
+	expectUnavailable("MissingEndpoints", "no endpoints available")
+
+	c.must("PATCH", core+"services/operator", "spec: {ports: [{port: 443, targetPort: https}]}")
+	c.must("POST", validated, "metadata: {name: a}")
+	c.must("POST", mutated, template)
+	c.await("GET", apiService, "", `"status":"True"`)
+	c.must("POST", "/api/v1/namespaces", "metadata: {name: deleted}")
+	c.must("DELETE", "/api/v1/namespaces/deleted", "")
+	c.awaitGone("/api/v1/namespaces/deleted")
+
+	c.must("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", `{metadata: {name: widgets.example.org}, spec: {
+		group: example.org, scope: Cluster, names: {plural: widgets, kind: Widget}, versions: [
+		{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}},
+		{name: v1beta1, served: true, storage: false, schema: {openAPIV3Schema: {type: object}}}],
+		conversion: {strategy: Webhook, webhook: {conversionReviewVersions: [v1], clientConfig: {service: {`+reference+`}}}}}}`)
+	const widgets, widget = "/apis/example.org/v1beta1/widgets", "{apiVersion: example.org/v1beta1, kind: Widget, metadata: {name: a}}"
+	c.await("POST", widgets, widget, "a conversion cannot be assumed")
+	if got := string(c.send("POST", widgets, widget).Raw); strings.Contains(got, "--skip-service-webhooks") {
+		c.Errorf("the error advises a flag that does not help: %s", got)
+	}
+
+	c.must("PATCH", core+"pods/operator", "metadata: {annotations: {simulation.pinnace.dev/pod-state: NotReady}}")
+	expectUnavailable("MissingEndpoints", "no endpoints available")
+}

@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package testcluster
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
+)
+
+// deletionPeriod is longer than the controllers need for a deletion that nothing holds up.
+const deletionPeriod = 2 * time.Second
+
+// stuckDeletions returns the objects of all kinds whose deletion has begun, and does not end within deletionPeriod.
+func stuckDeletions(ctx context.Context, config *rest.Config) ([]finding, error) {
+	before, err := deletions(ctx, config)
+	if len(before) == 0 || err != nil {
+		return nil, err
+	}
+	select {
+	case <-time.After(deletionPeriod):
+	case <-ctx.Done():
+	}
+	stuck, err := deletions(ctx, config)
+	maps.DeleteFunc(stuck, func(uid types.UID, _ finding) bool { return before[uid] == finding{} })
+	return slices.SortedFunc(maps.Values(stuck), func(a, b finding) int { return strings.Compare(a.object, b.object) }), err
+}
+
+func deletions(ctx context.Context, config *rest.Config) (map[types.UID]finding, error) {
+	discoveryClient, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	client, err := metadata.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	groups, err := discoveryClient.ServerPreferredResources()
+	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
+		return nil, err
+	}
+	found := map[types.UID]finding{}
+	for _, group := range discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list", "delete"}}, groups) {
+		gv, err := schema.ParseGroupVersion(group.GroupVersion)
+		if err != nil {
+			return nil, err
+		}
+		for _, resource := range group.APIResources {
+			if resource.Kind == "Event" {
+				continue
+			}
+			objects, err := listBriefly(ctx, client.Resource(gv.WithResource(resource.Name)))
+			if err != nil && !apierrors.IsNotFound(err) {
+				// The namespace controller cannot list it either.
+				found[types.UID(resource.Name+gv.Group)] = finding{object: gv.WithResource(resource.Name).GroupResource().String(),
+					state: "cannot be listed, which blocks the deletion of namespaces", cause: err.Error()}
+			}
+			for _, object := range objects {
+				if object.DeletionTimestamp != nil {
+					found[object.UID] = explainDeletion(resource.Kind, object.ObjectMeta)
+				}
+			}
+		}
+	}
+	return found, nil
+}
+
+// listBriefly does not wait for a kind whose conversion webhook fails.
+func listBriefly(ctx context.Context, client metadata.ResourceInterface) ([]metav1.PartialObjectMetadata, error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	list, err := client.List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, err
+	}
+	return list.Items, nil
+}
+
+func explainDeletion(kind string, object metav1.ObjectMeta) finding {
+	f := finding{object: fmt.Sprint(kind, " ", strings.TrimPrefix(object.Namespace+"/"+object.Name, "/"))}
+	switch {
+	case len(object.Finalizers) > 0:
+		f.state = "waits for the finalizers " + strings.Join(object.Finalizers, ", ")
+	case kind == "Namespace":
+		f.state = "waits for its objects"
+	case kind == "Pod":
+		f.state = "waits for its node"
+	}
+	return f
+}
