@@ -8,17 +8,21 @@ import "fmt"
 // maxListed bounds the lines for each kind.
 const maxListed = 10
 
-var headings = []struct {
+type heading struct {
 	kind Kind
 	text string
-}{
-	{HelmTest, "These Helm tests passed, but did not run:"},
-	{HelmHook, "These Helm hooks succeeded, but did not run:"},
-	{Job, "These Jobs succeeded, but did not run:"},
-	{Webhook, "These admission webhooks were not called:"},
-	{APIService, "These APIServices were available, but served nothing:"},
-	{Reference, "Pods need these objects, which are missing:"},
-	{SharedVolume, "These ReadWriteOnce claims kept several pods on one node; elsewhere, a second node cannot attach them:"},
+}
+
+func headings() []heading {
+	return []heading{
+		{HelmTest, "These Helm tests passed, but did not run:"},
+		{HelmHook, "These Helm hooks succeeded, but did not run:"},
+		{Job, "These Jobs succeeded, but did not run:"},
+		{Webhook, "These admission webhooks were not called:"},
+		{APIService, "These APIServices were available, but served nothing:"},
+		{Reference, "Pods need these objects, which are missing:"},
+		{SharedVolume, "These ReadWriteOnce claims kept several pods on one node; elsewhere, a second node cannot attach them:"},
+	}
 }
 
 // Report returns the lines that describe the assumptions, grouped by kind. The names in them are not escaped.
@@ -27,7 +31,7 @@ func Report(all []Assumption) (lines []string) {
 	for _, a := range all {
 		byKind[a.Kind] = append(byKind[a.Kind], a)
 	}
-	for _, heading := range headings {
+	for _, heading := range headings() {
 		group := byKind[heading.kind]
 		if len(group) == 0 {
 			continue

@@ -4,6 +4,10 @@
 package kubekinds_test
 
 import (
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -106,4 +110,12 @@ func testServiceBackends(c client) {
 
 	c.must("PATCH", core+"pods/operator", "metadata: {annotations: {simulation.pinnace.dev/pod-state: NotReady}}")
 	expectUnavailable("MissingEndpoints", "no endpoints available")
+
+	// A local process is really called. This one has a certificate that the webhook does not trust.
+	local := httptest.NewTLSServer(http.NotFoundHandler())
+	defer local.Close()
+	c.must("POST", core+"services", "{metadata: {name: local}, spec: {type: ExternalName, externalName: localhost}}")
+	c.must("PATCH", webhookConfigurations+"/a", "webhooks: ["+webhookFor("limitranges",
+		fmt.Sprintf("{service: {namespace: default, name: local, port: %d}}", local.Listener.Addr().(*net.TCPAddr).Port))+"]")
+	c.await("POST", validated, "metadata: {name: a}", "x509: ")
 }

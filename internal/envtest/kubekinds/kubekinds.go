@@ -83,6 +83,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	}
 	if o.clusterNodes > 0 {
 		parts.WrapWebhooks = k.assumeWebhooks
+		parts.AdmissionServices = lenientServices{k.services}
 	}
 	if o.proxyCertFile != "" {
 		k.aggregator = &aggregator{own: k.OwnResources}

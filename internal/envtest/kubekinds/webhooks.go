@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 
@@ -79,11 +80,25 @@ func (k *kinds) assumeWebhooks(next webhook.AuthenticationInfoResolver) webhook.
 			}
 			config = rest.CopyConfig(config)
 			config.Wrap(func(network http.RoundTripper) http.RoundTripper {
-				return assumedWebhook{kinds: k, network: network, namespace: namespace, name: name, port: int32(port)} //nolint:gosec // a port
+				return assumedWebhook{kinds: k, network: network, namespace: namespace, name: name, port: int32(port)}
 			})
 			return config, nil
 		},
 	}
+}
+
+// unresolvedHost stands for a Service that leads to no local process. RFC 2606 reserves its domain.
+const unresolvedHost = "simulated.invalid:443"
+
+// lenientServices leaves each failure to assumedWebhook, because upstream resolves a Service before it calls the transport.
+type lenientServices struct{ webhook.ServiceResolver }
+
+// ResolveEndpoint implements webhook.ServiceResolver.
+func (s lenientServices) ResolveEndpoint(namespace, name string, port int32) (*url.URL, error) {
+	if endpoint, err := s.ServiceResolver.ResolveEndpoint(namespace, name, port); err == nil {
+		return endpoint, nil
+	}
+	return &url.URL{Scheme: "https", Host: unresolvedHost}, nil
 }
 
 // assumedWebhook is the transport to one port of a Service.
@@ -98,7 +113,8 @@ type assumedWebhook struct {
 func (w assumedWebhook) RoundTrip(request *http.Request) (*http.Response, error) {
 	err := simulation.CheckBackend(request.Context(), w.client, w.namespace, w.name, w.port)
 	// With --enable-aggregator-routing, a test's own EndpointSlices can lead to a local process.
-	if errors.Is(err, simulation.ErrLocalService) || (err != nil && w.options.routeToEndpoints) {
+	local := errors.Is(err, simulation.ErrLocalService) || (err != nil && w.options.routeToEndpoints)
+	if local && request.URL.Host != unresolvedHost {
 		return w.network.RoundTrip(request)
 	}
 	defer func() { _ = request.Body.Close() }()

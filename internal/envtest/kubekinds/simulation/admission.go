@@ -21,22 +21,24 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/tainttoleration"
 )
 
-// safeSysctls are those that a kubelet allows by default, on a current kernel. Its own list would link most of it.
-var safeSysctls = []string{
-	"kernel.shm_rmid_forced",
-	"net.ipv4.ip_local_port_range",
-	"net.ipv4.ip_local_reserved_ports",
-	"net.ipv4.ip_unprivileged_port_start",
-	"net.ipv4.ping_group_range",
-	"net.ipv4.tcp_fin_timeout",
-	"net.ipv4.tcp_keepalive_intvl",
-	"net.ipv4.tcp_keepalive_probes",
-	"net.ipv4.tcp_keepalive_time",
-	"net.ipv4.tcp_notsent_lowat",
-	"net.ipv4.tcp_rmem",
-	"net.ipv4.tcp_slow_start_after_idle",
-	"net.ipv4.tcp_syncookies",
-	"net.ipv4.tcp_wmem",
+// safeSysctls returns those that a kubelet allows by default, on a current kernel. Its own list would link most of it.
+func safeSysctls() []string {
+	return []string{
+		"kernel.shm_rmid_forced",
+		"net.ipv4.ip_local_port_range",
+		"net.ipv4.ip_local_reserved_ports",
+		"net.ipv4.ip_unprivileged_port_start",
+		"net.ipv4.ping_group_range",
+		"net.ipv4.tcp_fin_timeout",
+		"net.ipv4.tcp_keepalive_intvl",
+		"net.ipv4.tcp_keepalive_probes",
+		"net.ipv4.tcp_keepalive_time",
+		"net.ipv4.tcp_notsent_lowat",
+		"net.ipv4.tcp_rmem",
+		"net.ipv4.tcp_slow_start_after_idle",
+		"net.ipv4.tcp_syncookies",
+		"net.ipv4.tcp_wmem",
+	}
 }
 
 // admit returns why the kubelet's admission would reject a pod, or nil.
@@ -59,7 +61,7 @@ func checkSysctls(pod *corev1.Pod) *obstacle {
 		return nil
 	}
 	for _, setting := range pod.Spec.SecurityContext.Sysctls {
-		if name := sysctl.NormalizeName(setting.Name); !slices.Contains(safeSysctls, name) {
+		if name := sysctl.NormalizeName(setting.Name); !slices.Contains(safeSysctls(), name) {
 			return rejection("SysctlForbidden", fmt.Sprintf("forbidden sysctl: %q not allowlisted", name))
 		}
 	}
