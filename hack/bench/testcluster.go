@@ -40,6 +40,7 @@ func measureTestCluster(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("bench test-cluster", flag.ExitOnError)
 	rounds := set.Int("rounds", 5, "number of times each cluster is measured; confidence intervals need at least 5")
 	sizes := set.String("nodes", "3,100,1000", "comma-separated numbers of nodes")
+	pods := set.Int("pods", 3000, "number of pods of the large Deployment; 0 skips it")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	assets, err := kube.Assets()
@@ -62,8 +63,16 @@ func measureTestCluster(ctx context.Context, args []string) error {
 		}
 		rows = append(rows, section...)
 	}
+	results := markdown(rows)
+	if *pods > 0 {
+		scaling, err := measureDeployments(ctx, *pods, *rounds)
+		if err != nil {
+			return err
+		}
+		results += "\n" + markdown(scaling)
+	}
 	environment.rounds = *rounds
-	return environment.publish(command, markdown(rows), *document)
+	return environment.publish(command, results, *document)
 }
 
 // compareClusters measures both clusters in alternating order, and returns table rows.
@@ -108,13 +117,17 @@ func measureCluster(ctx context.Context, start clusterStarter, nodes int) (_ []f
 	return []float64{elapsed.Seconds() * 1000, memory / (1 << 20), cpu.Seconds() * 1000}, errors.Join(memoryErr, cpuErr)
 }
 
-func rollOutDaemonSet(ctx context.Context, kubeconfig string, nodes int) error {
+func unthrottledClient(kubeconfig string) (kubernetes.Interface, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	config.QPS = -1
-	client, err := kubernetes.NewForConfig(config)
+	return kubernetes.NewForConfig(config)
+}
+
+func rollOutDaemonSet(ctx context.Context, kubeconfig string, nodes int) error {
+	client, err := unthrottledClient(kubeconfig)
 	if err != nil {
 		return err
 	}
