@@ -11,8 +11,8 @@ set -euo pipefail
 outcomes() {
   local conditions='{.status.conditions[?(@.type=="Ready")].status} {.status.conditions[?(@.type=="PodScheduled")].reason}'
   kubectl get pods --all-namespaces --selector=workload \
-    -o "jsonpath={range .items[*]}{.metadata.labels.workload} {.status.phase} $conditions {.status.containerStatuses[*].state.waiting.reason}{'\n'}{end}" |
-    awk '{$1 = $1; print}' | LC_ALL=C sort
+    -o "jsonpath={range .items[*]}{.metadata.labels.workload} {.status.phase} $conditions {.status.containerStatuses[*].state.waiting.reason} {.status.reason}{'\n'}{end}" |
+    awk '$2 == "Failed" {print $1, $2, $NF; next} {$1 = $1; print}' | LC_ALL=C sort
 }
 
 {
@@ -23,6 +23,9 @@ outcomes() {
   kubectl wait serviceaccount/default --for=create --timeout=3m
   kubectl create --filename="$(dirname "$0")/workloads.yaml"
   kubectl rollout status daemonset/surge --timeout=3m
+  kubectl run taken-port --image=pinnace-mtls:dev --labels=workload=taken-port --port=8443 --override-type=strategic --overrides='{"spec": {
+    "nodeName": "'"$(kubectl get nodes -o 'jsonpath={.items[0].metadata.name}')"'",
+    "containers": [{"name": "taken-port", "ports": [{"containerPort": 8443, "hostPort": 8443}]}]}}'
   kubectl rollout restart daemonset/surge
 } >&2
 

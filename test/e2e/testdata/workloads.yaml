@@ -154,3 +154,93 @@ spec:
     image: "repo/app:"
     args: [serve, ":8443"]
     env: [{name: PEER_ID, value: unused}]
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: root, labels: {workload: root}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+  securityContext: {runAsNonRoot: true, runAsUser: 0}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: sysctl, labels: {workload: sysctl}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+  securityContext: {sysctls: [{name: net.core.somaxconn, value: "1024"}]}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: subpath, labels: {workload: subpath}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}, {name: UP, value: ..}]
+    volumeMounts: [{name: data, mountPath: /data, subPathExpr: $(UP)}]
+  volumes: [{name: data, emptyDir: {}}]
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: no-bundle, labels: {workload: no-bundle}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+    volumeMounts: [{name: data, mountPath: /data}]
+  volumes: [{name: data, projected: {sources: [{clusterTrustBundle: {name: missing, path: ca.crt}}]}}]
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: deadline, labels: {workload: deadline}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+  activeDeadlineSeconds: 20
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: windows, labels: {workload: windows}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+  os: {name: windows}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: unmounted, labels: {workload: unmounted}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+  volumes: [{name: data, secret: {secretName: missing}}]
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: beta-label, labels: {workload: beta-label}}
+spec:
+  containers:
+  - name: app
+    image: "pinnace-mtls:dev"
+    args: [serve, ":8443"]
+    env: [{name: PEER_ID, value: unused}]
+  nodeSelector: {beta.kubernetes.io/os: linux}
