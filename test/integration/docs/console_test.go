@@ -131,6 +131,8 @@ func normalize(text string) string {
 		// The name of a kubelet's CSR is derived from its key, and bootstrap tokens are random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},
 		{`(system:bootstrap:|bootstrap token )[0-9a-z]{6}\b`, "${1}TOKEN"},
+		// chart-testing gives a release and its namespace a random suffix.
+		{`\bweb-[0-9a-z]{10}\b`, "web-ID"},
 		// The width of the AGE column depends on its values.
 		{`(?m)(^.* )(AGE|(?:\d+m)?\d+s)(?: +|$)`, "${1}AGE "},
 		{`(?m)[ \t]+$`, ""},
