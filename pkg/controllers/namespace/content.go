@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -34,11 +35,13 @@ func (r *deletionResult) err() error {
 }
 
 // deleteContents deletes all objects in a namespace and counts those that remain. If one resource fails, it continues with the
-// others. Unlike upstream, it does not delete Pods first. Only test servers have them.
+// others. While a Pod remains, it deletes nothing else, so that no Pod outlives its NetworkPolicies or its configuration.
 func (c *Controller) deleteContents(ctx context.Context, namespace instance) *deletionResult {
 	result := &deletionResult{objects: map[string]int{}, finalizers: map[string]int{}}
 	var lists []*metav1.APIResourceList
 	lists, result.discoveryErr = c.config.Discovery.ServerPreferredNamespacedResourcesWithContext(ctx)
+	verbs := map[schema.GroupVersionResource]metav1.Verbs{}
+	var resources []schema.GroupVersionResource
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
@@ -47,8 +50,21 @@ func (c *Controller) deleteContents(ctx context.Context, namespace instance) *de
 		}
 		for _, resource := range list.APIResources {
 			if slices.Contains(resource.Verbs, "delete") && !c.catalog.IsCustom(version.Group) {
-				c.deleteResource(ctx, namespace, version.WithResource(resource.Name), resource.Verbs, result)
+				verbs[version.WithResource(resource.Name)] = resource.Verbs
+				resources = append(resources, version.WithResource(resource.Name))
 			}
+		}
+	}
+	pods := corev1.SchemeGroupVersion.WithResource("pods") // only test servers have them
+	if slices.Contains(resources, pods) {
+		c.deleteResource(ctx, namespace, pods, verbs[pods], result)
+	}
+	if len(result.objects) > 0 {
+		return result
+	}
+	for _, resource := range resources {
+		if resource != pods {
+			c.deleteResource(ctx, namespace, resource, verbs[resource], result)
 		}
 	}
 	c.deleteCustomResources(ctx, namespace, result)
