@@ -34,22 +34,32 @@ func (c Cluster) createStorageClass(ctx context.Context) error {
 
 // newProvisioner stands in for a CSI driver.
 func newProvisioner(_ context.Context, p parts) (controller, error) {
-	claims, claimErr := newReconciler(p.core().PersistentVolumeClaims().Informer(), p.provision)
+	z := newZones(p)
+	claims, claimErr := newReconciler(p.core().PersistentVolumeClaims().Informer(),
+		func(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+			return p.provision(ctx, claim, z)
+		})
+	pods, podErr := z.newController(p)
 	volumes, volumeErr := newReconciler(p.core().PersistentVolumes().Informer(), p.reclaim)
 	return runFunc(func(ctx context.Context) {
 		var running sync.WaitGroup
 		running.Go(func() { claims.Run(ctx, workers) })
+		running.Go(func() { pods.Run(ctx, workers) })
 		volumes.Run(ctx, workers)
 		running.Wait()
-	}), errors.Join(claimErr, volumeErr)
+	}), errors.Join(claimErr, podErr, volumeErr)
 }
 
-func (c Cluster) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+func (c Cluster) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim, z zones) error {
 	// A driver refuses a claim that selects among existing volumes.
 	if claim.Annotations[volume.AnnStorageProvisioner] != provisioner || claim.Spec.VolumeName != "" || claim.Spec.Selector != nil {
 		return nil
 	}
 	class, err := c.Client.StorageV1().StorageClasses().Get(ctx, volume.GetPersistentVolumeClaimClass(claim), metav1.GetOptions{})
+	if err != nil {
+		return err
+	}
+	affinity, err := z.initialAffinity(claim, class)
 	if err != nil {
 		return err
 	}
@@ -60,6 +70,7 @@ func (c Cluster) provision(ctx context.Context, claim *corev1.PersistentVolumeCl
 			Capacity:                      corev1.ResourceList{corev1.ResourceStorage: *claim.Spec.Resources.Requests.Storage()},
 			AccessModes:                   claim.Spec.AccessModes,
 			VolumeMode:                    claim.Spec.VolumeMode,
+			NodeAffinity:                  affinity,
 			StorageClassName:              class.Name,
 			PersistentVolumeReclaimPolicy: *class.ReclaimPolicy,
 			ClaimRef: &corev1.ObjectReference{
