@@ -28,6 +28,9 @@ func (c *Config) applyTestKinds() (err error) {
 	if o.TestKinds() == nil {
 		return nil
 	}
+	if o.TestKinds().ClusterControllers() != nil {
+		c.Generic.EffectiveVersion = testkinds.AsEmulated(c.Generic.EffectiveVersion)
+	}
 	server := testkinds.Server{
 		Generic: c.Generic, ClientConfig: c.controllerClientConfig(), Informers: c.Informers, DataDir: o.DataDir,
 		Audiences: o.Authentication.APIAudiences, DeletesNamespaces: o.RunsController(namespace.Name), RunsController: o.RunsController,

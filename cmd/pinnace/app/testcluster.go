@@ -140,9 +140,6 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 		}
 		return err
 	}
-	if err := dir.SetNodes(f.nodes); err != nil {
-		return errors.Join(err, cluster.Stop())
-	}
 	if len(args) == 0 {
 		err = serveUntilInterrupted(cmd, cluster)
 	} else {

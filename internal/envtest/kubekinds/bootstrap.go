@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"net"
 	"sync"
 	"time"
 
@@ -123,10 +124,13 @@ func (k *kinds) createServiceCIDR(ctx context.Context) error {
 		}
 		cidr, err = client.Create(ctx, cidr, metav1.CreateOptions{})
 	}
-	ready := metav1.Condition{Type: networkingv1.ServiceCIDRConditionReady, Status: metav1.ConditionTrue, Reason: "Ready"}
-	if err == nil && meta.SetStatusCondition(&cidr.Status.Conditions, ready) {
-		_, err = client.UpdateStatus(ctx, cidr, metav1.UpdateOptions{})
+	if err != nil || cidr.DeletionTimestamp != nil ||
+		meta.IsStatusConditionTrue(cidr.Status.Conditions, networkingv1.ServiceCIDRConditionReady) {
+		return err // a test cluster's controller also writes the condition
 	}
+	ready := metav1.Condition{Type: networkingv1.ServiceCIDRConditionReady, Status: metav1.ConditionTrue, Reason: "Ready"}
+	meta.SetStatusCondition(&cidr.Status.Conditions, ready)
+	_, err = client.UpdateStatus(ctx, cidr, metav1.UpdateOptions{})
 	return err
 }
 
@@ -143,14 +147,13 @@ func (k *kinds) newServiceStep() (func(context.Context) error, error) {
 		adapter := reconcilers.NewEndpointsAdapter(k.client.CoreV1(), k.client.DiscoveryV1())
 		config.EndpointReconciler = reconcilers.NewMasterCountEndpointReconciler(1, adapter)
 	}
-	var addressErr, portErr error
-	config.ServiceIP, addressErr = netutils.GetIndexedIP(k.serviceRanges[0], 1)
+	var portErr error
 	_, config.PublicServicePort, portErr = k.Generic.SecureServing.HostPort()
 	services := k.Informers.Core().V1().Services()
-	controller := kubernetesservice.New(config, k.client, services)
+	synced := services.Informer().HasSyncedChecker()
 	reset := true // like kube-apiserver, undo changes only at startup
 	return func(ctx context.Context) error {
-		if !cache.WaitFor(ctx, "", services.Informer().HasSyncedChecker()) {
+		if !cache.WaitFor(ctx, "", synced) {
 			return ctx.Err()
 		}
 		for _, allocator := range k.addresses {
@@ -159,14 +162,30 @@ func (k *kinds) newServiceStep() (func(context.Context) error, error) {
 			}
 		}
 		_, missing := services.Lister().Services(metav1.NamespaceDefault).Get("kubernetes")
-		err := controller.UpdateKubernetesService(reset)
+		var err error
+		if config.ServiceIP, err = k.serviceAddress(); err != nil {
+			return err
+		}
+		err = kubernetesservice.New(config, k.client, services).UpdateKubernetesService(reset)
 		reset = reset && err != nil
 		if err != nil && missing == nil && ctx.Err() == nil { // a stored webhook must not keep the server from starting
 			klog.FromContext(ctx).Error(err, "Failed to update the kubernetes Service")
 			return nil
 		}
 		return err
-	}, errors.Join(addressErr, portErr)
+	}, portErr
+}
+
+// serviceAddress returns the cluster IP of the kubernetes Service. A test cluster keeps the range that it was created with.
+func (k *kinds) serviceAddress() (net.IP, error) {
+	primary := k.serviceRanges[0]
+	stored, err := k.Informers.Networking().V1().ServiceCIDRs().Lister().Get(defaultservicecidr.DefaultServiceCIDRName)
+	if err == nil && k.options.usesClusterServiceRange() {
+		if _, primary, err = netutils.ParseCIDRSloppy(stored.Spec.CIDRs[0]); err != nil {
+			return nil, err
+		}
+	}
+	return netutils.GetIndexedIP(primary, 1)
 }
 
 // restoreNodePorts allocates the ports of the stored Services.

@@ -7,15 +7,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"strings"
 
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 	aggregatorclient "k8s.io/kube-aggregator/pkg/client/clientset_generated/clientset"
+	netutils "k8s.io/utils/net"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 )
+
+// clusterServiceRange is kind's. Charts ask for fixed addresses in it.
+const clusterServiceRange = "10.96.0.0/16"
 
 // SetClusterNodes implements testkinds.Options.
 func (o *Options) SetClusterNodes(count int) { o.clusterNodes = count }
@@ -30,6 +36,15 @@ func (o *Options) ClusterControllers() []string {
 
 // Assumptions implements testkinds.Options.
 func (o *Options) Assumptions() *assumptions.Log { return &o.assumed }
+
+func (o *Options) effectiveServiceRanges() ([]*net.IPNet, error) {
+	if o.usesClusterServiceRange() {
+		return netutils.ParseCIDRs([]string{clusterServiceRange})
+	}
+	return o.parseServiceRanges()
+}
+
+func (o *Options) usesClusterServiceRange() bool { return o.clusterNodes > 0 && o.serviceRanges == "" }
 
 func (o *Options) validateCluster() error {
 	switch {
@@ -56,9 +71,13 @@ func (k *kinds) newCluster() (*cluster, error) {
 	if err == nil && k.aggregator == nil {
 		apiServices, err = aggregatorclient.NewForConfig(rest.AddUserAgent(rest.CopyConfig(k.ClientConfig), "aggregator"))
 	}
+	config := rest.CopyConfig(k.ClientConfig)
+	config.UserAgent = "kube-controller-manager/pinnace"
+	release, _, _ := strings.Cut(k.Generic.EffectiveVersion.Info().GitVersion, "+")
 	return &cluster{started: make(chan struct{}), Cluster: simulation.Cluster{
 		Assumed: &k.options.assumed, APIServices: apiServices,
 		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
+		Config: config, Serves: k.enabled.ResourceEnabled, DataDir: k.DataDir, Version: release, SecretTokens: k.secretTokens,
 		Nodes: k.options.clusterNodes, Enabled: k.RunsController, StrictReferences: k.options.strictReferences,
 	}}, err
 }

@@ -51,8 +51,9 @@ type kinds struct {
 	trustPublisher *clusterauthenticationtrust.Controller
 	// aggregator is nil without --proxy-client-cert-file.
 	aggregator *aggregator
-	// cluster is nil except in a test cluster.
-	cluster *cluster
+	// cluster and secretTokens are nil except in a test cluster.
+	cluster      *cluster
+	secretTokens serviceaccount.TokenGenerator
 	// bootstrapped is closed once the initial objects exist.
 	bootstrapped chan struct{}
 }
@@ -67,7 +68,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	k.client, errs[0] = newClient(server.ClientConfig, "kube-apiserver")
 	k.controllerClient, errs[1] = newClient(server.ClientConfig, "kube-controller-manager")
 	k.enabled, errs[2] = o.enabledResources()
-	k.serviceRanges, errs[3] = o.parseServiceRanges()
+	k.serviceRanges, errs[3] = o.effectiveServiceRanges()
 	k.nodePorts, errs[4] = portallocator.NewInMemory(o.nodePorts)
 	k.services, errs[5] = k.newServiceResolver()
 	err := errors.Join(errs[:]...)
@@ -89,7 +90,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		k.aggregator = &aggregator{own: k.OwnResources}
 		parts.Filter = k.aggregator.filter
 	}
-	if k.tokens, parts.Tokens, err = k.newTokens(); err != nil {
+	if parts.Tokens, err = k.setUpTokens(); err != nil {
 		return parts, err
 	}
 	if parts.Initializers, err = k.admissionInitializers(); err != nil {

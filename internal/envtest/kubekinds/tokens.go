@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
+	"k8s.io/apiserver/pkg/authentication/token/union"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
@@ -21,35 +22,35 @@ import (
 	"k8s.io/kubernetes/pkg/serviceaccount"
 )
 
-// newTokens returns the issuer and the authenticator of ServiceAccount tokens.
-func (k *kinds) newTokens() (serviceaccount.TokenGenerator, authenticator.Token, error) {
+// setUpTokens sets the issuers of ServiceAccount tokens, and returns their authenticator.
+func (k *kinds) setUpTokens() (authenticator.Token, error) {
 	o := k.options
 	keyFile := o.signingKeyFile
 	if keyFile == "" {
 		keyFile = filepath.Join(k.DataDir, "service-account.key")
 		if _, _, err := keyutil.LoadOrGenerateKeyFile(keyFile); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
 	key, err := keyutil.PrivateKeyFromFile(keyFile)
 	if err != nil {
-		return nil, nil, fmt.Errorf("--service-account-signing-key-file: %w", err)
+		return nil, fmt.Errorf("--service-account-signing-key-file: %w", err)
 	}
-	generator, err := serviceaccount.JWTTokenGenerator(o.issuers[0], key)
+	k.tokens, err = serviceaccount.JWTTokenGenerator(o.issuers[0], key)
 	if err != nil {
-		return nil, nil, fmt.Errorf("--service-account-signing-key-file: %w", err)
+		return nil, fmt.Errorf("--service-account-signing-key-file: %w", err)
 	}
 	trusted := []any{key.(crypto.Signer).Public()} // the generator accepts only RSA and ECDSA keys
 	for _, file := range o.keyFiles {
 		keys, err := keyutil.PublicKeysFromFile(file)
 		if err != nil {
-			return nil, nil, fmt.Errorf("--service-account-key-file: %w", err)
+			return nil, fmt.Errorf("--service-account-key-file: %w", err)
 		}
 		trusted = append(trusted, keys...)
 	}
 	keys, err := serviceaccount.StaticPublicKeysGetter(trusted)
 	if err != nil {
-		return nil, nil, fmt.Errorf("--service-account-key-file: %w", err)
+		return nil, fmt.Errorf("--service-account-key-file: %w", err)
 	}
 
 	// These informers never start, so the getter reads each object from the API, and a deletion ends a token at once.
@@ -58,7 +59,21 @@ func (k *kinds) newTokens() (serviceaccount.TokenGenerator, authenticator.Token,
 	getter := serviceaccountcontroller.NewGetterFromClient(k.client,
 		v1.Secrets().Lister(), v1.ServiceAccounts().Lister(), v1.Pods().Lister(), v1.Nodes().Lister(),
 		webhooks.ValidatingWebhookConfigurations().Lister(), webhooks.MutatingWebhookConfigurations().Lister())
-	return generator, serviceaccount.JWTTokenAuthenticator(o.issuers, keys, k.Audiences, serviceaccount.NewValidator(getter)), nil
+	requested := serviceaccount.JWTTokenAuthenticator(o.issuers, keys, k.Audiences, serviceaccount.NewValidator(getter))
+	if o.clusterNodes == 0 {
+		return requested, nil
+	}
+
+	// Only a test cluster fills token Secrets.
+	if k.secretTokens, err = serviceaccount.JWTTokenGenerator(serviceaccount.LegacyIssuer, key); err != nil {
+		return nil, err
+	}
+	validator, err := serviceaccount.NewLegacyValidator(true, getter, k.client.CoreV1())
+	if err != nil {
+		return nil, err
+	}
+	inSecrets := serviceaccount.JWTTokenAuthenticator([]string{serviceaccount.LegacyIssuer}, keys, k.Audiences, validator)
+	return union.New(requested, inSecrets), nil
 }
 
 // secretGetter gives upstream's TokenRequest endpoint the metadata of a Secret, in upstream's internal type.

@@ -12,13 +12,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
-const (
-	logFile   = "server.log"
-	nodesFile = "node-count"
-)
+const logFile = "server.log"
 
 // Directory is the data directory of a test cluster.
 type Directory struct {
@@ -56,14 +54,9 @@ func OpenDirectory(path string) (d Directory, err error) {
 
 // Nodes returns the number of nodes in the last run, or 0.
 func (d Directory) Nodes() int {
-	content, _ := os.ReadFile(filepath.Join(d.Path, nodesFile))
+	content, _ := os.ReadFile(filepath.Join(d.Path, testkinds.NodeCountFile))
 	count, _ := strconv.Atoi(string(content))
 	return count
-}
-
-// SetNodes stores the number of nodes for the next run.
-func (d Directory) SetNodes(count int) error {
-	return os.WriteFile(filepath.Join(d.Path, nodesFile), []byte(strconv.Itoa(count)), 0o600)
 }
 
 // OpenLog opens the file for the logs of the server and the controllers.

@@ -35,6 +35,9 @@ import (
 // FlagSection names the flag set to which Options adds its flags.
 const FlagSection = "kube-apiserver"
 
+// NodeCountFile, in the data directory of a test cluster, holds the number of nodes that its last run asked for.
+const NodeCountFile = "node-count"
+
 // Options holds the settings of the kinds for one server.
 type Options interface {
 	AddFlags(*pflag.FlagSet)

@@ -9,10 +9,13 @@ import (
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	aggregatorclient "k8s.io/kube-aggregator/pkg/client/clientset_generated/clientset"
+	"k8s.io/kubernetes/pkg/serviceaccount"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
@@ -24,6 +27,16 @@ const MaxClusterNodes = 5000
 type Cluster struct {
 	Client   kubernetes.Interface
 	Metadata metadata.Interface
+	// Config is for the clients that single controllers need.
+	Config *rest.Config
+	// Serves applies --runtime-config. An informer for another resource would never sync.
+	Serves func(schema.GroupVersionResource) bool
+	// DataDir keeps the record of what Bootstrap has created.
+	DataDir string
+	// Version is the Kubernetes version of new nodes.
+	Version string
+	// SecretTokens signs the tokens in ServiceAccount token Secrets.
+	SecretTokens serviceaccount.TokenGenerator
 	// Nodes is the number of nodes that Bootstrap provides.
 	Nodes int
 	// RootCA is published in each namespace.
@@ -38,19 +51,11 @@ type Cluster struct {
 	APIServices aggregatorclient.Interface
 }
 
-// Bootstrap creates the nodes and the StorageClass. It can be repeated.
-func (c Cluster) Bootstrap(ctx context.Context) error {
-	if err := c.provideNodes(ctx); err != nil || !c.Enabled(provisionerController) {
-		return err
-	}
-	return c.createStorageClass(ctx)
-}
-
 // Run runs the controllers until ctx is done. It calls started once their caches are filled.
 func (c Cluster) Run(ctx context.Context, started func()) error {
 	ctx = withQuietLogger(ctx)
 	enabled := clusterControllers()
-	maps.DeleteFunc(enabled, func(name string, _ func(context.Context, parts) (controller, error)) bool { return !c.Enabled(name) })
+	maps.DeleteFunc(enabled, func(name string, _ constructor) bool { return !c.Enabled(name) })
 	factory := informers.NewSharedInformerFactoryWithOptions(c.Client, 0, informers.WithTransform(withoutManagedFields))
 	controllers, err := build(ctx, parts{c, factory}, enabled)
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apiserver/pkg/admission/plugin/policy/validating"
+	"k8s.io/apiserver/pkg/cel/openapi/resolver"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/client-go/dynamic"
@@ -20,6 +22,7 @@ import (
 	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/scale"
 	"k8s.io/client-go/util/flowcontrol"
+	"k8s.io/component-base/featuregate"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/controller/certificates/rootcacertpublisher"
 	"k8s.io/kubernetes/pkg/controller/cronjob"
@@ -28,17 +31,23 @@ import (
 	"k8s.io/kubernetes/pkg/controller/disruption"
 	"k8s.io/kubernetes/pkg/controller/endpoint"
 	"k8s.io/kubernetes/pkg/controller/endpointslice"
+	"k8s.io/kubernetes/pkg/controller/endpointslicemirroring"
 	"k8s.io/kubernetes/pkg/controller/job"
 	"k8s.io/kubernetes/pkg/controller/replicaset"
 	"k8s.io/kubernetes/pkg/controller/replication"
+	"k8s.io/kubernetes/pkg/controller/resourceclaim"
+	"k8s.io/kubernetes/pkg/controller/scheduling/podgroupprotection"
 	"k8s.io/kubernetes/pkg/controller/serviceaccount"
+	"k8s.io/kubernetes/pkg/controller/servicecidrs"
 	"k8s.io/kubernetes/pkg/controller/statefulset"
 	"k8s.io/kubernetes/pkg/controller/tainteviction"
 	"k8s.io/kubernetes/pkg/controller/ttlafterfinished"
+	"k8s.io/kubernetes/pkg/controller/validatingadmissionpolicystatus"
 	"k8s.io/kubernetes/pkg/controller/volume/ephemeral"
 	"k8s.io/kubernetes/pkg/controller/volume/persistentvolume"
 	"k8s.io/kubernetes/pkg/controller/volume/pvcprotection"
 	"k8s.io/kubernetes/pkg/controller/volume/pvprotection"
+	"k8s.io/kubernetes/pkg/controller/volume/vacprotection"
 	"k8s.io/kubernetes/pkg/features"
 )
 
@@ -57,6 +66,11 @@ type runFunc func(context.Context)
 
 func (f runFunc) Run(ctx context.Context, _ int) { f(ctx) }
 
+// idle replaces a controller whose kinds are not served.
+type idle struct{}
+
+func (idle) Run(context.Context, int) {}
+
 // parts is what controllers are built from.
 type parts struct {
 	Cluster
@@ -66,8 +80,10 @@ type parts struct {
 func (p parts) core() coreinformers.Interface { return p.factory.Core().V1() }
 func (p parts) apps() appsinformers.Interface { return p.factory.Apps().V1() }
 
+type constructor func(context.Context, parts) (controller, error)
+
 // constructors is keyed by the names in --controllers, which are kube-controller-manager's where it has one.
-type constructors map[string]func(context.Context, parts) (controller, error)
+type constructors map[string]constructor
 
 func build(ctx context.Context, p parts, all constructors) (built []controller, _ error) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -174,5 +190,65 @@ func clusterControllers() constructors {
 		},
 	}
 	maps.Copy(all, workloadControllers())
+	maps.Copy(all, supportingControllers())
+	maps.Copy(all, gatedControllers())
 	return all
+}
+
+// supportingControllers complete objects that workloads rely on.
+func supportingControllers() constructors {
+	return constructors{
+		"horizontal-pod-autoscaler-controller": newAutoscaler,
+		"serviceaccount-token-controller": func(ctx context.Context, p parts) (controller, error) {
+			return serviceaccount.NewTokensController(klog.FromContext(ctx), p.core().ServiceAccounts(), p.core().Secrets(), p.Client,
+				serviceaccount.TokensControllerOptions{TokenGenerator: p.SecretTokens, RootCA: p.RootCA})
+		},
+		"endpointslice-mirroring-controller": func(ctx context.Context, p parts) (controller, error) {
+			const endpointsPerSubset = 1000
+			return endpointslicemirroring.NewController(ctx, p.core().Endpoints(), p.factory.Discovery().V1().EndpointSlices(),
+				p.core().Services(), endpointsPerSubset, p.Client, 0), nil
+		},
+		"service-cidr-controller": func(ctx context.Context, p parts) (controller, error) {
+			networking := p.factory.Networking().V1()
+			return servicecidrs.NewController(ctx, networking.ServiceCIDRs(), networking.IPAddresses(), p.Client), nil
+		},
+		"validatingadmissionpolicy-status-controller": func(_ context.Context, p parts) (controller, error) {
+			// All schemas come from the server, so they cost nothing until there is a policy.
+			checker := &validating.TypeChecker{
+				SchemaResolver: &resolver.ClientDiscoveryResolver{Discovery: p.Client.Discovery()},
+				RestMapper:     restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(p.Client.Discovery())),
+			}
+			return validatingadmissionpolicystatus.NewController(p.factory.Admissionregistration().V1().ValidatingAdmissionPolicies(),
+				p.Client.AdmissionregistrationV1().ValidatingAdmissionPolicies(), checker)
+		},
+	}
+}
+
+// gatedControllers act on kinds that a feature gate can turn off.
+func gatedControllers() constructors {
+	return constructors{
+		"resourceclaim-controller": ifEnabled(features.DynamicResourceAllocation, func(ctx context.Context, p parts) (controller, error) {
+			resources := p.factory.Resource().V1()
+			return resourceclaim.NewController(klog.FromContext(ctx), p.Client, p.core().Pods(),
+				p.factory.Scheduling().V1beta1().PodGroups(), resources.ResourceClaims(), resources.ResourceClaimTemplates())
+		}),
+		"volumeattributesclass-protection-controller": ifEnabled(features.VolumeAttributesClass,
+			func(ctx context.Context, p parts) (controller, error) {
+				return vacprotection.NewVACProtectionController(klog.FromContext(ctx), p.Client, p.core().PersistentVolumeClaims(),
+					p.core().PersistentVolumes(), p.factory.Storage().V1().VolumeAttributesClasses())
+			}),
+		"podgroup-protection-controller": ifEnabled(features.GenericWorkload, func(ctx context.Context, p parts) (controller, error) {
+			return podgroupprotection.NewPodGroupProtectionController(klog.FromContext(ctx),
+				p.factory.Scheduling().V1beta1().PodGroups(), p.core().Pods(), p.Client)
+		}),
+	}
+}
+
+func ifEnabled(gate featuregate.Feature, construct constructor) constructor {
+	return func(ctx context.Context, p parts) (controller, error) {
+		if !utilfeature.DefaultFeatureGate.Enabled(gate) {
+			return idle{}, nil
+		}
+		return construct(ctx, p)
+	}
 }

@@ -18,8 +18,6 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	nodehelpers "k8s.io/component-helpers/node/util"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
-
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // initialAnnotation marks the nodes that provideNodes may remove again.
@@ -30,10 +28,11 @@ const initialAnnotation = "simulation.pinnace.dev/initial"
 type nodeLifecycle struct {
 	client    corev1client.NodeInterface
 	addresses *addressPool
+	version   string
 }
 
 func newNodeLifecycle(_ context.Context, p parts) (controller, error) {
-	l := nodeLifecycle{p.Client.CoreV1().Nodes(), newAddressPool(nodeRange)}
+	l := nodeLifecycle{p.Client.CoreV1().Nodes(), newAddressPool(nodeRange), p.Version}
 	r, err := newReconciler(p.core().Nodes().Informer(), l.sync)
 	return runFunc(func(ctx context.Context) {
 		nodes, _ := p.core().Nodes().Lister().List(labels.Everything()) // a lister does not fail
@@ -44,9 +43,9 @@ func newNodeLifecycle(_ context.Context, p parts) (controller, error) {
 	}), err
 }
 
-// provideNodes creates node-1 to node-<c.Nodes>, and removes the further ones of an earlier run.
-func (c Cluster) provideNodes(ctx context.Context) error {
-	l := nodeLifecycle{c.Client.CoreV1().Nodes(), newAddressPool(nodeRange)}
+// provideNodes creates node-<provided+1> to node-<c.Nodes>, and removes the further ones of an earlier run.
+func (c Cluster) provideNodes(ctx context.Context, provided int) error {
+	l := nodeLifecycle{c.Client.CoreV1().Nodes(), newAddressPool(nodeRange), c.Version}
 	list, err := l.client.List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
@@ -60,7 +59,7 @@ func (c Cluster) provideNodes(ctx context.Context) error {
 	writes.SetLimit(16) // etcd commits concurrent writes together
 	for i := range c.Nodes {
 		name := fmt.Sprint("node-", i+1)
-		if stored[name] != nil {
+		if i < provided || stored[name] != nil {
 			delete(stored, name)
 			continue
 		}
@@ -114,7 +113,7 @@ func (l nodeLifecycle) completeStatus(status *corev1.NodeStatus, name string) {
 		status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: l.addresses.next()}, {Type: corev1.NodeHostName, Address: name}}
 	}
 	if status.NodeInfo == (corev1.NodeSystemInfo{}) {
-		status.NodeInfo = corev1.NodeSystemInfo{OperatingSystem: "linux", Architecture: "amd64", KubeletVersion: version.Get().Kubernetes}
+		status.NodeInfo = corev1.NodeSystemInfo{OperatingSystem: "linux", Architecture: "amd64", KubeletVersion: l.version}
 	}
 	if _, ready := nodehelpers.GetNodeCondition(status, corev1.NodeReady); ready == nil {
 		status.Conditions = append(status.Conditions, readyCondition())
