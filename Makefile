@@ -97,7 +97,7 @@ test-all: ## Run all unit and integration tests and the coverage gate, and list 
 
 .PHONY: test-extended
 test-extended: ## Run the suites that each need a build of their own, and fuzzing
-	$(MAKE) test-install test-custom-server test-crdparity test-envtest conformance fuzz FUZZ_EACH=10s
+	$(MAKE) test-install test-custom-server test-crdparity test-envtest conformance conformance-test-cluster fuzz FUZZ_EACH=10s
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
@@ -158,6 +158,10 @@ test-examples: kube-binaries ## Test the example modules
 .PHONY: conformance
 conformance: kube-binaries ## Run the upstream CSR, DaemonSet, ControllerRevision and CRD tests
 	hack/conformance.sh
+
+.PHONY: conformance-test-cluster
+conformance-test-cluster: build kube-binaries ## Run the upstream tests that need no container against a test cluster
+	hack/conformance.sh test-cluster $(CONFORMANCE_FLAGS)
 
 .PHONY: e2e
 e2e: ## Test the installations in kind clusters; SCENARIO selects one

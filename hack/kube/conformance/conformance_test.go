@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package conformance runs the tests in k8s.io/kubernetes/test/e2e/{apimachinery,apps,auth} that -ginkgo.focus selects. Select
-// only tests that need no running containers.
+// Package conformance runs the tests in k8s.io/kubernetes/test/e2e that -ginkgo.focus selects. Select only tests
+// that need no running containers.
 package conformance
 
 import (
@@ -13,14 +13,26 @@ import (
 	"github.com/onsi/ginkgo/v2"
 	"github.com/onsi/gomega"
 	"k8s.io/component-base/logs"
-	_ "k8s.io/kubernetes/test/e2e/apimachinery" // the tests
-	_ "k8s.io/kubernetes/test/e2e/apps"         // the tests
-	_ "k8s.io/kubernetes/test/e2e/auth"         // the tests
+	_ "k8s.io/kubernetes/test/e2e/apimachinery"   // the tests
+	_ "k8s.io/kubernetes/test/e2e/apps"           // the tests
+	_ "k8s.io/kubernetes/test/e2e/architecture"   // the tests
+	_ "k8s.io/kubernetes/test/e2e/auth"           // the tests
+	_ "k8s.io/kubernetes/test/e2e/common/node"    // the tests
+	_ "k8s.io/kubernetes/test/e2e/common/storage" // the tests
+	_ "k8s.io/kubernetes/test/e2e/dra"            // the tests
 	"k8s.io/kubernetes/test/e2e/framework"
 	"k8s.io/kubernetes/test/e2e/framework/config"
 	_ "k8s.io/kubernetes/test/e2e/framework/debug/init"   // dumps debug information when a test fails
 	_ "k8s.io/kubernetes/test/e2e/framework/metrics/init" // gathers metrics for the test framework
 	_ "k8s.io/kubernetes/test/e2e/framework/node/init"    // waits for nodes
+	"k8s.io/kubernetes/test/e2e/framework/testfiles"
+	_ "k8s.io/kubernetes/test/e2e/instrumentation" // the tests
+	_ "k8s.io/kubernetes/test/e2e/kubectl"         // the tests
+	_ "k8s.io/kubernetes/test/e2e/network"         // the tests
+	_ "k8s.io/kubernetes/test/e2e/node"            // the tests
+	_ "k8s.io/kubernetes/test/e2e/scheduling"      // the tests
+	_ "k8s.io/kubernetes/test/e2e/storage"         // the tests
+	manifests "k8s.io/kubernetes/test/e2e/testing-manifests"
 )
 
 func TestMain(m *testing.M) {
@@ -28,6 +40,7 @@ func TestMain(m *testing.M) {
 	framework.RegisterCommonFlags(flag.CommandLine)
 	framework.RegisterClusterFlags(flag.CommandLine)
 	flag.Parse()
+	testfiles.AddFileSource(manifests.GetE2ETestingManifestsFS())
 	framework.AfterReadingAllFlags(&framework.TestContext)
 	os.Exit(m.Run())
 }
