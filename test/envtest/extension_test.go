@@ -5,7 +5,6 @@ package envtest
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -41,10 +40,7 @@ func TestSampleAPIServer(t *testing.T) {
 	c := start(g, env)
 	g.Expect(c.Get(t.Context(), client.ObjectKey{Namespace: "kube-system", Name: "extension-apiserver-authentication-reader"}, &rbacv1.Role{})).To(Succeed())
 
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	g.Expect(err).NotTo(HaveOccurred())
-	port := free.Addr().(*net.TCPAddr).Port
-	g.Expect(free.Close()).To(Succeed())
+	port := reservePort(t, g)
 	g.Expect(os.WriteFile(kubeconfig, env.KubeConfig, 0o600)).To(Succeed())
 	sample := exec.CommandContext(t.Context(), binDir+"/sample-apiserver", "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port),
 		"--etcd-servers="+env.ControlPlane.Etcd.URL.String(), "--cert-dir="+dir,

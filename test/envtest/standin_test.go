@@ -5,11 +5,15 @@ package envtest
 
 import (
 	"bytes"
+	"fmt"
 	"io"
+	"net"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -60,8 +64,26 @@ func newEnvironment(t *testing.T, setupArgs ...string) (*envtest.Environment, *W
 		CRDDirectoryPaths: []string{"../../examples/node-agent/config/crd/bases"}, ErrorIfCRDPathMissing: true,
 		UseExistingCluster: new(false), ControlPlaneStartTimeout: testTimeout, ControlPlaneStopTimeout: testTimeout,
 	}
+	env.ControlPlane.APIServer.SecureServing.ListenAddr = envtest.ListenAddr{Address: "127.0.0.1", Port: strconv.Itoa(reservePort(t, g))}
+	env.ControlPlane.Etcd.URL = &url.URL{Scheme: "http", Host: fmt.Sprint("127.0.0.1:", reservePort(t, g))}
 	t.Cleanup(func() { g.Expect(env.Stop()).To(Succeed()) })
 	return env, g
+}
+
+// reservePort returns a port that a server can bind, but that the kernel assigns to nobody, because a connection still has it.
+// A port that controller-runtime chooses can go to another test's client before the server starts.
+func reservePort(t *testing.T, g *WithT) int {
+	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	g.Expect(err).NotTo(HaveOccurred())
+	defer func() { _ = listener.Close() }()
+	address := listener.Addr().(*net.TCPAddr)
+	dialed, err := net.DialTCP("tcp4", nil, address)
+	g.Expect(err).NotTo(HaveOccurred())
+	t.Cleanup(func() { _ = dialed.Close() })
+	accepted, err := listener.Accept()
+	g.Expect(err).NotTo(HaveOccurred())
+	t.Cleanup(func() { _ = accepted.Close() })
+	return address.Port
 }
 
 func start(g *WithT, env *envtest.Environment) client.Client {
