@@ -21,8 +21,10 @@ const (
 // baseline describes a backup. A database that has lost its data keeps the baseline of the latest backup that it was
 // restored from, because it knows nothing of what happened between that backup and the loss.
 type baseline struct {
-	// Lineage is random, and changes when a database loses its data. It is empty until the first loss.
+	// Lineage identifies a database from one loss of its data to the next. It is empty until the first loss.
 	Lineage string `json:"lineage,omitempty"`
+	// From is the lineage of the backup, in the baseline of a database.
+	From string `json:"from,omitempty"`
 	// Revision and Time are those of the backup. They are zero if they are unknown.
 	Revision int64     `json:"revision,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
@@ -38,6 +40,15 @@ func parseBaseline(value []byte) (b baseline) {
 		return baseline{}
 	}
 	return b
+}
+
+// after returns the baseline of a database whose last hold has the given value. If an earlier release or a snapshot of etcd has
+// caused that hold, nothing says how far the database went back, and the hold names its lineage.
+func (b baseline) after(lastHold string) baseline {
+	if lastHold == b.Hold {
+		return b
+	}
+	return baseline{Lineage: lastHold, Hold: lastHold}
 }
 
 // encode leaves the backup unknown if its description is too large.

@@ -237,13 +237,10 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 // writeGrants merges the ACME objects that the walk has collected.
 func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
 	d, s := m.database, m.grants
-	base, baseErr := d.readState(ctx, baselineKey)
-	hold, holdErr := d.readState(ctx, rollback.HoldKey) // an aggregated server never deletes it
-	if err := cmp.Or(baseErr, holdErr); err != nil {
+	var err error
+	if s.base, s.lastHold, err = d.readBaseline(ctx); err != nil {
 		return err
 	}
-	s.base = parseBaseline(base)
-	s.lastHold = string(hold)
 	s.complete = m.restore.SameDatabase
 	s.backup = baseline{
 		Lineage: manifest.Cluster.Lineage, Revision: manifest.Cluster.Revision, Time: manifest.CreatedAt,
@@ -271,6 +268,12 @@ func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
 		return err
 	}
 	return m.commit([]clientv3.Op{clientv3.OpPut(d.stateKey(baselineKey), string(base))})
+}
+
+func (d Database) readBaseline(ctx context.Context) (_ baseline, lastHold string, _ error) {
+	base, baseErr := d.readState(ctx, baselineKey)
+	hold, holdErr := d.readState(ctx, rollback.HoldKey) // an aggregated server never deletes it
+	return parseBaseline(base), string(hold), cmp.Or(baseErr, holdErr)
 }
 
 // write adds a put, or a deletion if value is nil, to the next transaction.

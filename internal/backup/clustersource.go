@@ -61,11 +61,11 @@ func (s ClusterSource) prepare(ctx context.Context, now time.Time) (_ Manifest, 
 		if cluster.Revision, err = d.settledRevision(ctx); err != nil {
 			return Manifest{}, nil, err
 		}
-		base, err := d.readState(ctx, baselineKey)
+		base, lastHold, err := d.readBaseline(ctx)
 		if err != nil {
 			return Manifest{}, nil, err
 		}
-		cluster.Lineage = parseBaseline(base).Lineage
+		cluster.Lineage = base.after(lastHold).Lineage
 	}
 	return Manifest{}, nil, errors.New("the Secrets keep changing: try again")
 }

@@ -6,7 +6,6 @@ package backup
 import (
 	"crypto/rand"
 	"encoding/json"
-	"fmt"
 	"path"
 	"time"
 
@@ -54,15 +53,15 @@ const (
 func mergeGrants(s grantStates, now time.Time) mergedGrants {
 	later, base := s.laterSide()
 	merged := mergedGrants{objects: map[string][]byte{}, base: base}
-	var returned, omitted int
-	var disputed []string
-	for key := range sets.KeySet(s.archived).Union(sets.KeySet(s.stored)) {
+	var returned int
+	var omitted, disputed []string
+	for _, key := range sets.List(sets.KeySet(s.archived).Union(sets.KeySet(s.stored))) {
 		value, certain := mergeGrant(s.archived[key], s.stored[key], base.Versions[digest(key)], later)
 		if !certain {
 			disputed = append(disputed, path.Base(key))
 		}
 		if value == nil {
-			omitted++
+			omitted = append(omitted, path.Base(key))
 			continue
 		}
 		merged.objects[key] = value
@@ -73,6 +72,7 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 
 	if !s.complete || later == archiveIsLater {
 		merged.base = s.backup
+		merged.base.From = s.backup.Lineage
 		merged.base.Lineage = base.Lineage
 		merged.base.Hold = base.Hold
 	}
@@ -80,8 +80,8 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 		merged.hold = rollback.NewHold(now)
 		merged.base.Hold = merged.hold
 	}
-	if omitted > 0 {
-		merged.Notes = []string{fmt.Sprintf("ACME credentials and accounts that were withdrawn stay so. That omits %d.", omitted)}
+	if len(omitted) > 0 {
+		merged.Notes = []string{"These ACME credentials and accounts were withdrawn, and stay so: " + grantreport.JoinNames(omitted)}
 	}
 	if len(disputed) > 0 && (s.complete || len(s.stored) > 0) {
 		merged.Warnings = []string{"the backup and the replaced database disagree about these ACME credentials and accounts, " +
@@ -92,24 +92,19 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 
 // laterSide also returns the part of the database's baseline that still applies.
 func (s grantStates) laterSide() (laterSide, baseline) {
-	switch began, _ := rollback.ParseHold(s.lastHold); {
-	case !s.complete:
+	if !s.complete {
 		return neitherKnown, baseline{Lineage: rand.Text(), Hold: s.lastHold}
-	// An earlier release or a snapshot of etcd has caused that hold, and nothing says how far the database went back.
-	case s.lastHold != s.base.Hold && s.backup.Time.After(began):
-		return databaseIsLater, baseline{Lineage: rand.Text()}
-	case s.lastHold != s.base.Hold:
-		return neitherKnown, baseline{Lineage: rand.Text(), Hold: s.lastHold}
-	case s.backup.Lineage == s.base.Lineage:
-		return databaseIsLater, s.base
 	}
-	switch order, certain := s.backup.compare(s.base); {
-	case !certain:
-		return neitherKnown, s.base
+	base := s.base.after(s.lastHold)
+	switch order, certain := s.backup.compare(base); {
+	case s.backup.Lineage == base.Lineage:
+		return databaseIsLater, base
+	case s.backup.Lineage != base.From, !certain: // revisions and times order only the backups of one database
+		return neitherKnown, base
 	case order > 0:
-		return archiveIsLater, s.base
+		return archiveIsLater, base
 	default:
-		return databaseIsLater, s.base
+		return databaseIsLater, base
 	}
 }
 

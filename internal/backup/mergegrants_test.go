@@ -5,6 +5,7 @@ package backup
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +37,8 @@ func TestMergeGrants(t *testing.T) {
 	earlier := baseline{Revision: 50, Time: noon.Add(-time.Hour)}
 	wrongClock := baseline{Revision: 200, Time: noon.Add(-time.Hour)}
 	sinceLoss := baseline{Lineage: "new", Revision: 300, Time: noon.Add(3 * time.Hour)}
+	// The same backup was also restored on another host, which has bumped its revision.
+	ofOtherCopy := baseline{Lineage: "other", Revision: 9000, Time: noon.Add(time.Hour)}
 	type result struct {
 		Value        string
 		Held, Warned bool
@@ -65,7 +68,12 @@ func TestMergeGrants(t *testing.T) {
 		"in doubt, only in the database":   {backup: wrongClock, base: original, stored: original, want: result{original, true, true}},
 		"in doubt, withdrawn here":         {backup: wrongClock, base: original, archived: original},
 		"from before a hold of v0.5.0":     {backup: later, byEarlierRelease: true, stored: original, want: result{original, true, true}},
-		"from after it, and withdrawn now": {backup: baseline{Time: sinceLoss.Time}, byEarlierRelease: true, archived: original},
+		"from after it, and withdrawn now": {backup: baseline{Lineage: hold}, byEarlierRelease: true, archived: original},
+		"from the old host, after that hold": {
+			backup: baseline{Revision: 200, Time: sinceLoss.Time}, byEarlierRelease: true, archived: original, want: result{original, true, true},
+		},
+		"only in another copy":      {backup: ofOtherCopy, archived: original, want: result{original, true, true}},
+		"missing from another copy": {backup: ofOtherCopy, base: original, stored: original, want: result{original, true, true}},
 	} {
 		s := grantStates{archived: objects(test.archived), stored: objects(test.stored), backup: test.backup, lastHold: hold, complete: true}
 		if !test.byEarlierRelease {
@@ -76,5 +84,23 @@ func TestMergeGrants(t *testing.T) {
 		if diff := cmp.Diff(test.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
+	}
+}
+
+// The backup of a restored server has a higher revision than any of the original's, but has not seen their changes.
+func TestMergeGrantsAfterRestoringACopy(t *testing.T) {
+	t.Parallel()
+	noon := time.Date(2030, time.January, 1, 12, 0, 0, 0, time.UTC)
+	withdrawn := map[string][]byte{"a": []byte(`{"metadata": {"uid": "a"}}`)}
+	created := map[string][]byte{"b": []byte(`{"metadata": {"uid": "b"}}`)}
+	first := mergeGrants(grantStates{
+		archived: withdrawn, backup: baseline{Lineage: "copy", Revision: 9000, Time: noon, Versions: versionsOf(withdrawn)},
+	}, noon)
+	second := mergeGrants(grantStates{
+		archived: created, backup: baseline{Revision: 200, Time: noon.Add(-time.Hour), Versions: versionsOf(created)},
+		stored: first.objects, base: first.base, lastHold: first.hold, complete: true,
+	}, noon)
+	if len(second.objects) != 2 || second.hold == "" || len(second.Warnings) != 1 || !strings.HasSuffix(second.Warnings[0], "a, b") {
+		t.Errorf("got the objects %q, the hold %q and the warnings %q; want both kept, held and named", second.objects, second.hold, second.Warnings)
 	}
 }

@@ -70,13 +70,17 @@ func (g storedGrants) acme() map[string][]byte {
 	return objects
 }
 
+func (g storedGrants) lastHold() string {
+	return string(cmp.Or(g[rollback.HoldKey], g[rollback.EndedHoldKey]).GetValue())
+}
+
 // describeBackup writes stagedKey. The revision and the time of the backup are zero if they are unknown.
 func describeBackup(dir string, revision int64, created time.Time) error {
 	grants, err := readGrants(dir, readCustomPrefixes(dir))
 	if err != nil {
 		return err
 	}
-	lineage := parseBaseline(grants[baselineKey].GetValue()).Lineage
+	lineage := parseBaseline(grants[baselineKey].GetValue()).after(grants.lastHold()).Lineage
 	value, err := baseline{Lineage: lineage, Revision: revision, Time: created, Versions: versionsOf(grants.acme())}.encode()
 	if err != nil {
 		return err
@@ -106,7 +110,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	merged := mergeGrants(grantStates{
 		archived: restored.acme(), backup: parseBaseline(restored[stagedKey].GetValue()),
 		stored: replaced.acme(), base: parseBaseline(replaced[baselineKey].GetValue()),
-		lastHold:  string(cmp.Or(replaced[rollback.HoldKey], replaced[rollback.EndedHoldKey]).GetValue()),
+		lastHold:  replaced.lastHold(),
 		complete:  current != "",
 		needsHold: current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil,
 	}, time.Now())
