@@ -70,18 +70,17 @@ func (e *entry) identifyLogin(certificate *x509.Certificate) {
 	if e.Status.Login || e.Status.Authority == signers.OwnAuthority || e.Status.Authority == "" {
 		e.user = certificate.Subject.CommonName
 		e.loginKey = certid.Key(certificate)
-		e.loginNotBefore = certificate.NotBefore
 	}
 }
 
 // mayRenewRevoked reports whether a certificate can be a renewal of a login whose series is revoked. It has the same
-// subject and is not older. It either has the same key, or was issued before the revocation.
+// subject, and either has the same key or was issued before the revocation. It can be older than the revoked certificate,
+// which the owner may have renewed again after a restore.
 func (s *Set) mayRenewRevoked(certificate *x509.Certificate) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return slices.ContainsFunc(s.byUser[certificate.Subject.CommonName], func(e *entry) bool {
-		if e.Status.Origin == "" || certificate.NotBefore.Before(e.loginNotBefore) ||
-			e.Status.Subject != certrecords.Name(certificate.RawSubject) {
+		if e.Status.Origin == "" || e.Status.Subject != certrecords.Name(certificate.RawSubject) {
 			return false
 		}
 		issued := certificate.NotBefore.Add(certgen.Backdate)

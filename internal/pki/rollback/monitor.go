@@ -77,10 +77,11 @@ func (m *Monitor) Poll(ctx context.Context, kv clientv3.KV, key string) {
 	}
 }
 
-// Filter refuses every request once the caches are stale, because a shutdown can take long.
+// Filter refuses every request once the caches are stale, because a shutdown can take long. The liveness probe passes, so that
+// the server is not killed before it has stored the hold.
 func (m *Monitor) Filter(next http.Handler, serializer runtime.NegotiatedSerializer) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !m.stale.Load() {
+		if !m.stale.Load() || r.URL.Path == "/livez" {
 			next.ServeHTTP(w, r)
 			return
 		}

@@ -142,6 +142,22 @@ func TestTwoRestoresInEitherOrder(t *testing.T) {
 	}
 }
 
+// The lost renewal is older than the only certificate that is revoked for a reason that ends the series.
+func TestRevokingALaterRenewalReachesALostLogin(t *testing.T) {
+	t.Parallel()
+	s := startForRollback(t)
+	first := s.enroll(t, loginOrder())
+	archive := s.backUp(t)
+	lost := s.mustRenew(t, first)
+	s.restoreOnNewDisk(t, archive)
+	s.succeeds(t, "certificate resume-renewals")
+	awaitNextSecond()
+	latest := s.mustRenew(t, first)
+	s.succeeds(t, "certificate revoke --reason=superseded "+first.serial())
+	s.succeeds(t, "certificate revoke "+latest.serial())
+	s.withCredential(lost.credential).wantUnauthorized(t)
+}
+
 func TestRevocationReachesALostLogin(t *testing.T) {
 	t.Parallel()
 	s := startForRollback(t)
