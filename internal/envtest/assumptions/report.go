@@ -15,12 +15,12 @@ type heading struct {
 
 func headings() []heading {
 	return []heading{
-		{HelmTest, "These Helm tests passed, but did not run:"},
-		{HelmHook, "These Helm hooks succeeded, but did not run:"},
-		{Job, "These Jobs succeeded, but did not run:"},
+		{HelmTest, "These Helm tests did not run, and count as passed:"},
+		{HelmHook, "These Helm hooks did not run, and count as successful:"},
+		{Job, "These Jobs did not run, and count as successful:"},
 		{Webhook, "These admission webhooks were not called:"},
 		{APIService, "These APIServices were available, but served nothing:"},
-		{Reference, "Pods need these objects, which are missing:"},
+		{Reference, "These objects are missing; with --strict-references, pods wait for them:"},
 		{SharedVolume, "These ReadWriteOnce claims kept several pods on one node; elsewhere, a second node cannot attach them:"},
 	}
 }

@@ -42,7 +42,7 @@ func TestAssumptions(t *testing.T) {
 
 	c.each(map[string]func(client){"hooks": testHelmHooks, "Service": testServiceBackends, "shared volume": func(c client) {
 		c.must("POST", core+"persistentvolumeclaims", "{metadata: {name: data}, "+claimSpec+"}")
-		c.must("POST", apps+"deployments", replicated("db", 2, mounting("persistentVolumeClaim: {claimName: data}")))
+		c.must("POST", apps+"deployments", replicated("db", 2, mounting("persistentVolumeClaim: {claimName: data}")+", affinity: {podAffinity: {}}"))
 		c.await("GET", apps+"deployments/db", "", `"availableReplicas":2`)
 	}})
 	const service = "Service default/operator"
@@ -56,6 +56,33 @@ func TestAssumptions(t *testing.T) {
 		{Kind: "Webhook", Subject: "limitranges.example.com", Detail: service},
 		{Kind: "Webhook", Subject: "podtemplates.example.com", Detail: service},
 	}...)
+}
+
+func TestAssumptionsAboutJobs(t *testing.T) {
+	t.Parallel()
+	environment := newCluster(1)
+	c := start(t, environment)
+	template := func(spec string) string { return "{template: {spec: {restartPolicy: Never, " + spec + "}}}" }
+
+	// Helm creates a chart's Secrets only after its pre-install hook, which a real cluster would never finish.
+	c.must("POST", batch+"jobs", "{metadata: {name: early}, spec: "+template(needsSecret)+"}")
+	c.await("GET", batch+"jobs/early", "", `"succeeded":1`)
+	c.must("POST", core+"secrets", "{metadata: {name: later}, stringData: {a: b}}")
+
+	c.must("POST", core+"configmaps", "{metadata: {name: binary}, binaryData: {a: YQ==}}")
+	c.must("POST", batch+"cronjobs", `{metadata: {name: yearly}, spec: {schedule: "@yearly", jobTemplate: {spec: `+
+		template("containers: [{name: c, image: i, env: [{name: A, valueFrom: {configMapKeyRef: {name: binary, key: a}}}]}]")+"}}}")
+	c.must("POST", batch+"jobs", "{metadata: {name: unawaited}, spec: "+template(container)+"}")
+	got, err := environment.Assumptions(t.Context())
+	require.NoError(t, err)
+	if diff := cmp.Diff([]envtest.Assumption{
+		{Kind: "Job", Subject: "Job default/early"},
+		{Kind: "Job", Subject: "Job default/unawaited"},
+		{Kind: "Reference", Subject: `ConfigMap default/binary, key "a"`, Detail: "for CronJob default/yearly"},
+		{Kind: "Reference", Subject: "Secret default/later", Detail: "when Job default/early started"},
+	}, got); diff != "" {
+		t.Errorf("assumptions (-want +got):\n%s", diff)
+	}
 }
 
 // Webhooks and APIServices work exactly while a ready pod is behind their Service.

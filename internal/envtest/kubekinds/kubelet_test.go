@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func mounting(source string) string {
@@ -40,7 +42,7 @@ func testPodSpecs(c client) {
 	for i, pod := range []struct{ spec, phase, want string }{
 		{container + ", securityContext: {runAsNonRoot: true, runAsUser: 0}", pending, "runAsUser breaks non-root policy"},
 		{container + ", securityContext: {runAsNonRoot: true}, initContainers: [{name: chown, image: i, securityContext: {runAsUser: 0}}]",
-			pending, "container: chown"},
+			pending, `{"name":"chown","state":{"waiting":{"reason":"CreateContainerConfigError"`},
 		{"securityContext: {runAsNonRoot: true}, containers: [{name: c, image: i, securityContext: {runAsNonRoot: false, runAsUser: 0}}]",
 			"Running", ""},
 		{sysctl("net.core.somaxconn"), failed, `"reason":"SysctlForbidden"`},
@@ -50,6 +52,10 @@ func testPodSpecs(c client) {
 		{withSubPath("$(B)", `{name: A, value: /tmp}, {name: B, value: "$(A)"}`), pending, "must not be an absolute path"},
 		{withSubPath("$(TYPO)", "{name: A, value: a}"), pending, "missing value for TYPO"},
 		{withSubPath("$(A)", "{name: A, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}"), "Running", ""},
+		{withSubPath("$(KUBERNETES_SERVICE_HOST)", ""), "Running", ""},
+		{mounting("gitRepo: {repository: a}"), pending, "has been disabled"},
+		{mounting("glusterfs: {endpoints: a, path: b}"), pending, "no volume plugin matched"},
+		{mounting(`image: {reference: "Repo/App:"}`), pending, "InvalidImageName"},
 		{mounting(fmt.Sprintf(bundle, "name: missing")), pending, "while getting ClusterTrustBundle"},
 		{mounting(fmt.Sprintf(bundle, "signerName: example.com/a, labelSelector: {}")), pending, "matched zero ClusterTrustBundles"},
 		{mounting(fmt.Sprintf(bundle, "name: missing, optional: true")), "Running", ""},
@@ -69,6 +75,19 @@ func testPodSpecs(c client) {
 		c.await("GET", core+"pods/"+name, "", pod.want)
 		c.await("GET", core+"pods/"+name, "", fmt.Sprintf(`"phase":%q`, pod.phase))
 	}
+}
+
+// Taint eviction is off, because it would delete the pods first.
+func TestTaintedNodeRejectsEveryReplacement(t *testing.T) {
+	t.Parallel()
+	c := start(t, newCluster(1, "--controllers=*,-taint-eviction-controller"))
+	c.must("PATCH", "/api/v1/nodes/node-1", "spec: {taints: [{key: a, effect: NoExecute}]}")
+	c.createPod("probe", container)
+	c.await("GET", core+"pods/probe", "", "untolerated taint")
+	c.must("POST", apps+"replicasets", replicated("rejected", 1, container+", nodeName: node-1"))
+	require.Until(t, "five rejected pods", func() bool {
+		return strings.Count(string(c.must("GET", core+"pods", "").Raw), "Pod was rejected: Predicate TaintToleration") >= 5
+	})
 }
 
 func testObstacleRemoved(c client) {

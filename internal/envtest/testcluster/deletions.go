@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -51,30 +52,51 @@ func deletions(ctx context.Context, config *rest.Config) (map[types.UID]finding,
 	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
 		return nil, err
 	}
-	found := map[types.UID]finding{}
+	resources := map[schema.GroupVersionResource]string{}
 	for _, group := range discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list", "delete"}}, groups) {
 		gv, err := schema.ParseGroupVersion(group.GroupVersion)
 		if err != nil {
 			return nil, err
 		}
 		for _, resource := range group.APIResources {
-			if resource.Kind == "Event" {
-				continue
-			}
-			objects, err := listBriefly(ctx, client.Resource(gv.WithResource(resource.Name)))
-			if err != nil && !apierrors.IsNotFound(err) {
-				// The namespace controller cannot list it either.
-				found[types.UID(resource.Name+gv.Group)] = finding{object: gv.WithResource(resource.Name).GroupResource().String(),
-					state: "cannot be listed, which blocks the deletion of namespaces", cause: err.Error()}
-			}
-			for _, object := range objects {
-				if object.DeletionTimestamp != nil {
-					found[object.UID] = explainDeletion(resource.Kind, object.ObjectMeta)
-				}
+			if resource.Kind != "Event" {
+				resources[gv.WithResource(resource.Name)] = resource.Kind
 			}
 		}
 	}
-	return found, nil
+	return listDeletions(ctx, client, resources), ctx.Err()
+}
+
+// listDeletions searches the resources, which map to their kinds.
+func listDeletions(ctx context.Context, client metadata.Interface, resources map[schema.GroupVersionResource]string) map[types.UID]finding {
+	found := map[types.UID]finding{}
+	var unlistable []string
+	var mu sync.Mutex
+	var lists sync.WaitGroup
+	for resource, kind := range resources {
+		lists.Go(func() {
+			objects, err := listBriefly(ctx, client.Resource(resource))
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil && !apierrors.IsNotFound(err) {
+				unlistable = append(unlistable, resource.GroupResource().String())
+			}
+			for _, object := range objects {
+				if object.DeletionTimestamp != nil {
+					found[object.UID] = explainDeletion(kind, object.ObjectMeta)
+				}
+			}
+		})
+	}
+	lists.Wait()
+	slices.Sort(unlistable)
+	for uid, f := range found {
+		if strings.HasPrefix(f.object, "Namespace ") && len(unlistable) > 0 {
+			f.cause = "these resources cannot be listed, as when a conversion webhook fails: " + strings.Join(unlistable, ", ")
+			found[uid] = f
+		}
+	}
+	return found
 }
 
 // listBriefly does not wait for a kind whose conversion webhook fails.

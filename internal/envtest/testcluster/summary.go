@@ -42,7 +42,7 @@ func (c *Cluster) Summary(ctx context.Context) ([]string, error) {
 	stuck, err := stuckDeletions(ctx, c.loopback)
 	return slices.Concat(
 		section("Not ready in the test cluster:", unready),
-		section("Never ready, and since deleted or rolled back:", c.history.explain(s, unready)),
+		section("Had pods that never started, and were deleted or rolled back:", c.history.explain(s, unready)),
 		section("Not deleted yet:", stuck),
 	), err
 }
@@ -215,7 +215,7 @@ func statedCause(pod *corev1.Pod) string {
 			return condition.Reason + ": " + first
 		}
 	}
-	for _, container := range pod.Status.ContainerStatuses {
+	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if waiting := container.State.Waiting; waiting != nil && waiting.Message != "" {
 			return waiting.Reason + ": " + waiting.Message
 		}

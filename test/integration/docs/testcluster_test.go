@@ -74,7 +74,7 @@ func TestTestClusterSummaryAfterCleanup(t *testing.T) {
 			kubectl delete namespace tests --wait=false
 			kubectl wait configmap/held -n tests "--for=jsonpath={.metadata.deletionTimestamp}" --timeout=2m
 			exit 9' >/dev/null; echo $?`,
-		output: `Never ready, and since deleted or rolled back:
+		output: `Had pods that never started, and were deleted or rolled back:
   Deployment tests/web
     Unschedulable: 0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector
 Not deleted yet:
@@ -89,7 +89,7 @@ func TestTestClusterReportsAssumptions(t *testing.T) {
 	const create = ` kubectl run web --image=a --overrides='{"spec": {"containers": [
 		{"name": "web", "image": "a", "envFrom": [{"secretRef": {"name": "typo"}}]}]}}' >/dev/null; echo $?`
 	const report = `Assumed, because the test cluster runs no containers:
-  Pods need these objects, which are missing:
+  These objects are missing; with --strict-references, pods wait for them:
     Secret default/typo (for Pod default/web)
 `
 	runWithTestClusters(t,

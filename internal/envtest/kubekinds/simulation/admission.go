@@ -46,13 +46,7 @@ func (k *kubelet) admit(ctx context.Context, pod *corev1.Pod, node *corev1.Node)
 	if found := cmp.Or(checkSysctls(pod), checkOS(pod, node)); found != nil || isScheduled(pod) {
 		return found
 	}
-	// The pod names its node itself, so the scheduler has not checked it.
-	_, untolerated := schedulinghelpers.FindMatchingUntoleratedTaint(klog.FromContext(ctx), node.Spec.Taints, pod.Spec.Tolerations,
-		func(taint *corev1.Taint) bool { return taint.Effect == corev1.TaintEffectNoExecute }, true)
-	if untolerated && pod.Status.StartTime == nil {
-		return failedPredicate(tainttoleration.Name, tainttoleration.ErrReasonNotMatch)
-	}
-	return k.reserve(pod, node)
+	return k.reserve(ctx, pod, node) // the pod names its node itself, so the scheduler has not checked it
 }
 
 // checkSysctls leaves host namespaces to the API server, which refuses their sysctls.
@@ -84,11 +78,16 @@ func failedPredicate(name, cause string) *obstacle {
 }
 
 // reserve takes the node's resources and ports for a pod, if it fits.
-func (k *kubelet) reserve(pod *corev1.Pod, node *corev1.Node) *obstacle {
+func (k *kubelet) reserve(ctx context.Context, pod *corev1.Pod, node *corev1.Node) *obstacle {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.admitted[node.Name].Has(pod.UID) {
 		return nil
+	}
+	_, untolerated := schedulinghelpers.FindMatchingUntoleratedTaint(klog.FromContext(ctx), node.Spec.Taints, pod.Spec.Tolerations,
+		func(taint *corev1.Taint) bool { return taint.Effect == corev1.TaintEffectNoExecute }, true)
+	if untolerated {
+		return failedPredicate(tainttoleration.Name, tainttoleration.ErrReasonNotMatch)
 	}
 	info := framework.NewNodeInfo()
 	info.SetNode(node)

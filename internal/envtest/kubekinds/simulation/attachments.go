@@ -66,13 +66,22 @@ func (k *kubelet) checkAttachment(pod *corev1.Pod, claim *corev1.PersistentVolum
 				"Multi-Attach error for volume %q Volume is already used by pod(s) %s", claim.Spec.VolumeName, other.Name)}
 		}
 	}
-	choseNode := !isScheduled(pod) || (pod.Spec.Affinity != nil && pod.Spec.Affinity.PodAffinity != nil)
-	if shared && !choseNode {
+	if shared && !choosesNode(pod) {
 		k.Assumed.Add(assumptions.Assumption{
 			Kind: assumptions.SharedVolume, Subject: "PersistentVolumeClaim " + key, Detail: "for " + assumptions.WorkloadOf(pod),
 		})
 	}
 	return nil
+}
+
+// choosesNode reports whether a pod's own spec ties it to one node, or to the node of other pods.
+func choosesNode(pod *corev1.Pod) bool {
+	if !isScheduled(pod) || pod.Spec.NodeSelector[corev1.LabelHostname] != "" {
+		return true
+	}
+	return pod.Spec.Affinity != nil && pod.Spec.Affinity.PodAffinity != nil &&
+		slices.ContainsFunc(pod.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution,
+			func(term corev1.PodAffinityTerm) bool { return term.TopologyKey == corev1.LabelHostname })
 }
 
 func isOlder(a, b *corev1.Pod) bool {

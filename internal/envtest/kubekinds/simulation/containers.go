@@ -36,9 +36,16 @@ func containersOf(pod *corev1.Pod) []corev1.Container {
 
 func checkImages(pod *corev1.Pod) *obstacle {
 	for _, container := range containersOf(pod) {
-		if _, _, _, err := parsers.ParseImageName(container.Image); err != nil {
-			return &obstacle{reason: invalidImage, message: err.Error(), event: "Failed"}
+		if found := checkImage(container.Image); found != nil {
+			return found
 		}
+	}
+	return nil
+}
+
+func checkImage(name string) *obstacle {
+	if _, _, _, err := parsers.ParseImageName(name); err != nil {
+		return &obstacle{reason: invalidImage, message: err.Error(), event: "Failed"}
 	}
 	return nil
 }
@@ -59,7 +66,9 @@ func checkHostname(pod *corev1.Pod) *obstacle {
 func checkContainers(pod *corev1.Pod) *obstacle {
 	for _, container := range containersOf(pod) {
 		if err := cmp.Or(checkVariables(pod, &container), checkMounts(pod, &container), checkUser(pod, &container)); err != nil {
-			return configError(err.Error())
+			found := configError(err.Error())
+			found.container = container.Name
+			return found
 		}
 	}
 	return nil
@@ -122,7 +131,8 @@ func expandSubPath(pod *corev1.Pod, container *corev1.Container, expression stri
 	missing := sets.New[string]()
 	expanded := expansion.Expand(expression, func(name string) string {
 		value, defined := variables[name]
-		if !defined && len(container.EnvFrom) > 0 {
+		fromService := strings.HasSuffix(name, "_SERVICE_HOST") || strings.Contains(name, "_PORT")
+		if !defined && (fromService || len(container.EnvFrom) > 0) {
 			return unknownValue
 		}
 		if value == "" {

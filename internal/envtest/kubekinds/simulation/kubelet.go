@@ -68,6 +68,9 @@ func newKubelet(ctx context.Context, p parts) (controller, error) {
 		events: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "kubelet"}), admitted: map[string]sets.Set[types.UID]{},
 		missing: newMissingReferences(p.Cluster), rejections: flowcontrol.NewBackOff(firstRejectionDelay, maxRejectionDelay),
 	}
+	if p.Enabled("job-controller") && p.Enabled("scheduler") {
+		p.Assumed.BeforeList(k.awaitJobs)
+	}
 	r, podErr := newReconciler(pods.Informer(), k.sync)
 	k.queue = r.queue
 	nodeErr := onChange(nodes.Informer(), func(node string) {
@@ -80,10 +83,8 @@ func newKubelet(ctx context.Context, p parts) (controller, error) {
 		for _, pod := range stored {
 			k.addresses.skip(pod.Status.PodIP)
 		}
-		var running sync.WaitGroup
-		running.Go(func() { k.missing.run(ctx) })
 		r.Run(ctx, kubeletWorkers)
-		running.Wait()
+		k.missing.watches.Wait()
 	}), errors.Join(podErr, nodeErr)
 }
 

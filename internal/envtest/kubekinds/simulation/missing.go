@@ -5,140 +5,116 @@ package simulation
 
 import (
 	"context"
-	"errors"
 	"maps"
-	"slices"
 	"sync"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
+
+// maxGaps bounds the gaps that can be withdrawn again, and so their watches.
+const maxGaps = 1000
 
 // missingReferences reports the objects without which pods have started, until they exist. A real pod would have waited for one
 // that is created later, so that is no assumption.
 type missingReferences struct {
 	Cluster
+	watches sync.WaitGroup
+
 	mu sync.Mutex
 	// workloads names one workload that has each gap.
 	workloads map[gap]string
+	// final has the subjects that stay in the log.
+	final sets.Set[string]
 }
 
 func newMissingReferences(c Cluster) *missingReferences {
-	m := &missingReferences{Cluster: c, workloads: map[gap]string{}}
+	m := &missingReferences{Cluster: c, workloads: map[gap]string{}, final: sets.New[string]()}
 	c.Assumed.BeforeList(m.recheck)
-	if !c.StrictReferences {
-		c.Assumed.BeforeList(m.addUnstarted)
-	}
+	c.Assumed.BeforeList(m.addUnstarted)
 	return m
 }
 
-func (m *missingReferences) add(g gap, workload string) {
+// add reports whether the gap is new, and can be withdrawn.
+func (m *missingReferences) add(g gap, workload string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.workloads[g] = workload
 	m.Assumed.Add(assumptions.Assumption{Kind: assumptions.Reference, Subject: g.String(), Detail: "for " + workload})
+	if m.workloads[g] != "" || len(m.workloads) >= maxGaps {
+		return false
+	}
+	m.workloads[g] = workload
+	return true
+}
+
+// addFinal is for a pod that has completed without the object. If that is created only afterwards, as Helm does after a hook, a
+// real cluster would never get there.
+func (m *missingReferences) addFinal(g gap, workload string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.final.Insert(g.String())
+	m.Assumed.Withdraw(assumptions.Reference, g.String())
+	m.Assumed.Add(assumptions.Assumption{Kind: assumptions.Reference, Subject: g.String(), Detail: "when " + workload + " started"})
+}
+
+// addAndWatch follows the object until it exists or ctx is done, because a command often deletes its objects again.
+func (m *missingReferences) addAndWatch(ctx context.Context, g gap, workload string) {
+	if !m.add(g, workload) {
+		return
+	}
+	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, g.name).String()
+	watcher, err := g.request(m.Client).Param("watch", "true").Param("fieldSelector", selector).Watch(ctx)
+	if err != nil {
+		return // recheck still sees an object that stays
+	}
+	m.watches.Go(func() {
+		defer watcher.Stop()
+		for event := range watcher.ResultChan() {
+			if event.Type == watch.Error || m.observe(g.target, event.Object, workload) {
+				return
+			}
+		}
+	})
+}
+
+// observe updates the log with the object of a target, and reports whether that satisfies the target.
+func (m *missingReferences) observe(t target, object runtime.Object, workload string) bool {
+	m.withdraw(gap{target: t})
+	if t.key != "" && !t.keysIn(object).Has(t.key) {
+		m.add(gap{target: t, onlyKey: true}, workload)
+		return false
+	}
+	m.withdraw(gap{target: t, onlyKey: true})
+	return true
 }
 
 func (m *missingReferences) withdraw(g gap) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.workloads, g)
-	m.Assumed.Withdraw(assumptions.Reference, g.String())
+	if !m.final.Has(g.String()) {
+		m.Assumed.Withdraw(assumptions.Reference, g.String())
+	}
 }
 
-// run rechecks while the cluster runs, because a command often deletes its objects again before it ends.
-func (m *missingReferences) run(ctx context.Context) {
-	wait.UntilWithContext(ctx, func(ctx context.Context) { _ = m.recheck(ctx) }, retryPeriod) // the next pass repeats a failed read
-}
-
+// recheck does not depend on the watches, which can lag or end.
 func (m *missingReferences) recheck(ctx context.Context) error {
 	m.mu.Lock()
 	workloads := maps.Clone(m.workloads)
 	m.mu.Unlock()
 	for g, workload := range workloads {
-		keys, err := m.keysOf(ctx, g.target)
-		switch {
-		case apierrors.IsNotFound(err):
-		case err != nil:
-			return err
-		case g.key == "" || keys.Has(g.key):
-			m.withdraw(g)
-		case !g.onlyKey:
-			m.add(gap{g.target, true}, workload)
-			m.withdraw(g)
-		}
-	}
-	return nil
-}
-
-// addUnstarted checks the workloads whose pods the kubelet may not have seen, as after a command that does not wait.
-func (m *missingReferences) addUnstarted(ctx context.Context) error {
-	pods, err := m.unstartedPods(ctx)
-	if err != nil {
-		return err
-	}
-	for _, pod := range pods {
-		gaps, err := m.findGaps(ctx, pod.Namespace, slices.Concat(volumeReferences(pod), environmentReferences(pod), pullReferences(pod)))
+		object, err := m.find(ctx, g.target)
 		if err != nil {
 			return err
 		}
-		if len(gaps) == 0 {
-			continue
-		}
-		namespace, err := m.Client.CoreV1().Namespaces().Get(ctx, pod.Namespace, metav1.GetOptions{})
-		if err != nil && !apierrors.IsNotFound(err) {
-			return err
-		}
-		if err != nil || namespace.DeletionTimestamp != nil {
-			continue // its objects are deleted in any order
-		}
-		for _, g := range gaps {
-			m.add(g, assumptions.WorkloadOf(pod))
+		if object != nil {
+			m.observe(g.target, object, workload)
 		}
 	}
 	return nil
-}
-
-// unstartedPods returns the pending pods without a controller, and a pod like the next one of each incomplete workload.
-func (c Cluster) unstartedPods(ctx context.Context) (pods []*corev1.Pod, _ error) {
-	var all metav1.ListOptions
-	deployments, deploymentErr := c.Client.AppsV1().Deployments("").List(ctx, all)
-	statefulSets, statefulSetErr := c.Client.AppsV1().StatefulSets("").List(ctx, all)
-	daemonSets, daemonSetErr := c.Client.AppsV1().DaemonSets("").List(ctx, all)
-	jobs, jobErr := c.Client.BatchV1().Jobs("").List(ctx, all)
-	pending, podErr := c.Client.CoreV1().Pods("").List(ctx, metav1.ListOptions{FieldSelector: "status.phase=Pending"})
-	if err := errors.Join(deploymentErr, statefulSetErr, daemonSetErr, jobErr, podErr); err != nil {
-		return nil, err
-	}
-	add := func(kind string, owner metav1.ObjectMeta, spec corev1.PodSpec, incomplete bool) {
-		if incomplete && owner.DeletionTimestamp == nil {
-			controller := metav1.OwnerReference{Kind: kind, Name: owner.Name, Controller: new(true)}
-			metadata := metav1.ObjectMeta{Namespace: owner.Namespace, OwnerReferences: []metav1.OwnerReference{controller}}
-			pods = append(pods, &corev1.Pod{ObjectMeta: metadata, Spec: spec})
-		}
-	}
-	for _, d := range deployments.Items {
-		rolledOut := d.Status.ObservedGeneration == d.Generation && d.Status.UpdatedReplicas > 0 && d.Status.UnavailableReplicas == 0
-		add("Deployment", d.ObjectMeta, d.Spec.Template.Spec, *d.Spec.Replicas > 0 && !rolledOut)
-	}
-	for _, s := range statefulSets.Items {
-		rolledOut := s.Status.ObservedGeneration == s.Generation && min(s.Status.UpdatedReplicas, s.Status.ReadyReplicas) >= *s.Spec.Replicas
-		add("StatefulSet", s.ObjectMeta, s.Spec.Template.Spec, *s.Spec.Replicas > 0 && !rolledOut)
-	}
-	for _, d := range daemonSets.Items {
-		rolledOut := d.Status.ObservedGeneration == d.Generation &&
-			min(d.Status.UpdatedNumberScheduled, d.Status.NumberReady) >= d.Status.DesiredNumberScheduled
-		add("DaemonSet", d.ObjectMeta, d.Spec.Template.Spec, !rolledOut)
-	}
-	for _, job := range jobs.Items {
-		add("Job", job.ObjectMeta, job.Spec.Template.Spec, job.Status.Succeeded+job.Status.Failed == 0 && !*job.Spec.Suspend)
-	}
-	for _, pod := range pending.Items {
-		add("Pod", pod.ObjectMeta, pod.Spec, metav1.GetControllerOf(&pod) == nil)
-	}
-	return pods, nil
 }

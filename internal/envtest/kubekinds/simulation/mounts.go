@@ -12,7 +12,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/component-helpers/storage/ephemeral"
+	"k8s.io/kubernetes/pkg/features"
 	volumeutil "k8s.io/kubernetes/pkg/volume/util"
 	"k8s.io/utils/ptr"
 )
@@ -37,6 +39,12 @@ func (k *kubelet) checkVolumes(ctx context.Context, pod *corev1.Pod) (found *obs
 			found, err = k.checkClaim(ctx, pod, volume.Name, ephemeral.VolumeClaimName(pod, &volume))
 		case volume.DownwardAPI != nil:
 			found = checkDownwardAPI(pod, volume.DownwardAPI.Items)
+		case volume.Image != nil:
+			found = checkImage(volume.Image.Reference)
+		case volume.GitRepo != nil && !utilfeature.DefaultFeatureGate.Enabled(features.GitRepoVolumeDriver):
+			found = mountError("git-repo volume plugin has been disabled")
+		case hasNoPlugin(volume.VolumeSource):
+			found = mountError(fmt.Sprintf("failed to get Plugin from volumeSpec for volume %q err=no volume plugin matched", volume.Name))
 		default:
 			found, err = k.checkProjections(ctx, pod, projectionsOf(volume))
 		}
@@ -45,6 +53,12 @@ func (k *kubelet) checkVolumes(ctx context.Context, pod *corev1.Pod) (found *obs
 		}
 	}
 	return nil, nil
+}
+
+// hasNoPlugin reports whether Kubernetes has removed the plugin of a volume, without a migration to CSI.
+func hasNoPlugin(v corev1.VolumeSource) bool {
+	return v.CephFS != nil || v.Flocker != nil || v.Glusterfs != nil || v.PhotonPersistentDisk != nil ||
+		v.Quobyte != nil || v.RBD != nil || v.ScaleIO != nil || v.StorageOS != nil
 }
 
 func (k *kubelet) checkClaim(ctx context.Context, pod *corev1.Pod, volume, name string) (*obstacle, error) {

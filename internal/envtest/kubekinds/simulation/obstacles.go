@@ -26,6 +26,8 @@ type obstacle struct {
 	reason, message string
 	// event is the reason of the Warning event.
 	event string
+	// container is empty if the obstacle concerns the whole pod.
+	container string
 	// rejects is true if the pod fails. Otherwise it waits.
 	rejects bool
 }
@@ -72,6 +74,7 @@ func (k *kubelet) refuse(ctx context.Context, pod *corev1.Pod, o obstacle) error
 		QOSClass: pod.Status.QOSClass, StartTime: new(metav1.Now()), ObservedGeneration: pod.Generation,
 	})
 	if owner := metav1.GetControllerOf(pod); err == nil && owner != nil {
+		k.rejections.GC()
 		k.rejections.Next(string(owner.UID), k.rejections.Clock.Now())
 	}
 	return err
@@ -90,9 +93,13 @@ func (o obstacle) waitingStatus(pod *corev1.Pod) *corev1.PodStatus {
 	if !isScheduled(pod) {          // keep the sign that the scheduler has not checked this pod
 		status.Conditions = slices.DeleteFunc(status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodScheduled })
 	}
+	for _, container := range slices.Concat(status.InitContainerStatuses, status.ContainerStatuses) {
+		if waiting := container.State.Waiting; waiting != nil && (o.container == "" || o.container == container.Name) {
+			*waiting = corev1.ContainerStateWaiting{Reason: o.reason, Message: o.message}
+		}
+	}
 	var names []string
-	for i, container := range status.ContainerStatuses {
-		status.ContainerStatuses[i].State.Waiting = &corev1.ContainerStateWaiting{Reason: o.reason, Message: o.message}
+	for _, container := range pod.Spec.Containers {
 		names = append(names, container.Name)
 	}
 	for _, name := range []corev1.PodConditionType{corev1.ContainersReady, corev1.PodReady} {
@@ -104,7 +111,7 @@ func (o obstacle) waitingStatus(pod *corev1.Pod) *corev1.PodStatus {
 }
 
 func (o obstacle) isShownBy(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(status corev1.ContainerStatus) bool {
 		return status.State.Waiting != nil && status.State.Waiting.Message == o.message
 	})
 }

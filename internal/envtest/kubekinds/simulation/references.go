@@ -7,11 +7,13 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/kubernetes/pkg/controller/certificates/rootcacertpublisher"
 	"k8s.io/utils/ptr"
@@ -22,10 +24,35 @@ import (
 const (
 	secretKind    = "Secret"
 	configMapKind = "ConfigMap"
+
+	referenceGracePeriod = 3 * time.Second
 )
 
 // target is a Secret or a ConfigMap that a pod needs. The key is empty if any content will do.
-type target struct{ kind, namespace, name, key string }
+type target struct {
+	kind, namespace, name, key string
+	// inVariable is true for the key of an environment variable, which cannot be in a ConfigMap's binaryData.
+	inVariable bool
+}
+
+// keysIn returns the keys of a Secret or a ConfigMap that can satisfy t.
+func (t target) keysIn(object runtime.Object) sets.Set[string] {
+	switch o := object.(type) {
+	case *corev1.Secret:
+		return sets.KeySet(o.Data)
+	case *corev1.ConfigMap:
+		if t.inVariable {
+			return sets.KeySet(o.Data)
+		}
+		return sets.KeySet(o.Data).Union(sets.KeySet(o.BinaryData))
+	}
+	return nil
+}
+
+// request returns a GET of the target's collection.
+func (t target) request(client kubernetes.Interface) *rest.Request {
+	return client.CoreV1().RESTClient().Get().Namespace(t.namespace).Resource(strings.ToLower(t.kind) + "s")
+}
 
 // gap is a target that is missing.
 type gap struct {
@@ -63,6 +90,9 @@ func volumeReferences(pod *corev1.Pod) (all []reference) {
 		}
 		if c := volume.ConfigMap; c != nil {
 			all = append(all, reference{configMapKind, c.Name, c.Optional, c.Items})
+		}
+		if csi := volume.CSI; csi != nil && csi.NodePublishSecretRef != nil {
+			all = append(all, reference{kind: secretKind, name: csi.NodePublishSecretRef.Name})
 		}
 		for _, source := range projectionsOf(volume) {
 			if s := source.Secret; s != nil {
@@ -113,13 +143,15 @@ func pullReferences(pod *corev1.Pod) (all []reference) {
 // checkReferences lets a pod start without its Secrets and ConfigMaps, unless StrictReferences is set. The operator or Job that
 // would create them does not run here.
 func (k *kubelet) checkReferences(ctx context.Context, pod *corev1.Pod) (*obstacle, error) {
+	// A pod that completes gets no second chance, so it waits for the objects that are created along with it.
+	waits := k.StrictReferences || (completes(pod) && time.Since(pod.CreationTimestamp.Time) < referenceGracePeriod)
 	for _, group := range []struct {
 		references []reference
 		obstacle   func(message string) *obstacle
-		blocks     bool
+		required   bool
 	}{
-		{volumeReferences(pod), mountError, k.StrictReferences},
-		{environmentReferences(pod), configError, k.StrictReferences},
+		{volumeReferences(pod), mountError, true},
+		{environmentReferences(pod), configError, true},
 		{pullReferences(pod), configError, false},
 	} {
 		gaps, err := k.findGaps(ctx, pod.Namespace, group.references)
@@ -128,11 +160,15 @@ func (k *kubelet) checkReferences(ctx context.Context, pod *corev1.Pod) (*obstac
 		}
 		for _, g := range gaps {
 			found := group.obstacle(g.message())
-			if group.blocks {
+			if group.required && waits {
 				return found, nil
 			}
 			k.events.Event(pod, corev1.EventTypeWarning, found.event, found.message)
-			k.missing.add(g, assumptions.WorkloadOf(pod))
+			if group.required && completes(pod) {
+				k.missing.addFinal(g, assumptions.WorkloadOf(pod))
+			} else {
+				k.missing.addAndWatch(ctx, g, assumptions.WorkloadOf(pod))
+			}
 		}
 	}
 	return nil, nil
@@ -144,38 +180,34 @@ func (c Cluster) findGaps(ctx context.Context, namespace string, references []re
 		if ptr.Deref(r.optional, false) {
 			continue
 		}
-		object := target{kind: r.kind, namespace: namespace, name: r.name}
-		keys, err := c.keysOf(ctx, object)
-		if err != nil && !apierrors.IsNotFound(err) {
+		whole := target{kind: r.kind, namespace: namespace, name: r.name}
+		object, err := c.find(ctx, whole)
+		if err != nil {
 			return nil, err
 		}
-		exists := err == nil
-		if !exists && len(r.items) == 0 {
-			gaps = append(gaps, gap{target: object})
+		if object == nil && len(r.items) == 0 {
+			gaps = append(gaps, gap{target: whole})
 		}
 		for _, item := range r.items {
-			if !keys.Has(item.Key) {
-				gaps = append(gaps, gap{target{r.kind, namespace, r.name, item.Key}, exists})
+			t := whole
+			t.key = item.Key
+			t.inVariable = item.Path == ""
+			if !t.keysIn(object).Has(t.key) {
+				gaps = append(gaps, gap{target: t, onlyKey: object != nil})
 			}
 		}
 	}
 	return gaps, nil
 }
 
-func (c Cluster) keysOf(ctx context.Context, t target) (sets.Set[string], error) {
+// find returns the object of a target, or nil.
+func (c Cluster) find(ctx context.Context, t target) (runtime.Object, error) {
 	if len(rest.IsValidPathSegmentName(t.name)) > 0 || t.name == "" { // the client would refuse to ask
-		return nil, apierrors.NewNotFound(corev1.Resource(t.kind), t.name)
+		return nil, nil
 	}
-	if t.kind == secretKind {
-		secret, err := c.Client.CoreV1().Secrets(t.namespace).Get(ctx, t.name, metav1.GetOptions{})
-		if err != nil {
-			return nil, err
-		}
-		return sets.KeySet(secret.Data), nil
+	object, err := t.request(c.Client).Name(t.name).Do(ctx).Get()
+	if apierrors.IsNotFound(err) {
+		return nil, nil
 	}
-	configMap, err := c.Client.CoreV1().ConfigMaps(t.namespace).Get(ctx, t.name, metav1.GetOptions{})
-	if err != nil {
-		return nil, err
-	}
-	return sets.KeySet(configMap.Data).Union(sets.KeySet(configMap.BinaryData)), nil
+	return object, err
 }
