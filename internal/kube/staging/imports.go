@@ -20,7 +20,6 @@ import (
 	_ "k8s.io/kube-proxy"
 	_ "k8s.io/kube-scheduler"
 	_ "k8s.io/kubectl"
-	_ "k8s.io/metrics"
 	_ "k8s.io/mount-utils"
 	_ "k8s.io/sample-apiserver/pkg/apis/wardle"
 )
