@@ -129,7 +129,8 @@ func testServiceBackends(c client) {
 		{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}},
 		{name: v1beta1, served: true, storage: false, schema: {openAPIV3Schema: {type: object}}}],
 		conversion: {strategy: Webhook, webhook: {conversionReviewVersions: [v1], clientConfig: {service: {`+reference+`}}}}}}`)
-	const widgets, widget = "/apis/example.org/v1beta1/widgets", "{apiVersion: example.org/v1beta1, kind: Widget, metadata: {name: a}}"
+	const widgets = "/apis/example.org/v1beta1/widgets"
+	const widget = "{apiVersion: example.org/v1beta1, kind: Widget, metadata: {name: a}}"
 	c.await("POST", widgets, widget, "a conversion cannot be assumed")
 	if got := string(c.send("POST", widgets, widget).Raw); strings.Contains(got, "--skip-service-webhooks") {
 		c.Errorf("the error advises a flag that does not help: %s", got)
