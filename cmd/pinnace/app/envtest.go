@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -59,16 +60,40 @@ setup-envtest. Pinnace has one Kubernetes version, and warns if VERSION is anoth
 	flags.BoolP("installed-only", "i", false, ignored)
 	flags.Bool("use-env", false, ignored)
 	flags.Bool("force", false, ignored)
+	flags.Bool("verify", true, ignored)
 	flags.String("index", "", ignored)
+	flags.StringP("v", "v", "", ignored)
 	for _, name := range []string{"arch", "os"} {
 		flags.String(name, "", "Only changes the name of the directory k8s/VERSION-OS-ARCH in --bin-dir.")
 	}
 	return command
 }
 
+// useFirst moves the command "use" before its flags. controller-runtime's setup-envtest takes them on either side, but cobra would
+// read the command as the value of a boolean flag.
+func useFirst(root *cobra.Command, args []string) []string {
+	start := 0
+	if len(args) > 0 && args[0] == "setup-envtest" {
+		start = 1
+	}
+	use, _, err := root.Find(append(slices.Clone(args[:start]), "use"))
+	if err != nil || use.Name() != "use" {
+		return args
+	}
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.SetInterspersed(false)
+	flags.AddFlagSet(use.Flags())
+	if flags.ParseAll(args[start:], func(*pflag.Flag, string) error { return nil }) != nil || flags.Arg(0) != "use" || flags.ArgsLenAtDash() >= 0 {
+		return args
+	}
+	at := len(args) - flags.NArg()
+	return slices.Concat(args[:start], args[at:at+1], args[start:at], args[at+1:])
+}
+
 // addStandInFlags defines the flags that the envtest and setup-envtest commands share.
 func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
-	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in PATH.")
+	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in KUBEBUILDER_ASSETS, or else in PATH.")
 	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to pinnace/kubeconfigs in the user's cache directory.")
 	if o.Name == "" || o.TestKinds != nil {
 		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
@@ -88,6 +113,9 @@ func changedServerFlags(cmd *cobra.Command) (flags []string) {
 	return flags
 }
 
+const cachedResultsNote = `note: if a suite starts its server in TestMain, "go test" can report a cached result of another server. ` +
+	`To prevent that, use "pinnace envtest", evaluate the output of --print=env, or set GOFLAGS=-count=1.`
+
 func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 	assets := standin.Assets{Kept: func(dir string) {
 		command.PrintErrf("warning: %s holds other programs, which were kept; a suite that looks there will run those\n", dir)
@@ -96,13 +124,14 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to pinnace in the user's cache directory.")
 	addStandInFlags(o, flags, &assets)
-	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", "env" for a shell command that exports it, or "overview".`)
+	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", "env" for a shell command that exports it and a cache key, or "overview".`)
 	flags.String("controllers", "*", `Controllers to run, as for "pinnace standalone". An empty value runs none.`)
+	extra := flags.StringArray("server-flag", nil, serverFlagUsage)
 	command.Args = cobra.ArbitraryArgs
 	command.RunE = func(cmd *cobra.Command, args []string) error {
 		serverFlags, err := envtestServerFlags(cmd, args)
 		if err == nil {
-			assets.ServerFlags, err = checkServerFlags(o, serverFlags)
+			assets.ServerFlags, err = checkServerFlags(o, append(serverFlags, withDashes(*extra)...))
 		}
 		if format != "path" && format != "env" && format != "overview" {
 			err = errors.Join(err, fmt.Errorf("--print must be path, env or overview, not %q", format))
@@ -110,16 +139,24 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 		if err != nil {
 			return usageError{err}
 		}
-		if err := completeAssets(&assets, cmp.Or(o.Name, "pinnace")); err != nil {
+		if err := completeAssets(&assets, o); err != nil {
 			return err
 		}
-		release, system, arch := requestedRelease(cmd, args)
+		requested, system, arch := requestedRelease(cmd, args)
+		release := servedRelease(requested, assets.ServerFlags)
+		nameOf := func(release string) string { return filepath.Base(release + "-" + system + "-" + arch) }
 		if cmd.Name() == "use" {
-			assets.Copies = []string{"pinnace", filepath.Base(release + "-" + system + "-" + arch)}
+			assets.Copies = []string{"pinnace", nameOf(release)}
 		}
 		result, err := assets.Write()
+		if err == nil && release != requested { // controller-runtime's setup-envtest would take an earlier copy for that version
+			err = assets.RemoveCopy(nameOf(requested))
+		}
 		if err != nil {
 			return fmt.Errorf("writing the stand-ins: %w", err)
+		}
+		if format != "env" && !standin.CachesSafely(result) {
+			cmd.PrintErrln(cachedResultsNote)
 		}
 		if assets.Kubectl == "" {
 			cmd.PrintErrln("warning: kubectl is not in PATH; tests that run it will fail")
@@ -145,6 +182,20 @@ func requestedRelease(cmd *cobra.Command, args []string) (release, system, arch 
 	system, _ = cmd.Flags().GetString("os") // only "use" has these flags
 	arch, _ = cmd.Flags().GetString("arch")
 	return standin.ConcreteVersion(selector, version.Get().Kubernetes), cmp.Or(system, runtime.GOOS), cmp.Or(arch, runtime.GOARCH)
+}
+
+// servedRelease returns the requested release if the server has the API of its minor version, and otherwise the one that it has.
+func servedRelease(requested string, serverFlags []string) string {
+	served := strings.TrimPrefix(version.Get().Kubernetes, "v")
+	for _, flag := range serverFlags {
+		if emulated, found := strings.CutPrefix(flag, "--emulated-version="); found {
+			served = strings.TrimPrefix(emulated, "kube=") + ".0"
+		}
+	}
+	if minor := served[:strings.LastIndex(served, ".")+1]; strings.HasPrefix(requested, minor) {
+		return requested
+	}
+	return served
 }
 
 // envtestServerFlags checks the positional arguments, and returns the flags for the server.
@@ -205,20 +256,31 @@ func checkServerFlags(o Options, args []string) (checked []string, err error) {
 	return checked, errors.Join(err, server.Check())
 }
 
-func completeAssets(assets *standin.Assets, name string) error {
+func completeAssets(assets *standin.Assets, o Options) (err error) {
 	if assets.BaseDir == "" {
-		cache, err := os.UserCacheDir()
-		if err != nil {
+		if assets.BaseDir, err = defaultBaseDir(o); err != nil {
 			return fmt.Errorf("%w; set --bin-dir", err)
 		}
-		assets.BaseDir = filepath.Join(cache, name)
 	}
 	return findPrograms(assets)
+}
+
+func defaultBaseDir(o Options) (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
+	}
+	return filepath.Abs(filepath.Join(cache, cmp.Or(o.Name, "pinnace")))
 }
 
 func findPrograms(assets *standin.Assets) (err error) {
 	if assets.Executable, err = os.Executable(); err != nil {
 		return err
+	}
+	if dir := os.Getenv("KUBEBUILDER_ASSETS"); dir != "" && assets.Kubectl == "" {
+		if kubectl, err := exec.LookPath(filepath.Join(dir, "kubectl")); err == nil && !standin.IsStandIn(kubectl) {
+			assets.Kubectl = kubectl
+		}
 	}
 	kubectl, err := exec.LookPath(cmp.Or(assets.Kubectl, "kubectl"))
 	switch {

@@ -15,8 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 )
 
-const noServerWarning = `warning: the command started no test server, so no test ran on it.
-  If "go test" reported cached results, set GOFLAGS=-count=1.
+const noServerWarning = `warning: the command started no test server. Only results that "go test" has cached can be from Pinnace.
   A suite that sets DownloadBinaryAssets, UseExistingCluster or the Path of a binary chooses its own server.`
 
 func newEnvtest(o Options) *cobra.Command {
@@ -53,15 +52,19 @@ has a kubeconfig for it, which is named after the test's directory.`,
 		if err := findPrograms(&assets); err != nil {
 			return err
 		}
-		standIns, err := assets.WriteTemporary()
+		if etcd := os.Getenv("TEST_ASSET_ETCD"); !standin.IsStandIn(etcd) {
+			assets.Etcd = etcd
+		}
+		assets.BaseDir, _ = defaultBaseDir(o) // without one, results are not cached
+		standIns, err := assets.NewRun()
 		if err != nil {
 			return fmt.Errorf("writing the stand-ins: %w", err)
 		}
 		started, err := runChild(cmd, args, append(os.Environ(), standIns.Environment()...))
-		if started && !standIns.Used() {
+		if started && !standIns.Used(args) {
 			cmd.PrintErrln(noServerWarning)
 		}
-		return errors.Join(err, standIns.Remove())
+		return errors.Join(err, standIns.Close())
 	}
 	return command
 }

@@ -53,6 +53,7 @@ func ExecuteWithTestKinds(ctx context.Context, args []string, stdout, stderr io.
 }
 
 func execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
+	args = useFirst(root, args)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)

@@ -5,6 +5,7 @@ package kubekinds_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -33,4 +34,19 @@ func TestHostsAnExtensionServer(t *testing.T) {
 	client{t, ada}.want("GET", daemonSets, "", "Forbidden")
 	c.must("DELETE", "/api/v1/namespaces/hosted", "")
 	c.awaitGone(daemonSets + "/agent")
+}
+
+func TestAnnouncesNoUIDHeaderByDefault(t *testing.T) {
+	t.Parallel()
+	flags, err := envtest.FrontProxy(t.TempDir())
+	require.NoError(t, err)
+	delete(flags, "requestheader-uid-headers")
+	host := &envtest.Environment{}
+	for name, value := range flags {
+		host.Args = append(host.Args, "--"+name+"="+value)
+	}
+	got := string(start(t, host).must("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication", "").Raw)
+	if !strings.Contains(got, "requestheader-username-headers") || strings.Contains(got, "requestheader-uid-headers") {
+		t.Errorf("want the user name header, and no UID header: %s", got)
+	}
 }

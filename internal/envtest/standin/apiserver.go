@@ -71,7 +71,8 @@ func (s *APIServer) complete(earlier error) (options.CompletedOptions, error) {
 func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, configureProcess func() error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	completed, err := s.complete(errors.Join(flagErr, s.markStarted(), s.translate(), s.selectStorage(ctx, stop)))
+	markStarted()
+	completed, err := s.complete(errors.Join(flagErr, s.translate(), s.selectStorage(ctx, stop)))
 	if err == nil {
 		err = configureProcess()
 	}

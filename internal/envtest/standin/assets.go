@@ -39,6 +39,8 @@ type Assets struct {
 	ServerFlags []string
 	// Kubectl is the absolute path of kubectl, or "" if there is none.
 	Kubectl string
+	// Etcd, if set, is a real etcd that a Run uses instead of the stand-in.
+	Etcd string
 	// Copies names directories below BaseDir/k8s that also get the scripts. Suites look there without KUBEBUILDER_ASSETS.
 	Copies []string
 	// Kept is called for each of them that holds other programs, and is therefore left alone.
@@ -87,21 +89,39 @@ func (a Assets) writeScripts(dir, program string) error {
 	return writeExecutable(kubectl, []byte(a.kubectlScript()))
 }
 
+// RemoveCopy removes the scripts from a directory below BaseDir/k8s, unless it holds other programs.
+func (a Assets) RemoveCopy(name string) error {
+	dir := filepath.Join(a.BaseDir, "k8s", name)
+	if !IsStandIn(filepath.Join(dir, RoleAPIServer)) || holdsOtherPrograms(dir) {
+		return nil
+	}
+	for _, script := range scriptNames() {
+		if err := os.Remove(filepath.Join(dir, script)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	_ = os.Remove(dir) // fails if the user has put files there
+	return nil
+}
+
+func scriptNames() []string { return []string{RoleEtcd, RoleAPIServer, "kubectl"} }
+
 // holdsOtherPrograms reports whether writeScripts would replace a file that it has not written.
 func holdsOtherPrograms(dir string) bool {
+	return slices.ContainsFunc(scriptNames(), func(name string) bool { return isOtherProgram(filepath.Join(dir, name)) })
+}
+
+func isOtherProgram(path string) bool {
 	const maxScriptBytes = 1 << 20
-	return slices.ContainsFunc([]string{RoleEtcd, RoleAPIServer, "kubectl"}, func(name string) bool {
-		path := filepath.Join(dir, name)
-		info, err := os.Lstat(path)
-		if err != nil || info.Size() == 0 {
-			return false
-		}
-		if !info.Mode().IsRegular() || info.Size() > maxScriptBytes {
-			return true
-		}
-		content, err := os.ReadFile(path)
-		return err != nil || !ownScript.Match(content)
-	})
+	info, err := os.Lstat(path)
+	if err != nil || info.Size() == 0 {
+		return false
+	}
+	if !info.Mode().IsRegular() || info.Size() > maxScriptBytes {
+		return true
+	}
+	content, err := os.ReadFile(path)
+	return err != nil || !ownScript.Match(content)
 }
 
 var ownScript = regexp.MustCompile(`^#!/bin/sh\n((?s:.*)Pinnace|exec '.*kubectl.*' "\$@"\n$)`)
@@ -136,8 +156,10 @@ exit 127
 `
 }
 
-// ExportCommand returns a shell command that makes envtest use the given directory.
-func ExportCommand(dir string) string { return "export KUBEBUILDER_ASSETS=" + shellQuote(dir) }
+// ExportCommand returns a shell command that makes envtest use the given directory, and "go test" cache its results apart.
+func ExportCommand(dir string) string {
+	return "export KUBEBUILDER_ASSETS=" + shellQuote(dir) + " GODEBUG=" + shellQuote(withCacheKey(os.Getenv("GODEBUG"), dir))
+}
 
 func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 

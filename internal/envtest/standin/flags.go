@@ -29,8 +29,8 @@ type kubeFlags struct {
 	runtimeConfig      cliflag.ConfigurationMap
 	insecurePort       int
 	storageMediaType   string
-	// These two are the stand-in's own.
-	kubeconfigDir, startedFile string
+	// kubeconfigDir is the stand-in's own.
+	kubeconfigDir string
 }
 
 // Flags returns the flags of "pinnace standalone", and those of kube-apiserver that the stand-in translates or ignores.
@@ -48,7 +48,6 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
 	flags.StringVar(&s.flags.kubeconfigDir, "kubeconfig-dir", "", "")
-	flags.StringVar(&s.flags.startedFile, startedFileFlag, "", "")
 	// These flags concern kubelets, or test kinds that this server lacks. Using those is an error of its own.
 	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port
 		service-cluster-ip-range service-node-port-range

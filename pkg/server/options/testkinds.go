@@ -33,6 +33,8 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 		// Watches end gradually so that their clients do not overload other replicas, of which a test server has none.
 		o.ServerRun.ShutdownWatchTerminationGracePeriod = 20 * time.Millisecond
 		o.Authentication.APIAudiences = nil // as in kube-apiserver, the default is --service-account-issuer
+		// Extension API servers learn these headers from a ConfigMap, in which kube-apiserver has none by default.
+		o.Authentication.RequestHeader.UIDHeaders = nil
 		optionalapis.EnableWebhooks(o.Admission)
 		o.testKinds.AddAdmissionPlugins(o.Admission)
 	}
