@@ -90,9 +90,11 @@ func (l nodeLifecycle) sync(ctx context.Context, node *corev1.Node) (err error) 
 		}
 	}
 	changed.Labels = withDefaultLabels(changed)
-	// Older charts still select on these labels, which every kubelet sets.
-	changed.Labels[kubeletapis.LabelOS] = changed.Labels[corev1.LabelOSStable]
-	changed.Labels[kubeletapis.LabelArch] = changed.Labels[corev1.LabelArchStable]
+	// Older charts still select on these labels, which every kubelet sets. The initial nodes of a stored cluster stay as they are.
+	if node.Annotations[initialAnnotation] == "" || node.Labels[corev1.LabelOSStable] == "" {
+		changed.Labels[kubeletapis.LabelOS] = changed.Labels[corev1.LabelOSStable]
+		changed.Labels[kubeletapis.LabelArch] = changed.Labels[corev1.LabelArchStable]
+	}
 	taintByConditions(changed)
 	if !labels.Equals(node.Labels, changed.Labels) || !equality.Semantic.DeepEqual(node.Spec.Taints, changed.Spec.Taints) {
 		_, err = l.client.Update(ctx, changed, metav1.UpdateOptions{})
