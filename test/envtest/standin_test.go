@@ -13,7 +13,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -64,7 +63,7 @@ func newEnvironment(t *testing.T, setupArgs ...string) (*envtest.Environment, *W
 		CRDDirectoryPaths: []string{"../../examples/node-agent/config/crd/bases"}, ErrorIfCRDPathMissing: true,
 		UseExistingCluster: new(false), ControlPlaneStartTimeout: testTimeout, ControlPlaneStopTimeout: testTimeout,
 	}
-	env.ControlPlane.APIServer.SecureServing.ListenAddr = envtest.ListenAddr{Address: "127.0.0.1", Port: strconv.Itoa(reservePort(t, g))}
+	env.ControlPlane.APIServer.SecurePort = reservePort(t, g) // the deprecated flag templates read only this field
 	env.ControlPlane.Etcd.URL = &url.URL{Scheme: "http", Host: fmt.Sprint("127.0.0.1:", reservePort(t, g))}
 	t.Cleanup(func() { g.Expect(env.Stop()).To(Succeed()) })
 	return env, g
@@ -138,7 +137,7 @@ func TestKubebuilderCommandLine(t *testing.T) {
 	t.Parallel()
 	g := NewWithT(t)
 	for version, warns := range map[string]bool{"1.37": false, "1.31.0": true} {
-		installed := binDir + "/envtest/k8s/" + version + "*-amd64/kube-apiserver"
+		installed := binDir + "/envtest/k8s/1.37.*-amd64/kube-apiserver"
 		var stderr strings.Builder
 		use := exec.Command(binDir+"/pinnace", "use", "--use-env", "--arch=amd64", version, "--bin-dir", binDir+"/envtest", "-p", "path")
 		use.Stderr = &stderr
