@@ -72,6 +72,7 @@ func TestCachedResultsBelongToOneServer(t *testing.T) {
 			for _, script := range []string{
 				"go test .",
 				"pinnace envtest -- go test .",
+				"USE_EXISTING_CLUSTER=true pinnace envtest -- go test .",
 				"pinnace envtest --server-flag=v=1 -- go test .",
 				`eval "$(pinnace setup-envtest -p env --server-flag=v=1 2>/dev/null)"; go test .`,
 			} {
@@ -79,6 +80,17 @@ func TestCachedResultsBelongToOneServer(t *testing.T) {
 				s.Expect(s.run(script)).To(And(ContainSubstring("(cached)"), Not(ContainSubstring("warning:"))), script)
 			}
 		})
+	}
+}
+
+func TestCommandSaysWhereResultsAreFrom(t *testing.T) {
+	s := newShell(t)
+	s.write("suite", "#!/bin/sh\n[ -n \"$SKIP\" ] || $TEST_ASSET_KUBE_APISERVER --no-such-flag 2>&1 | cat >/dev/null\n")
+	s.Expect(s.run("SKIP=1 pinnace envtest -- ./suite")).To(HavePrefix("warning: the command started no test server"))
+	s.Expect(s.run("pinnace envtest -- ./suite")).To(BeEmpty())
+	s.Expect(s.run("SKIP=1 pinnace envtest -- ./suite")).To(HavePrefix("note: this run needed no test server"))
+	for _, variable := range []string{"GODEBUG=http2client=0", "TEST_ASSET_ETCD=other"} {
+		s.Expect(s.run("pinnace envtest -- env " + variable + " ./suite")).To(HavePrefix("warning: the command replaced"))
 	}
 }
 
@@ -105,6 +117,11 @@ func TestUseClaimsOnlyAServedVersion(t *testing.T) {
 	s.run(use + "1.35.0 --emulated-version=1.35")
 	s.Expect(s.run("ls k8s")).To(Equal("1.35.0-linux-amd64\npinnace\n"))
 	s.Expect(s.run(use + "1.35.0 -p overview")).To(ContainSubstring("Version: 1.37."))
+	s.Expect(s.run("ls k8s")).To(HavePrefix("1.35.0-linux-amd64\n"), "it still serves that version")
+
+	// v0.5.0 wrote the requested version into the name.
+	s.run("rm -r k8s/1.35.0-linux-amd64; cp -r k8s/pinnace k8s/1.35.0-linux-amd64")
+	s.Expect(s.run(use + "1.35.0")).To(ContainSubstring("removing the stand-ins in k8s/1.35.0-linux-amd64"))
 	s.Expect(s.run("ls k8s")).To(MatchRegexp(`^1\.37\.\d+-linux-amd64\npinnace\n$`))
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
@@ -35,10 +36,10 @@ controller-runtime's envtest starts Pinnace instead of etcd and kube-apiserver.
 
 Unlike with "pinnace envtest", the controllers run by default.
 Flags after -- are those of "pinnace standalone" and of kube-apiserver.`,
-		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test ./...
+		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test -count=1 ./...
 
   # Without garbage collection and namespace deletion, like kube-apiserver alone
-  KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers=)" go test ./...`,
+  KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers=)" go test -count=1 ./...`,
 	})
 	command.AddCommand(newUseEnvtest(o, false))
 	return command
@@ -129,9 +130,9 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 	extra := flags.StringArray("server-flag", nil, serverFlagUsage)
 	command.Args = cobra.ArbitraryArgs
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		serverFlags, err := envtestServerFlags(cmd, args)
+		serverFlags, err := envtestServerFlags(cmd, args, *extra)
 		if err == nil {
-			assets.ServerFlags, err = checkServerFlags(o, append(serverFlags, withDashes(*extra)...))
+			assets.ServerFlags, err = checkServerFlags(o, serverFlags)
 		}
 		if format != "path" && format != "env" && format != "overview" {
 			err = errors.Join(err, fmt.Errorf("--print must be path, env or overview, not %q", format))
@@ -149,11 +150,16 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 			assets.Copies = []string{"pinnace", nameOf(release)}
 		}
 		result, err := assets.Write()
-		if err == nil && release != requested { // controller-runtime's setup-envtest would take an earlier copy for that version
+		// controller-runtime's setup-envtest would take a copy from v0.5.0 for the version in its name.
+		if flags := assets.ReadCopy(nameOf(requested)); err == nil && flags != nil && servedRelease(requested, flags) != requested {
+			cmd.PrintErrf("note: removing the stand-ins in k8s/%s, which do not serve that version\n", nameOf(requested))
 			err = assets.RemoveCopy(nameOf(requested))
 		}
 		if err != nil {
 			return fmt.Errorf("writing the stand-ins: %w", err)
+		}
+		if server := os.Getenv("TEST_ASSET_KUBE_APISERVER"); server != "" && !standin.InRun() {
+			cmd.PrintErrln("warning: envtest prefers TEST_ASSET_KUBE_APISERVER to this directory, so tests will run on", printable(server))
 		}
 		if format != "env" && !standin.CachesSafely(result) {
 			cmd.PrintErrln(cachedResultsNote)
@@ -187,10 +193,8 @@ func requestedRelease(cmd *cobra.Command, args []string) (release, system, arch 
 // servedRelease returns the requested release if the server has the API of its minor version, and otherwise the one that it has.
 func servedRelease(requested string, serverFlags []string) string {
 	served := strings.TrimPrefix(version.Get().Kubernetes, "v")
-	for _, flag := range serverFlags {
-		if emulated, found := strings.CutPrefix(flag, "--emulated-version="); found {
-			served = strings.TrimPrefix(emulated, "kube=") + ".0"
-		}
+	if emulated := emulatedVersion(serverFlags); emulated != "" {
+		served = emulated + ".0"
 	}
 	if minor := served[:strings.LastIndex(served, ".")+1]; strings.HasPrefix(requested, minor) {
 		return requested
@@ -198,16 +202,25 @@ func servedRelease(requested string, serverFlags []string) string {
 	return served
 }
 
+// emulatedVersion returns the major and minor version that the flags select, or "".
+func emulatedVersion(serverFlags []string) (emulated string) {
+	for _, flag := range serverFlags {
+		value, found := strings.CutPrefix(flag, "--emulated-version=")
+		if parsed, err := utilversion.ParseGeneric(strings.TrimPrefix(value, "kube=")); found && err == nil {
+			emulated = fmt.Sprintf("%d.%d", parsed.Major(), parsed.Minor())
+		}
+	}
+	return emulated
+}
+
 // envtestServerFlags checks the positional arguments, and returns the flags for the server.
-func envtestServerFlags(cmd *cobra.Command, args []string) (flags []string, _ error) {
+func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []string, _ error) {
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		args, flags = args[:dash], args[dash:]
 	}
+	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
 	if cmd.Name() == "use" && len(args) > 0 {
-		actual := version.Get().Kubernetes
-		if emulated, _ := cmd.Flags().GetString("emulated-version"); emulated != "" {
-			actual = strings.TrimPrefix(emulated, "kube=")
-		}
+		actual := cmp.Or(emulatedVersion(flags), version.Get().Kubernetes)
 		if matches, err := standin.MatchesVersion(args[0], actual); err != nil {
 			return nil, err
 		} else if !matches && !strings.HasPrefix(args[0], actual+".") { // an emulated version has no patch number
@@ -218,7 +231,7 @@ func envtestServerFlags(cmd *cobra.Command, args []string) (flags []string, _ er
 	if len(args) > 0 {
 		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
 	}
-	return append(flags, changedServerFlags(cmd)...), nil
+	return flags, nil
 }
 
 // checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs

@@ -15,8 +15,21 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 )
 
-const noServerWarning = `warning: the command started no test server. Only results that "go test" has cached can be from Pinnace.
+// explainOutcome returns "" if the results are from the stand-ins.
+func explainOutcome(outcome standin.Outcome) string {
+	const onlyCached = `Results that "go test" does not mark "(cached)" are not from Pinnace.`
+	switch outcome {
+	case standin.StartedWithoutKey:
+		return `warning: the command replaced GODEBUG or TEST_ASSET_ETCD, so "go test" can mix up these results with another server's.
+  Set those variables outside the command, or pass -count=1.`
+	case standin.StartedEarlier:
+		return "note: this run needed no test server. " + onlyCached
+	case standin.NeverStarted:
+		return "warning: the command started no test server. " + onlyCached + `
   A suite that sets DownloadBinaryAssets, UseExistingCluster or the Path of a binary chooses its own server.`
+	}
+	return ""
+}
 
 func newEnvtest(o Options) *cobra.Command {
 	command := withChildArgs(&cobra.Command{
@@ -61,8 +74,8 @@ has a kubeconfig for it, which is named after the test's directory.`,
 			return fmt.Errorf("writing the stand-ins: %w", err)
 		}
 		started, err := runChild(cmd, args, append(os.Environ(), standIns.Environment()...))
-		if started && !standIns.Used(args) {
-			cmd.PrintErrln(noServerWarning)
+		if message := explainOutcome(standIns.Outcome(args)); started && message != "" {
+			cmd.PrintErrln(message)
 		}
 		return errors.Join(err, standIns.Close())
 	}

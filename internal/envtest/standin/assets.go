@@ -89,12 +89,29 @@ func (a Assets) writeScripts(dir, program string) error {
 	return writeExecutable(kubectl, []byte(a.kubectlScript()))
 }
 
-// RemoveCopy removes the scripts from a directory below BaseDir/k8s, unless it holds other programs.
-func (a Assets) RemoveCopy(name string) error {
+// IsStandIn reports whether a program is one of the scripts, as in the environment of an outer command.
+func IsStandIn(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Size() > 0 && !isOtherProgram(path)
+}
+
+// ReadCopy returns the words of the server's script in a directory below BaseDir/k8s, which include its flags. It returns nil
+// unless that is a directory that Write has filled.
+func (a Assets) ReadCopy(name string) []string {
 	dir := filepath.Join(a.BaseDir, "k8s", name)
-	if !IsStandIn(filepath.Join(dir, RoleAPIServer)) || holdsOtherPrograms(dir) {
+	if info, err := os.Lstat(dir); err != nil || !info.IsDir() || holdsOtherPrograms(dir) {
 		return nil
 	}
+	script, _ := os.ReadFile(filepath.Join(dir, RoleAPIServer)) // empty if it is missing
+	if !bytes.Contains(script, []byte("This is Pinnace's stand-in for "+RoleAPIServer)) {
+		return nil
+	}
+	return strings.Fields(strings.ReplaceAll(string(script), "'", ""))
+}
+
+// RemoveCopy removes the scripts from a directory that ReadCopy has accepted.
+func (a Assets) RemoveCopy(name string) error {
+	dir := filepath.Join(a.BaseDir, "k8s", name)
 	for _, script := range scriptNames() {
 		if err := os.Remove(filepath.Join(dir, script)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -154,11 +171,6 @@ func (a Assets) kubectlScript() string {
 echo "error: Pinnace does not include kubectl: install it and run the command again, or set TEST_ASSET_KUBECTL" >&2
 exit 127
 `
-}
-
-// ExportCommand returns a shell command that makes envtest use the given directory, and "go test" cache its results apart.
-func ExportCommand(dir string) string {
-	return "export KUBEBUILDER_ASSETS=" + shellQuote(dir) + " GODEBUG=" + shellQuote(withCacheKey(os.Getenv("GODEBUG"), dir))
 }
 
 func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }

@@ -4,13 +4,13 @@
 package standin
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
@@ -62,23 +62,19 @@ func (a Assets) runID() (string, error) {
 		return "", err
 	}
 	return digest(fmt.Appendf(hash.Sum(nil), "%q", []string{
-		roleScript(a.Executable, RoleEtcd, nil), roleScript(a.Executable, RoleAPIServer, a.ServerFlags), a.kubectlScript(), a.Etcd,
+		roleScript(a.Executable, RoleEtcd, nil), roleScript(a.Executable, RoleAPIServer, a.ServerFlags), a.kubectlScript(),
 	})), nil
 }
 
 // Environment returns the variables that select the stand-ins. envtest prefers TEST_ASSET_* to KUBEBUILDER_ASSETS, which
 // most Makefiles overwrite.
 func (r Run) Environment() []string {
-	etcd := r.assets.Etcd
-	if etcd == "" {
-		etcd = filepath.Join(r.dir, RoleEtcd)
-	}
 	variables := []string{
 		"KUBEBUILDER_ASSETS=" + r.dir,
-		"TEST_ASSET_ETCD=" + etcd,
+		"TEST_ASSET_ETCD=" + r.etcd(),
 		"TEST_ASSET_KUBE_APISERVER=" + filepath.Join(r.dir, RoleAPIServer),
 		"ENVTEST_USE_ENV=true", // controller-runtime's setup-envtest then downloads nothing
-		"GODEBUG=" + withCacheKey(os.Getenv("GODEBUG"), r.dir),
+		"GODEBUG=" + withSetting(r.cacheKey()),
 		startedFileVariable + "=" + r.startedFile(),
 	}
 	if r.assets.Kubectl != "" {
@@ -87,17 +83,42 @@ func (r Run) Environment() []string {
 	return variables
 }
 
-// Used reports whether a test has started a server, in this run or in an earlier one of the same command in the same working
-// directory. "go test" then has results on this server that it can reuse.
-func (r Run) Used(command []string) bool {
+func (r Run) etcd() string { return cmp.Or(r.assets.Etcd, filepath.Join(r.dir, RoleEtcd)) }
+
+func (r Run) cacheKey() string { return cacheKey(r.dir, "", r.assets.Etcd) }
+
+// Outcome says what a command has done with the stand-ins.
+type Outcome int
+
+// The values of Outcome.
+const (
+	// Started means that the tests have run on the servers that the cache key names.
+	Started Outcome = iota
+	// StartedWithoutKey means that the command has replaced GODEBUG or TEST_ASSET_ETCD, so its results are cached wrongly.
+	StartedWithoutKey
+	// StartedEarlier means that only an earlier run of the command in this directory has started a server. "go test" can reuse that.
+	StartedEarlier
+	NeverStarted
+)
+
+// Outcome must be called after the command has ended.
+func (r Run) Outcome(command []string) Outcome {
 	workDir, _ := os.Getwd() // without it, the command alone identifies the run
 	marker := filepath.Join(r.dir, "used-"+digest(fmt.Appendf(nil, "%q", append([]string{workDir}, command...))))
-	if _, err := os.Stat(r.startedFile()); err == nil {
-		_ = os.WriteFile(marker, nil, 0o600) // without it, a later run only warns
-		return true
+	starts, err := os.ReadFile(r.startedFile())
+	if err != nil {
+		if _, err := os.Stat(marker); err == nil {
+			return StartedEarlier
+		}
+		return NeverStarted
 	}
-	_, err := os.Stat(marker)
-	return err == nil
+	_ = os.WriteFile(marker, nil, 0o600) // without it, a later run only warns
+	for start := range strings.Lines(string(starts)) {
+		if start != describeStart(r.cacheKey(), r.etcd()) {
+			return StartedWithoutKey
+		}
+	}
+	return Started
 }
 
 // Close removes the temporary files.
@@ -105,33 +126,13 @@ func (r Run) Close() error { return os.RemoveAll(r.temporary) }
 
 func (r Run) startedFile() string { return filepath.Join(r.temporary, "started") }
 
+func describeStart(key, etcd string) string { return fmt.Sprintf("%q %q\n", key, etcd) }
+
 // markStarted ignores a failure, because a server can outlive the command that has started its test.
 func markStarted() {
-	if path := os.Getenv(startedFileVariable); path != "" {
-		_ = os.WriteFile(path, nil, 0o600)
+	file, err := os.OpenFile(os.Getenv(startedFileVariable), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err == nil {
+		_, _ = file.WriteString(describeStart(currentKey(), os.Getenv("TEST_ASSET_ETCD")))
+		_ = file.Close()
 	}
-}
-
-// cacheKeySetting is a GODEBUG setting that nothing reads. "go test" records the variables that a test reads only from m.Run on, so
-// it misses a server that starts in TestMain. GODEBUG is part of every cache key.
-const cacheKeySetting = "pinnaceenvtest="
-
-// withCacheKey returns a value of GODEBUG that identifies a directory of stand-ins.
-func withCacheKey(godebug, dir string) string {
-	settings := slices.DeleteFunc(strings.Split(godebug, ","), func(setting string) bool {
-		return setting == "" || strings.HasPrefix(setting, cacheKeySetting)
-	})
-	return strings.Join(append(settings, cacheKeySetting+digest([]byte(dir))), ",")
-}
-
-// CachesSafely reports whether this process's environment keeps "go test" from reusing a result of a server other than dir's.
-func CachesSafely(dir string) bool {
-	godebug := os.Getenv("GODEBUG")
-	return godebug == withCacheKey(godebug, dir) || strings.Contains(os.Getenv("GOFLAGS"), "-count")
-}
-
-// IsStandIn reports whether a program is one of the scripts, as in the environment of an outer command.
-func IsStandIn(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Size() > 0 && !isOtherProgram(path)
 }
