@@ -23,9 +23,11 @@ outcomes() {
   kubectl wait serviceaccount/default --for=create --timeout=3m
   kubectl create --filename="$(dirname "$0")/workloads.yaml"
   kubectl rollout status daemonset/surge --timeout=3m
-  kubectl run taken-port --image=pinnace-mtls:dev --labels=workload=taken-port --port=8443 --override-type=strategic --overrides='{"spec": {
+  # This port is not that of the DaemonSet, because the scheduler takes a port as free once any pod that asks for it has failed.
+  kubectl rollout status deployment/good --timeout=3m
+  kubectl run taken-port --image=pinnace-mtls:dev --labels=workload=taken-port --override-type=strategic --overrides='{"spec": {
     "nodeName": "'"$(kubectl get nodes -o 'jsonpath={.items[0].metadata.name}')"'",
-    "containers": [{"name": "taken-port", "ports": [{"containerPort": 8443, "hostPort": 8443}]}]}}'
+    "containers": [{"name": "taken-port", "ports": [{"containerPort": 9443, "hostPort": 9443}]}]}}'
   kubectl rollout restart daemonset/surge
 } >&2
 

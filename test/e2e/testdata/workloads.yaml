@@ -15,6 +15,7 @@ spec:
         image: "pinnace-mtls:dev"
         args: [serve, ":8443"]
         env: [{name: PEER_ID, value: unused}]
+        ports: [{containerPort: 9443, hostPort: 9443}]
 ---
 apiVersion: apps/v1
 kind: Deployment
