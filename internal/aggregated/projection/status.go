@@ -85,6 +85,9 @@ func (p *Projector) notAuthorized(source *appsv1.DaemonSet) outcome {
 // setOutcome sets all of Pinnace's conditions from the result of a sync, and reports whether the Projected condition changed.
 func setOutcome(source *appsv1.DaemonSet, o outcome) bool {
 	status := &source.Status
+	if findCondition(status, conditionProjected) == nil {
+		removeCondition(status, conditionReady) // Projected stays the first condition, for scripts that read it by its index
+	}
 	changed := setCondition(status, conditionProjected, o.reason == reasonSynced, o)
 	readiness := o
 	if o.reason == reasonSynced {

@@ -98,7 +98,7 @@ func testProjectedRollout(t *testing.T, source daemonSetRef) {
 	status := source.awaitRollout().Status
 	source.native().expect("agent:2", 2)
 	if len(status.Conditions) != 3 || status.Conditions[0].Type != "Other" {
-		t.Errorf("conditions = %v, want Other, Ready and Projected", status.Conditions)
+		t.Errorf("conditions = %v, want Other, Projected and Ready", status.Conditions)
 	}
 	status.Conditions = nil
 	want := appsv1.DaemonSetStatus{ObservedGeneration: 2, DesiredNumberScheduled: 2, CurrentNumberScheduled: 2,

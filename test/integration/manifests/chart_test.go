@@ -232,6 +232,7 @@ func TestChartLeavesIDsToPlatform(t *testing.T) {
 func TestChartUsesNamespaceAndSuffix(t *testing.T) {
 	t.Parallel()
 	out := renderChart(t, demoValues, "--namespace=other", "--set=apiGroupSuffix=example.org,serviceMonitor.enabled=true")
+	out = bytes.ReplaceAll(out, []byte("projection.pinnace.dev/"), nil) // the prefix of labels does not follow the suffix
 	if lines := regexp.MustCompile(`.*(pinnace-system|[.=]pinnace\.dev).*`).FindAll(out, -1); lines != nil {
 		t.Errorf("the default namespace or group suffix remains in %q", lines)
 	}

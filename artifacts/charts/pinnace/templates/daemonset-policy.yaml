@@ -38,9 +38,9 @@ spec:
   - name: specs
     expression: >-
       [oldObject, object].map(o, [
-        dyn(o.spec.?minReadySeconds.orValue(0)), dyn(o.spec.revisionHistoryLimit), dyn(o.spec.updateStrategy),
-        dyn(o.spec.template.spec), dyn(o.spec.template.?metadata.labels.orValue({})),
-        dyn(o.spec.template.?metadata.annotations.orValue({}).transformMap(k, v, k != 'kubectl.kubernetes.io/restartedAt', v))])
+      dyn(o.spec.?minReadySeconds.orValue(0)), dyn(o.spec.revisionHistoryLimit), dyn(o.spec.updateStrategy),
+      dyn(o.spec.template.spec), dyn(o.spec.template.?metadata.labels.orValue({})),
+      dyn(o.spec.template.?metadata.annotations.orValue({}).transformMap(k, v, k != 'kubectl.kubernetes.io/restartedAt', v))])
   validations:
   - expression: object == null || variables.specs[0] == variables.specs[1]
     reason: Forbidden
