@@ -35,7 +35,7 @@ import (
 // FlagSection names the flag set to which Options adds its flags.
 const FlagSection = "kube-apiserver"
 
-// NodeCountFile, in the data directory of a test cluster, holds the number of nodes that its last run asked for.
+// NodeCountFile is in the data directory of a test cluster, and holds the number of nodes that its last run asked for.
 const NodeCountFile = "node-count"
 
 // Options holds the settings of the kinds for one server.
