@@ -16,7 +16,6 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
-	"time"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
@@ -126,7 +125,7 @@ func (r Restorer) restore(ctx context.Context, fillStagingDir func() (Contents, 
 		return Result{}, err
 	}
 	if datadir.Exists(r.staged(snapshotName)) {
-		if result.Revision, err = r.buildDatabase(ctx, result.CreatedAt); err != nil {
+		if result.Revision, err = r.buildDatabase(ctx); err != nil {
 			return Result{}, err
 		}
 	}
@@ -177,7 +176,7 @@ func (r Restorer) stageFile(name string, size int64, content io.Reader) error {
 }
 
 // buildDatabase turns the staged snapshot into an etcd data directory. It increases the etcd revision and returns the new value.
-func (r Restorer) buildDatabase(ctx context.Context, backedUp time.Time) (int64, error) {
+func (r Restorer) buildDatabase(ctx context.Context) (int64, error) {
 	snapshot, dir := r.staged(snapshotName), r.staged(datadir.EtcdDir)
 	r.Progress.printf("Restoring the database")
 	if err := preflight.CheckSnapshot(snapshot); err != nil {
@@ -190,7 +189,7 @@ func (r Restorer) buildDatabase(ctx context.Context, backedUp time.Time) (int64,
 		return 0, err
 	}
 	r.Progress.printf("Bumping the revision")
-	return renumberBackup(ctx, dir, backedUp)
+	return etcd.Renumber(ctx, dir)
 }
 
 func syncTree(dir string) error {

@@ -231,15 +231,14 @@ func (t TokenRequest) command(token Token, serverName string, extras ...string) 
 	}
 	words = append(words, extras...)
 	for i, word := range words {
-		words[i] = ShellQuote(word)
+		words[i] = shellQuote(word)
 	}
-	return "echo " + ShellQuote(token.Token) + " | " + strings.Join(words, " ")
+	return "echo " + shellQuote(token.Token) + " | " + strings.Join(words, " ")
 }
 
 var safeInShell = regexp.MustCompile(`^[\w./-][\w@+=:,./-]*$`)
 
-// ShellQuote returns a word as a POSIX shell needs it.
-func ShellQuote(word string) string {
+func shellQuote(word string) string {
 	if safeInShell.MatchString(word) {
 		return word
 	}

@@ -107,9 +107,7 @@ func (e *credentialEndpoint) List(ctx context.Context, options *metainternalvers
 }
 
 func (s *Server) checkUpdate(ctx context.Context, credential, old *pkiv1alpha1.ACMECredential) error {
-	const approval = pkiv1alpha1.ApprovalAnnotation
-	approvedAgain := acmecredential.IsApprovedAgain(credential, old)
-	if !approvedAgain && credential.Annotations[approval] == old.Annotations[approval] {
+	if !acmecredential.IsApprovedAgain(credential, old) {
 		return nil
 	}
 	if err := s.checkApprover(ctx, credential); err != nil {
@@ -118,13 +116,7 @@ func (s *Server) checkUpdate(ctx context.Context, credential, old *pkiv1alpha1.A
 	if status := s.State.Cached().StateOf(s.factsOf(old)); status.State == pkiv1alpha1.GrantWithdrawn {
 		return s.refuse(credential, status.Message)
 	}
-	if !approvedAgain {
-		return nil
-	}
-	if errs := s.tryNames(ctx, credential, old.Spec.Names); len(errs) > 0 {
-		return s.invalid(credential, errs)
-	}
-	return s.tryTakeover(ctx, credential, old)
+	return s.invalid(credential, s.tryNames(ctx, credential, old.Spec.Names))
 }
 
 func (s *Server) checkApprover(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {

@@ -92,7 +92,7 @@ func Run(t *testing.T, config Config) {
 func (r *run) plan() []string {
 	var names []string
 	for _, s := range steps() {
-		if external := r.cluster.Etcd != nil; (external && !s.embedded) || (!external && !s.external) {
+		if !s.external || r.cluster.Etcd != nil {
 			names = append(names, s.name)
 		}
 	}
