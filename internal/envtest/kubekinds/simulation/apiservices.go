@@ -25,7 +25,7 @@ import (
 // nor listed, so it cannot block discovery or the deletion of a namespace. kube-aggregator's controller would call the pod.
 func newAPIServiceController(_ context.Context, p parts) (controller, error) {
 	if p.APIServices == nil {
-		return runFunc(func(context.Context) {}), nil
+		return idle{}, nil
 	}
 	informer := p.factory.InformerFor(&apiregistrationv1.APIService{}, func(kubernetes.Interface, time.Duration) cache.SharedIndexInformer {
 		return aggregatorinformers.NewAPIServiceInformer(p.APIServices, 0, nil)

@@ -42,9 +42,7 @@ func claimKeys(pod *corev1.Pod) (keys []string) {
 func indexByClaim(object any) ([]string, error) { return claimKeys(object.(*corev1.Pod)), nil }
 
 func attachesToOneNode(claim *corev1.PersistentVolumeClaim) bool {
-	modes := claim.Spec.AccessModes
-	return claim.Annotations[volume.AnnStorageProvisioner] == provisioner &&
-		!slices.Contains(modes, corev1.ReadWriteMany) && !slices.Contains(modes, corev1.ReadOnlyMany)
+	return claim.Annotations[volume.AnnStorageProvisioner] == provisioner && !isShared(claim.Spec.AccessModes)
 }
 
 // checkAttachment keeps a pod waiting while another node has its volume. That happens only if a pod names its node.

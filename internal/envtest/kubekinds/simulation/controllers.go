@@ -66,7 +66,7 @@ type runFunc func(context.Context)
 
 func (f runFunc) Run(ctx context.Context, _ int) { f(ctx) }
 
-// idle replaces a controller whose kinds are not served.
+// idle replaces a controller that has nothing to do in this cluster.
 type idle struct{}
 
 func (idle) Run(context.Context, int) {}
