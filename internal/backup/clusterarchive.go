@@ -34,6 +34,8 @@ type ClusterManifest struct {
 	EtcdPrefix  string `json:"etcdPrefix"`
 	// Revision is the etcd revision of all objects in the archive.
 	Revision int64 `json:"revision"`
+	// Lineage changes when the database loses its data. It is empty until then, and in an archive of v0.5.0 or earlier.
+	Lineage string `json:"lineage,omitempty"`
 	// KeyRanges are the key prefixes that the archive covers completely, relative to EtcdPrefix.
 	KeyRanges []string `json:"keyRanges"`
 }

@@ -61,6 +61,17 @@ func (d Database) stateKey(name string) string {
 // StatePrefix starts the keys in which the installation keeps state that no archive has.
 func (d Database) StatePrefix() string { return d.stateKey("") }
 
+// readState returns the value of a state key, or nil.
+func (d Database) readState(ctx context.Context, name string) ([]byte, error) {
+	response, err := d.KV.Get(ctx, d.stateKey(name))
+	if err != nil {
+		return nil, fmt.Errorf("reading etcd: %w", err)
+	} else if len(response.Kvs) == 0 {
+		return nil, nil
+	}
+	return response.Kvs[0].Value, nil
+}
+
 // keyRanges returns the sorted prefixes of the installation's keys. If another API server has the same etcd prefix, the keys of
 // native groups may be that server's, and are left out.
 func (d Database) keyRanges(ctx context.Context) ([]string, error) {

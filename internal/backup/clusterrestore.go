@@ -5,6 +5,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
@@ -89,6 +91,8 @@ type keyMerger struct {
 	opsBytes int
 	// newer counts the revocations and records that only the database has, by resource.
 	newer map[string]int
+	// grants collects the ACME objects of both sides, by relative key.
+	grants grantStates
 	Changes
 }
 
@@ -117,6 +121,7 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 		return value, scanErr
 	}
 	m.newer = map[string]int{}
+	m.grants = grantStates{archived: map[string][]byte{}, stored: map[string][]byte{}}
 	var skipped int
 	_, err = a.readCluster(ctx, func(archived object) error {
 		if !inRanges(ranges, archived.Key) {
@@ -135,6 +140,9 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 	if err == nil {
 		_, err = mergeUpTo(nil)
 	}
+	if err == nil {
+		err = m.writeGrants(ctx, a.manifest)
+	}
 	if err != nil {
 		return Changes{}, err
 	}
@@ -145,7 +153,7 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 		m.Warnings = append(m.Warnings, fmt.Sprintf("%d objects, such as the CSRs and trust bundles of a takeover, are not restored, "+
 			"because this installation does not own their API group", skipped))
 	}
-	return m.Changes, m.flush()
+	return m.Changes, nil
 }
 
 // commonRanges returns the key ranges that the archive covers and the installation owns.
@@ -185,6 +193,13 @@ func (m *keyMerger) checkEncryption(archived object, archivedPrefix string) erro
 // merge decides the value of one key. archived and stored are nil if the archive or the database lacks the key.
 func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	key := m.database.key(string(relativeKey))
+	isGrant := rollback.IsACMEGrant(key)
+	if isGrant && archived != nil {
+		m.grants.archived[string(relativeKey)] = archived
+	}
+	if isGrant && stored != nil {
+		m.grants.stored[string(relativeKey)] = stored
+	}
 	if bytes.Equal(archived, stored) {
 		m.SameDatabase = true // the value includes the object's UID
 		return nil
@@ -195,8 +210,8 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	}
 	cas := caComparison{current: m.restore.CurrentCAs, outdated: m.restore.OutdatedCAs}
 	switch {
-	case rollback.IsACMEGrant(key):
-		return m.mergeGrant(key, archived, stored)
+	case isGrant:
+		return nil
 	case resource == revocations || resource == records:
 		if archived == nil {
 			m.newer[resource]++
@@ -219,26 +234,46 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	return m.write(key, archived)
 }
 
-// mergeGrant keeps the database's ACME credentials and accounts. Only a later state of the archived database shows which
-// ones were withdrawn since the backup. Otherwise they return, after a hold has begun.
-func (m *keyMerger) mergeGrant(key string, archived, stored []byte) error {
-	const (
-		kept      = "ACME credentials and accounts stay as they are in the database."
-		suspended = "ACME credentials are suspended, because some may have been withdrawn since the backup: " + rollback.Remedy
-	)
-	if stored != nil || m.restore.SameDatabase {
-		if !slices.Contains(m.Notes, kept) {
-			m.Notes = append(m.Notes, kept)
-		}
-		return nil
+// writeGrants merges the ACME objects that the walk has collected.
+func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
+	d, s := m.database, m.grants
+	var err error
+	if s.base, s.lastHold, err = d.readBaseline(ctx); err != nil {
+		return err
 	}
-	if !slices.Contains(m.Warnings, suspended) {
-		m.Warnings = append(m.Warnings, suspended)
-		if err := m.commit([]clientv3.Op{clientv3.OpPut(m.database.stateKey(rollback.HoldKey), rollback.Timestamp(time.Now()))}); err != nil {
+	s.complete = m.restore.SameDatabase
+	s.backup = baseline{
+		Lineage: manifest.Cluster.Lineage, Revision: manifest.Cluster.Revision, Time: manifest.CreatedAt,
+		Versions: versionsOf(s.archived),
+	}
+	merged := mergeGrants(s, time.Now())
+	m.Notes = append(m.Notes, merged.Notes...)
+	m.Warnings = append(m.Warnings, merged.Warnings...)
+	if merged.hold != "" {
+		m.Warnings = append(m.Warnings, "ACME credentials are suspended, because some may have been withdrawn since the backup: "+rollback.Remedy)
+		if err := m.commit([]clientv3.Op{clientv3.OpPut(d.stateKey(rollback.HoldKey), merged.hold)}); err != nil {
 			return err
 		}
 	}
-	return m.write(key, archived)
+	for _, key := range sets.List(sets.KeySet(s.stored).Union(sets.KeySet(merged.objects))) {
+		if bytes.Equal(merged.objects[key], s.stored[key]) {
+			continue
+		}
+		if err := m.write(d.key(key), merged.objects[key]); err != nil {
+			return err
+		}
+	}
+	base, err := merged.base.encode()
+	if err := cmp.Or(err, m.flush()); err != nil {
+		return err
+	}
+	return m.commit([]clientv3.Op{clientv3.OpPut(d.stateKey(baselineKey), string(base))})
+}
+
+func (d Database) readBaseline(ctx context.Context) (_ baseline, lastHold string, _ error) {
+	base, baseErr := d.readState(ctx, baselineKey)
+	hold, holdErr := d.readState(ctx, rollback.HoldKey) // an aggregated server never deletes it
+	return parseBaseline(base), string(hold), cmp.Or(baseErr, holdErr)
 }
 
 // write adds a put, or a deletion if value is nil, to the next transaction.

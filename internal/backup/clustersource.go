@@ -61,6 +61,11 @@ func (s ClusterSource) prepare(ctx context.Context, now time.Time) (_ Manifest, 
 		if cluster.Revision, err = d.settledRevision(ctx); err != nil {
 			return Manifest{}, nil, err
 		}
+		base, lastHold, err := d.readBaseline(ctx)
+		if err != nil {
+			return Manifest{}, nil, err
+		}
+		cluster.Lineage = base.after(lastHold).Lineage
 	}
 	return Manifest{}, nil, errors.New("the Secrets keep changing: try again")
 }

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
+	"time"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
@@ -125,7 +126,7 @@ func (r Restorer) restore(ctx context.Context, fillStagingDir func() (Contents, 
 		return Result{}, err
 	}
 	if datadir.Exists(r.staged(snapshotName)) {
-		if result.Revision, err = r.buildDatabase(ctx); err != nil {
+		if result.Revision, err = r.buildDatabase(ctx, result.CreatedAt); err != nil {
 			return Result{}, err
 		}
 	}
@@ -176,7 +177,7 @@ func (r Restorer) stageFile(name string, size int64, content io.Reader) error {
 }
 
 // buildDatabase turns the staged snapshot into an etcd data directory. It increases the etcd revision and returns the new value.
-func (r Restorer) buildDatabase(ctx context.Context) (int64, error) {
+func (r Restorer) buildDatabase(ctx context.Context, backedUp time.Time) (int64, error) {
 	snapshot, dir := r.staged(snapshotName), r.staged(datadir.EtcdDir)
 	r.Progress.printf("Restoring the database")
 	if err := preflight.CheckSnapshot(snapshot); err != nil {
@@ -189,7 +190,7 @@ func (r Restorer) buildDatabase(ctx context.Context) (int64, error) {
 		return 0, err
 	}
 	r.Progress.printf("Bumping the revision")
-	return etcd.Renumber(ctx, dir)
+	return renumberBackup(ctx, dir, backedUp)
 }
 
 func syncTree(dir string) error {

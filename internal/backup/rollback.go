@@ -5,41 +5,83 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// MarkRolledBack removes the tokens of a data directory that was restored from a copy, and puts self-renewal on hold.
-// The caller must have locked the directory, and just bumped its revision.
-func MarkRolledBack(dataDir string) error {
-	return (&trustMerger{restored: dataDir}).withdrawCredentials("")
+// stagedKey holds the baseline that describes the backup from which a data directory was built. The restore can be
+// applied later, by another process.
+const stagedKey = "rollback.pinnace.dev/staged-backup"
+
+// MarkRolledBack bumps the revision of a data directory that was restored from a copy, removes its tokens, and puts
+// self-renewal on hold. It returns the new revision. The caller must have locked the directory.
+func MarkRolledBack(ctx context.Context, dataDir string) (int64, error) {
+	revision, err := renumberBackup(ctx, filepath.Join(dataDir, datadir.EtcdDir), time.Time{})
+	if err != nil {
+		return 0, err
+	}
+	return revision, (&trustMerger{restored: dataDir}).withdrawCredentials("")
 }
 
-// withdrawCredentials removes the tokens that may have been used or deleted since the backup, and decides whether
-// self-renewal is on hold. current is the data directory whose revocations were all kept, or empty if there is none.
-func (m *trustMerger) withdrawCredentials(current string) error {
-	dir := filepath.Join(m.restored, datadir.EtcdDir)
-	custom := readCustomPrefixes(dir)
+// renumberBackup bumps the revision of a database that was just restored, and notes where its backup stood. created is
+// zero if it is unknown.
+func renumberBackup(ctx context.Context, dir string, created time.Time) (int64, error) {
+	archivedRevision, _ := dbfile.LastRevision(dir) // 0 means unknown, and Renumber reports a damaged file
+	revision, err := etcd.Renumber(ctx, dir)
+	if err != nil {
+		return 0, err
+	}
+	return revision, describeBackup(dir, archivedRevision, created)
+}
+
+// storedGrants holds the tokens and ACME objects of a database, and the keys in which restores keep their state.
+type storedGrants map[string]*mvccpb.KeyValue
+
+func readGrants(dir string, custom customPrefixes) (storedGrants, error) {
 	isRelevant := func(key string) bool {
-		isToken := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || rollback.IsACMEGrant(key)
-		isBuiltInToken := isToken && !custom.contains(key)
-		return key == rollback.HoldKey || key == rollback.EndedHoldKey || isBuiltInToken
+		isGrant := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || rollback.IsACMEGrant(key)
+		isState := slices.Contains([]string{rollback.HoldKey, rollback.EndedHoldKey, baselineKey, stagedKey}, key)
+		return isState || (isGrant && !custom.contains(key))
 	}
-	restored, replaced := map[string]*mvccpb.KeyValue{}, map[string]*mvccpb.KeyValue{}
-	err := dbfile.Read(dir, isRelevant, func(kv *mvccpb.KeyValue) { restored[string(kv.Key)] = kv })
-	if err == nil && current != "" {
-		err = dbfile.Read(filepath.Join(current, datadir.EtcdDir), isRelevant, func(kv *mvccpb.KeyValue) {
-			replaced[string(kv.Key)] = kv
-		})
+	grants := storedGrants{}
+	return grants, dbfile.Read(dir, isRelevant, func(kv *mvccpb.KeyValue) { grants[string(kv.Key)] = kv })
+}
+
+func (g storedGrants) acme() map[string][]byte {
+	objects := map[string][]byte{}
+	for key, kv := range g {
+		if rollback.IsACMEGrant(key) {
+			objects[key] = kv.Value
+		}
 	}
+	return objects
+}
+
+func (g storedGrants) lastHold() string {
+	return string(cmp.Or(g[rollback.HoldKey], g[rollback.EndedHoldKey]).GetValue())
+}
+
+// describeBackup writes stagedKey. The revision and the time of the backup are zero if they are unknown.
+func describeBackup(dir string, revision int64, created time.Time) error {
+	grants, err := readGrants(dir, readCustomPrefixes(dir))
+	if err != nil {
+		return err
+	}
+	lineage := parseBaseline(grants[baselineKey].GetValue()).after(grants.lastHold()).Lineage
+	value, err := baseline{Lineage: lineage, Revision: revision, Time: created, Versions: versionsOf(grants.acme())}.encode()
 	if err != nil {
 		return err
 	}
@@ -47,34 +89,71 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	if err != nil {
 		return err
 	}
-	if previous := restored[rollback.HoldKey]; current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil {
-		writer.Put(rollback.HoldKey, []byte(rollback.Timestamp(time.Now())), previous)
-		m.warnf("self-renewal of the certificates issued so far is on hold, and ACME credentials are suspended. Start the server, %s", rollback.Remedy)
-	} else if previous != nil {
-		writer.Put(rollback.HoldKey, nil, previous)
+	writer.Put(stagedKey, value, grants[stagedKey])
+	return writer.Close()
+}
+
+// withdrawCredentials removes the tokens that may have been used or deleted since the backup, merges the ACME objects,
+// and decides whether self-renewal is on hold. current is the data directory whose revocations were all kept, or empty
+// if there is none.
+func (m *trustMerger) withdrawCredentials(current string) error {
+	dir := filepath.Join(m.restored, datadir.EtcdDir)
+	custom := readCustomPrefixes(dir)
+	var replaced storedGrants
+	restored, err := readGrants(dir, custom)
+	if err == nil && current != "" {
+		replaced, err = readGrants(filepath.Join(current, datadir.EtcdDir), custom)
 	}
-	// An account may have been withdrawn, or got another key, since the backup. Without the replaced database, the hold
-	// covers that.
-	for key, kv := range replaced {
-		isKept := rollback.IsACMEGrant(key) || key == rollback.EndedHoldKey
-		if isKept && kv.ModRevision >= restored[key].GetModRevision() &&
-			!bytes.Equal(kv.Value, restored[key].GetValue()) {
-			writer.Put(key, kv.Value, restored[key])
+	if err != nil {
+		return err
+	}
+	merged := mergeGrants(grantStates{
+		archived: restored.acme(), backup: parseBaseline(restored[stagedKey].GetValue()),
+		stored: replaced.acme(), base: parseBaseline(replaced[baselineKey].GetValue()),
+		lastHold:  replaced.lastHold(),
+		complete:  current != "",
+		needsHold: current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil,
+	}, time.Now())
+	m.Notes = append(m.Notes, merged.Notes...)
+	m.Warnings = append(m.Warnings, merged.Warnings...)
+
+	// want has the keys that remain of those in restored, and the keys that are added.
+	want := merged.objects
+	want[stagedKey] = restored[stagedKey].GetValue() // a pending restore may be applied again after a crash
+	want[rollback.EndedHoldKey] = replaced[rollback.EndedHoldKey].GetValue()
+	if want[baselineKey], err = merged.base.encode(); err != nil {
+		return err
+	}
+	if merged.hold != "" {
+		want[rollback.HoldKey] = []byte(merged.hold)
+		m.warnf("self-renewal of the certificates issued so far is on hold, and ACME credentials are suspended. Start the server, %s", rollback.Remedy)
+	}
+	m.keepUnchangedTokens(restored, replaced, want)
+
+	writer, err := dbfile.NewWriter(dir)
+	if err != nil {
+		return err
+	}
+	for _, key := range sets.List(sets.KeySet(restored).Union(sets.KeySet(want))) {
+		if !bytes.Equal(want[key], restored[key].GetValue()) {
+			writer.Put(key, want[key], restored[key])
 		}
 	}
-	var enrollment, bootstrap, acme int
-	for key, stored := range restored {
+	return writer.Close()
+}
+
+// keepUnchangedTokens adds the bootstrap tokens that are the same in both databases to kept, and reports the other tokens.
+func (m *trustMerger) keepUnchangedTokens(restored, replaced storedGrants, kept map[string][]byte) {
+	var enrollment, bootstrap int
+	for key, kv := range restored {
 		switch {
 		case rollback.IsEnrollmentToken(key):
 			enrollment++
-		case rollback.IsBootstrapToken(key) && !bytes.Equal(stored.Value, replaced[key].GetValue()):
+		case rollback.IsBootstrapToken(key) && bytes.Equal(kv.Value, replaced[key].GetValue()):
+			kept[key] = kv.Value
+		case rollback.IsBootstrapToken(key):
 			bootstrap++
-		case rollback.IsACMEGrant(key) && current != "" && replaced[key] == nil:
-			acme++
-		default:
-			continue
 		}
-		writer.Put(key, nil, stored)
 	}
 	if enrollment > 0 {
 		m.notef("Enrollment tokens are not restored, because they may have been used. The backup had %d.", enrollment)
@@ -82,13 +161,9 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	if bootstrap > 0 {
 		m.notef("Bootstrap tokens that may have been deleted or changed are not restored. The backup had %d.", bootstrap)
 	}
-	if acme > 0 {
-		m.notef("ACME credentials and accounts that the replaced database lacks are not restored. That omits %d.", acme)
-	}
-	return writer.Close()
 }
 
-// checkReturningRecords looks at the restored keys that the replaced database lacks. Deleting a record ends its
+// checkReturningRecords looks at the restored keys that the replaced database lacks. Deleting a record can end its
 // self-renewal, and a database that lacks one can also be older than the backup.
 func (m *trustMerger) checkReturningRecords(returning map[string]*mvccpb.KeyValue) error {
 	var renewable, encrypted int

@@ -52,7 +52,7 @@ func grantFindings(report grantreport.Report) (out []Finding) {
 	}
 	for _, group := range report.Stopped() {
 		finding := Finding{
-			Status: Problem, Message: fmt.Sprintf("%s (%s): %s", group.State, group.Reason, group),
+			Status: Problem, Message: fmt.Sprintf("%s: %s", grantreport.DescribeState(group.GrantStatus), group),
 			Remedy: group.Message + "; see docs/operations/grants.md",
 		}
 		if group.State == pkiv1alpha1.GrantWithdrawn {

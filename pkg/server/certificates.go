@@ -68,6 +68,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		Clock:             configClock{c},
 		SteadyClock:       c.steadyClock,
 		Scheme:            c.Scheme,
+		Rollback:          c.rollback,
 	})
 	if err != nil {
 		return err

@@ -40,6 +40,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -121,6 +122,8 @@ type components struct {
 	pki *localca.Manager
 	// handlers delays closing the dependencies.
 	handlers *runningHandlers
+	// rollback stops the server if external etcd goes back in time.
+	rollback *rollback.Monitor
 
 	// postStartHooks is a slice, and not a map as in k8s.io/apiserver, so that /readyz lists the hooks in a stable order.
 	postStartHooks   []postStartHook
@@ -267,6 +270,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err := c.applyCertificateServices(ctx); err != nil {
 		return err
 	}
+	c.pollForRollback()
 	if err := c.applyTestKinds(); err != nil {
 		return err
 	}

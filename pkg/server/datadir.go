@@ -77,8 +77,5 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	if err := backup.ApplyPending(ctx, dataDir); err != nil {
 		return 0, err
 	}
-	if revision, err = etcd.Renumber(ctx, dir); err != nil {
-		return 0, err
-	}
-	return revision, backup.MarkRolledBack(dataDir)
+	return backup.MarkRolledBack(ctx, dataDir)
 }

@@ -42,6 +42,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	if c.testKinds.Filter != nil {
 		handler = c.testKinds.Filter(handler)
 	}
+	if c.rollback != nil {
+		handler = c.rollback.Filter(handler, config.Serializer)
+	}
 	handler = flowcontrol.WithStalledListAbort(handler, config.FlowControl, serving.CloseConnection)
 	handler = flowcontrol.WithWatchSeatTimeout(handler)
 	handler = serving.WithConnectionLimit(handler, config.Serializer)

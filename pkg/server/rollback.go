@@ -40,3 +40,12 @@ func (c *Config) openSteadyClock(ctx context.Context, hold rollback.Hold) error 
 	c.steadyClock, c.tasks = steady, append(c.tasks, steady.Run)
 	return nil
 }
+
+// pollForRollback covers a server without the certificate services, which otherwise follow etcd's revision.
+func (c *Config) pollForRollback() {
+	if c.rollback == nil || c.certificates != nil {
+		return
+	}
+	kv, key := c.backend.(revocation.Etcd).KV(), c.options.Etcd.StorageConfig.Prefix+"/"
+	c.tasks = append(c.tasks, func(ctx context.Context) { c.rollback.Poll(ctx, kv, key) })
+}

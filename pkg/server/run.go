@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
@@ -20,8 +21,9 @@ import (
 
 const closeTimeout = 15 * time.Second
 
-// Run serves until ctx is done or etcd fails, and then shuts down: /readyz fails, the listener closes, requests and
-// watches drain, storage is destroyed, etcd stops, and dependencies close. It returns nil after a graceful shutdown.
+// Run serves until ctx is done or etcd fails or goes back in time, and then shuts down: /readyz fails, the listener
+// closes, requests and watches drain, storage is destroyed, etcd stops, and dependencies close. It returns nil after a
+// graceful shutdown.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -51,7 +53,13 @@ func (s *Server) Run(ctx context.Context) error {
 }
 
 func (s *Server) watchBackend(ctx context.Context, cancel context.CancelCauseFunc) {
+	var wentBack <-chan struct{}
+	if s.rollback != nil {
+		wentBack = s.rollback.Done()
+	}
 	select {
+	case <-wentBack:
+		cancel(rollback.ErrWentBack)
 	case err, failed := <-s.backend.Err():
 		if failed {
 			cancel(fmt.Errorf("etcd stopped: %w", err))

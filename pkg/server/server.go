@@ -49,6 +49,11 @@ func New(ctx context.Context, c CompletedConfig) (*Server, error) {
 	if err := c.installAPIs(generic); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}
+	if c.certificates != nil {
+		if err := c.certificates.CheckCAFiles(ctx); err != nil {
+			return nil, errors.Join(fmt.Errorf("--signers-config: %w", err), s.Close(ctx))
+		}
+	}
 	if err := readiness.Install(generic, c.Generic.ReadyzChecks, c.dependencies); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}

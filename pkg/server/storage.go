@@ -16,6 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -85,6 +86,7 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		return err
 	}
 	c.backend = external
+	c.rollback = rollback.NewMonitor()
 	// Reclaim space only if Pinnace manages this etcd. That is not the case if compaction is disabled, or in aggregated mode, where
 	// the etcd may belong to the host cluster.
 	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0 && o.Cluster == nil})

@@ -19,6 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -40,7 +41,7 @@ func newACMEList(o Options) *cobra.Command {
 		Use:   "list",
 		Short: "List credentials and their accounts",
 		Long: `List the ACME accounts, with one line for each, and the credentials that have none.
-STATE is Active, or Suspended or Withdrawn with the reason. Secrets are not shown.
+STATE is Active, or Suspended or Withdrawn with every reason. Secrets are not shown.
 "certificate list --acme" shows their certificates.`,
 		Example: "  pinnace acme list",
 		Args:    noArgs,
@@ -83,7 +84,7 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 		}
 		addRow := func(account, contact string, state pkiv1alpha1.GrantStatus) {
 			rows = append(rows, tableRow(credential.Name, joinNames(spec.Names), spec.SignerName,
-				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact, describeGrant(state)))
+				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact, grantreport.DescribeState(state)))
 		}
 		if len(byCredential[credential.UID]) == 0 {
 			addRow("", "", credential.Status.Grant)

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -63,6 +64,7 @@ records, in the order of their names, each with an added field "state".`,
 	flags.StringVar(&f.filter.Requester, "requester", "", "Only certificates that this user requested.")
 	flags.StringVar(&f.filter.ACME, "acme", "", "Only certificates of the ACME account or credential with this ID.")
 	flags.StringVar(&f.filter.Name, "name", "", "Only certificates whose subject or alternative names contain this text.")
+	flags.StringVar(&f.filter.CommonName, "common-name", "", "Only certificates with exactly this CN, which is the user name of a login.")
 	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired, revoked or retired.")
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
 	durationFlag(flags, &f.filter.ExpiresWithin, "expires-within", 0, "Only unexpired certificates that expire within this time.")
@@ -82,6 +84,9 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	}
 	if f.state != "" && f.filter.State == "" {
 		return usageError{fmt.Errorf("--state must be valid, expired, revoked or retired, not %q", f.state)}
+	}
+	if f.filter.CommonName == "" && c.Flags().Changed("common-name") { // a script must not revoke everyone's certificates
+		return usageError{errors.New("--common-name must not be empty")}
 	}
 	if f.filter.Signer != "" && !strings.Contains(f.filter.Signer, "/") {
 		return usageError{fmt.Errorf("--signer must have the form example.com/name, not %q", f.filter.Signer)}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -54,7 +55,11 @@ they check that CRL. kube-apiserver reads no CRL, so a certificate that logs in
 to a cluster keeps working there.
 
 --reason=keyCompromise also revokes every other certificate for the same key, and
-no signer certifies that key again. The certificate may then be an expired one.`,
+no signer certifies that key again. The certificate may then be an expired one.
+For a login, the command counts the certificates that its user has requested or
+enrolled, which stay valid.
+
+To find a user's certificates, run "certificate list --common-name=USER".`,
 		Example: `  pinnace certificate revoke ada.kubeconfig --reason=keyCompromise
 
   pinnace certificate revoke web.example.test
@@ -93,7 +98,9 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	var err error
 	if match := resourcePattern(csrPrefix).FindStringSubmatch(args[0]); match != nil && !datadir.Exists(args[0]) {
 		c.group, csr = strings.ToLower(match[1]), match[2]
-	} else if spec, err = caclient.RevocationTarget(args[0]); err != nil {
+	} else if spec, err = caclient.RevocationTarget(args[0]); errors.Is(err, caclient.ErrNoTarget) {
+		return adviseOnNames(c, err)
+	} else if err != nil {
 		return err
 	}
 	if spec.SerialNumber == "" && f.authority != "" {
@@ -117,8 +124,15 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 		return err
 	}
 	revocation, created, err := caclient.Revoke(ctx, pki, spec)
-	if err != nil {
+	// A name such as "ada" is also a hexadecimal number.
+	if err != nil && !certid.IsRecordName(spec.SerialNumber) && strings.Contains(err.Error(), "no record has this serial number") {
+		return adviseOnNames(c, fmt.Errorf("%q is neither a file nor the serial number of a record; "+
+			"a certificate without a record needs its file, or --authority", args[0]))
+	} else if err != nil {
 		return err
+	}
+	if spec.Reason == pkiv1alpha1.ReasonKeyCompromise {
+		defer warnAboutRequested(ctx, c, pki, caclient.UserOf(revocation)) // after the result, because it reads all records
 	}
 	serial, _, _ := strings.Cut(revocation.Name, ".")
 	serial = cmp.Or(revocation.Status.SerialNumber, serial)

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/term"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
@@ -45,7 +46,7 @@ func (f *revokeFlags) revokeHost(
 		c.report("All certificates of %s are already revoked or have expired", name)
 		return nil
 	} else if len(records) == 0 {
-		return fmt.Errorf("%q is neither a file, nor a serial number, nor the DNS name of a valid certificate", name)
+		return adviseOnNames(c, fmt.Errorf("%q is neither a file, nor a serial number, nor the DNS name of a valid certificate", name))
 	}
 	c.report("%s has %s:", name, counted(len(records), "certificate"))
 	for _, record := range records {
@@ -60,10 +61,15 @@ func (f *revokeFlags) revokeHost(
 		return err
 	}
 	var errs []error
+	users := sets.New[string]()
 	for _, record := range records {
 		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: reason}
 		warnAboutAccount(c, record)
-		switch revocation, _, err := caclient.Revoke(ctx, pki, spec); {
+		revocation, _, err := caclient.Revoke(ctx, pki, spec)
+		if err == nil && reason == pkiv1alpha1.ReasonKeyCompromise {
+			users.Insert(caclient.UserOf(revocation))
+		}
+		switch {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("revoking certificate %s: %w", spec.SerialNumber, err))
 		case c.json:
@@ -71,6 +77,9 @@ func (f *revokeFlags) revokeHost(
 		default:
 			c.printLine("Revoked certificate %s", spec.SerialNumber)
 		}
+	}
+	for _, user := range sets.List(users) {
+		warnAboutRequested(ctx, c, pki, user)
 	}
 	return errors.Join(errs...)
 }

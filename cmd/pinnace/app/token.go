@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -77,7 +78,7 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 		} else if time.Now().After(spec.ExpirationTime.Time) {
 			state = "Expired"
 		} else if token.Status.Grant.Reason != "" {
-			state = describeGrant(token.Status.Grant)
+			state = grantreport.DescribeState(token.Status.Grant)
 		}
 		token.ManagedFields = nil
 		result.Items = append(result.Items, listedToken{token, state})
@@ -87,7 +88,7 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 	for _, token := range result.BootstrapTokens {
 		expires, state := "never", "Reusable"
 		if token.Grant.Reason != "" {
-			state = describeGrant(token.Grant)
+			state = grantreport.DescribeState(token.Grant)
 		}
 		if !token.Expires.IsZero() {
 			expires = formatTime(token.Expires)

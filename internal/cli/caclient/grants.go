@@ -10,12 +10,15 @@ import (
 	"errors"
 	"fmt"
 
+	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	bootstraputil "k8s.io/cluster-bootstrap/token/util"
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -44,27 +47,62 @@ func (a *Authorities) Grants(ctx context.Context) (grantreport.Report, error) {
 	return a.client.Grants(ctx)
 }
 
-// resumePatch approves only the version of an object that the user has seen.
-func resumePatch(object metav1.Object) []byte {
-	return fmt.Appendf(nil, `{"metadata": {"resourceVersion": %q, "annotations": {%q: %q}}}`,
-		object.GetResourceVersion(), pkiv1alpha1.ResumeAnnotation, rand.Text())
+// annotationPatch applies only to the version of an object that the user has seen.
+func annotationPatch(object metav1.Object, key, value string) []byte {
+	return fmt.Appendf(nil, `{"metadata": {"resourceVersion": %q, "annotations": {%q: %q}}}`, object.GetResourceVersion(), key, value)
 }
 
-// ResumeCredential approves a credential again. It fails unless the credential is active afterwards.
-func ResumeCredential(ctx context.Context, pki pkiclient.Interface, credential *pkiv1alpha1.ACMECredential) error {
-	if _, err := pki.ACMECredentials().Patch(ctx, credential.Name, types.MergePatchType, resumePatch(credential), metav1.PatchOptions{}); err != nil {
-		return err
-	}
-	resumed, err := pki.ACMECredentials().Get(ctx, credential.Name, metav1.GetOptions{})
-	switch {
-	case err != nil:
-		return err
-	case resumed.Status.Grant.State == "":
-		return fmt.Errorf("the server does not report the state of credential %s: finish its upgrade, and try again", credential.Name)
-	case resumed.Status.Grant.State != pkiv1alpha1.GrantActive:
+func resumePatch(object metav1.Object) []byte {
+	return annotationPatch(object, pkiv1alpha1.ResumeAnnotation, rand.Text())
+}
+
+// TakeOverCredential makes the user the creator of a credential. It fails unless the credential is active afterwards.
+func TakeOverCredential(ctx context.Context, pki pkiclient.Interface, credential *pkiv1alpha1.ACMECredential) error {
+	resumed, err := patchCredential(ctx, pki, credential.Name, resumePatch(credential))
+	if err == nil && resumed.Status.Grant.State != pkiv1alpha1.GrantActive {
 		return errors.New(resumed.Status.Grant.Message)
 	}
-	return nil
+	return err
+}
+
+// LiftCause lifts one cause of a credential's suspension, and returns its new state. See grantstate.LiftAnnotation.
+func LiftCause(
+	ctx context.Context, pki pkiclient.Interface, credential *pkiv1alpha1.ACMECredential, reason string,
+) (pkiv1alpha1.GrantStatus, error) {
+	patch := annotationPatch(credential, grantstate.LiftAnnotation, reason+" "+rand.Text())
+	lifted, err := patchCredential(ctx, pki, credential.Name, patch)
+	if err != nil {
+		return credential.Status.Grant, err
+	}
+	if lifted.Annotations[grantstate.LiftAnnotation] != "" { // an earlier release stores it
+		err = fmt.Errorf("the server can resume credential %s only by name: finish its upgrade, and try again", lifted.Name)
+	}
+	return lifted.Status.Grant, err
+}
+
+// patchCredential returns the credential with its state, which the response to a patch lacks.
+func patchCredential(ctx context.Context, pki pkiclient.Interface, name string, patch []byte) (*pkiv1alpha1.ACMECredential, error) {
+	if _, err := pki.ACMECredentials().Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		return nil, err
+	}
+	patched, err := pki.ACMECredentials().Get(ctx, name, metav1.GetOptions{})
+	if err == nil && patched.Status.Grant.State == "" {
+		return nil, fmt.Errorf("the server does not report the state of credential %s: finish its upgrade, and try again", name)
+	}
+	return patched, err
+}
+
+// Username returns the name under which the server knows the user.
+func (c *Client) Username(ctx context.Context) (string, error) {
+	client, err := authenticationclient.NewForConfig(c.Config)
+	if err != nil {
+		return "", err
+	}
+	review, err := client.SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
+	if err != nil {
+		return "", err
+	}
+	return review.Status.UserInfo.Username, nil
 }
 
 // ResumeBootstrapToken approves a bootstrap token again.

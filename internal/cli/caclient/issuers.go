@@ -17,8 +17,8 @@ import (
 // Issuer is a CA key that can be recognized in certificates and CRLs.
 type Issuer struct {
 	pkiv1alpha1.AuthorityKey
-	// identifier is the subject key identifier of an intermediate, whose successive keys can have the same subject.
-	identifier []byte
+	// intermediate is the key's certificate, unless that is a root. Successive intermediates can have the same subject.
+	intermediate *x509.Certificate
 }
 
 // IssuerSet finds the CA key that has signed something.
@@ -42,7 +42,7 @@ func issuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) 
 			issuer := Issuer{AuthorityKey: key}
 			// The status of an older server lacks the intermediates.
 			if chain := ChainOf(key); IsIntermediate(key) && certid.Key(chain[0]) == key.ID {
-				issuer.identifier = chain[0].SubjectKeyId
+				issuer.intermediate = chain[0]
 			}
 			set = append(set, issuer)
 		}
@@ -56,8 +56,8 @@ func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet)
 		if issuer.Subject != name {
 			continue
 		}
-		if issuer.identifier != nil {
-			if id := identifier(); len(id) > 0 && !bytes.Equal(id, issuer.identifier) {
+		if ca := issuer.intermediate; ca != nil && len(ca.SubjectKeyId) > 0 {
+			if id := identifier(); len(id) > 0 && !bytes.Equal(id, ca.SubjectKeyId) {
 				continue
 			}
 		}
@@ -66,14 +66,29 @@ func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet)
 	return found
 }
 
+// findBySignature also finds an intermediate whose certificate has got another key identifier. It is slower than find.
+func (s IssuerSet) findBySignature(certificate *x509.Certificate) (found IssuerSet) {
+	for _, issuer := range s {
+		if ca := issuer.intermediate; ca != nil && bytes.Equal(ca.RawSubject, certificate.RawIssuer) && signed(ca, certificate) {
+			found = append(found, issuer)
+		}
+	}
+	return found
+}
+
 // OfRecord returns the keys that may have signed the certificate of a record.
 func (s IssuerSet) OfRecord(record *pkiv1alpha1.IssuedCertificate) IssuerSet {
-	return s.find(record.Spec.Issuer, func() []byte {
-		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil {
+	var certificate *x509.Certificate // parsed only if the name is not enough
+	found := s.find(record.Spec.Issuer, func() []byte {
+		if certificate, _ = x509.ParseCertificate(record.Spec.Certificate); certificate != nil {
 			return certificate.AuthorityKeyId
 		}
 		return nil
 	})
+	if len(found) == 0 && certificate != nil {
+		return s.findBySignature(certificate)
+	}
+	return found
 }
 
 func (s IssuerSet) has(ids ...string) bool {

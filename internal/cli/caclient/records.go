@@ -33,8 +33,10 @@ type Filter struct {
 	// ACME is the name of an ACME account or credential.
 	ACME string
 	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.
-	Name  string
-	State pkiv1alpha1.CertificateState
+	Name string
+	// CommonName matches the whole common name, which is the user name of a login.
+	CommonName string
+	State      pkiv1alpha1.CertificateState
 	// Native matches only the records of the host cluster's CSRs.
 	Native bool
 	// Since is the maximum time since a certificate was issued.
@@ -76,9 +78,18 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 		(f.ACME == "" || f.ACME == spec.Request.ACMEAccount || f.ACME == spec.Request.ACMECredential) &&
 		(!f.Native || spec.Request.Native) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
+		(f.CommonName == "" || f.CommonName == commonNameOf(record)) &&
 		(f.State == "" || f.State == f.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
 		(f.ExpiresWithin == 0 || (left >= 0 && left <= f.ExpiresWithin))
+}
+
+func commonNameOf(record *pkiv1alpha1.IssuedCertificate) string {
+	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	if err != nil {
+		return "" // a certificate that is too large for its record cannot be used
+	}
+	return certificate.Subject.CommonName
 }
 
 var internationalLabel = regexp.MustCompile(`xn--[a-z0-9-]+|[\pL\pM]*[^\x00-\x7f][\pL\pM]*`)

@@ -28,6 +28,9 @@ var (
 	kubeconfigSyntax = regexp.MustCompile(`(?m)^\s*users\s*:|"users"\s*:`)
 )
 
+// ErrNoTarget means that an argument identifies no certificate.
+var ErrNoTarget = errors.New("neither a file nor a hexadecimal serial number")
+
 // ParseSerial returns the canonical form of a hexadecimal serial number.
 func ParseSerial(text string) (string, bool) {
 	// The Windows certificate dialog puts an invisible left-to-right mark before the number.
@@ -57,7 +60,7 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 		spec.SerialNumber, _, _ = strings.Cut(argument, ".")
 		return spec, nil
 	case !exists:
-		return spec, fmt.Errorf("%q is neither a file nor a hexadecimal serial number; for a DNS name, write dns/NAME", argument)
+		return spec, fmt.Errorf("%q is %w", argument, ErrNoTarget)
 	}
 	content, err := userfile.Read(argument)
 	if err != nil {

@@ -19,20 +19,24 @@ const fullReadPeriod = 24 * time.Hour
 // idleState is what Watch knows after a pass that has left nothing to do.
 type idleState struct {
 	*renewalCheck
-	// until is the time of the next pass.
-	until time.Time
+	// since is the wall-clock time of the pass, and until that of the next one.
+	since, until time.Time
 }
 
 func (r *watcher) idleAfter(state renewalState, result Result) *idleState {
-	if !state.unchanged || r.nextFullRead.IsZero() {
+	if !state.unchanged || r.nextFullRead.IsZero() || time.Until(r.nextFullRead) > fullReadPeriod {
 		r.nextFullRead = time.Now().Add(between(fullReadPeriod*9/10, fullReadPeriod)).Round(0)
 	}
-	return &idleState{state.check, slices.MinFunc([]time.Time{r.nextRenewal(result), r.nextFullRead}, time.Time.Compare)}
+	until := slices.MinFunc([]time.Time{r.nextRenewal(result), r.nextFullRead}, time.Time.Compare)
+	return &idleState{renewalCheck: state.check, since: time.Now().Round(0), until: until}
 }
+
+// covers reports whether no pass is needed at a time. A clock that was set back can have made the certificate due.
+func (s *idleState) covers(now time.Time) bool { return !now.Before(s.since) && now.Before(s.until) }
 
 // isIdle reports whether there is still nothing to do. After an error, the check can be repeated.
 func (r *watcher) isIdle(ctx context.Context, idle *idleState) (bool, error) {
-	if idle == nil || idle.tag == "" || !time.Now().Before(idle.until) || idle.files != r.fingerprint() {
+	if idle == nil || idle.tag == "" || !idle.covers(time.Now()) || idle.files != r.fingerprint() {
 		return false, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)

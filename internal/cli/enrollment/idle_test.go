@@ -193,3 +193,11 @@ func TestRetryAfterDoesNotOutlastTheCertificate(t *testing.T) {
 		t.Errorf("got a delay of %s, want at most half of the remaining 20 minutes", got)
 	}
 }
+
+func TestIdleStateEndsIfTheClockIsSetBack(t *testing.T) {
+	t.Parallel()
+	idle := (&watcher{renewer: &renewer{}}).idleAfter(renewalState{}, Result{RenewAfter: time.Now().Add(time.Hour)})
+	for shift, want := range map[time.Duration]bool{-70 * 24 * time.Hour: false, time.Minute: true, 2 * time.Hour: false} {
+		wantEqual(t, "idle after "+shift.String(), idle.covers(time.Now().Add(shift)), want)
+	}
+}

@@ -61,6 +61,18 @@ func TestRenewal(t *testing.T) {
 		wantEqual(t, "usages", usagesOf(renewed), usagesOf(old))
 		wantEqual(t, "key", renewed.RawSubjectPublicKeyInfo, old.RawSubjectPublicKeyInfo)
 	})
+	for ahead, want := range map[time.Duration]bool{70 * 24 * time.Hour: true, time.Hour: true, time.Minute: false} {
+		withServer(t, "handles a certificate that is valid in "+ahead.String(), func(t *testing.T, s *fakeServer) {
+			s.tamper = func(c *x509.Certificate) {
+				c.NotBefore = c.NotBefore.Add(ahead)
+				c.NotAfter = c.NotAfter.Add(ahead)
+			}
+			s.succeeds(s.request())
+			s.tamper = nil
+			wantEqual(t, "issued", s.succeeds(s.renewal()).Issued, want)
+			wantEqual(t, "issued again", s.succeeds(s.renewal()).Issued, false)
+		})
+	}
 	withServer(t, "ignores a renew-before that exceeds the lifetime", func(t *testing.T, s *fakeServer) {
 		s.succeeds(s.request())
 		renewal := s.renewal()

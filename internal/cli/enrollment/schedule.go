@@ -40,6 +40,10 @@ func (r *renewer) isDue(state renewalState, roots []*x509.Certificate) bool {
 	switch now := time.Now(); {
 	case now.Before(r.schedule.holdUntil):
 		return false
+	case isFromTheFuture(chain[0]):
+		r.Report("Renewing %s, because it is not valid before %s; a clock is or was wrong",
+			r.path(), chain[0].NotBefore.UTC().Format(time.RFC3339))
+		return true
 	case r.isDueByTime(chain[0]):
 		return true
 	case isUntrusted(chain, roots):
@@ -69,11 +73,19 @@ func (r *renewer) nextRenewal(result Result) time.Time {
 	return next
 }
 
+// isFromTheFuture reports whether a certificate is further from being valid than ordinary clock skew explains.
+func isFromTheFuture(certificate *x509.Certificate) bool {
+	return time.Until(certificate.NotBefore) > backdate
+}
+
 // dueAt returns when a certificate should be renewed. By default, that is when a third of its lifetime remains.
 //
 // It is earlier by up to a fifth of that remainder, so that machines that were enrolled together drift apart. The
 // jitter derives from the serial number, so that every run agrees on it.
 func dueAt(certificate *x509.Certificate, renewBefore time.Duration) time.Time {
+	if isFromTheFuture(certificate) {
+		return time.Now().Add(-time.Second).Truncate(time.Second)
+	}
 	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
 	renewBefore = cmp.Or(renewBefore, lifetime/3)
 	share := float64(crc32.ChecksumIEEE(certificate.SerialNumber.Bytes())) / math.MaxUint32

@@ -231,14 +231,15 @@ func (t TokenRequest) command(token Token, serverName string, extras ...string) 
 	}
 	words = append(words, extras...)
 	for i, word := range words {
-		words[i] = shellQuote(word)
+		words[i] = ShellQuote(word)
 	}
-	return "echo " + shellQuote(token.Token) + " | " + strings.Join(words, " ")
+	return "echo " + ShellQuote(token.Token) + " | " + strings.Join(words, " ")
 }
 
 var safeInShell = regexp.MustCompile(`^[\w./-][\w@+=:,./-]*$`)
 
-func shellQuote(word string) string {
+// ShellQuote returns a word as a POSIX shell needs it.
+func ShellQuote(word string) string {
 	if safeInShell.MatchString(word) {
 		return word
 	}

@@ -71,6 +71,17 @@ func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue))
 	return logErr
 }
 
+// LastRevision returns the revision of the last write in the database file, or 0 if there is none.
+func LastRevision(dir string) (revision int64, _ error) {
+	err := view(etcddatadir.ToBackendFileName(dir), func(tx *bbolt.Tx) error {
+		if last, _ := tx.Bucket(schema.Key.Name()).Cursor().Last(); last != nil {
+			revision = mvcc.BytesToRev(last).Main
+		}
+		return nil
+	})
+	return revision, err
+}
+
 // loggedWrite is an API server transaction from the write-ahead log. It writes one key if that key has the expected revision.
 // Read replays every update without checking the revision, because the API server retries an update that conflicts. The API
 // server does not retry a create, so Read replays a create only if the key does not exist.

@@ -63,6 +63,12 @@ func (s *Server) issuerOfOwn(certificate *x509.Certificate) (keyring.Key, bool) 
 	return key, found
 }
 
+// hasOtherIdentifier reports whether a key was certified again, so that its CRL no longer names a certificate's issuer.
+func hasOtherIdentifier(key keyring.Key, certificate *x509.Certificate) bool {
+	identifier := key.Certificate().SubjectKeyId
+	return len(identifier) > 0 && !bytes.Equal(identifier, certificate.AuthorityKeyId)
+}
+
 func (s *Server) certificate(w http.ResponseWriter, r *signedRequest) error {
 	found, err := s.findCertificate(r.Context(), r.PathValue("id"))
 	if err != nil {
@@ -199,8 +205,11 @@ func (s *Server) renewalInfo(w http.ResponseWriter, r *http.Request) error {
 	lifetime := found.NotAfter.Sub(found.NotBefore)
 	suggested := window{found.NotAfter.Add(-lifetime / 5 * 2), found.NotAfter.Add(-lifetime / 3)}
 	if key, trusted := s.issuerOfOwn(found.Certificate); !trusted || key.Phase == keyring.Retiring ||
-		s.Revocations.Lookup(found.Certificate) != nil {
+		s.Revocations.Lookup(found.Certificate) != nil || hasOtherIdentifier(key, found.Certificate) {
 		suggested = window{found.NotBefore, found.NotBefore.Add(time.Second)} // a window in the past means now
+	}
+	if now := s.Clock.Now().Truncate(time.Second); now.Before(found.NotBefore) { // the clock was ahead when it was issued
+		suggested = window{now.Add(-time.Hour), now.Add(-time.Hour + time.Second)}
 	}
 	w.Header().Set("Retry-After", strconv.Itoa(int(min(max(lifetime/24, time.Minute), 6*time.Hour).Seconds())))
 	return writeJSON(w, http.StatusOK, map[string]window{"suggestedWindow": suggested})

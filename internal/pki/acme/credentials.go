@@ -107,7 +107,9 @@ func (e *credentialEndpoint) List(ctx context.Context, options *metainternalvers
 }
 
 func (s *Server) checkUpdate(ctx context.Context, credential, old *pkiv1alpha1.ACMECredential) error {
-	if !acmecredential.IsApprovedAgain(credential, old) {
+	const approval = pkiv1alpha1.ApprovalAnnotation
+	approvedAgain := acmecredential.IsApprovedAgain(credential, old)
+	if !approvedAgain && credential.Annotations[approval] == old.Annotations[approval] {
 		return nil
 	}
 	if err := s.checkApprover(ctx, credential); err != nil {
@@ -116,7 +118,13 @@ func (s *Server) checkUpdate(ctx context.Context, credential, old *pkiv1alpha1.A
 	if status := s.State.Cached().StateOf(s.factsOf(old)); status.State == pkiv1alpha1.GrantWithdrawn {
 		return s.refuse(credential, status.Message)
 	}
-	return s.invalid(credential, s.tryNames(ctx, credential, old.Spec.Names))
+	if !approvedAgain {
+		return nil
+	}
+	if errs := s.tryNames(ctx, credential, old.Spec.Names); len(errs) > 0 {
+		return s.invalid(credential, errs)
+	}
+	return s.tryTakeover(ctx, credential, old)
 }
 
 func (s *Server) checkApprover(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {

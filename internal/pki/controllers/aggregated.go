@@ -63,7 +63,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 	c.Signing.Store = secrets
 	signers := &signerLoader{
 		file: c.SignersFile, options: c.Signing, validateMode: c.validate, store: secrets, pollPeriod: secretPollPeriod, catalog: c.Authorities.Catalog,
-		programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners,
+		programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners, starting: c.Authorities.AtStartup != nil,
 	}
 	csr, err := newCSRControllers(ctx, csrConfig{
 		signers: signers, informer: informer, groupVersion: c.GroupVersion, csrClient: c.CSRClient,

@@ -74,6 +74,8 @@ type AuthoritiesConfig struct {
 	Programs *keyprogram.Programs
 	// Manage, if set, receives the store through which any replica can change a CA, and a function that updates their status.
 	Manage func(_ cacontroller.Store, update func())
+	// AtStartup, if set, receives a check that must pass before the server serves.
+	AtStartup func(check func(context.Context, StoredStatus) error)
 	// TryListeners, if set, fails if the named CA of a candidate configuration could not certify the server's listeners.
 	// ListenerProblem returns why it cannot do that now.
 	TryListeners    func(candidate *signing.Signers, authority string) error
@@ -91,6 +93,9 @@ func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(st
 	}
 	if config.Manage != nil {
 		config.Manage(c.signers, c.signers.notify)
+	}
+	if config.AtStartup != nil {
+		config.AtStartup(c.signers.checkFilesAtStartup)
 	}
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err

@@ -44,7 +44,7 @@ func (s *signerLoader) providedRing(
 			return loadedRing{Ring: inUse.Ring, rejected: err}, nil
 		}
 	}
-	if err == nil && !found && needsCopy {
+	if err == nil && !found && needsCopy && !s.starting {
 		first := fresh.With(keyring.Key{CA: files, Phase: keyring.Active, Source: keyring.Files})
 		if err = s.store.Create(ctx, authority.Name, first); err == nil {
 			stored, found, err = s.store.Find(ctx, authority.Name)
@@ -57,7 +57,7 @@ func (s *signerLoader) providedRing(
 	optional := files.External() == nil && inUse.Ring.Active().Source != keyring.Files
 	switch {
 	case optional && (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || errors.Is(err, errOtherCA)):
-		if needsCopy && changed {
+		if needsCopy && changed && !s.starting {
 			klog.FromContext(ctx).Error(err, "Cannot keep a copy of an intermediate CA", "authority", authority.Name)
 		}
 		return loadedRing{Ring: fresh}, nil

@@ -60,6 +60,8 @@ type signerLoader struct {
 	// fileCAs holds what the files of each CA contained, and rejectedFiles why some of them are not in use.
 	fileCAs       map[string]certgen.CA
 	rejectedFiles map[string]error
+	// starting is true until checkFilesAtStartup. No first copy of a CA is stored, because its files may yet be rejected.
+	starting bool
 }
 
 // subscribe returns a channel that is signaled after each reload. Call it before Run.

@@ -55,7 +55,7 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 	csr, err := newCSRControllers(ctx, csrConfig{
 		signers: &signerLoader{
 			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
-			programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners,
+			programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners, starting: c.Authorities.AtStartup != nil,
 		},
 		informer:     privateInformer(c.Informers),
 		groupVersion: native, csrClient: csrClient, core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled,

@@ -43,7 +43,20 @@ func OfCredentials(credentials []pkiv1alpha1.ACMECredential) (r Report) {
 	return r
 }
 
-// Group is a Grant, and the names of all grants that have its kind and reason.
+// Reasons returns every cause of a state other than Active.
+func Reasons(status pkiv1alpha1.GrantStatus) []string {
+	return strings.FieldsFunc(status.Reason+","+status.OtherReasons, func(r rune) bool { return r == ',' })
+}
+
+// DescribeState returns a state with every cause.
+func DescribeState(status pkiv1alpha1.GrantStatus) string {
+	if status.Reason == "" {
+		return string(status.State)
+	}
+	return fmt.Sprintf("%s (%s)", status.State, strings.Join(Reasons(status), ", "))
+}
+
+// Group is a Grant, and the names of all grants that have its kind and reasons.
 type Group struct {
 	Grant
 	Names []string
@@ -59,7 +72,10 @@ func (g Group) String() string {
 // Stopped returns the grants that are not active.
 func (r Report) Stopped() (groups []Group) {
 	for _, grant := range r.Grants {
-		if i := slices.IndexFunc(groups, func(g Group) bool { return g.Kind == grant.Kind && g.Reason == grant.Reason }); i >= 0 {
+		matches := func(g Group) bool {
+			return g.Kind == grant.Kind && g.Reason == grant.Reason && g.OtherReasons == grant.OtherReasons
+		}
+		if i := slices.IndexFunc(groups, matches); i >= 0 {
 			groups[i].Names = append(groups[i].Names, grant.Name)
 		} else if grant.Reason != "" {
 			groups = append(groups, Group{grant, []string{grant.Name}})

@@ -12,25 +12,19 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// recoverRecord finds, by its key, the series of a certificate that was renewed after the backup of a restore. It stores
-// the lost record again, so that a revocation of the series reaches the certificate. It returns nil if there is no such series.
+// recoverRecord finds, by its key, the series of a certificate that has no record, such as one that was renewed after
+// the backup of a restore. It stores the record again, so that the CRL can list the certificate once the series is
+// revoked. It returns nil if there is no such series.
 func (s *Service) recoverRecord(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
 	view, err := s.State.Current(ctx)
 	if err != nil {
 		return nil, unavailable(err)
-	}
-	restore, err := s.State.Hold.Latest(ctx)
-	if err != nil {
-		return nil, unavailable(err)
-	} else if !restore.Exists() || certificate.NotBefore.Add(certgen.Backdate).After(restore.Time) {
-		return nil, nil // no restore has lost the record, so someone has deleted it
 	}
 	records, err := s.RecordsWithKey(ctx, certificate)
 	if err != nil {
@@ -46,7 +40,7 @@ func (s *Service) recoverRecord(ctx context.Context, certificate *x509.Certifica
 	if err := s.Records.Recover(ctx, certificate, earlier); err != nil {
 		return nil, unavailable(err)
 	}
-	klog.FromContext(ctx).Info("Recovered the record of a renewal from after the backup",
+	klog.FromContext(ctx).Info("Recovered the lost record of a renewal",
 		"serialNumber", certid.Serial(certificate.SerialNumber), "origin", earlier.Spec.SelfRenewal.Origin)
 	record, err := s.Records.Find(ctx, certificate)
 	if err != nil {

@@ -22,19 +22,23 @@ import (
 	bootstrapapi "k8s.io/cluster-bootstrap/token/api"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// approval records what had already happened when a user created or resumed a grant. Only later events affect the grant.
-// It names those events, because clocks can be wrong.
+// approval records what had already happened when a user created a grant or took it over. Only later events affect the
+// grant. It names those events, because clocks can be wrong.
 type approval struct {
-	// Users have created, resumed or changed the grant.
+	// Users have created, taken over or changed the grant.
 	Users []string `json:"users"`
 	// Revocations had ended earlier logins of those users.
 	Revocations []string `json:"revocations,omitempty"`
-	// Hold is the etcd revision of the hold that was in effect.
-	Hold int64 `json:"hold,omitempty"`
-	// Time only tells one approval from the next.
+	// Lifted are the later revocations whose suspension has been lifted.
+	Lifted []string `json:"lifted,omitempty"`
+	// HoldID names the hold that was in effect or has been lifted. Hold is its etcd revision, for a hold without an ID.
+	HoldID string `json:"holdID,omitempty"`
+	Hold   int64  `json:"hold,omitempty"`
+	// Time only tells one approval from the next. Lifting a cause keeps it, and so keeps the creator.
 	Time time.Time `json:"time"`
 }
 
@@ -68,6 +72,8 @@ func (p Admission) Admit(ctx context.Context, a admission.Attributes, _ admissio
 	}
 	resume := grant.Object.GetAnnotations()[pkiv1alpha1.ResumeAnnotation]
 	setAnnotation(grant.Object, pkiv1alpha1.ResumeAnnotation, "")
+	lifted := grant.Object.GetAnnotations()[LiftAnnotation]
+	setAnnotation(grant.Object, LiftAnnotation, "")
 	user := a.GetUserInfo().GetName()
 	old, exists := p.grantOf(a.GetOldObject())
 	if !exists || hasNewSecret(a) {
@@ -78,7 +84,10 @@ func (p Admission) Admit(ctx context.Context, a admission.Attributes, _ admissio
 	if !resumes && !hasNewNames(a) {
 		setAnnotation(grant.Object, pkiv1alpha1.ApprovalAnnotation, stored[pkiv1alpha1.ApprovalAnnotation])
 		setAnnotation(grant.Object, keyring.ReplacementAnnotation, stored[keyring.ReplacementAnnotation])
-		return nil
+		if lifted == "" || lifted == stored[LiftAnnotation] || grant.Kind != ACMECredential {
+			return nil
+		}
+		return p.lift(ctx, a, old, grant.Object, lifted)
 	}
 
 	view, err := p.Current(ctx)
@@ -104,23 +113,35 @@ func (p Admission) approve(ctx context.Context, grant Grant, users []string) err
 	if err != nil {
 		return apierrors.NewServiceUnavailable(err.Error())
 	}
-	received, _ := request.ReceivedTimestampFrom(ctx)
-	a := approval{Users: users, Hold: view.hold.Revision, Time: time.Now().UTC()}
-	for _, login := range p.Revocations.LoginsOf(users, nil) {
-		if !login.LoadedAt.Before(received) { // authentication may not have seen it
-			return apierrors.NewServiceUnavailable("a login of the grant's creator was revoked during this request; send it again")
-		}
-		a.Revocations = append(a.Revocations, login.Revocation)
-	}
-	content, err := json.Marshal(a)
-	if err != nil {
+	a := approval{Users: users, HoldID: view.hold.ID, Hold: view.hold.Revision, Time: time.Now().UTC()}
+	if a.Revocations, err = revocationsBefore(ctx, p.Revocations.LoginsOf(users, nil)); err != nil {
 		return err
 	}
-	setAnnotation(grant.Object, pkiv1alpha1.ApprovalAnnotation, string(content))
 	if p.Catalog.Own != nil {
 		// replacement.Guard refuses a request that arrived before the replacement.
 		setAnnotation(grant.Object, keyring.ReplacementAnnotation, p.Catalog.Own().Replacement)
 	}
+	return a.storeIn(grant.Object)
+}
+
+// revocationsBefore returns the names of the logins' revocations. It fails unless they all precede the request.
+func revocationsBefore(ctx context.Context, logins []revocation.Login) (names []string, _ error) {
+	received, _ := request.ReceivedTimestampFrom(ctx)
+	for _, login := range logins {
+		if !login.LoadedAt.Before(received) { // authentication may not have seen it
+			return nil, apierrors.NewServiceUnavailable("a login of the grant's creator was revoked during this request; send it again")
+		}
+		names = append(names, login.Revocation)
+	}
+	return names, nil
+}
+
+func (a *approval) storeIn(object metav1.Object) error {
+	content, err := json.Marshal(a)
+	if err != nil {
+		return err
+	}
+	setAnnotation(object, pkiv1alpha1.ApprovalAnnotation, string(content))
 	return nil
 }
 

@@ -10,6 +10,7 @@ package grantstate
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -66,45 +67,81 @@ type Grant struct {
 	UnapprovedLogin bool
 }
 
+// cause is a value of GrantStatus.Reason, with the words that follow the grant's name in a message.
+type cause struct{ reason, predicate string }
+
+const revokedLogin = "was created by a user whose login has since been revoked"
+
 // StateOf decides the state of a grant. What ends a grant comes first, so that a suspension never hides that.
 func (v View) StateOf(g Grant) pkiv1alpha1.GrantStatus {
-	status := func(state pkiv1alpha1.GrantState, reason, predicate string) pkiv1alpha1.GrantStatus {
-		return pkiv1alpha1.GrantStatus{State: state, Reason: reason, Message: fmt.Sprintf("%s %s %s", g.Kind, g.Name, predicate)}
+	a := approvalOf(g.Object)
+	if end, ended := v.withdrawal(g, a); ended {
+		return statusOf(g, pkiv1alpha1.GrantWithdrawn, end)
 	}
-	approval := approvalOf(g.Object)
-	revoked, unreadable := v.revokedCreators(g, approval)
-	creatorRevoked := len(revoked) > 0
-	predatesReplacement, certain := v.predatesReplacement(g, approval)
-	const revokedLogin = "was created by a user whose login has since been revoked"
-	switch {
-	case !g.Expiry.IsZero() && v.Clock.Now().After(g.Expiry.Add(g.GracePeriod)):
-		return status(pkiv1alpha1.GrantWithdrawn, Expired, "expired at "+rollback.Timestamp(g.Expiry))
-	case g.Revocation != "":
-		return status(pkiv1alpha1.GrantWithdrawn, Revoked, g.Revocation)
-	case g.SignerKeyReplaced:
-		return status(pkiv1alpha1.GrantWithdrawn, CAReplaced, "is from before the CA of its signer was replaced")
-	case predatesReplacement && certain:
-		return status(pkiv1alpha1.GrantWithdrawn, CAReplaced, "is from before the server's CA was replaced")
-	case creatorRevoked && g.Kind == EnrollmentToken: // creating another is as easy as resuming it
-		return status(pkiv1alpha1.GrantWithdrawn, CreatorRevoked, revokedLogin)
-	case creatorRevoked:
-		return status(pkiv1alpha1.GrantSuspended, CreatorRevoked, revokedLogin+"; an administrator can resume it")
-	case len(unreadable) > 0:
-		return status(pkiv1alpha1.GrantSuspended, RevocationUnreadable,
-			"is suspended: the server cannot read revocation "+unreadable[0]+", which may have ended a login of its creator")
-	case predatesReplacement:
-		return status(pkiv1alpha1.GrantSuspended, CAReplaced, "may be from before the server's CA was replaced; an administrator can resume it")
-	case v.predatesRestore(g, approval):
-		return status(pkiv1alpha1.GrantSuspended, Restored, "is suspended: "+DescribeHold(v.hold))
-	case g.MissingSigner != "":
-		return status(pkiv1alpha1.GrantSuspended, SignerMissing, "is suspended: "+DescribeMissingSigner(g.MissingSigner))
-	case g.LostPermission != "":
-		return status(pkiv1alpha1.GrantSuspended, NotPermitted, "is suspended: "+g.LostPermission)
-	case g.UnapprovedLogin:
-		return status(pkiv1alpha1.GrantSuspended, GrantsLogins, "is suspended: the CA of its signer now grants logins, "+
-			"which it was not meant to get; an administrator must check that CA and the server's client CAs")
+	if causes := v.suspensions(g, a); len(causes) > 0 {
+		return statusOf(g, pkiv1alpha1.GrantSuspended, causes[0], causes[1:]...)
 	}
 	return pkiv1alpha1.GrantStatus{State: pkiv1alpha1.GrantActive}
+}
+
+func statusOf(g Grant, state pkiv1alpha1.GrantState, first cause, others ...cause) pkiv1alpha1.GrantStatus {
+	message := fmt.Sprintf("%s %s %s", g.Kind, g.Name, first.predicate)
+	var reasons []string
+	for _, other := range others {
+		reasons = append(reasons, other.reason)
+		message += ". It also " + other.predicate
+	}
+	return pkiv1alpha1.GrantStatus{
+		State: state, Reason: first.reason, OtherReasons: strings.Join(reasons, ","), Message: message,
+	}
+}
+
+func (v View) withdrawal(g Grant, a *approval) (_ cause, ended bool) {
+	predatesReplacement, certain := v.predatesReplacement(g, a)
+	switch {
+	case !g.Expiry.IsZero() && v.Clock.Now().After(g.Expiry.Add(g.GracePeriod)):
+		return cause{Expired, "expired at " + rollback.Timestamp(g.Expiry)}, true
+	case g.Revocation != "":
+		return cause{Revoked, g.Revocation}, true
+	case g.SignerKeyReplaced:
+		return cause{CAReplaced, "is from before the CA of its signer was replaced"}, true
+	case predatesReplacement && certain:
+		return cause{CAReplaced, "is from before the server's CA was replaced"}, true
+	case g.Kind == EnrollmentToken: // creating another is as easy as resuming it
+		revoked, _ := v.revokedCreators(g, a)
+		return cause{CreatorRevoked, revokedLogin}, len(revoked) > 0
+	}
+	return cause{}, false
+}
+
+// suspensions returns every cause that suspends a grant. Each one ends independently of the others.
+func (v View) suspensions(g Grant, a *approval) (causes []cause) {
+	add := func(reason, predicate string) { causes = append(causes, cause{reason, predicate}) }
+	revoked, unreadable := v.revokedCreators(g, a)
+	if len(revoked) > 0 {
+		add(CreatorRevoked, revokedLogin+"; an administrator can resume it")
+	}
+	if len(unreadable) > 0 {
+		add(RevocationUnreadable,
+			"is suspended: the server cannot read revocation "+unreadable[0]+", which may have ended a login of its creator")
+	}
+	if predates, _ := v.predatesReplacement(g, a); predates {
+		add(CAReplaced, "may be from before the server's CA was replaced; an administrator can resume it")
+	}
+	if v.predatesRestore(g, a) {
+		add(Restored, "is suspended: "+DescribeHold(v.hold))
+	}
+	if g.MissingSigner != "" {
+		add(SignerMissing, "is suspended: "+DescribeMissingSigner(g.MissingSigner))
+	}
+	if g.LostPermission != "" {
+		add(NotPermitted, "is suspended: "+g.LostPermission)
+	}
+	if g.UnapprovedLogin {
+		add(GrantsLogins, "is suspended: the CA of its signer now grants logins, "+
+			"which it was not meant to get; an administrator must check that CA and the server's client CAs")
+	}
+	return causes
 }
 
 // DescribeHold explains a hold and how to end it.

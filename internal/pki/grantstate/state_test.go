@@ -15,6 +15,7 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -48,35 +49,52 @@ func TestOrderOfGrantsAndEvents(t *testing.T) {
 		creator, approval string
 		createdAfter      time.Duration
 		held, replaced    bool
+		holdID            string
+		lostPermission    string
 		want              string
 	}{
-		"in the second of a revocation":    {creator: "ada", want: CreatorRevoked},
-		"after a revocation":               {creator: "ada", createdAfter: time.Second},
-		"approved with a clock ahead":      {approval: `{"users": ["ada"]}`, createdAfter: time.Hour, want: CreatorRevoked},
-		"approved with a clock behind":     {approval: `{"users": ["ada"], "revocations": ["r"]}`, createdAfter: -time.Hour},
-		"a damaged approval":               {creator: "ada", approval: `{}`, want: CreatorRevoked},
-		"an approval without the creator":  {creator: "ada", approval: `{"users": ["bob"]}`, want: CreatorRevoked},
-		"an unreadable revocation":         {creator: "unknown", want: RevocationUnreadable},
-		"resumed despite that":             {approval: `{"users": ["unknown"], "revocations": ["u"]}`},
-		"before a hold":                    {held: true, want: Restored},
-		"resumed during this hold":         {held: true, approval: `{"users": ["bob"], "hold": 7}`},
-		"resumed during an earlier hold":   {held: true, approval: `{"users": ["bob"], "hold": 6}`, want: Restored},
-		"a record with a forged approval":  {kind: Series, held: true, approval: `{"users": ["bob"], "hold": 7}`, want: Restored},
-		"a token before a replacement":     {kind: BootstrapToken, replaced: true, want: CAReplaced},
-		"a token after a replacement":      {kind: BootstrapToken, replaced: true, createdAfter: time.Second},
-		"a suspension hides no withdrawal": {creator: "ada", held: true, replaced: true, want: CAReplaced},
+		"in the second of a revocation":   {creator: "ada", want: "Suspended (CreatorRevoked)"},
+		"after a revocation":              {creator: "ada", createdAfter: time.Second, want: "Active"},
+		"approved with a clock ahead":     {approval: `{"users": ["ada"]}`, createdAfter: time.Hour, want: "Suspended (CreatorRevoked)"},
+		"approved with a clock behind":    {approval: `{"users": ["ada"], "revocations": ["r"]}`, createdAfter: -time.Hour, want: "Active"},
+		"a damaged approval":              {creator: "ada", approval: `{}`, want: "Suspended (CreatorRevoked)"},
+		"an approval without the creator": {creator: "ada", approval: `{"users": ["bob"]}`, want: "Suspended (CreatorRevoked)"},
+		"a lifted revocation":             {approval: `{"users": ["ada"], "lifted": ["r"]}`, want: "Active"},
+		"an enrollment token":             {kind: EnrollmentToken, creator: "ada", held: true, want: "Withdrawn (CreatorRevoked)"},
+		"an unreadable revocation":        {creator: "unknown", want: "Suspended (RevocationUnreadable)"},
+		"resumed despite that":            {approval: `{"users": ["unknown"], "revocations": ["u"]}`, want: "Active"},
+		"before a hold":                   {held: true, want: "Suspended (Restored)"},
+		"resumed during this hold":        {held: true, holdID: "b", approval: `{"users": ["bob"], "holdID": "b"}`, want: "Active"},
+		"another hold at its revision":    {held: true, holdID: "b", approval: `{"users": ["bob"], "holdID": "a", "hold": 7}`, want: "Suspended (Restored)"},
+		"resumed by v0.5.0, before this":  {held: true, holdID: "b", approval: `{"users": ["bob"], "hold": 7}`, want: "Suspended (Restored)"},
+		"resumed during a v0.5.0 hold":    {held: true, approval: `{"users": ["bob"], "hold": 7}`, want: "Active"},
+		"resumed during an earlier one":   {held: true, approval: `{"users": ["bob"], "hold": 6}`, want: "Suspended (Restored)"},
+		"a record with a forged approval": {kind: Series, held: true, approval: `{"users": ["bob"], "hold": 7}`, want: "Suspended (Restored)"},
+		"a token before a replacement":    {kind: BootstrapToken, replaced: true, want: "Withdrawn (CAReplaced)"},
+		"a token after a replacement":     {kind: BootstrapToken, replaced: true, createdAfter: time.Second, want: "Active"},
+		"a suspension hides no end":       {creator: "ada", held: true, replaced: true, want: "Withdrawn (CAReplaced)"},
+		"several causes":                  {creator: "ada", held: true, lostPermission: "x", want: "Suspended (CreatorRevoked, Restored, NotPermitted)"},
 	} {
 		view := View{Server: &Server{Catalog: &cacontroller.Catalog{}, Revocations: adaRevoked{at: event}, Clock: clock.RealClock{}}}
 		if test.held {
-			view.hold = rollback.Restore{Time: event, Revision: 7}
+			view.hold = rollback.Restore{Time: event, Revision: 7, ID: test.holdID}
 		}
 		if test.replaced {
 			view.Catalog.Own = func() keyring.Ring { return keyring.Ring{Replacement: root.ID(), Keys: []keyring.Key{{CA: root}}} }
 		}
 		object := &metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(event.Add(test.createdAfter))}
 		setAnnotation(object, pkiv1alpha1.ApprovalAnnotation, test.approval)
-		if got := view.StateOf(Grant{Kind: test.kind, Object: object, Creator: &pkiv1alpha1.Requester{Username: test.creator}}); got.Reason != test.want {
-			t.Errorf("%s: got %+v, want the reason %q", name, got, test.want)
+		creator := &pkiv1alpha1.Requester{Username: test.creator}
+		grant := Grant{Kind: test.kind, Object: object, Creator: creator, LostPermission: test.lostPermission}
+		if got := grantreport.DescribeState(view.StateOf(grant)); got != test.want {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
+		// A lift gives a credential from an earlier release an approval, which must change nothing by itself.
+		if test.kind == "" {
+			require.NoError(t, view.completeApproval(grant).storeIn(object))
+			if got := grantreport.DescribeState(view.StateOf(grant)); got != test.want {
+				t.Errorf("%s: got %s with a complete approval, want %s", name, got, test.want)
+			}
 		}
 	}
 }

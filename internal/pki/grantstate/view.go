@@ -65,12 +65,8 @@ func (v View) revokedCreators(g Grant, a *approval) (names, unreadable []string)
 		users = append(users, a.Users...)
 	}
 	for _, login := range v.Revocations.LoginsOf(users, g.Creator.Extra[user.CredentialIDKey]) {
-		// An earlier release has stored no approval, so times must do. They have whole seconds.
-		wasKnown := !login.Unreadable && login.RevokedAt.Before(g.Object.GetCreationTimestamp().Time)
-		if a != nil {
-			wasKnown = slices.Contains(a.Revocations, login.Revocation)
-		}
-		switch {
+		switch wasKnown := precedesApproval(login, g, a); {
+		case a != nil && slices.Contains(a.Lifted, login.Revocation):
 		case !wasKnown && login.Unreadable:
 			unreadable = append(unreadable, login.Revocation)
 		case !wasKnown || login.HasCredentialID:
@@ -78,6 +74,13 @@ func (v View) revokedCreators(g Grant, a *approval) (names, unreadable []string)
 		}
 	}
 	return names, unreadable
+}
+
+func precedesApproval(login revocation.Login, g Grant, a *approval) bool {
+	if a == nil { // an earlier release has stored no approval, so times must do; they have whole seconds
+		return !login.Unreadable && login.RevokedAt.Before(g.Object.GetCreationTimestamp().Time)
+	}
+	return slices.Contains(a.Revocations, login.Revocation)
 }
 
 // predatesReplacement reports whether the grant is from before the server's own CA was replaced, or at least may be.
@@ -101,5 +104,8 @@ func (v View) predatesRestore(g Grant, a *approval) bool {
 	if a == nil || g.Kind == Series { // nothing protects the annotations of a record
 		return v.hold.Covers(g.Object)
 	}
-	return v.hold.Exists() && a.Hold != v.hold.Revision
+	if v.hold.ID == "" {
+		return v.hold.Exists() && (a.HoldID != "" || a.Hold != v.hold.Revision)
+	}
+	return a.HoldID != v.hold.ID
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation"
@@ -65,6 +66,8 @@ type Config struct {
 	GrantsLogins func(chain []*x509.Certificate) bool
 	// StoppedBy describes the grants that the named revocations suspend or withdraw.
 	StoppedBy func(ctx context.Context, revocations ...string) ([]string, error)
+	// LastRestore, if set, returns the last restore that may have lost records.
+	LastRestore func(context.Context) (rollback.Restore, error)
 }
 
 // Endpoint wraps the generated storage, so that a create request looks up the certificate and checks that the user has the revoke
@@ -219,6 +222,9 @@ func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.Certificat
 	revocation.Status = t.status
 	revocation.Status.RevokedBy = user.GetName()
 	revocation.Status.Login = c.isLogin(t)
+	if revocation.Status.Login {
+		c.outlastLostRenewals(ctx, &revocation.Status, t)
+	}
 	if t.chain != nil {
 		// Store the certificate in the spec, so that an exported revocation can be recreated without its IssuedCertificate.
 		// Re-encoding the chain drops any private key that was in the same PEM file.

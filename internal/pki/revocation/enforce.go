@@ -41,11 +41,13 @@ type Enforcer struct {
 	// KeysConfirmedAt, if set, returns when the client CAs were last known to be current.
 	KeysConfirmedAt func() time.Time
 
-	// FindRecord, if set, returns the record of a certificate that is in a series, or nil.
+	// FindRecord, if set, returns the record of a certificate from one of the server's CAs, or nil.
 	FindRecord func(context.Context, *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error)
+	// IsOwn, if set, reports whether one of the server's CAs has signed a certificate.
+	IsOwn func(*x509.Certificate) bool
 
 	mirror *Mirror
-	// origins caches the origin of a certificate's series, or "", by the certificate's hash.
+	// origins caches a recordedOrigin by the certificate's hash.
 	origins *lru.Cache
 	// clientCAs holds the CAs that authenticate clients. casChanged is signaled when they are reloaded.
 	clientCAs  dynamiccertificates.CAContentProvider
@@ -56,7 +58,13 @@ type Enforcer struct {
 	watches sync.Map
 }
 
-// openWatch has either the chain of a client certificate, or a function that checks another credential.
+// recordedOrigin has the origin of a certificate's series, or "" if it is in none or has no record.
+type recordedOrigin struct {
+	origin    string
+	hasRecord bool
+}
+
+// openWatch has the chain of a client certificate, if any, and a function that makes further checks of its credential.
 type openWatch struct {
 	chain   []*x509.Certificate
 	invalid func() bool
@@ -91,14 +99,17 @@ func (e *Enforcer) check(chain []*x509.Certificate) error {
 }
 
 // seriesRevoked reports whether a certificate is in the series of a revoked one. That takes effect before each certificate
-// of the series has its own revocation, which may have to wait for the Index.
+// of the series has its own revocation, which may have to wait for the Index. A renewal whose record a restore has lost
+// never gets one, so a certificate without a record counts as revoked if it can be such a renewal.
 func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certificate) (bool, error) {
 	if e.FindRecord == nil || !e.mirror.anyOriginRevoked() {
 		return false, nil
 	}
 	id := sha256.Sum256(certificate.Raw)
-	origin, cached := e.origins.Get(id)
-	if !cached {
+	value, cached := e.origins.Get(id)
+	found, _ := value.(recordedOrigin)
+	needsRecord := !found.hasRecord && e.IsOwn != nil && e.mirror.mayRenewRevoked(certificate) && e.IsOwn(certificate)
+	if !cached || needsRecord { // the record may have been recovered since
 		ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 		defer cancel()
 		record, err := e.FindRecord(ctx, certificate)
@@ -107,13 +118,22 @@ func (e *Enforcer) seriesRevoked(ctx context.Context, certificate *x509.Certific
 		} else if err != nil {
 			return false, err
 		}
-		origin = ""
-		if record != nil {
-			origin = record.Spec.SelfRenewal.Origin
+		found.hasRecord = record != nil
+		if record != nil && record.Spec.SelfRenewal != nil {
+			found.origin = record.Spec.SelfRenewal.Origin
 		}
-		e.origins.Add(id, origin)
+		e.origins.Add(id, found)
 	}
-	return e.mirror.OriginRevoked(origin.(string)), nil
+	return (needsRecord && !found.hasRecord) || e.mirror.OriginRevoked(found.origin), nil
+}
+
+// isLostRenewal is seriesRevoked for an open watch. It reads no record for a certificate that the revocations rule out.
+func (e *Enforcer) isLostRenewal(ctx context.Context, certificate *x509.Certificate) bool {
+	if !e.mirror.mayRenewRevoked(certificate) {
+		return false
+	}
+	revoked, err := e.seriesRevoked(ctx, certificate)
+	return revoked || err != nil
 }
 
 func peerCertificates(r *http.Request) []*x509.Certificate {
@@ -183,7 +203,9 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 		}
 		// Register the watch before the check below, so that either that check or Run sees a concurrent revocation.
 		if info, ok := request.RequestInfoFrom(r.Context()); ok && longRunning(r, info) {
-			ctx, stop := e.register(r.Context(), &openWatch{chain: chain})
+			watchCtx := r.Context()
+			invalid := func() bool { return e.isLostRenewal(watchCtx, chain[0]) }
+			ctx, stop := e.register(watchCtx, &openWatch{chain: chain, invalid: invalid})
 			defer stop()
 			defer time.AfterFunc(time.Until(expiry(chain)), stop).Stop()
 			r = r.WithContext(ctx)

@@ -200,8 +200,8 @@ func isTemporary(ctx context.Context, err error) bool {
 	return fromKMS || ctx.Err() != nil
 }
 
-// SeriesRecord returns the record of a certificate that is in a series, or nil. It works while the index loads. It reads
-// etcd directly, because the API responds alike to a value that it cannot decode and to a failure of etcd.
+// SeriesRecord returns the record of a certificate that can be in a series, or nil. It works while the index loads. It
+// reads etcd directly, because the API responds alike to a value that it cannot decode and to a failure of etcd.
 func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
 	// Only this server issues such certificates, and their random serial numbers are the names of their records.
 	response, err := x.store.KV().Get(ctx, x.store.prefix+certid.Serial(certificate.SerialNumber))
@@ -215,7 +215,7 @@ func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate)
 		return nil, fmt.Errorf("%w: %w", errUnreadableRecord, err)
 	}
 	// Compare only the signed part, because the holder can alter an ECDSA signature.
-	if record.Spec.SelfRenewal == nil || !bytes.Contains(record.Spec.Certificate, certificate.RawTBSCertificate) {
+	if !bytes.Contains(record.Spec.Certificate, certificate.RawTBSCertificate) {
 		return nil, nil
 	}
 	return &record, nil
@@ -302,7 +302,7 @@ func (x *Index) findSome(
 	for _, name := range sets.List(names)[:min(len(names), limit)] {
 		switch record, err := x.records.API.Get(ctx, name, metav1.GetOptions{}); {
 		case apierrors.IsNotFound(err):
-		case isUnreadable(err) && suspects.Has(name):
+		case IsUnreadable(err) && suspects.Has(name):
 			warning.AddWarning(ctx, "", fmt.Sprintf("record %s cannot be read; if it has the same key or series, its certificate stays valid", name))
 		case err != nil:
 			return nil, err
@@ -313,6 +313,7 @@ func (x *Index) findSome(
 	return found, nil
 }
 
-func isUnreadable(err error) bool {
+// IsUnreadable reports whether an error of the API means that a stored object cannot be decoded.
+func IsUnreadable(err error) bool {
 	return apierrors.IsInternalError(err) || apierrors.IsStoreReadError(err)
 }

@@ -21,8 +21,10 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/warning"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -67,7 +69,23 @@ func (e *entry) identifyLogin(certificate *x509.Certificate) {
 	// Earlier releases did not set status.login. A certificate from a client CA has no authority.
 	if e.Status.Login || e.Status.Authority == signers.OwnAuthority || e.Status.Authority == "" {
 		e.user = certificate.Subject.CommonName
+		e.loginKey = certid.Key(certificate)
 	}
+}
+
+// mayRenewRevoked reports whether a certificate can be a renewal of a login whose series is revoked. It has the same
+// subject, and either has the same key or was issued before the revocation. It can be older than the revoked certificate,
+// which the owner may have renewed again after a restore.
+func (s *Set) mayRenewRevoked(certificate *x509.Certificate) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return slices.ContainsFunc(s.byUser[certificate.Subject.CommonName], func(e *entry) bool {
+		if e.Status.Origin == "" || e.Status.Subject != certrecords.Name(certificate.RawSubject) {
+			return false
+		}
+		issued := certificate.NotBefore.Add(certgen.Backdate)
+		return !issued.After(e.CreationTimestamp.Time) || e.loginKey == certid.Key(certificate)
+	})
 }
 
 // isLogin reports whether the server, or its cluster, may accept the target as a client certificate.

@@ -9,11 +9,14 @@ import (
 	"crypto/x509"
 	"fmt"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/warning"
 
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -112,7 +115,37 @@ func (c *creation) revokeRenewals(ctx context.Context, reason pkiv1alpha1.Revoca
 	if err != nil {
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate is revoked, but its renewals may still be valid; repeat the request: %v", err))
 	}
+	if slices.ContainsFunc(records, c.config.predatesRestore(ctx)) {
+		warning.AddWarning(ctx, "", "the server was restored, so the CRL may lack a renewal from after the backup; "+
+			"this server rejects it, but other services need you to revoke its certificate file")
+	}
 	return nil
+}
+
+// predatesRestore returns a function that reports whether a restore may have lost the renewals of a record.
+func (c Config) predatesRestore(ctx context.Context) func(*pkiv1alpha1.IssuedCertificate) bool {
+	var restore rollback.Restore
+	var err error
+	if c.LastRestore != nil {
+		restore, err = c.LastRestore(ctx)
+	}
+	return func(record *pkiv1alpha1.IssuedCertificate) bool {
+		return err != nil || (restore.Exists() && !record.CreationTimestamp.After(restore.Time))
+	}
+}
+
+// outlastLostRenewals keeps the revocation of a series until a renewal that has no record would have expired.
+func (c Config) outlastLostRenewals(ctx context.Context, status *pkiv1alpha1.CertificateRevocationStatus, t target) {
+	if status.Origin == "" || (t.record != nil && !c.predatesRestore(ctx)(t.record)) {
+		return
+	}
+	lifetime := t.chain[0].NotAfter.Sub(t.chain[0].NotBefore)
+	if t.record != nil && t.record.Spec.SelfRenewal != nil {
+		lifetime = max(lifetime, time.Duration(t.record.Spec.SelfRenewal.ExpirationSeconds)*time.Second)
+	}
+	if last := c.Clock.Now().Add(lifetime); last.After(status.NotAfter.Time) {
+		status.NotAfter = metav1.NewTime(last)
+	}
 }
 
 // revokeRenewal returns a note for the user, unless there was nothing to do.

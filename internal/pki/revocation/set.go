@@ -41,6 +41,8 @@ type entry struct {
 	// loginID and user are the credential ID and the user name of requests that logged in with the certificate. They are
 	// empty if that is only superseded.
 	loginID, user string
+	// loginKey identifies the key of such a login.
+	loginKey string
 	// loadedAt is when the Set first had an entry of this name.
 	loadedAt time.Time
 	// revision is the etcd revision of the stored value.

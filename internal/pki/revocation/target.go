@@ -186,7 +186,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
 	}}
 	// Ignore errors from an unreadable IssuedCertificate, so that the certificate can still be revoked.
-	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !isUnreadable(err) {
+	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !IsUnreadable(err) {
 		return target{}, err
 	}
 

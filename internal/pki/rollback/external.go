@@ -45,7 +45,7 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) e
 	}
 	removed, err := h.removeTokens(ctx, last.Header.Revision)
 	if err == nil {
-		_, err = h.KV.Txn(ctx).Then(clientv3.OpPut(h.Prefix+HoldKey, Timestamp(now)), startup).Commit()
+		_, err = h.KV.Txn(ctx).Then(clientv3.OpPut(h.Prefix+HoldKey, NewHold(now)), startup).Commit()
 	}
 	if err != nil {
 		return fmt.Errorf("etcd was restored, so its tokens must be removed and self-renewal put on hold: %w", err)

@@ -8,9 +8,11 @@ package rollback
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -23,8 +25,8 @@ import (
 )
 
 const (
-	// HoldKey is the etcd key that exists during a hold. Its value is the Timestamp of the restore. In embedded etcd it
-	// has no prefix, because a restore does not know the server's flags.
+	// HoldKey is the etcd key that exists during a hold. Its value is from NewHold. In embedded etcd it has no
+	// prefix, because a restore does not know the server's flags.
 	HoldKey = "rollback.pinnace.dev/renewal-hold"
 	// EndedHoldKey has the value of the last hold that has ended.
 	EndedHoldKey = "rollback.pinnace.dev/ended-hold"
@@ -48,6 +50,18 @@ type Hold struct {
 type Restore struct {
 	Time     time.Time
 	Revision int64
+	// ID is random, because revisions repeat in a new etcd. It is empty for a hold that v0.5.0 or earlier began.
+	ID string
+}
+
+// NewHold returns the value of HoldKey for a hold that begins now.
+func NewHold(now time.Time) string { return Timestamp(now) + " " + rand.Text() }
+
+// ParseHold decodes the value of HoldKey or EndedHoldKey. A damaged value has the zero time, and still causes a hold.
+func ParseHold(value string) (began time.Time, id string) {
+	timestamp, id, _ := strings.Cut(value, " ")
+	began, _ = time.Parse(time.RFC3339, timestamp)
+	return began, id
 }
 
 // Exists reports whether r is not the zero value.
@@ -78,17 +92,18 @@ func (h Hold) read(ctx context.Context, key string) (Restore, error) {
 	} else if len(response.Kvs) == 0 {
 		return Restore{}, nil
 	}
-	began, _ := time.Parse(time.RFC3339, string(response.Kvs[0].Value)) // the revision is enough to enforce the hold
-	return Restore{Time: began, Revision: response.Kvs[0].ModRevision}, nil
+	began, id := ParseHold(string(response.Kvs[0].Value))
+	return Restore{Time: began, Revision: response.Kvs[0].ModRevision, ID: id}, nil
 }
 
 // end reports whether there was a hold.
 func (h Hold) end(ctx context.Context) (bool, error) {
-	current, err := h.Current(ctx)
-	if err != nil || !current.Exists() {
+	current, err := h.KV.Get(ctx, h.Prefix+HoldKey)
+	if err != nil || len(current.Kvs) == 0 {
 		return false, err
 	}
-	_, err = h.KV.Txn(ctx).Then(clientv3.OpDelete(h.Prefix+HoldKey), clientv3.OpPut(h.Prefix+EndedHoldKey, Timestamp(current.Time))).Commit()
+	remember := clientv3.OpPut(h.Prefix+EndedHoldKey, string(current.Kvs[0].Value))
+	_, err = h.KV.Txn(ctx).Then(clientv3.OpDelete(h.Prefix+HoldKey), remember).Commit()
 	return err == nil, err
 }
 

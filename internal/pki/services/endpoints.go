@@ -68,6 +68,7 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		}
 		open(c.Etcd, options)
 	}
+	s.authorities = authorities
 	s.checker.Authorities, _ = authorities.(rest.Lister)
 	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)
 	for name, subresource := range s.intermediates.Subresources() {
@@ -93,7 +94,7 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 	revocations := revocation.Config{
 		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations, Index: s.index,
 		ClientCA: s.clientCA, Authorizer: config.Authorization.Authorizer, Clock: c.Clock,
-		GrantsLogins: s.grantsLogins, StoppedBy: s.grants.StoppedBy,
+		GrantsLogins: s.grantsLogins, StoppedBy: s.grants.StoppedBy, LastRestore: c.Hold.Latest,
 	}
 	return errors.Join(
 		extend(storage, etcdkeys.Revocations, revocations.Endpoint),

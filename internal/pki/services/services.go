@@ -14,6 +14,9 @@ import (
 	"net/url"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/server/healthz"
@@ -21,6 +24,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
@@ -33,6 +37,7 @@ import (
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -62,6 +67,8 @@ type Config struct {
 	// SteadyClock decides when expired objects and retiring keys are removed.
 	Clock, SteadyClock clock.PassiveClock
 	Scheme             *scheme.Scheme
+	// Rollback is nil for embedded etcd.
+	Rollback *rollback.Monitor
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -89,6 +96,9 @@ type Services struct {
 	grants          *grantstate.Inventory
 	// updateAuthorities makes the leader update the status of the CAs.
 	updateAuthorities func()
+	// checkCAFiles is nil if signers is. It reads from authorities.
+	checkCAFiles func(context.Context, pkicontrollers.StoredStatus) error
+	authorities  rest.Getter
 }
 
 // New creates the services. The caller must also call ExtendEndpoints, register PostStartHook and start RunCleaner.
@@ -97,7 +107,7 @@ func New(c Config) (*Services, error) {
 	s.updateAuthorities = func() {}
 	s.grants = &grantstate.Inventory{Server: &grantstate.Server{Catalog: s.catalog, Revocations: s.revocations, Hold: c.Hold, Clock: c.Clock}}
 	if !c.EmbeddedEtcd {
-		s.revocations.BeforeRelist = func(ctx context.Context, wentBack bool) error { return c.Hold.DetectRestore(ctx, time.Now(), wentBack) }
+		s.revocations.BeforeRelist = c.Rollback.BeforeRelist(c.Hold)
 	}
 	client, err := s.client("certificate-records")
 	if err != nil {
@@ -130,8 +140,26 @@ func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
 		Programs: s.intermediates.Programs, Manage: func(store cacontroller.Store, update func()) {
 			s.intermediates.Store, s.updateAuthorities = store, update
 		},
+		AtStartup:    func(check func(context.Context, pkicontrollers.StoredStatus) error) { s.checkCAFiles = check },
 		TryListeners: s.acme.TryAuthority, ListenerProblem: s.listenerProblem, LastUse: s.lastUse, SteadyClock: s.config.SteadyClock,
 	}
+}
+
+// CheckCAFiles checks the CA files that have changed while no server ran. Call it after ExtendEndpoints, and before serving.
+func (s *Services) CheckCAFiles(ctx context.Context) error {
+	if s.checkCAFiles == nil {
+		return nil
+	}
+	return s.checkCAFiles(ctx, func(ctx context.Context, name string) (pkiv1alpha1.CertificateAuthorityStatus, error) {
+		stored, err := s.authorities.Get(serveruser.Context(ctx), name, &metav1.GetOptions{})
+		if authority, ok := stored.(*pkiv1alpha1.CertificateAuthority); ok && err == nil {
+			return authority.Status, nil
+		}
+		if apierrors.IsNotFound(err) || revocation.IsUnreadable(err) { // only a running server can delete a corrupt object
+			err = nil
+		}
+		return pkiv1alpha1.CertificateAuthorityStatus{}, err
+	})
 }
 
 func (s *Services) recorder() certrecords.Recorder {
@@ -177,6 +205,10 @@ func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager,
 	s.catalog.Own, s.clientCA = ca.Ring, extraCA
 	s.enforcer = revocation.NewEnforcer(s.revocations, config.SecureServing.ClientCA)
 	s.enforcer.KeysConfirmedAt, s.enforcer.FindRecord = ca.KeysConfirmedAt, s.index.SeriesRecord
+	s.enforcer.IsOwn = func(certificate *x509.Certificate) bool {
+		_, _, found := s.catalog.Issuer(certificate)
+		return found
+	}
 	config.Authentication.Authenticator = s.enforcer.Authenticator(config.Authentication.Authenticator)
 	config.AddReadyzChecks(s.ReadyCheck())
 	return func(ctx context.Context) { ca.ReplaceRevokedAdmin(ctx, s.revocations) }

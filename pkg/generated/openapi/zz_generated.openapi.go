@@ -624,7 +624,7 @@ func schema_pkg_apis_pki_v1alpha1_ACMECredentialStatus(ref common.ReferenceCallb
 				Properties: map[string]spec.Schema{
 					"creator": {
 						SchemaProps: spec.SchemaProps{
-							Description: "creator is the user who created the credential, or who last resumed it or changed its names. Each certificate is requested and approved as this user.",
+							Description: "creator is the user who created the credential, or who last took it over or changed its names. Each certificate is requested and approved as this user.",
 							Default:     map[string]interface{}{},
 							Ref:         ref(v1alpha1.Requester{}.OpenAPIModelName()),
 						},
@@ -1634,7 +1634,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.Referen
 					},
 					"notAfter": {
 						SchemaProps: spec.SchemaProps{
-							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the last certificate for that key can expire.",
+							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the last certificate for that key can expire. For a login, it also covers a renewal that a restore may have lost.",
 							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
 						},
 					},
@@ -1920,6 +1920,13 @@ func schema_pkg_apis_pki_v1alpha1_GrantStatus(ref common.ReferenceCallback) comm
 					"reason": {
 						SchemaProps: spec.SchemaProps{
 							Description: "reason is the cause of any state other than Active, such as CreatorRevoked, Restored or CAReplaced.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"otherReasons": {
+						SchemaProps: spec.SchemaProps{
+							Description: "otherReasons are the further causes of a suspension, separated by commas. All of them must end.",
 							Type:        []string{"string"},
 							Format:      "",
 						},

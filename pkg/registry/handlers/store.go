@@ -52,7 +52,8 @@ type Store[Item any] struct {
 	// Delete removes the object that has the same name and resourceVersion, or returns ErrConflict.
 	Delete func(context.Context, *Item) error
 	// Revision returns the revision of the latest change. It is required with Watch. It must be positive even before the
-	// first write, and no change with a lower revision may become visible later.
+	// first write, and no change with a lower revision may become visible later. No revision may be used twice, even after the
+	// database has lost writes.
 	Revision func(context.Context) (int64, error)
 	// Watch sends each change after Query.Revision, in order, until the context is done or send fails. It may skip
 	// the changes outside the query's namespace and name. It must not call send concurrently, or after it has returned.

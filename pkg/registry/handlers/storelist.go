@@ -106,7 +106,7 @@ type storeList[Item any, T Pointer[Item]] struct {
 // to be shorter than its limit, and even empty.
 func (l *storeList[Item, T]) readPage(ctx context.Context) (last Key, _ error) {
 	budget, scanned := l.pageBytes(), int64(0)
-	for obj, err := range l.scan(ctx, l.query, int(min(l.limit, math.MaxInt32-1))+1) {
+	for obj, err := range l.scan(ctx, l.query, int(min(l.limit, math.MaxInt32-1))+1, nil) {
 		if err != nil {
 			return Key{}, err
 		}
@@ -139,7 +139,7 @@ func (l *storeList[Item, T]) readPage(ctx context.Context) (last Key, _ error) {
 // readAll fails if the items do not fit in memory.
 func (l *storeList[Item, T]) readAll(ctx context.Context) error {
 	budget, onlyMetadata := l.listBytes(), false
-	for obj, err := range l.scan(ctx, l.query, 0) {
+	for obj, err := range l.scan(ctx, l.query, 0, nil) {
 		if err != nil {
 			return err
 		}

@@ -43,6 +43,10 @@ func (smallMemory) ObserveStore(schema.GroupResource, int64)              {}
 func (smallMemory) AdmitListItem(context.Context, int64) error            { return nil }
 func (smallMemory) ReserveResponse(context.Context, runtime.Object) error { return nil }
 
+func (smallMemory) WatchReservation(context.Context) func(int64) error {
+	return func(int64) error { return nil }
+}
+
 func checkFits(t *testing.T, what string, items []object) {
 	t.Helper()
 	var size int

@@ -17,6 +17,9 @@ const (
 	pageShare    = 32
 	// A list without pages, and one result of Store.List in the worst case, may take 1/listShare of the memory limit.
 	listShare = 4
+	// encodedCopies is how many copies of its last event the response of a watch holds. A client that has stalled cannot be
+	// told from an idle one.
+	encodedCopies = 2
 )
 
 // memoryGuard is implemented by the server's RESTOptionsGetter. See capacity.Guard for the methods.
@@ -25,6 +28,7 @@ type memoryGuard interface {
 	ObserveStore(resource schema.GroupResource, objectBytes int64)
 	AdmitListItem(ctx context.Context, bytes int64) error
 	ReserveResponse(ctx context.Context, list runtime.Object) error
+	WatchReservation(ctx context.Context) (set func(bytes int64) error)
 }
 
 // unlimitedMemory is the memoryGuard of a store outside a server.
@@ -34,6 +38,10 @@ func (unlimitedMemory) MemoryLimit() int64                                    { 
 func (unlimitedMemory) ObserveStore(schema.GroupResource, int64)              {}
 func (unlimitedMemory) AdmitListItem(context.Context, int64) error            { return nil }
 func (unlimitedMemory) ReserveResponse(context.Context, runtime.Object) error { return nil }
+
+func (unlimitedMemory) WatchReservation(context.Context) func(int64) error {
+	return func(int64) error { return nil }
+}
 
 func (a *adapter[Item, T]) pageBytes() int64 {
 	return min(maxPageBytes, a.memory.MemoryLimit()/pageShare)

@@ -30,8 +30,8 @@ type batch[T Object] struct {
 }
 
 // scan yields the objects after q.After in order, and holds only one batch of them. expected is the number after which
-// the caller will probably stop, or 0.
-func (a *adapter[Item, T]) scan(ctx context.Context, q Query, expected int) iter.Seq2[Object, error] {
+// the caller will probably stop, or 0. If held is not nil, it is set to the size of each batch.
+func (a *adapter[Item, T]) scan(ctx context.Context, q Query, expected int, held *int64) iter.Seq2[Object, error] {
 	return func(yield func(Object, error) bool) {
 		if !(Key{q.Namespace, q.Name}).isText() {
 			return
@@ -49,9 +49,16 @@ func (a *adapter[Item, T]) scan(ctx context.Context, q Query, expected int) iter
 				yield(nil, err)
 				return
 			}
-			largest := int64(1)
+			largest, total := int64(1), int64(0)
 			for _, stored := range b.objects {
-				largest = max(largest, heapsize.Of(stored))
+				size := heapsize.Of(stored)
+				largest = max(largest, size)
+				total += size
+			}
+			if held != nil {
+				*held = total
+			}
+			for _, stored := range b.objects {
 				obj, err := call(ctx, func() (Object, error) { return a.copyToHub(stored) })
 				if !yield(obj, err) || err != nil {
 					return

@@ -19,7 +19,10 @@ import (
 	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/crd/document"
 	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
 // bookmarkPeriod is the least time between the bookmarks for changes that a watch does not select.
@@ -45,6 +48,7 @@ func (a *adapter[Item, T]) Watch(ctx context.Context, key string, opts storage.L
 	if w.selection, hasView = registryctx.From[registryctx.Selection](ctx); !hasView {
 		w.selection = selectionOf(opts.Predicate)
 	}
+	w.reserve = a.memory.WatchReservation(ctx)
 	ctx, w.stop = context.WithCancel(ctx)
 	go w.run(ctx, initial)
 	return w, nil
@@ -61,6 +65,9 @@ type storeWatch[Item any, T Pointer[Item]] struct {
 	bookmarked time.Time
 	result     chan watch.Event
 	stop       context.CancelFunc
+	// The reservation covers storeBytes, for the change or the batch that the store has returned, and encodedBytes.
+	reserve                  func(bytes int64) error
+	storeBytes, encodedBytes int64
 }
 
 // ResultChan implements watch.Interface.
@@ -75,25 +82,57 @@ func (*storeWatch[Item, T]) AppliesSelection() {}
 func (w *storeWatch[Item, T]) run(ctx context.Context, initial bool) {
 	defer close(w.result)
 	defer w.stop()
+	defer w.reserve(0) //nolint:errcheck // only an increase can fail
 	_, err := call(ctx, func() (T, error) {
 		defer utilflowcontrol.WatchInitialized(ctx)
 		if initial {
 			if err := w.sendInitial(ctx); err != nil {
 				return nil, err
 			}
+			w.releaseStoreBytes()
 		}
 		utilflowcontrol.WatchInitialized(ctx)
 		// A change can move an object out of a selector, so the store must not apply any.
 		q := w.query
 		q.Labels, q.Fields = labels.Everything(), fields.Everything()
-		return nil, w.store.Watch(ctx, q, func(change Change[Item]) error { return w.sendChange(ctx, change) })
+		return nil, w.store.Watch(ctx, q, func(change Change[Item]) error { return w.holdChange(ctx, change) })
 	})
+	w.releaseStoreBytes()
 	if status, ok := errors.AsType[*apierrors.StatusError](err); ok && ctx.Err() == nil {
-		_ = w.send(ctx, watch.Error, &status.ErrStatus) // fails only if the client has left
+		_ = w.deliver(ctx, watch.Error, &status.ErrStatus) // fails only if the client has left
 	}
 }
 
+func (w *storeWatch[Item, T]) releaseStoreBytes() {
+	w.storeBytes = 0
+	_ = w.reserve(w.encodedBytes) // only an increase can fail
+}
+
+// holdChange counts a change against the memory budget while it waits for the client.
+func (w *storeWatch[Item, T]) holdChange(ctx context.Context, change Change[Item]) error {
+	defer w.releaseStoreBytes()
+	for _, state := range []T{change.Old, change.New} {
+		if state != nil {
+			w.storeBytes += heapsize.Of(state)
+		}
+	}
+	return w.sendChange(ctx, change)
+}
+
+// send reserves the memory for an event, and delivers it.
 func (w *storeWatch[Item, T]) send(ctx context.Context, eventType watch.EventType, obj runtime.Object) error {
+	size := heapsize.Of(obj)
+	if metadataview.In(ctx) {
+		size = heapsize.Of(document.ObjectMeta(obj))
+	}
+	if err := w.reserve(w.storeBytes + max(w.encodedBytes, encodedCopies*size)); err != nil {
+		return err
+	}
+	w.encodedBytes = encodedCopies * size
+	return w.deliver(ctx, eventType, obj)
+}
+
+func (w *storeWatch[Item, T]) deliver(ctx context.Context, eventType watch.EventType, obj runtime.Object) error {
 	select {
 	case w.result <- watch.Event{Type: eventType, Object: obj}:
 		return nil
@@ -103,7 +142,7 @@ func (w *storeWatch[Item, T]) send(ctx context.Context, eventType watch.EventTyp
 }
 
 func (w *storeWatch[Item, T]) sendInitial(ctx context.Context) error {
-	for obj, err := range w.scan(ctx, w.query, 0) {
+	for obj, err := range w.scan(ctx, w.query, 0, &w.storeBytes) {
 		if err != nil {
 			return err
 		}

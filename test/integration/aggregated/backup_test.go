@@ -150,8 +150,21 @@ func TestBackupAndRestore(t *testing.T) {
 	awaitText(t, r.Config, agent.path(), "status.conditions.0.reason", "Synced")
 	key, early := keyID(), issueAndRevoke()
 	const credential = renamedPKI + "/acmecredentials/web"
-	mustSend(t, r.Config, creation(renamedPKI+"/acmecredentials", `{metadata: {name: web}, spec: {signerName: example.com/device, names: [web.test],
-		expirationTime: "2999-01-01T00:00:00Z", creatorKey: "`+strings.Repeat("A", 43)+`="}}`))
+	newCredential := func(name string) call {
+		return creation(renamedPKI+"/acmecredentials", `{metadata: {name: `+name+`}, spec: {signerName: example.com/device, names: [web.test],
+		expirationTime: "2999-01-01T00:00:00Z", creatorKey: "`+strings.Repeat("A", 43)+`="}}`)
+	}
+	mustSend(t, r.Config, newCredential("web"))
+	const (
+		bindings = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
+		ofBob    = renamedPKI + "/acmecredentials/bob"
+	)
+	mustSend(t, r.Config, creation(bindings, "{metadata: {name: bob}, roleRef: {kind: ClusterRole, name: cluster-admin}, subjects: [{kind: User, name: bob}]}"))
+	bob, err := r.cluster.User("bob")
+	require.NoError(t, err)
+	awaitText(t, bob, credential, "metadata.name", "web")
+	mustSend(t, bob, newCredential("bob"))
+	mustSend(t, r.Config, call{method: http.MethodDelete, path: bindings + "/bob"})
 
 	// Store more objects than etcd accepts in a transaction, and one with a TTL.
 	const extra = "/registry/pki.pinnace.dev/extras/"
@@ -245,6 +258,13 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Errorf("resume-renewals exited with %d: %s", code, &output)
 	}
 	awaitText(t, r.Config, credential, "status.grant.state", "Active")
+	if creator := mustSend(t, r.Config, call{path: ofBob}).text("status.creator.username"); creator != "bob" {
+		t.Fatalf("resume-renewals has made %q the creator: %s", creator, &output)
+	}
+	awaitText(t, r.Config, ofBob, "status.grant.reason", "NotPermitted")
+	if want := "bob stays Suspended (NotPermitted)"; !strings.Contains(output.String(), want) {
+		t.Errorf("the output lacks %q: %s", want, &output)
+	}
 	agent.native().expect("agent:1", 1)
 	agent.setImage("agent:2")
 	awaitText(t, r.Config, agent.native().path(), "spec.template.spec.containers.0.image", "agent:2")

@@ -126,6 +126,7 @@ func normalize(text string) string {
 		{`\b[0-9a-f]{28,40}\b *`, "SERIAL "},
 		{`(?m)^SERIAL +`, "SERIAL "},
 		{`key [0-9a-f]{16}\b`, "key ID"},
+		{`(from token|are withdrawn:) [0-9a-z]+\b`, "${1} TOKEN"},
 		{`/\S*/\.local/share/`, "/HOME/.local/share/"},
 		// The name of a kubelet's CSR is derived from its key, and bootstrap tokens are random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},

@@ -4,6 +4,7 @@
 package pki
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"os"
@@ -150,15 +151,16 @@ func rollBackEtcd(t *testing.T) *site {
 	s.renewWithSameKey()
 	s.mustRevoke(t, stolen.credential)
 	link.redirect(t, strings.TrimPrefix(strings.TrimPrefix(restored, "--etcd-servers="), "http://"))
-	require.Until(t, "the hold", func() bool {
-		_, err := s.renew(t, stolen)
-		if err == nil {
+	require.Until(t, "the server exits", func() bool {
+		if _, err := s.renew(t, stolen); err == nil {
 			t.Fatal("the revoked certificate has renewed itself")
 		}
-		return strings.Contains(err.Error(), onHold)
+		return len(s.exited) > 0
 	})
+	wantMessages(t, fmt.Sprint(<-s.exited), wentBack)
+	s.start() // as its service manager does
+	s.wantNoRenewal(t, stolen, http.StatusServiceUnavailable, onHold)
 	s.wantNoRenewal(t, s.machine, http.StatusServiceUnavailable, onHold)
-	s.restart(func() {}) // the watch caches of k8s.io/apiserver cannot go back
 	return s
 }
 
@@ -177,7 +179,7 @@ func TestEventsAndGrants(t *testing.T) {
 			s := event(t)
 			s.succeeds(t, "acme list", want[name][3])
 			before := s.use()
-			for _, command := range []string{"certificate resume-renewals", "acme resume --all", "token resume abcdef"} {
+			for _, command := range []string{"certificate resume-renewals", "acme resume " + s.credential.name, "token resume abcdef"} {
 				t.Log(s.try(t, command))
 			}
 			var got []string

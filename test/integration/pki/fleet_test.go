@@ -169,7 +169,8 @@ func TestRenewalIsOneRequestOnOneConnection(t *testing.T) {
 	s.succeeds(t, "ca rotate pinnace-serving")
 	require.NoError(t, errorOf(machine("pinnace certificate renew --force "+name)))
 	require.NoError(t, ts.DiffError(2, strings.Count(string(readFile(t, name+"-ca.crt")), "BEGIN")))
-	// The check does not cover this, so the renewal itself must.
+	// The check does not cover this, so the renewal itself must. No other record has the new key.
+	require.NoError(t, errorOf(machine("pinnace certificate renew --force --new-key "+name)))
 	serial := newCredential(t, readFile(t, name+".crt"), nil).serial()
 	require.NoError(t, s.pki.IssuedCertificates().Delete(t.Context(), serial, metav1.DeleteOptions{}))
 	output, _ := machine("pinnace certificate renew --force " + name)

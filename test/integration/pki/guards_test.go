@@ -236,7 +236,8 @@ func TestEveryGuardAppliesToEveryWay(t *testing.T) {
 func TestEveryWayIsTested(t *testing.T) {
 	t.Parallel()
 	// The CSRs of a host cluster pass the host's guards. The aggregated suite tests their records.
-	want := []string{"internal/pki/records/recorder.go"}
+	// The trial of a takeover is a dry run, whose grant refuses to commit.
+	want := []string{"internal/pki/records/recorder.go", "internal/pki/acme/takeover.go"}
 	for _, w := range ways {
 		want = append(want, w.code)
 	}

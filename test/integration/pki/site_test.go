@@ -49,6 +49,8 @@ type site struct {
 	// ahead is added to the clock of the next start.
 	ahead time.Duration
 	stop  func()
+	// exited receives the result of the server's Run, and is then closed.
+	exited <-chan error
 
 	creator    credential
 	token      enrollauth.Token
@@ -113,7 +115,11 @@ func (s *site) start() {
 	server, err := pinnace.New(ctx, config.Complete())
 	require.NoError(t, err)
 	stopped := make(chan error, 1)
-	go func() { stopped <- server.Run(ctx) }()
+	s.exited = stopped
+	go func() {
+		defer close(stopped)
+		stopped <- server.Run(ctx)
+	}()
 	s.stop = sync.OnceFunc(func() {
 		cancel()
 		require.NoError(t, <-stopped)

@@ -35,6 +35,8 @@ type account struct {
 	// ended says why no replica may accept the account after rejectBy. It is empty if all must accept it.
 	ended    string
 	rejectBy time.Time
+	// barred says why the account must get no certificate, although it may still be read. No bulk resume changes that.
+	barred string
 }
 
 func (a *account) end(reason string, rejectBy time.Time) {
@@ -158,6 +160,9 @@ func checkAccounts(r *run, v *view) {
 	for _, a := range r.accounts {
 		if a.ended != "" && a.read(r, v.replica) == nil {
 			v.fail(a.rejectBy, "accepts %s, which %s", a.name, a.ended)
+		}
+		if a.ended == "" && a.barred != "" && r.order(a, v.replica) == nil {
+			v.never("issues a certificate to %s, which %s", a.name, a.barred)
 		}
 	}
 }

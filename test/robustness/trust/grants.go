@@ -51,7 +51,7 @@ func checkNobodyLockedOut(r *run, v *view) {
 			v.eventually("does not renew %s: %v", c.name, err)
 		}
 	}
-	for _, a := range filter(r.accounts, func(a *account) bool { return a.ended == "" }) {
+	for _, a := range filter(r.accounts, func(a *account) bool { return a.ended == "" && a.barred == "" }) {
 		err := a.read(r, v.replica)
 		if err == nil && r.finished {
 			err = r.order(a, v.replica)
@@ -82,6 +82,8 @@ func revokeCreator(r *run) error {
 	}
 	t.void = "is from a user with a revoked login"
 	a.end(t.void, time.Time{})
+	r.verify()
+	r.resumeAll()
 	r.verify()
 	a.ended = ""
 	return r.must(r.anyReplica(), "acme", "resume", a.name)

@@ -92,7 +92,7 @@ func Run(t *testing.T, config Config) {
 func (r *run) plan() []string {
 	var names []string
 	for _, s := range steps() {
-		if !s.external || r.cluster.Etcd != nil {
+		if external := r.cluster.Etcd != nil; (external && !s.embedded) || (!external && !s.external) {
 			names = append(names, s.name)
 		}
 	}

@@ -12,6 +12,8 @@ type step struct {
 	run  func(*run) error
 	// external is set if the step needs external etcd and two replicas.
 	external bool
+	// embedded is set if the step needs archives that have the database.
+	embedded bool
 }
 
 func steps() []step {
@@ -57,6 +59,10 @@ func steps() []step {
 		{name: "restore and rotate", run: restoreAndRotate},
 		{name: "restore the oldest backup", run: restoreOldest},
 		{name: "restore a snapshot", run: restoreSnapshot},
+		// Steps defined in resumes.go.
+		{name: "remove a role", run: removeRole},
+		{name: "restore two backups in order", run: func(r *run) error { return restoreTwice(r, 0, 1) }, embedded: true},
+		{name: "restore two backups in reverse", run: func(r *run) error { return restoreTwice(r, 1, 0) }, embedded: true},
 		// Steps defined in faults.go and replies.go.
 		{name: "kill", run: kill},
 		{name: "kill while issuing", run: killWhileIssuing},

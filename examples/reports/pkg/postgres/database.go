@@ -24,7 +24,16 @@ const (
 	schemaLock     = `SELECT pg_advisory_xact_lock(hashtext('reports'));`
 	revisionSchema = schemaLock + `
 CREATE TABLE IF NOT EXISTS revision (current bigint NOT NULL, compacted bigint NOT NULL);
-INSERT INTO revision SELECT 1, 1 WHERE NOT EXISTS (SELECT FROM revision)`
+INSERT INTO revision SELECT 1, 1 WHERE NOT EXISTS (SELECT FROM revision);
+CREATE TABLE IF NOT EXISTS last_writer (started timestamptz NOT NULL);
+INSERT INTO last_writer SELECT pg_postmaster_start_time() WHERE NOT EXISTS (SELECT FROM last_writer)`
+
+	// bumpRevision takes effect in the first write after PostgreSQL was restarted or replaced, which may have lost writes.
+	// Their revisions must not be used again, so it skips to the Unix time in microseconds, and makes watches relist.
+	bumpRevision = `WITH restarted AS (
+	UPDATE last_writer SET started = pg_postmaster_start_time() WHERE started <> pg_postmaster_start_time()
+	RETURNING (extract(epoch FROM now()) * 1e6)::bigint AS micros
+) UPDATE revision SET current = greatest(current + 1, micros), compacted = greatest(current + 1, micros) FROM restarted;`
 
 	// Every query has an index. A plan from the time when a table was small, or had no statistics, would read all of
 	// it for each page. The penalty for scanning the revision table would turn on JIT compilation.
@@ -82,7 +91,7 @@ func (db *Database) Close() error {
 // the order of their revisions. With a sequence, a watch could pass a revision that is not committed yet.
 func (db *Database) write(ctx context.Context, table string, change func(tx pgx.Tx, revision int64) error) error {
 	const (
-		begin = `BEGIN; SET LOCAL idle_in_transaction_session_timeout = %d; SET LOCAL lock_timeout = %d;` + useIndexes
+		begin = `BEGIN; SET LOCAL idle_in_transaction_session_timeout = %d; SET LOCAL lock_timeout = %d;` + useIndexes + bumpRevision
 		next  = `UPDATE revision SET current = current + 1, compacted = greatest(compacted, current + 1 - $1)
 			RETURNING current, compacted`
 	)

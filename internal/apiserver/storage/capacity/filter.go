@@ -41,6 +41,7 @@ const (
 	userRequestsShare = requestsShare / 2
 	userQueueShare    = whole / 32
 	userWatchesShare  = whole / 4
+	storeWatchesShare = whole * 2 / 5
 )
 
 func shareOf(bytes int64) int64 { return max(bytes/max(gctuner.Limit()/whole, 1), 1) }

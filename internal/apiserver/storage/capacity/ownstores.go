@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
@@ -43,6 +44,32 @@ func (g *Guard) AdmitListItem(ctx context.Context, bytes int64) error {
 	}
 	g.memory.release(bytes, bytes)
 	return nil
+}
+
+// WatchReservation returns a function that sets how much memory a watch of an author's store holds. The watch must set 0
+// when it ends. An increase fails instead of waiting, because the watch already has the objects and must drop them.
+func (g *Guard) WatchReservation(ctx context.Context) (set func(bytes int64) error) {
+	state, limited := ctx.Value(requestKey{}).(*requestState)
+	var reserved int64
+	return func(bytes int64) error {
+		var share int64
+		if limited && bytes > watchBytes {
+			share = min(shareOf(bytes), userWatchesShare/2)
+		}
+		switch more := share - reserved; {
+		case more == 0:
+		case more < 0:
+			state.account.watches.Release(-more)
+			g.storeWatches.Release(-more)
+		case !state.account.watches.TryAcquire(more):
+			return tooManyWatches()
+		case !g.storeWatches.TryAcquire(more):
+			state.account.watches.Release(more)
+			return apierrors.NewTooManyRequests("too many watches of large objects to stay within "+gctuner.DescribeLimit(), 0)
+		}
+		reserved = share
+		return nil
+	}
 }
 
 // storeObjectBytes returns the size of the largest object that a request may read from an author's store, or 0 if it

@@ -4,6 +4,7 @@
 package capacity
 
 import (
+	"context"
 	"net/http"
 	"testing"
 	"testing/synctest"
@@ -65,4 +66,29 @@ func TestReadsPassBlockedWrites(t *testing.T) {
 			require.NoError(t, err)
 		}
 	})
+}
+
+func TestWatchesOfAllUsersShareABudget(t *testing.T) {
+	g := &Guard{storeWatches: semaphore.NewWeighted(storeWatchesShare), accounts: accounts{byUser: map[string]*account{}}}
+	watchOf := func(user string) func(int64) error {
+		return g.WatchReservation(context.WithValue(t.Context(), requestKey{}, &requestState{account: g.accounts.open(user)}))
+	}
+	large, first := gctuner.Limit()/9, watchOf("ada")
+	wantRefusal := func(user string) {
+		t.Helper()
+		if err := watchOf(user)(large); !apierrors.IsTooManyRequests(err) {
+			t.Errorf("%s: got %v, want 429", user, err)
+		}
+	}
+	require.NoError(t, first(large))
+	require.NoError(t, watchOf("ada")(large))
+	wantRefusal("ada")
+	require.NoError(t, watchOf("bob")(large))
+	for range 3 { // a refusal reserves nothing
+		wantRefusal("carol")
+	}
+	require.NoError(t, watchOf("carol")(watchBytes))
+	require.NoError(t, g.WatchReservation(t.Context())(large)) // the server's own watch
+	require.NoError(t, first(0))
+	require.NoError(t, watchOf("carol")(large))
 }

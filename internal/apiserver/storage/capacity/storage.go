@@ -66,6 +66,8 @@ type Guard struct {
 	ownDeletes *semaphore.Weighted
 	// storeReads is apart from requests, so that reads go on while writes wait for a lock in the store.
 	storeReads *semaphore.Weighted
+	// storeWatches is the budget of all users for the events of those stores.
+	storeWatches *semaphore.Weighted
 }
 
 // New returns a guard.
@@ -80,6 +82,7 @@ func New(config Config) *Guard {
 		g.trimsHistory = mayTrimHistory()
 		g.ownDeletes = semaphore.NewWeighted(userRequestsShare)
 		g.storeReads = semaphore.NewWeighted(requestsShare)
+		g.storeWatches = semaphore.NewWeighted(storeWatchesShare)
 		g.requests, g.accounts.byUser = semaphore.NewWeighted(requestsShare), map[string]*account{}
 	}
 	return g

@@ -5,7 +5,9 @@ package controller
 
 import (
 	"bytes"
+	"crypto/rand"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
 	"net/http"
 	"net/http/httptest"
@@ -157,5 +159,27 @@ func TestWithFiles(t *testing.T) {
 	}
 	if diff := cmp.Diff([]keyring.Phase{keyring.Active}, phases); diff != "" {
 		t.Errorf("a retired key is back (-want +got):\n%s", diff)
+	}
+}
+
+func TestAnotherKeyIdentifierWaitsUntilTheCertificateIsDue(t *testing.T) {
+	root, key := newRing(t, "root", nil).Active().CA, newRing(t, "unused", nil).Active().Signer
+	certify := func(identifier string, lifetime time.Duration) keyring.Key {
+		template := &x509.Certificate{
+			Subject: pkix.Name{CommonName: "Issuing"}, SubjectKeyId: []byte(identifier), IsCA: true, BasicConstraintsValid: true,
+			KeyUsage: certgen.RootKeyUsage, NotBefore: begin, NotAfter: begin.Add(lifetime),
+		}
+		der, err := x509.CreateCertificate(rand.Reader, template, root.Root(), key.Public(), root.Signer)
+		require.NoError(t, err)
+		certificate, err := x509.ParseCertificate(der)
+		require.NoError(t, err)
+		return keyring.Key{CA: certgen.CA{Chain: []*x509.Certificate{certificate, root.Root()}, Signer: key}, Phase: keyring.Active}
+	}
+	a := Authority{Ring: keyring.Ring{Keys: []keyring.Key{certify("old", 100*day)}}}
+	for elapsed, want := range map[time.Duration]bool{79 * day: false, 80 * day: true, 101 * day: true} {
+		err := a.CheckChain(certify("new", 200*day), begin.Add(elapsed))
+		if (err == nil) != want || (err != nil && !strings.Contains(err.Error(), formatTime(begin.Add(80*day)))) {
+			t.Errorf("after %s: got %v, want accepted=%t, or else the time of that", elapsed, err, want)
+		}
 	}
 }

@@ -44,7 +44,7 @@ func (a Authority) CheckChain(key keyring.Key, now time.Time) error {
 		}
 	}
 	if previous, known := a.Ring.Key(key.ID()); known {
-		if err := checkSameKey(previous, key); err != nil {
+		if err := checkSameKey(previous, key, now); err != nil {
 			return err
 		}
 	}
@@ -59,15 +59,21 @@ func signsCRLs(ca *x509.Certificate) bool {
 	return ca.KeyUsage == 0 || ca.KeyUsage&needed == needed
 }
 
-// checkSameKey fails unless another chain for a key can take over without notice to clients.
-func checkSameKey(previous, next keyring.Key) error {
+// checkSameKey fails unless another chain for a key can take over from the previous one.
+func checkSameKey(previous, next keyring.Key, now time.Time) error {
 	before, after := previous.Certificate(), next.Certificate()
-	keepsIdentity := bytes.Equal(before.RawSubject, after.RawSubject) && bytes.Equal(before.SubjectKeyId, after.SubjectKeyId)
+	hasSigned := previous.Phase != keyring.Pending
+	_, due := firstToExpire(previous.Chain)
 	keepsRoot := certid.Key(previous.Root()) == certid.Key(next.Root()) || !userfile.IsSelfSigned(previous.Root())
 	switch {
-	case previous.Phase != keyring.Pending && (!keepsIdentity || !keepsRoot):
-		return errors.New("a new certificate for a key that has signed must keep its subject, key identifier and root; " +
+	case hasSigned && (!bytes.Equal(before.RawSubject, after.RawSubject) || !keepsRoot):
+		return errors.New("a new certificate for a key that has signed must keep its subject and root; " +
 			"to change those, request a certificate for a new key")
+	// Waiting until the expiry would be worse: all certificates of the key end then, and could no longer renew themselves.
+	case hasSigned && !bytes.Equal(before.SubjectKeyId, after.SubjectKeyId) && now.Before(due):
+		return fmt.Errorf("the new certificate has another key identifier, so OpenSSL would find no CRL for the "+
+			"certificates issued so far; it is accepted from %s, when the previous one is due; "+
+			"to avoid that, keep the identifier or use a new key", formatTime(due))
 	case keepsRoot && next.NotAfter().Before(previous.NotAfter()) && !after.NotBefore.After(before.NotBefore):
 		return fmt.Errorf("this is an earlier certificate of key %s, which would shorten the CA from %s to %s",
 			next.ID(), formatTime(previous.NotAfter()), formatTime(next.NotAfter()))

@@ -88,17 +88,24 @@ func (r rotation) specProblem() string {
 	return ""
 }
 
-// expiryProblem warns in the last fifth of a certificate's lifetime, when a generated CA would start to rotate.
+// firstToExpire returns the certificate that ends a chain, and when it is due for replacement. That is in the last fifth of
+// its lifetime, when a generated CA would start to rotate.
+func firstToExpire(chain []*x509.Certificate) (_ *x509.Certificate, due time.Time) {
+	first := slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+	return first, first.NotAfter.Add(-min(first.NotAfter.Sub(first.NotBefore)/5, maxExpiryNotice))
+}
+
+// expiryProblem warns once a certificate of the Active key is due.
 func (r rotation) expiryProblem() string {
 	if pending, _ := r.Ring.Pending(); pending.Source == keyring.Imported {
 		return ""
 	}
-	first := slices.MinFunc(r.Ring.Active().Chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+	first, due := firstToExpire(r.Ring.Active().Chain)
 	left, when := first.NotAfter.Sub(r.now), first.NotAfter.UTC().Format(time.RFC3339)
 	switch {
 	case r.Generated && r.expired():
 		return "the CA has expired; check the clock, and then rotate it"
-	case r.Generated, left > min(first.NotAfter.Sub(first.NotBefore)/5, maxExpiryNotice):
+	case r.Generated, r.now.Before(due):
 		return ""
 	case left <= 0:
 		return fmt.Sprintf("certificate %q expired at %s; %s", certrecords.Name(first.RawSubject), when, r.renewalAdvice())

@@ -64,7 +64,7 @@ type ACMECredentialSpec struct {
 
 // ACMECredentialStatus reports the origin and the use of a credential.
 type ACMECredentialStatus struct {
-	// creator is the user who created the credential, or who last resumed it or changed its names. Each certificate is
+	// creator is the user who created the credential, or who last took it over or changed its names. Each certificate is
 	// requested and approved as this user.
 	// +optional
 	Creator Requester `json:"creator,omitzero"`

@@ -95,7 +95,7 @@ type CertificateRevocationStatus struct {
 	// +optional
 	Origin string `json:"origin,omitempty"`
 	// notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the
-	// last certificate for that key can expire.
+	// last certificate for that key can expire. For a login, it also covers a renewal that a restore may have lost.
 	// +optional
 	NotAfter metav1.Time `json:"notAfter,omitzero"`
 	// revokedBy is the user who revoked the certificate.

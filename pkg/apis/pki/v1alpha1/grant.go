@@ -33,6 +33,9 @@ type GrantStatus struct {
 	// reason is the cause of any state other than Active, such as CreatorRevoked, Restored or CAReplaced.
 	// +optional
 	Reason string `json:"reason,omitempty"`
+	// otherReasons are the further causes of a suspension, separated by commas. All of them must end.
+	// +optional
+	OtherReasons string `json:"otherReasons,omitempty"`
 	// message explains the reason.
 	// +optional
 	Message string `json:"message,omitempty"`

@@ -7,7 +7,9 @@ package acmecredential
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -42,10 +44,23 @@ func (Strategy) PrepareForCreate(ctx context.Context, credential *pkiv1alpha1.AC
 	setCreator(ctx, credential)
 }
 
-// IsApprovedAgain reports whether an update changes a credential's names or resumes it. Its user then becomes the creator.
+// IsApprovedAgain reports whether an update changes a credential's names or takes it over. Its user then becomes the
+// creator. Lifting one cause of a suspension does neither, and keeps the time of the approval.
 func IsApprovedAgain(credential, old *pkiv1alpha1.ACMECredential) bool {
-	return !slices.Equal(credential.Spec.Names, old.Spec.Names) ||
-		credential.Annotations[pkiv1alpha1.ApprovalAnnotation] != old.Annotations[pkiv1alpha1.ApprovalAnnotation]
+	approved := approvalTime(credential)
+	isTakenOver := !approved.IsZero() && !approved.Equal(approvalTime(old))
+	return isTakenOver || !slices.Equal(credential.Spec.Names, old.Spec.Names)
+}
+
+// approvalTime is zero for a credential from a release that stored no approval.
+func approvalTime(credential *pkiv1alpha1.ACMECredential) time.Time {
+	var approval struct {
+		Time time.Time `json:"time"`
+	}
+	if json.Unmarshal([]byte(credential.Annotations[pkiv1alpha1.ApprovalAnnotation]), &approval) != nil {
+		return time.Time{}
+	}
+	return approval.Time
 }
 
 func setCreator(ctx context.Context, credential *pkiv1alpha1.ACMECredential) {

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+)
+
+// adviseOnNames adds to the error for an argument that may have been meant as the name of a host or a user.
+func adviseOnNames(c *clientCommand, err error) error {
+	return fmt.Errorf("%w\nfor a DNS name, write dns/NAME; "+
+		`for a user, revoke the serial numbers in "%s certificate list --common-name=USER"`, err, c.Root().Name())
+}
+
+// warnAboutRequested counts what a thief may have obtained with a user's login. A revocation does not reach that, because
+// machines outlive whoever enrolled them. The user is empty if the certificate was no login.
+func warnAboutRequested(ctx context.Context, c *clientCommand, pki pkiclient.Interface, user string) {
+	if user == "" {
+		return
+	}
+	done := announceScan(c)
+	valid, inGrace, err := caclient.CountRequested(ctx, pki, user)
+	done()
+	list := c.Root().Name() + " certificate list --requester=" + enrollment.ShellQuote(user)
+	if err != nil {
+		c.report("Warning: cannot count the certificates that user %q has requested or enrolled (%v); review with: %s", user, err, list)
+		return
+	}
+	if inGrace == 0 {
+		list += " --state=valid"
+	}
+	if valid+inGrace > 0 {
+		c.report("Warning: user %q has requested or enrolled %s that can still be used; review with: %s",
+			user, counted(valid+inGrace, "certificate"), list)
+	}
+}

@@ -1,0 +1,115 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+const credentialKey = "pki.pinnace.dev/acmecredentials/"
+
+// inNewEtcd returns an installation whose etcd starts at the first revision.
+func inNewEtcd(t *testing.T) testDatabase {
+	t.Helper()
+	embedded, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: t.TempDir(), CompactionInterval: -1})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, embedded.Close(context.WithoutCancel(t.Context()))) })
+	return testDatabase{Database{KV: embedded.KV(), Prefix: "/db", GroupSuffix: "pinnace.dev", Groups: registry.Groups()}, t}
+}
+
+func (d testDatabase) withdraw(name string) {
+	d.t.Helper()
+	_, err := d.KV.Delete(d.t.Context(), d.key(credentialKey+name))
+	require.NoError(d.t, err)
+}
+
+func (d testDatabase) wantCredentials(want ...string) {
+	d.t.Helper()
+	stored, err := d.KV.Get(d.t.Context(), d.key(credentialKey), clientv3.WithPrefix())
+	require.NoError(d.t, err)
+	var got []string
+	for _, kv := range stored.Kvs {
+		got = append(got, path.Base(string(kv.Key)))
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		d.t.Errorf("credentials (-want +got):\n%s", diff)
+	}
+}
+
+type noRevocations struct{}
+
+func (noRevocations) Confirm(context.Context) error             { return nil }
+func (noRevocations) LoginsOf(_, _ []string) []revocation.Login { return nil }
+
+func (d testDatabase) grants() *grantstate.Server {
+	hold := rollback.Hold{KV: d.KV, Prefix: d.StatePrefix()}
+	return &grantstate.Server{Catalog: &cacontroller.Catalog{}, Revocations: noRevocations{}, Hold: hold}
+}
+
+func TestHoldsAtTheSameRevisionDiffer(t *testing.T) {
+	t.Parallel()
+	first, second := inNewEtcd(t), inNewEtcd(t)
+	first.restore(inNewEtcd(t).put(tree{credentialKey + "web": "{}"}).archive(), ClusterRestore{})
+	credential := &pkiv1alpha1.ACMECredential{}
+	require.NoError(t, grantstate.Admission{Server: first.grants()}.Admit(t.Context(), admission.NewAttributesRecord(
+		credential, nil, schema.GroupVersionKind{}, "", "web", schema.GroupVersionResource{}, "",
+		admission.Create, nil, false, &user.DefaultInfo{Name: "ada"}), nil))
+	approved, err := json.Marshal(credential)
+	require.NoError(t, err)
+	second.restore(first.put(tree{credentialKey + "web": string(approved)}).archive(), ClusterRestore{})
+
+	var states []pkiv1alpha1.GrantState
+	var revisions []int64
+	for _, d := range []testDatabase{first, second} {
+		view, viewErr := d.grants().Current(t.Context())
+		require.NoError(t, viewErr)
+		hold, holdErr := view.Hold.Current(t.Context())
+		require.NoError(t, holdErr)
+		states = append(states, view.StateOf(grantstate.Grant{Kind: grantstate.ACMECredential, Object: credential}).State)
+		revisions = append(revisions, hold.Revision)
+	}
+	if states[0] != pkiv1alpha1.GrantActive || states[1] != pkiv1alpha1.GrantSuspended || revisions[0] != revisions[1] {
+		t.Errorf("got %v with holds at the revisions %v, want Active and Suspended at one revision", states, revisions)
+	}
+}
+
+func TestClusterRestoresInEitherOrder(t *testing.T) {
+	t.Parallel()
+	lost := inNewEtcd(t).put(tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "c": "c"})
+	archives := [][]byte{lost.archive()}
+	lost.withdraw("a")
+	archives = append(archives, lost.put(tree{credentialKey + "b": "b"}).archive())
+	for first := range archives {
+		t.Run(fmt.Sprint("archive ", first, " first"), func(t *testing.T) {
+			d := inNewEtcd(t)
+			d.restore(archives[first], ClusterRestore{})
+			d.withdraw("c")
+			own := d.put(tree{credentialKey + "d": "d", credentialKey + "e": "e"}).archive()
+			d.withdraw("e")
+			for _, archive := range [][]byte{archives[1-first], own, archives[first]} {
+				d.restore(archive, ClusterRestore{})
+				d.wantCredentials("b", "d")
+			}
+		})
+	}
+}
