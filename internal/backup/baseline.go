@@ -16,18 +16,25 @@ const (
 	baselineKey = "rollback.pinnace.dev/baseline"
 	// maxBaselineBytes is below etcd's limit for a request.
 	maxBaselineBytes = 1 << 20
+	// maxHistory limits the ancestors that a database knows. A backup of an earlier one cannot be ordered.
+	maxHistory = 32
 )
+
+// Position says where a database stood when it was backed up.
+type Position struct {
+	Lineage string `json:"lineage,omitempty"`
+	// Revision and Time are zero if they are unknown.
+	Revision int64     `json:"revision,omitempty"`
+	Time     time.Time `json:"time,omitzero"`
+}
 
 // baseline describes a backup. A database that has lost its data keeps the baseline of the latest backup that it was
 // restored from, because it knows nothing of what happened between that backup and the loss.
 type baseline struct {
 	// Lineage identifies a database from one loss of its data to the next. It is empty until the first loss.
 	Lineage string `json:"lineage,omitempty"`
-	// From is the lineage of the backup, in the baseline of a database.
-	From string `json:"from,omitempty"`
-	// Revision and Time are those of the backup. They are zero if they are unknown.
-	Revision int64     `json:"revision,omitempty"`
-	Time     time.Time `json:"time,omitzero"`
+	// History has the position of the backup, then that of the backup which its database was restored from, and so on.
+	History []Position `json:"history,omitempty"`
 	// Versions describes the backup's ACME objects, by the digest of their keys.
 	Versions map[string]objectVersion `json:"versions,omitempty"`
 	// Hold is the value of the last hold that the baseline accounts for.
@@ -51,6 +58,12 @@ func (b baseline) after(lastHold string) baseline {
 	return baseline{Lineage: lastHold, Hold: lastHold}
 }
 
+// ofBackup describes a backup of the database that has this baseline.
+func (b baseline) ofBackup(revision int64, created time.Time, objects map[string][]byte) baseline {
+	history := append([]Position{{Lineage: b.Lineage, Revision: revision, Time: created}}, b.History...)
+	return baseline{Lineage: b.Lineage, History: history[:min(len(history), maxHistory)], Versions: versionsOf(objects)}
+}
+
 // encode leaves the backup unknown if its description is too large.
 func (b baseline) encode() ([]byte, error) {
 	value, err := json.Marshal(b)
@@ -60,14 +73,14 @@ func (b baseline) encode() ([]byte, error) {
 	return value, err
 }
 
-// compare orders two backups. The result is uncertain unless revisions and times agree, because a clock can be wrong,
-// and a new etcd repeats revisions.
-func (b baseline) compare(other baseline) (order int, certain bool) {
-	byRevision, byTime := cmp.Compare(b.Revision, other.Revision), b.Time.Compare(other.Time)
-	if b.Time.IsZero() || other.Time.IsZero() {
+// compare orders two backups of one lineage. The result is uncertain unless revisions and times agree, because a clock
+// can be wrong, and a new etcd repeats revisions.
+func (p Position) compare(other Position) (order int, certain bool) {
+	byRevision, byTime := cmp.Compare(p.Revision, other.Revision), p.Time.Compare(other.Time)
+	if p.Time.IsZero() || other.Time.IsZero() {
 		byTime = 0
 	}
-	return cmp.Or(byRevision, byTime), b.Revision != 0 && other.Revision != 0 && byRevision*byTime >= 0
+	return cmp.Or(byRevision, byTime), p.Revision != 0 && other.Revision != 0 && byRevision*byTime >= 0
 }
 
 // objectVersion is zero for an object that does not exist.

@@ -36,6 +36,8 @@ type ClusterManifest struct {
 	Revision int64 `json:"revision"`
 	// Lineage changes when the database loses its data. It is empty until then, and in an archive of v0.5.0 or earlier.
 	Lineage string `json:"lineage,omitempty"`
+	// Ancestors are the backups from which the database descends, latest first.
+	Ancestors []Position `json:"ancestors,omitempty"`
 	// KeyRanges are the key prefixes that the archive covers completely, relative to EtcdPrefix.
 	KeyRanges []string `json:"keyRanges"`
 }

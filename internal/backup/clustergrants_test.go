@@ -93,6 +93,26 @@ func TestHoldsAtTheSameRevisionDiffer(t *testing.T) {
 	}
 }
 
+// A database has seen all that its ancestors had seen when they were backed up, however often it has moved since.
+func TestClusterRestoreOfAnAncestor(t *testing.T) {
+	t.Parallel()
+	d := inNewEtcd(t).put(tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "b": "b"})
+	oldest := d.archive()
+	d.withdraw("a")
+	for range 3 {
+		archive := d.archive()
+		d = inNewEtcd(t)
+		d.restore(archive, ClusterRestore{})
+	}
+	_, holdBefore, err := d.readBaseline(t.Context())
+	require.NoError(t, err)
+	d.restore(oldest, ClusterRestore{})
+	d.wantCredentials("b")
+	if _, hold, err := d.readBaseline(t.Context()); hold != holdBefore || err != nil {
+		t.Errorf("got the hold %q and the error %v, want the hold %q to stay", hold, err, holdBefore)
+	}
+}
+
 func TestClusterRestoresInEitherOrder(t *testing.T) {
 	t.Parallel()
 	lost := inNewEtcd(t).put(tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "c": "c"})

@@ -242,10 +242,8 @@ func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
 		return err
 	}
 	s.complete = m.restore.SameDatabase
-	s.backup = baseline{
-		Lineage: manifest.Cluster.Lineage, Revision: manifest.Cluster.Revision, Time: manifest.CreatedAt,
-		Versions: versionsOf(s.archived),
-	}
+	source := baseline{Lineage: manifest.Cluster.Lineage, History: manifest.Cluster.Ancestors}
+	s.backup = source.ofBackup(manifest.Cluster.Revision, manifest.CreatedAt, s.archived)
 	merged := mergeGrants(s, time.Now())
 	m.Notes = append(m.Notes, merged.Notes...)
 	m.Warnings = append(m.Warnings, merged.Warnings...)

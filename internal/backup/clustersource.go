@@ -65,7 +65,9 @@ func (s ClusterSource) prepare(ctx context.Context, now time.Time) (_ Manifest, 
 		if err != nil {
 			return Manifest{}, nil, err
 		}
-		cluster.Lineage = base.after(lastHold).Lineage
+		base = base.after(lastHold)
+		cluster.Lineage = base.Lineage
+		cluster.Ancestors = base.History
 	}
 	return Manifest{}, nil, errors.New("the Secrets keep changing: try again")
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"path"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -72,7 +73,6 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 
 	if !s.complete || later == archiveIsLater {
 		merged.base = s.backup
-		merged.base.From = s.backup.Lineage
 		merged.base.Lineage = base.Lineage
 		merged.base.Hold = base.Hold
 	}
@@ -96,15 +96,21 @@ func (s grantStates) laterSide() (laterSide, baseline) {
 		return neitherKnown, baseline{Lineage: rand.Text(), Hold: s.lastHold}
 	}
 	base := s.base.after(s.lastHold)
-	switch order, certain := s.backup.compare(base); {
-	case s.backup.Lineage == base.Lineage:
+	if s.backup.Lineage == base.Lineage {
 		return databaseIsLater, base
-	case s.backup.Lineage != base.From, !certain: // revisions and times order only the backups of one database
+	}
+	// Revisions and times order only the backups of one lineage.
+	ancestor := slices.IndexFunc(base.History, func(p Position) bool { return p.Lineage == s.backup.Lineage })
+	if ancestor < 0 || len(s.backup.History) == 0 {
 		return neitherKnown, base
-	case order > 0:
+	}
+	switch order, certain := s.backup.History[0].compare(base.History[ancestor]); {
+	case certain && order <= 0:
+		return databaseIsLater, base
+	case certain && ancestor == 0: // the baseline describes the objects of only that backup
 		return archiveIsLater, base
 	default:
-		return databaseIsLater, base
+		return neitherKnown, base
 	}
 }
 

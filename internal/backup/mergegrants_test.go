@@ -14,6 +14,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
+func backupAt(lineage string, revision int64, created time.Time, objects map[string][]byte) baseline {
+	return baseline{Lineage: lineage}.ofBackup(revision, created, objects)
+}
+
 func TestMergeGrants(t *testing.T) {
 	t.Parallel()
 	object := func(uid, spec, approval string) string {
@@ -33,12 +37,16 @@ func TestMergeGrants(t *testing.T) {
 		return map[string][]byte{"web": []byte(value)}
 	}
 	// The database has lost its data, and was restored from a backup at revision 100 and at noon.
-	later := baseline{Revision: 200, Time: noon.Add(time.Hour)}
-	earlier := baseline{Revision: 50, Time: noon.Add(-time.Hour)}
-	wrongClock := baseline{Revision: 200, Time: noon.Add(-time.Hour)}
-	sinceLoss := baseline{Lineage: "new", Revision: 300, Time: noon.Add(3 * time.Hour)}
+	later := backupAt("", 200, noon.Add(time.Hour), nil)
+	earlier := backupAt("", 50, noon.Add(-time.Hour), nil)
+	wrongClock := backupAt("", 200, noon.Add(-time.Hour), nil)
+	sinceLoss := backupAt("new", 300, noon.Add(3*time.Hour), nil)
 	// The same backup was also restored on another host, which has bumped its revision.
-	ofOtherCopy := baseline{Lineage: "other", Revision: 9000, Time: noon.Add(time.Hour)}
+	ofOtherCopy := backupAt("other", 9000, noon.Add(time.Hour), nil)
+	// The backup's database had itself been restored, from a backup at revision 20.
+	ancestor := Position{Lineage: "ancestor", Revision: 20, Time: noon.Add(-5 * time.Hour)}
+	beforeFork := backupAt("ancestor", 10, noon.Add(-6*time.Hour), nil)
+	afterFork := backupAt("ancestor", 30, noon.Add(-4*time.Hour), nil)
 	type result struct {
 		Value        string
 		Held, Warned bool
@@ -70,14 +78,19 @@ func TestMergeGrants(t *testing.T) {
 		"from before a hold of v0.5.0":     {backup: later, byEarlierRelease: true, stored: original, want: result{original, true, true}},
 		"from after it, and withdrawn now": {backup: baseline{Lineage: hold}, byEarlierRelease: true, archived: original},
 		"from the old host, after that hold": {
-			backup: baseline{Revision: 200, Time: sinceLoss.Time}, byEarlierRelease: true, archived: original, want: result{original, true, true},
+			backup: backupAt("", 200, noon.Add(3*time.Hour), nil), byEarlierRelease: true, archived: original, want: result{original, true, true},
 		},
-		"only in another copy":      {backup: ofOtherCopy, archived: original, want: result{original, true, true}},
-		"missing from another copy": {backup: ofOtherCopy, base: original, stored: original, want: result{original, true, true}},
+		"only in an ancestor, before it was copied": {backup: beforeFork, archived: original},
+		"only in an ancestor, after it was copied":  {backup: afterFork, archived: original, want: result{original, true, true}},
+		"only in another copy":                      {backup: ofOtherCopy, archived: original, want: result{original, true, true}},
+		"missing from another copy":                 {backup: ofOtherCopy, base: original, stored: original, want: result{original, true, true}},
 	} {
 		s := grantStates{archived: objects(test.archived), stored: objects(test.stored), backup: test.backup, lastHold: hold, complete: true}
 		if !test.byEarlierRelease {
-			s.base = baseline{Lineage: "new", Revision: 100, Time: noon, Versions: versionsOf(objects(test.base)), Hold: hold}
+			s.base = baseline{
+				Lineage: "new", History: []Position{{Revision: 100, Time: noon}, ancestor},
+				Versions: versionsOf(objects(test.base)), Hold: hold,
+			}
 		}
 		merged := mergeGrants(s, noon.Add(4*time.Hour))
 		got := result{Value: string(merged.objects["web"]), Held: merged.hold != "", Warned: len(merged.Warnings) > 0}
@@ -94,10 +107,10 @@ func TestMergeGrantsAfterRestoringACopy(t *testing.T) {
 	withdrawn := map[string][]byte{"a": []byte(`{"metadata": {"uid": "a"}}`)}
 	created := map[string][]byte{"b": []byte(`{"metadata": {"uid": "b"}}`)}
 	first := mergeGrants(grantStates{
-		archived: withdrawn, backup: baseline{Lineage: "copy", Revision: 9000, Time: noon, Versions: versionsOf(withdrawn)},
+		archived: withdrawn, backup: backupAt("copy", 9000, noon, withdrawn),
 	}, noon)
 	second := mergeGrants(grantStates{
-		archived: created, backup: baseline{Revision: 200, Time: noon.Add(-time.Hour), Versions: versionsOf(created)},
+		archived: created, backup: backupAt("", 200, noon.Add(-time.Hour), created),
 		stored: first.objects, base: first.base, lastHold: first.hold, complete: true,
 	}, noon)
 	if len(second.objects) != 2 || second.hold == "" || len(second.Warnings) != 1 || !strings.HasSuffix(second.Warnings[0], "a, b") {

@@ -80,8 +80,8 @@ func describeBackup(dir string, revision int64, created time.Time) error {
 	if err != nil {
 		return err
 	}
-	lineage := parseBaseline(grants[baselineKey].GetValue()).after(grants.lastHold()).Lineage
-	value, err := baseline{Lineage: lineage, Revision: revision, Time: created, Versions: versionsOf(grants.acme())}.encode()
+	base := parseBaseline(grants[baselineKey].GetValue()).after(grants.lastHold())
+	value, err := base.ofBackup(revision, created, grants.acme()).encode()
 	if err != nil {
 		return err
 	}
