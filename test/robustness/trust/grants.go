@@ -86,7 +86,7 @@ func revokeCreator(r *run) error {
 	r.resumeAll()
 	r.verify()
 	a.ended = ""
-	return r.must(r.anyReplica(), "acme", "resume", a.name)
+	return r.takeOver(a)
 }
 
 // outlastRotation lets time pass: a machine is off while its CA gets a new key, and while its certificate and the previous

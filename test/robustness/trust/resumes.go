@@ -59,10 +59,21 @@ func removeRole(r *run) error {
 	r.resumeAll()
 	r.verify()
 	a.barred = ""
+	return r.takeOver(a)
+}
+
+// takeOver resumes a credential by name, and orders with it. It then withdraws the account, because its creator is now
+// the administrator, whose logins other steps revoke.
+func (r *run) takeOver(a *account) error {
 	if err := r.must(r.anyReplica(), "acme", "resume", a.name); err != nil {
 		return err
 	}
-	return r.retry(func() error { return r.order(a, r.anyReplica()) })
+	for _, p := range r.replicas {
+		if err := r.retry(func() error { return r.order(a, p) }); err != nil {
+			return err
+		}
+	}
+	return r.withdraw(a)
 }
 
 // restoreTwice restores two backups on a new host, in the given order. Access changes between the backups, and a
