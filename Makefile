@@ -88,7 +88,7 @@ clean: ## Remove build output and the data in ./.pinnace
 ##@ Tests
 
 .PHONY: test
-test: ## Run the quick unit tests and the README's commands, or all tests of PACKAGES
+test: ## Run the quick tests of both kinds, the generator and the README, or all tests of PACKAGES
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh '$(or $(PACKAGES),$(if $(filter true,$(FAIL_ON_SKIP)),all,quick))' $(TEST_FLAGS)
 
 .PHONY: test-all
@@ -254,11 +254,11 @@ update-examples: ## Regenerate the examples' code
 	hack/update-examples.sh
 
 .PHONY: update-cli-reference
-update-cli-reference: ## Regenerate docs/reference/cli.md; "make test" checks it
+update-cli-reference: ## Regenerate docs/reference/cli.md; "make test-all" checks it
 	go test -vet=off ./cmd/pinnace/app -run='^TestCLIReference$$' -update-reference
 
 .PHONY: update-pki-reference
-update-pki-reference: ## Regenerate docs/reference/pki-api.md; "make test" checks it
+update-pki-reference: ## Regenerate docs/reference/pki-api.md; "make test-all" checks it
 	go test -vet=off ./pkg/generated/openapi -run='^TestPKIReference$$' -update-reference
 
 .PHONY: verify-fmt update-fmt

@@ -14,6 +14,12 @@ shift
 results=$PWD/bin/test/results
 status=0
 
+# The quick run covers both kinds, the generator and the README. It names few packages, because -short does not skip
+# linking, which takes seconds for each test binary that contains a server.
+quick=(
+  ./test/integration/{docs,csr,daemonset} ./cmd/registry-gen/... ./pkg/registry/{apps,certificates}/... ./pkg/apis/...
+  ./internal/testing/architecture
+)
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...)
 # With -race, "all" detects races in this suite, which runs all PKI components together, and in concurrent_packages.
@@ -111,8 +117,8 @@ rm -rf "$results" && mkdir -p "$results"
 case $mode in
 quick)
   build_binary
-  go_test quick -short ./test/integration/docs ./pkg/... ./cmd/... ./internal/... ./hack/... "$@"
-  echo 'This was the quick run. "make kube-binaries test-all" adds the slow tests and the integration suites.'
+  go_test quick -short "${quick[@]}" "$@"
+  echo 'This was the quick run. "make kube-binaries test-all" adds the other packages and the slow tests.'
   exit "$status"
   ;;
 all)
