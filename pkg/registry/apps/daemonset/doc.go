@@ -2,4 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package daemonset implements the REST strategy and table columns for DaemonSets.
+//
+// This package is frozen: its exported names keep working, but it gets no new ones.
 package daemonset

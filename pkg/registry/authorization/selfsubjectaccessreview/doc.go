@@ -1,0 +1,8 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package selfsubjectaccessreview implements SelfSubjectAccessReview, which checks whether the authenticated user can perform
+// an action.
+//
+// This package is frozen: its exported names keep working, but it gets no new ones.
+package selfsubjectaccessreview

@@ -1,0 +1,8 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package event implements the REST strategy for events.k8s.io Events. They share storage, table columns and selectors with
+// core/v1 Events.
+//
+// This package is frozen: its exported names keep working, but it gets no new ones.
+package event

@@ -1,0 +1,9 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package stack used to pre-grow goroutine stacks.
+//
+// This package is frozen: its exported names keep working, but it gets no new ones.
+//
+// Deprecated: Its functions do nothing. Remove the calls.
+package stack
