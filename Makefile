@@ -296,12 +296,15 @@ verify-darwin: ## Compile all code and tests for macOS
 verify-vulnerabilities: ## Check the binaries' reachable code against the Go vulnerability database (VULN_DB)
 	hack/verify-vulnerabilities.sh $(if $(VULN_DB),-db=$(VULN_DB))
 
-.PHONY: verify-compat update-compat
+.PHONY: verify-compat update-compat update-frozen
 verify-compat: ## Check the Go API, flags and stored data against the last release
 	hack/verify-compat.sh
 # Not part of "update": the baselines change only after a release.
 update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
 	hack/update-compat.sh
+# Not part of "update": each exception needs a reason.
+update-frozen: ## Accept the exported names that frozen packages have gained
+	go run ./hack/apicheck --frozen=hack/apicheck/frozen-exceptions.txt --accept hack/apicheck/released-api.gz
 
 # Not part of "verify": it runs a benchmark for two minutes.
 .PHONY: verify-allocs update-allocs

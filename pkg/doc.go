@@ -31,6 +31,27 @@
 //   - [github.com/pinnace-io/pinnace/pkg/server] builds and runs it.
 //   - [github.com/pinnace-io/pinnace/pkg/server/options] has its settings and flags.
 //
-// The other packages exist for generated code and for the internals of custom servers. Their exported names keep
-// working too, but you should rarely need them.
+// # Packages for generated code
+//
+// The code that registry-gen writes also imports these packages:
+//
+//   - [github.com/pinnace-io/pinnace/pkg/apis/convert] converts between API versions.
+//   - [github.com/pinnace-io/pinnace/pkg/apis/resource] describes a declared resource.
+//   - [github.com/pinnace-io/pinnace/pkg/apis/roundtrip] tests conversions.
+//   - [github.com/pinnace-io/pinnace/pkg/registry] has the types of an API group.
+//   - [github.com/pinnace-io/pinnace/pkg/registry/crd] serves a kind as its CRD would.
+//   - [github.com/pinnace-io/pinnace/pkg/registry/metadataview] serves metadata views.
+//   - [github.com/pinnace-io/pinnace/pkg/registry/scale] serves the scale subresource.
+//
+// # Parts of the clientset
+//
+//   - [github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1] has the client of each kind.
+//   - [github.com/pinnace-io/pinnace/pkg/generated/clientset/scheme] has their scheme.
+//   - [github.com/pinnace-io/pinnace/pkg/generated/clientset/fake] is an in-memory clientset.
+//   - [github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1/fake] has its clients.
+//
+// # Frozen packages
+//
+// The packages that this page does not link to are parts of the server. Their exported names keep working, but they
+// get no new ones. "make verify-compat" reads the links, and enforces that.
 package pkg

@@ -20,25 +20,33 @@ import (
 )
 
 // loadPublicPackages returns the packages under dir that other modules can import.
-func loadPublicPackages(dir string) ([]*types.Package, error) {
-	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.LoadTypes}, "./...")
+func loadPublicPackages(dir string) ([]*packages.Package, error) {
+	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.LoadTypes | packages.NeedModule}, "./...")
 	if err != nil {
 		return nil, err
 	}
-	var public []*types.Package
+	var public []*packages.Package
 	var errs []error
 	for _, pkg := range loaded {
 		for _, err := range pkg.Errors {
 			errs = append(errs, err)
 		}
 		if pkg.Name != "main" && !strings.Contains(pkg.PkgPath+"/", "/internal/") {
-			public = append(public, pkg.Types)
+			public = append(public, pkg)
 		}
 	}
 	if len(public) == 0 {
 		errs = append(errs, errors.New("no public packages in "+dir))
 	}
 	return public, errors.Join(errs...)
+}
+
+func typesOf(loaded []*packages.Package) []*types.Package {
+	var pkgs []*types.Package
+	for _, pkg := range loaded {
+		pkgs = append(pkgs, pkg.Types)
+	}
+	return pkgs
 }
 
 func incompatibleChanges(released, current []*types.Package) []string {

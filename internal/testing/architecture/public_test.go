@@ -19,15 +19,49 @@ import (
 
 const forImport = "This package is meant for import by other modules."
 
+// listedPackages returns the sorted list items of pkg/doc.go between the text start and the next heading.
+func listedPackages(page, start string) []string {
+	_, section, _ := strings.Cut(page, start)
+	section, _, _ = strings.Cut(section, "\n// # ")
+	item := regexp.MustCompile(`(?m)^//   - \[` + regexp.QuoteMeta(modulePath) + `/(\S+)\]`)
+	var listed []string
+	for _, match := range item.FindAllStringSubmatch(section, -1) {
+		listed = append(listed, match[1])
+	}
+	slices.Sort(listed)
+	return listed
+}
+
+// A package that pkg/doc.go lists is exempt from the freeze, so the list must follow the imports of the renderer.
+func TestPackagesForGeneratedCode(t *testing.T) {
+	t.Parallel()
+	sources := readFiles(t, `\.go$`)
+	meantForImport := listedPackages(sources["pkg/doc.go"], "Package pkg")
+	support := regexp.MustCompile(`\.Support(?:,| \+) "/?([\w/]+)"`)
+	var imported []string
+	for name, source := range sources {
+		if path.Dir(name) != "cmd/registry-gen/internal/render" {
+			continue
+		}
+		for _, match := range support.FindAllStringSubmatch(source, -1) {
+			if dir := path.Join("pkg", match[1]); !slices.Contains(meantForImport, dir) {
+				imported = append(imported, dir)
+			}
+		}
+	}
+	slices.Sort(imported)
+	listed := listedPackages(sources["pkg/doc.go"], "# Packages for generated code")
+	if diff := cmp.Diff(slices.Compact(imported), listed); diff != "" {
+		t.Errorf("packages (-imported by generated code +listed in pkg/doc.go):\n%s", diff)
+	}
+}
+
 // The list in pkg/doc.go, the package comments and the examples must agree.
 func TestPackagesForImport(t *testing.T) {
 	t.Parallel()
 	sources := readFiles(t, `\.go$`)
-	var listed, marked, exemplified []string
-	item := regexp.MustCompile(`(?m)^//   - \[` + regexp.QuoteMeta(modulePath) + `/(\S+)\]`)
-	for _, match := range item.FindAllStringSubmatch(sources["pkg/doc.go"], -1) {
-		listed = append(listed, match[1])
-	}
+	var marked, exemplified []string
+	listed := listedPackages(sources["pkg/doc.go"], "Package pkg")
 	if len(listed) == 0 {
 		t.Fatal("pkg/doc.go lists no packages")
 	}
@@ -45,7 +79,6 @@ func TestPackagesForImport(t *testing.T) {
 			marked = append(marked, path.Dir(name))
 		}
 	}
-	slices.Sort(listed)
 	slices.Sort(marked)
 	if diff := cmp.Diff(listed, marked); diff != "" {
 		t.Errorf("packages (-listed in pkg/doc.go +whose comment says %q):\n%s", forImport, diff)
