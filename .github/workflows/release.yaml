@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # A tag creates a draft release. The image and the chart are pushed only when a maintainer publishes that draft.
+# The jobs have write access, so their actions are pinned by commit: a tag can be moved.
 name: Release
 
 on:
@@ -23,10 +24,10 @@ jobs:
     permissions:
       contents: write
     steps:
-    - uses: actions/checkout@v5
+    - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
       with:
         persist-credentials: false
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
         go-version: "1.26"
         check-latest: true
@@ -45,9 +46,13 @@ jobs:
         docker pull golang:1.26
         docker inspect --format='{{index .RepoDigests 0}}' golang:1.26 >dist/go-image.txt
     - run: make test-image GO_IMAGE="$(cat dist/go-image.txt)"
-    - run: gh release create "$VERSION" --verify-tag --draft --title "$VERSION" --notes "See CHANGELOG.md." dist/*
+    - name: Create the draft
       env:
         GH_TOKEN: ${{ github.token }}
+        PRERELEASE: ${{ contains(github.ref_name, '-') }}
+      run: |
+        gh release create "$VERSION" --verify-tag --draft --prerelease="$PRERELEASE" \
+          --title "$VERSION" --notes "See CHANGELOG.md." dist/*
 
   publish:
     if: github.event_name == 'release'
@@ -57,10 +62,10 @@ jobs:
       contents: read
       packages: write
     steps:
-    - uses: actions/checkout@v5
+    - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
       with:
         persist-credentials: false
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
         go-version: "1.26"
         cache: false
