@@ -26,7 +26,19 @@ jobs:
         fetch-depth: 0
         persist-credentials: false
     - uses: ./.github/actions/setup-go
+      with:
+        # Every branch can read a cache of main. One from a pull request would only evict it.
+        save-cache: ${{ github.ref == 'refs/heads/main' }}
     - run: .ci/run
+    - if: failure()
+      uses: actions/upload-artifact@v6
+      with:
+        name: test
+        path: |
+          bin/ci
+          bin/parity
+          bin/robustness
+          bin/test/results
 
   extended:
     runs-on: ubuntu-24.04
@@ -51,6 +63,11 @@ jobs:
     - uses: ./.github/actions/setup-go
     - run: make parity MODE=takeover
     - run: make verify-allocs
+    - if: failure()
+      uses: actions/upload-artifact@v6
+      with:
+        name: takeover-parity
+        path: bin/parity
 
   e2e:
     runs-on: ubuntu-24.04

@@ -2,18 +2,36 @@
 # SPDX-License-Identifier: Apache-2.0
 
 name: Set up Go
-description: Installs Go, and restores the job's own build cache.
+description: Frees disk space, installs Go, and restores the build cache.
+
+inputs:
+  save-cache:
+    description: Whether this job also saves the cache. A repository has 10 GB for caches, so all jobs share one.
+    default: "false"
 
 runs:
   using: composite
   steps:
+  # A runner has 14 GB free. A job compiles the dependencies several times, for example with and without -race.
+  - name: Remove unused toolchains
+    if: runner.environment == 'github-hosted'
+    shell: bash
+    run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /opt/hostedtoolcache/CodeQL
   - id: go
     uses: actions/setup-go@v6
     with:
       go-version: "1.26"
-      # Its key is the same in every job, and a cache cannot change. The first job to finish would fill it for all.
+      # A cache cannot change, so the first job to finish would fill this one with the few packages that it needs.
       cache: false
-  - uses: actions/cache@v4
+  - if: inputs.save-cache == 'true'
+    uses: actions/cache@v4
     with:
       path: ~/.cache/go-build
-      key: go-build-${{ github.job }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum') }}
+      key: go-build-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum') }}
+      restore-keys: go-build-${{ steps.go.outputs.go-version }}-
+  - if: inputs.save-cache != 'true'
+    uses: actions/cache/restore@v4
+    with:
+      path: ~/.cache/go-build
+      key: go-build-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum') }}
+      restore-keys: go-build-${{ steps.go.outputs.go-version }}-
