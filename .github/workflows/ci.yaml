@@ -69,7 +69,29 @@ jobs:
         name: takeover-parity
         path: bin/parity
 
+  e2e-images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        # The upgrade steps need an image of the previous release.
+        fetch-depth: 0
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache: false
+    - run: make e2e E2E_FLAGS=-build-only
+    - run: docker save --output="$RUNNER_TEMP/images.tar" pinnace:dev pinnace:previous pinnace-mtls:dev
+    - uses: actions/upload-artifact@v6
+      with:
+        name: images
+        path: ${{ runner.temp }}/images.tar
+        retention-days: 3
+
   e2e:
+    needs: e2e-images
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
@@ -79,7 +101,7 @@ jobs:
     steps:
     - uses: actions/checkout@v5
       with:
-        # The upgrade steps build the previous release.
+        # The upgrade steps read the manifests of earlier releases.
         fetch-depth: 0
         persist-credentials: false
     - uses: actions/setup-go@v6
@@ -87,7 +109,12 @@ jobs:
         go-version: "1.26"
         cache: false
     - run: .ci/install certbot helm kind kubectl
-    - run: make e2e SCENARIO=${{ matrix.scenario }}
+    - uses: actions/download-artifact@v7
+      with:
+        name: images
+        path: ${{ runner.temp }}
+    - run: docker load --input="$RUNNER_TEMP/images.tar"
+    - run: make e2e SCENARIO=${{ matrix.scenario }} E2E_FLAGS=-skip-build
     - if: failure()
       uses: actions/upload-artifact@v6
       with:

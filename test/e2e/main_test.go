@@ -18,6 +18,7 @@ var (
 	from      = flag.String("from", "", "resume -scenario at this step, in a cluster that -keep left")
 	keep      = flag.Bool("keep", false, "do not delete the cluster of a failed scenario")
 	skipBuild = flag.Bool("skip-build", false, "use the images of an earlier run")
+	buildOnly = flag.Bool("build-only", false, "build the images, and run no scenario")
 
 	// interrupted is canceled on SIGINT. That stops the current command, so that the test fails and deletes its cluster.
 	interrupted context.Context
@@ -44,6 +45,11 @@ func TestMain(m *testing.M) {
 func TestE2E(t *testing.T) {
 	selected := selectScenarios(t)
 	setup := newShell(t, "setup")
+	setup.timeout = buildTimeout
+	if *buildOnly {
+		buildImages(setup)
+		return
+	}
 	installTools(setup)
 	if !*skipBuild {
 		buildImages(setup)

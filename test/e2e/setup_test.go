@@ -21,7 +21,6 @@ func installTools(sh *shell) {
 			sh.Fatalf("the end-to-end tests need Docker and kind: %v", err)
 		}
 	}
-	sh.timeout = buildTimeout
 	sh.run(`docker version`)
 	sh.run(`for program in kubectl helm; do command -v $program || "$ROOT/.ci/install" $program; done`)
 }
