@@ -24,7 +24,7 @@ run go run ./hack/apicheck --record --dir="$tree" hack/apicheck/released-api.gz
 run go -C "$tree" test -vet=off -run='^TestReleasedFlags$' ./$app -record-flags="$PWD/$app/testdata/released-flags.txt"
 
 run go -C "$tree" build -o pinnace ./cmd/pinnace
-run go test -vet=off -run='^TestFixtures$' ./test/integration/upgrade -record-with="$tree/pinnace" -record-release="$release"
+run go test -vet=off -run='^TestFixtures$' ./test/integration/upgrade -record-with="$tree/pinnace" -record-release="${release:0:8}"
 
 # In a subdirectory, git archives only that directory. Unlike "COMMIT:PATH", this takes the file times from the commit.
 chart=test/integration/upgrade/testdata/released-chart.tgz

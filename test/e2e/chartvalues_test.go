@@ -5,7 +5,7 @@ package e2e
 
 const (
 	// firstChartRelease is the first commit with a released chart. That chart has no default signer.
-	firstChartRelease = "09c8497"
+	firstChartRelease = "09c8497997142ba3a13b1f5833417e1f603360eb"
 	platformRelease   = " pinnace artifacts/charts/pinnace -n platform --set=platformAssignsIDs=true --wait "
 )
 

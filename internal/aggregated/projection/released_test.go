@@ -18,7 +18,7 @@ import (
 
 // TestReleasedRecord checks that a DaemonSet signed by an earlier release still verifies, and that its copy is not rewritten.
 func TestReleasedRecord(t *testing.T) {
-	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/09c8497/secrets.zip")
+	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/09c84979/secrets.zip")
 	require.NoError(t, err)
 	defer fixture.Close()
 	var secret corev1.Secret

@@ -225,11 +225,11 @@ func TestEveryInternalFolderHasAFeature(t *testing.T) {
 func TestChangelogHasEveryRelease(t *testing.T) {
 	t.Parallel()
 	files := readFiles(t, `^(releases\.txt|CHANGELOG\.md)$`)
-	entry := regexp.MustCompile(`^(v\d+\.\d+\.\d+) [0-9a-f]{7,40}\n$`)
+	entry := regexp.MustCompile(`^(v\d+\.\d+\.\d+) [0-9a-f]{40}\n$`)
 	for line := range strings.Lines(files["hack/releases.txt"]) {
 		match := entry.FindStringSubmatch(line)
 		if match == nil {
-			t.Errorf("hack/releases.txt: %q is not a version and a commit", line)
+			t.Errorf("hack/releases.txt: %q is not a version and a full commit hash", line)
 		} else if !strings.Contains(files["CHANGELOG.md"], "\n## "+match[1]+" ") {
 			t.Errorf("CHANGELOG.md has no section for %s", match[1])
 		}

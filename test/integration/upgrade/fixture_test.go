@@ -37,12 +37,13 @@ const (
 	releasesWithGrantStates
 )
 
+// commits returns the first eight digits of each commit, which name its directory in testdata.
 func (s since) commits(t *testing.T) []string {
 	t.Helper()
 	var commits []string
 	for line := range strings.Lines(string(readFile(t, "../../../hack/releases.txt"))) {
 		_, commit, _ := strings.Cut(strings.TrimSpace(line), " ")
-		commits = append(commits, commit)
+		commits = append(commits, commit[:8])
 	}
 	return commits[s:]
 }

@@ -27,7 +27,7 @@ import (
 
 var (
 	recordWith    = flag.String("record-with", "", "record fixtures with this released pinnace binary")
-	recordRelease = flag.String("record-release", "", "the commit of that binary")
+	recordRelease = flag.String("record-release", "", "the first eight digits of that binary's commit")
 )
 
 // resourcesWithoutFixture are not in testdata/objects.yaml. The server manages the first two, and the others have their own fixtures.
