@@ -47,7 +47,7 @@ func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, extra
 	return execute(ctx, newRoot(extraGroups), args, stdout, stderr)
 }
 
-// ExecuteWithTestKinds is like Execute, but the stand-ins of the setup-envtest command also serve the given kinds.
+// ExecuteWithTestKinds is like Execute, but envtest, setup-envtest and test-cluster also serve the given kinds.
 func ExecuteWithTestKinds(ctx context.Context, args []string, stdout, stderr io.Writer, kinds options.TestKinds) int {
 	return execute(ctx, newCommands(Options{TestKinds: kinds}), args, stdout, stderr)
 }

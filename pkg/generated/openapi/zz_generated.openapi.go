@@ -1949,7 +1949,7 @@ func schema_pkg_apis_pki_v1alpha1_IssuedCertificate(ref common.ReferenceCallback
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
 			SchemaProps: spec.SchemaProps{
-				Description: "IssuedCertificate records a certificate that a signer issued for a CertificateSigningRequest. The server creates it before it stores the certificate in the CSR, and deletes it some time after the certificate expires.\n\nIts name is the serial number. If that has fewer than 16 digits or is taken, a dot and a hash of the certificate follow.",
+				Description: "IssuedCertificate records a certificate that a signer issued for a CertificateSigningRequest or a CertificateIssuance. The server creates it before it releases the certificate, and deletes it some time after the certificate expires.\n\nIts name is the serial number. If that has fewer than 16 digits or is taken, a dot and a hash of the certificate follow.",
 				Type:        []string{"object"},
 				Properties: map[string]spec.Schema{
 					"kind": {

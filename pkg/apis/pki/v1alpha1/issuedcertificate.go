@@ -15,8 +15,8 @@ import (
 // +genclient:skipVerbs=deleteCollection
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
-// IssuedCertificate records a certificate that a signer issued for a CertificateSigningRequest. The server creates it
-// before it stores the certificate in the CSR, and deletes it some time after the certificate expires.
+// IssuedCertificate records a certificate that a signer issued for a CertificateSigningRequest or a CertificateIssuance.
+// The server creates it before it releases the certificate, and deletes it some time after the certificate expires.
 //
 // Its name is the serial number. If that has fewer than 16 digits or is taken, a dot and a hash of the certificate follow.
 type IssuedCertificate struct {
