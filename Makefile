@@ -97,11 +97,15 @@ test-all: ## Run all unit and integration tests and the coverage gate, and list 
 
 .PHONY: test-extended
 test-extended: ## Run the suites that each need a build of their own, and fuzzing
-	$(MAKE) test-install test-custom-server test-crdparity test-envtest conformance conformance-test-cluster fuzz FUZZ_EACH=10s
+	$(MAKE) test-install test-skew test-custom-server test-crdparity test-envtest conformance conformance-test-cluster fuzz FUZZ_EACH=10s
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
 	hack/test-install.sh
+
+.PHONY: test-skew
+test-skew: build ## Run the current commands against the last release's server, and the reverse
+	hack/test-skew.sh
 
 .PHONY: test-image
 test-image: image ## Sign a CSR and apply a DaemonSet with the binary of the container image
