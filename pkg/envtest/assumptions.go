@@ -21,10 +21,10 @@ type Assumption struct {
 // Assumptions returns what a test cluster has assumed so far, sorted by kind and subject. Call it between Start and Stop. Only an
 // Environment with allkinds.Kinds.ClusterNodes records all assumptions, so any other returns an error.
 func (e *Environment) Assumptions(ctx context.Context) ([]Assumption, error) {
-	if e.instance == nil || e.instance.assumed == nil {
+	if e.server == nil || e.assumed == nil {
 		return nil, errors.New("the environment is not a running test cluster")
 	}
-	recorded, err := e.instance.assumed.List(ctx)
+	recorded, err := e.assumed.List(ctx)
 	var all []Assumption
 	for _, a := range recorded {
 		all = append(all, Assumption{Kind: string(a.Kind), Subject: a.Subject, Detail: a.Detail})

@@ -29,6 +29,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -104,8 +105,8 @@ func (h *hostCluster) checkFrontProxy(ctx context.Context) error {
 	return nil
 }
 
-func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
-	port, err := portOf(server.url)
+func (h *hostCluster) register(ctx context.Context, server launcher.Endpoint) error {
+	port, err := portOf(server.URL)
 	if err != nil {
 		return err
 	}
@@ -114,7 +115,7 @@ func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
 	if err != nil {
 		return fmt.Errorf("reading the serving certificate Secret: %w", err)
 	}
-	for i, served := range server.groupVersions {
+	for i, served := range server.GroupVersions {
 		gv, err := schema.ParseGroupVersion(served)
 		if err != nil {
 			return err
@@ -124,7 +125,7 @@ func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
 			"metadata": map[string]any{"name": gv.Version + "." + gv.Group},
 			"spec": map[string]any{
 				"group": gv.Group, "version": gv.Version, "groupPriorityMinimum": groupPriority(gv.Group),
-				"versionPriority": versionPriority(gv.Group, server.groupVersions[i+1:]),
+				"versionPriority": versionPriority(gv.Group, server.GroupVersions[i+1:]),
 				"caBundle":        secret.Data["ca.crt"],
 				"service":         map[string]any{"namespace": namespace, "name": name, "port": port},
 			},
@@ -134,7 +135,7 @@ func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
 			return fmt.Errorf("applying the APIService for %s: %w", served, err)
 		}
 	}
-	return h.awaitDiscovery(ctx, server.groupVersions)
+	return h.awaitDiscovery(ctx, server.GroupVersions)
 }
 
 // groupPriority returns the groupPriorityMinimum of an APIService. certificates.k8s.io gets the same priority as in

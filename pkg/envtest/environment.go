@@ -32,6 +32,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	cliflag "k8s.io/component-base/cli/flag"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
+	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -96,9 +98,10 @@ type Environment struct {
 	KubeconfigPath string
 
 	started   bool
-	temporary bool         // Start created DataDir, so Stop removes it
-	host      *hostCluster // nil in standalone mode
-	instance  *instance    // nil when no server runs
+	temporary bool             // Start created DataDir, so Stop removes it
+	host      *hostCluster     // nil in standalone mode
+	server    *launcher.Server // nil when no server runs
+	assumed   *assumptions.Log // nil except in a test cluster
 
 	webhookCertDir string // created by Start, so Stop removes it
 	cleanUpCRDs    bool   // Stop must delete the CRDs
@@ -142,10 +145,10 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 			return nil, err
 		}
 	}
-	if e.instance, err = start(ctx); err != nil {
+	if e.server, err = start(ctx); err != nil {
 		return nil, err
 	}
-	found, err := e.instance.awaitReady(ctx)
+	found, err := e.server.AwaitReady(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -153,15 +156,16 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 		if err := e.host.register(ctx, found); err != nil {
 			return nil, err
 		}
-		found.kubeconfig = cluster.Kubeconfig
+		found.Kubeconfig = cluster.Kubeconfig
 	}
-	config, err := clientcmd.BuildConfigFromFlags("", found.kubeconfig)
+	config, err := clientcmd.BuildConfigFromFlags("", found.Kubeconfig)
 	if err != nil {
 		return nil, fmt.Errorf("loading the admin kubeconfig: %w", err)
 	}
 	// Disable client-side rate limiting. The test is the server's only client.
 	config.QPS, config.Burst = -1, 0
-	e.Config, e.KubeconfigPath = config, found.kubeconfig
+	e.Config = config
+	e.KubeconfigPath = found.Kubeconfig
 	if e.installs() {
 		if err := e.install(ctx, config); err != nil {
 			return nil, err
@@ -188,14 +192,14 @@ func (e *Environment) Stop(ctx context.Context) error {
 		errs = append(errs, e.CRDInstallOptions.uninstall(uninstallCtx, e.Config, e.CRDs))
 		cancel()
 	}
-	if e.instance != nil {
+	if e.server != nil {
 		closeIdleConnections(e.Config)
-		e.instance.stop()
-		if err := e.awaitExit(ctx); err != nil {
-			return errors.Join(append(errs, err)...)
+		err := e.server.Stop(ctx, orDefault(e.StopTimeout, DefaultStopTimeout))
+		errs = append(errs, err)
+		if errors.Is(err, launcher.ErrNotStopped) {
+			return errors.Join(errs...)
 		}
-		errs = append(errs, e.instance.err)
-		e.instance = nil
+		e.server = nil
 		closeIdleConnections(e.Cluster) // also closes the server's connections to the host cluster
 	}
 	if e.temporary {
@@ -220,25 +224,9 @@ func closeIdleConnections(config *rest.Config) {
 	}
 }
 
-func (e *Environment) awaitExit(ctx context.Context) error {
-	timeout := orDefault(e.StopTimeout, DefaultStopTimeout)
-	expired := time.After(timeout)
-	if e.Program != "" {
-		expired = nil // a subprocess is killed after the timeout, so it always exits
-	}
-	select {
-	case <-e.instance.done:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("the server did not stop: %w", context.Cause(ctx))
-	case <-expired:
-		return fmt.Errorf("the server did not stop within %s", timeout)
-	}
-}
-
 // prepareStart builds and validates the server options. It returns a function that starts the server. In aggregated mode, it also
 // returns the cluster options.
-func (e *Environment) prepareStart() (start func(context.Context) (*instance, error), cluster *options.Cluster, err error) {
+func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Server, error), cluster *options.Cluster, err error) {
 	// The last occurrence of a flag wins, so Args can override these defaults.
 	mode, preset, args := "standalone", options.NewStandalone, []string{"--data-dir=" + e.DataDir, "--secure-port=0"}
 	if e.Cluster != nil {
@@ -280,8 +268,12 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 		if e.Options != nil || e.Groups != nil {
 			return nil, nil, errors.New("cannot use Options or Groups with Program; pass flags in Args instead")
 		}
-		p := program{path: e.Program, args: append([]string{mode}, args...), stopTimeout: orDefault(e.StopTimeout, DefaultStopTimeout)}
-		return p.start, o.Cluster, nil
+		program := launcher.Program{
+			Path:        e.Program,
+			Args:        append([]string{mode}, args...),
+			StopTimeout: orDefault(e.StopTimeout, DefaultStopTimeout),
+		}
+		return program.Start, o.Cluster, nil
 	}
 	if e.Options != nil {
 		e.Options(o)
@@ -290,7 +282,12 @@ func (e *Environment) prepareStart() (start func(context.Context) (*instance, er
 	if err != nil {
 		return nil, nil, err
 	}
-	return func(ctx context.Context) (*instance, error) { return serve(ctx, completed, e.Groups, e.installs()) }, completed.Cluster, completed.Validate()
+	if kinds := completed.TestKinds(); kinds != nil && kinds.ClusterControllers() != nil {
+		e.assumed = kinds.Assumptions()
+	}
+	// Without CRDs and webhooks, all responses are those of the production server.
+	inProcess := launcher.InProcess{Options: completed, Groups: e.Groups, ExplainUnserved: e.installs()}
+	return inProcess.Start, completed.Cluster, completed.Validate()
 }
 
 // parse applies args to the options. If e.Program is set, it parses only the cluster flags, and the subprocess parses the others.

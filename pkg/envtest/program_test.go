@@ -5,7 +5,6 @@ package envtest
 
 import (
 	"bufio"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -143,32 +142,4 @@ func TestProgramDiesWithTheTest(t *testing.T) {
 		}
 		return err != nil
 	})
-}
-
-func TestParseReadyMessage(t *testing.T) {
-	t.Parallel()
-	for name, test := range map[string]struct {
-		text  string
-		found bool
-		want  serverInfo
-	}{
-		"nothing": {},
-		"standalone mode": {
-			"Pinnace is ready after 0.33 s, with etcd in /x.\n\n  address     https://127.0.0.1:7443\n  kubeconfig  /my data/admin.kubeconfig\n\nTry it", true,
-			serverInfo{url: "https://127.0.0.1:7443", kubeconfig: "/my data/admin.kubeconfig"},
-		},
-		"aggregated mode": {
-			"Pinnace is ready.\n\n  address  https://127.0.0.1:7443\n  serves   a.example/v1, b.example/v1\n", true,
-			serverInfo{url: "https://127.0.0.1:7443", groupVersions: []string{"a.example/v1", "b.example/v1"}},
-		},
-		"incomplete line": {"Pinnace is ready.\n\n  address  https://127.0.0.1:7443\n  serves   a.example/v1", false, serverInfo{}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			got, found := parseReadyMessage(test.text)
-			if found != test.found || fmt.Sprint(got) != fmt.Sprint(test.want) {
-				t.Errorf("found %t %+v, want %t %+v", found, got, test.found, test.want)
-			}
-		})
-	}
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 	cliflag "k8s.io/component-base/cli/flag"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testcluster"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -134,7 +135,8 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
 		// Only a failed wait needs the log. Other errors name their cause.
-		waited := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+		waited := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
+			errors.Is(err, launcher.ErrExited)
 		if last := dir.LastError(); last != "" && waited && dir.Temporary { // the log is about to be removed
 			cmd.PrintErrln("The last error in the log:", printable(last))
 		}
@@ -148,7 +150,7 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	if assumed := f.reportAssumptions(cmd, cluster); err == nil {
 		err = assumed
 	}
-	return errors.Join(err, cluster.Stop())
+	return errors.Join(err, cluster.Stop(cmd.Context()))
 }
 
 // reportAssumptions returns an error only with --fail-on-assumptions.

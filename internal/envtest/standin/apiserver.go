@@ -18,11 +18,10 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
-	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/registry"
-	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -32,6 +31,8 @@ type APIServer struct {
 	flags   kubeFlags
 	// tempDir holds the server's certificates if etcd is a real one.
 	tempDir string
+	// kubeconfigLink is empty until the link exists.
+	kubeconfigLink string
 	// started is true once envtest's health check has passed.
 	started atomic.Bool
 }
@@ -122,47 +123,29 @@ func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) 
 
 func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error {
 	gctuner.StartForTests()
-	config, err := server.NewConfig(ctx, o)
-	if err != nil {
-		return err
-	}
-	if o.TestKinds() == nil {
-		unserved.Explain(config.Generic, config.Served)
-	}
 	ready := make(chan struct{})
-	s.answerHealthCheck(config.Generic, ready)
-	instance, err := server.New(ctx, config.Complete())
+	defer s.unlinkKubeconfig()
+	server, err := launcher.InProcess{
+		Options:         o,
+		ExplainUnserved: true,
+		Configure:       func(config *genericapiserver.Config) { s.answerHealthCheck(config, ready) },
+		Publish:         func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
+	}.Start(ctx)
 	if err != nil {
 		return err
 	}
-
-	unlink, err := s.publishKubeconfig(ctx, instance, o.KubeconfigPath())
-	if err != nil {
-		return errors.Join(err, instance.Close(ctx))
-	}
-	defer unlink()
-
-	graceful := s.stopsGracefully()
-	running := ctx
-	if !graceful {
-		running = context.WithoutCancel(ctx)
-	}
-	waiting, cancel := context.WithCancel(ctx)
-	defer cancel()
-	exited := make(chan error, 1)
-	go func() {
-		defer cancel()
-		exited <- instance.Run(running)
-	}()
-	if instance.WaitReady(waiting) == nil {
+	if _, err := server.AwaitReady(ctx); err == nil {
 		close(ready)
-		go gctuner.ReleaseWhenIdle(waiting)
+		go gctuner.ReleaseWhenIdle(ctx)
 	}
-	<-waiting.Done()
-	if graceful || ctx.Err() == nil {
-		return <-exited
+	select {
+	case <-server.Exited():
+	case <-ctx.Done():
+		if !s.stopsGracefully() {
+			return nil
+		}
 	}
-	return nil
+	return server.Stop(context.WithoutCancel(ctx), launcher.NoTimeout)
 }
 
 // stopsGracefully reports whether there is an audit log. Nothing else needs a graceful shutdown, which waits for the

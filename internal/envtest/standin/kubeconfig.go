@@ -14,28 +14,30 @@ import (
 	"regexp"
 
 	"k8s.io/klog/v2"
-
-	"github.com/pinnace-io/pinnace/pkg/server"
 )
 
 var linkName = regexp.MustCompile(`-\d+\.kubeconfig$`)
 
-// publishKubeconfig writes an admin kubeconfig into the data directory, whose name is random, and links to it from a place
-// that the user knows. It returns a function that removes the link.
-func (s *APIServer) publishKubeconfig(ctx context.Context, instance *server.Server, path string) (unlink func(), _ error) {
-	if _, err := instance.WriteKubeconfig(path); err != nil {
-		return nil, err
-	}
+// publishKubeconfig links to the admin kubeconfig from a place that the user knows, because the name of the data
+// directory is random.
+func (s *APIServer) publishKubeconfig(ctx context.Context, path string) error {
 	link, err := s.linkKubeconfig(path)
 	if err == nil {
-		return func() { _ = os.Remove(link) }, nil
+		s.kubeconfigLink = link
+		return nil
 	}
 	if s.flags.kubeconfigDir != "" {
-		return nil, fmt.Errorf("--kubeconfig-dir: %w", err)
+		return fmt.Errorf("--kubeconfig-dir: %w", err)
 	}
 	// Tests must also run without a writable home directory.
 	klog.FromContext(ctx).Error(err, "Failed to link to the kubeconfig; set --kubeconfig-dir", "kubeconfig", path)
-	return func() {}, nil
+	return nil
+}
+
+func (s *APIServer) unlinkKubeconfig() {
+	if s.kubeconfigLink != "" {
+		_ = os.Remove(s.kubeconfigLink) // a later server removes a dangling link
+	}
 }
 
 func (s *APIServer) linkKubeconfig(path string) (string, error) {

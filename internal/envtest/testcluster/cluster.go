@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
+	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -34,55 +35,42 @@ type Cluster struct {
 	loopback *rest.Config
 	assumed  *assumptions.Log
 	history  history
-	stop     context.CancelFunc
-	// exited is closed once err is set.
-	exited chan struct{}
-	err    error
+	server   *launcher.Server
 }
 
 // Start returns once the cluster is ready. The cluster then runs until Stop, even if ctx is done.
 func Start(ctx context.Context, o options.CompletedOptions, progress io.Writer) (*Cluster, error) {
-	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	c := &Cluster{assumed: o.TestKinds().Assumptions(), stop: stop, exited: make(chan struct{})}
-	config, err := server.NewConfig(running, o)
+	started, err := launcher.InProcess{Options: o}.Start(ctx)
 	if err != nil {
 		return nil, err
 	}
-	instance, err := server.New(running, config.Complete())
+	c := &Cluster{assumed: o.TestKinds().Assumptions(), server: started}
+	endpoint, err := c.awaitReady(ctx, progress)
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, c.Stop(ctx))
 	}
-	c.loopback = instance.Generic.LoopbackClientConfig
-	waiting, cancel := context.WithTimeout(ctx, startTimeout)
-	defer cancel()
-	go func() {
-		defer cancel()
-		defer close(c.exited)
-		c.err = instance.Run(running)
-	}()
-	if err := awaitReady(waiting, instance, progress); err != nil {
-		return nil, errors.Join(err, c.Stop())
-	}
-	if c.Kubeconfig, err = instance.WriteKubeconfig(o.KubeconfigPath()); err != nil {
-		return nil, errors.Join(err, c.Stop())
-	}
+	c.Kubeconfig = endpoint.Kubeconfig
+	c.loopback = endpoint.Loopback
 	return c, nil
 }
 
-func awaitReady(ctx context.Context, instance *server.Server, progress io.Writer) error {
+// awaitReady periodically says what it waits for.
+func (c *Cluster) awaitReady(ctx context.Context, progress io.Writer) (launcher.Endpoint, error) {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
 	for {
 		period, cancel := context.WithTimeout(ctx, progressPeriod)
-		err := instance.WaitReady(period)
+		endpoint, err := c.server.AwaitReady(period)
 		cancel()
-		if err == nil {
-			return nil
+		if !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
+			return endpoint, err
 		}
 		pending := "the server's first response"
 		if unready, ok := errors.AsType[*server.UnreadyError](err); ok {
 			pending = strings.Join(unready.Failing(), ", ")
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("stopped waiting for %s: %w", pending, ctx.Err())
+			return endpoint, fmt.Errorf("stopped waiting for %s: %w", pending, ctx.Err())
 		}
 		_, _ = fmt.Fprintf(progress, "Still waiting for %s; --verbose shows the logs\n", pending)
 	}
@@ -97,13 +85,11 @@ func (c *Cluster) Assumptions(ctx context.Context) ([]string, error) {
 }
 
 // Exited is closed once the server has stopped or failed.
-func (c *Cluster) Exited() <-chan struct{} { return c.exited }
+func (c *Cluster) Exited() <-chan struct{} { return c.server.Exited() }
 
-// Stop shuts the server down, and returns its error.
-func (c *Cluster) Stop() error {
-	c.stop()
-	<-c.exited
-	return c.err
+// Stop shuts the server down, and returns its error. It waits for that even if ctx is done.
+func (c *Cluster) Stop(ctx context.Context) error {
+	return c.server.Stop(context.WithoutCancel(ctx), launcher.NoTimeout)
 }
 
 // Environment returns the variables of a client. It omits those with which Helm, Ansible, client libraries or Terraform would reach

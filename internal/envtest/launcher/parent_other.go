@@ -3,7 +3,7 @@
 
 //go:build !linux
 
-package envtest
+package launcher
 
 import "syscall"
 

@@ -1,0 +1,72 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package launcher
+
+import (
+	"context"
+	"errors"
+
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/pkg/server"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// InProcess describes a server that runs in this process.
+type InProcess struct {
+	Options options.CompletedOptions
+	// Groups are served in addition to those of Options.
+	Groups []registry.Group
+	// ExplainUnserved makes a server without test kinds name the missing kind in a 404.
+	ExplainUnserved bool
+	// Configure, if set, changes the configuration before the server is built.
+	Configure func(*genericapiserver.Config)
+	// Publish, if set, receives the path of the admin kubeconfig before the server handles a request. Without it, the
+	// kubeconfig is written only once the server is ready.
+	Publish func(kubeconfig string) error
+}
+
+// Start builds the server, and runs it in the background. After an error, nothing is left to stop.
+func (p InProcess) Start(ctx context.Context) (*Server, error) {
+	instance, err := p.build(ctx)
+	if err != nil {
+		return nil, err
+	}
+	endpoint := Endpoint{
+		URL:           instance.URL(),
+		GroupVersions: instance.GroupVersions(),
+		Loopback:      instance.Generic.LoopbackClientConfig,
+	}
+	if p.Publish != nil {
+		if endpoint.Kubeconfig, err = instance.WriteKubeconfig(p.Options.KubeconfigPath()); err == nil {
+			err = p.Publish(endpoint.Kubeconfig)
+		}
+		if err != nil {
+			return nil, errors.Join(err, instance.Close(ctx))
+		}
+	}
+	return launch(ctx, instance.Run, func(ctx context.Context) (Endpoint, error) {
+		err := instance.WaitReady(ctx)
+		if err == nil && p.Options.Cluster == nil && endpoint.Kubeconfig == "" {
+			endpoint.Kubeconfig, err = instance.WriteKubeconfig(p.Options.KubeconfigPath())
+		}
+		return endpoint, err
+	}), nil
+}
+
+func (p InProcess) build(ctx context.Context) (*server.Server, error) {
+	config, err := server.NewConfig(ctx, p.Options, p.Groups...)
+	if err != nil {
+		return nil, err
+	}
+	if p.ExplainUnserved && p.Options.TestKinds() == nil {
+		unserved.Explain(config.Generic, config.Served)
+	}
+	if p.Configure != nil {
+		p.Configure(config.Generic)
+	}
+	return server.New(ctx, config.Complete())
+}
