@@ -20,7 +20,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testcluster"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -131,7 +130,6 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	}
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 	configureProcess(cmd.Context())
-	gctuner.StartForTests()
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
 		// Only a failed wait needs the log. Other errors name their cause.

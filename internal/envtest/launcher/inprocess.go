@@ -10,6 +10,7 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
+	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -20,6 +21,9 @@ type InProcess struct {
 	Options options.CompletedOptions
 	// Groups are served in addition to those of Options.
 	Groups []registry.Group
+	// OwnsProcess lets the server tune the garbage collector, which affects the whole process. It must be false in the
+	// process of a user's test.
+	OwnsProcess bool
 	// ExplainUnserved makes a server without test kinds name the missing kind in a 404.
 	ExplainUnserved bool
 	// Configure, if set, changes the configuration before the server is built.
@@ -31,6 +35,9 @@ type InProcess struct {
 
 // Start builds the server, and runs it in the background. After an error, nothing is left to stop.
 func (p InProcess) Start(ctx context.Context) (*Server, error) {
+	if p.OwnsProcess {
+		gctuner.StartForTests()
+	}
 	instance, err := p.build(ctx)
 	if err != nil {
 		return nil, err
@@ -48,7 +55,13 @@ func (p InProcess) Start(ctx context.Context) (*Server, error) {
 			return nil, errors.Join(err, instance.Close(ctx))
 		}
 	}
-	return launch(ctx, instance.Run, func(ctx context.Context) (Endpoint, error) {
+	run := func(ctx context.Context) error {
+		if p.OwnsProcess {
+			go gctuner.ReleaseWhenIdle(ctx)
+		}
+		return instance.Run(ctx)
+	}
+	return launch(ctx, run, func(ctx context.Context) (Endpoint, error) {
 		err := instance.WaitReady(ctx)
 		if err == nil && p.Options.Cluster == nil && endpoint.Kubeconfig == "" {
 			endpoint.Kubeconfig, err = instance.WriteKubeconfig(p.Options.KubeconfigPath())

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -122,11 +121,11 @@ func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) 
 }
 
 func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error {
-	gctuner.StartForTests()
 	ready := make(chan struct{})
 	defer s.unlinkKubeconfig()
 	server, err := launcher.InProcess{
 		Options:         o,
+		OwnsProcess:     true,
 		ExplainUnserved: true,
 		Configure:       func(config *genericapiserver.Config) { s.answerHealthCheck(config, ready) },
 		Publish:         func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
@@ -136,7 +135,6 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 	}
 	if _, err := server.AwaitReady(ctx); err == nil {
 		close(ready)
-		go gctuner.ReleaseWhenIdle(ctx)
 	}
 	select {
 	case <-server.Exited():
