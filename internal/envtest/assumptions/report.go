@@ -5,7 +5,7 @@ package assumptions
 
 import "fmt"
 
-// maxListed bounds the lines for each kind.
+// maxListed bounds the items of a section.
 const maxListed = 10
 
 type heading struct {
@@ -32,21 +32,32 @@ func Report(all []Assumption) (lines []string) {
 		byKind[a.Kind] = append(byKind[a.Kind], a)
 	}
 	for _, heading := range headings() {
-		group := byKind[heading.kind]
-		if len(group) == 0 {
-			continue
+		lines = append(lines, Section(heading.text, byKind[heading.kind], describe)...)
+	}
+	return lines
+}
+
+func describe(a Assumption) []string {
+	if a.Detail == "" {
+		return []string{a.Subject}
+	}
+	return []string{a.Subject + " (" + a.Detail + ")"}
+}
+
+// Section returns the heading, the indented lines of the first items, and the number of the others. It returns nothing
+// if there are no items.
+func Section[T any](heading string, items []T, describe func(T) []string) []string {
+	if len(items) == 0 {
+		return nil
+	}
+	lines := []string{heading}
+	for _, item := range items[:min(len(items), maxListed)] {
+		for _, line := range describe(item) {
+			lines = append(lines, "  "+line)
 		}
-		lines = append(lines, heading.text)
-		for _, a := range group[:min(len(group), maxListed)] {
-			line := "  " + a.Subject
-			if a.Detail != "" {
-				line += " (" + a.Detail + ")"
-			}
-			lines = append(lines, line)
-		}
-		if len(group) > maxListed {
-			lines = append(lines, fmt.Sprintf("  and %d more", len(group)-maxListed))
-		}
+	}
+	if len(items) > maxListed {
+		lines = append(lines, fmt.Sprintf("  and %d more", len(items)-maxListed))
 	}
 	return lines
 }

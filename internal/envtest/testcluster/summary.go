@@ -18,12 +18,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
 
-const (
-	maxListed      = 10
-	summaryTimeout = 30 * time.Second
-)
+const summaryTimeout = 30 * time.Second
 
 // Summary returns lines that say which workloads are or were not ready, and which deletions are stuck. With an error, they may be
 // incomplete.
@@ -40,29 +39,21 @@ func (c *Cluster) Summary(ctx context.Context) ([]string, error) {
 	}
 	unready := s.explainUnready()
 	stuck, err := stuckDeletions(ctx, c.loopback)
+	neverStarted := c.history.explain(s, unready)
 	return slices.Concat(
-		section("Not ready in the test cluster:", unready),
-		section("Had pods that never started, and were deleted or rolled back:", c.history.explain(s, unready)),
-		section("Not deleted yet:", stuck),
+		assumptions.Section("Not ready in the test cluster:", unready, finding.lines),
+		assumptions.Section("Had pods that never started, and were deleted or rolled back:", neverStarted, finding.lines),
+		assumptions.Section("Not deleted yet:", stuck, finding.lines),
 	), err
 }
 
 // finding is an object, such as "Deployment default/web", with an optional state and cause.
 type finding struct{ object, state, cause string }
 
-func section(heading string, findings []finding) (lines []string) {
-	if len(findings) == 0 {
-		return nil
-	}
-	lines = append(lines, heading)
-	for _, f := range findings[:min(len(findings), maxListed)] {
-		lines = append(lines, strings.TrimSuffix("  "+f.object+": "+f.state, ": "))
-		if f.cause != "" {
-			lines = append(lines, "    "+f.cause)
-		}
-	}
-	if len(findings) > maxListed {
-		lines = append(lines, fmt.Sprintf("  and %d more", len(findings)-maxListed))
+func (f finding) lines() []string {
+	lines := []string{strings.TrimSuffix(f.object+": "+f.state, ": ")}
+	if f.cause != "" {
+		lines = append(lines, "  "+f.cause)
 	}
 	return lines
 }
