@@ -26,25 +26,31 @@ const deletionPeriod = 2 * time.Second
 
 // stuckDeletions returns the objects of all kinds whose deletion has begun, and does not end within deletionPeriod.
 func stuckDeletions(ctx context.Context, config *rest.Config) ([]finding, error) {
-	before, err := deletions(ctx, config)
-	if len(before) == 0 || err != nil {
+	client, err := metadata.NewForConfig(config)
+	if err != nil {
 		return nil, err
+	}
+	resources, err := deletableResources(config)
+	if err != nil {
+		return nil, err
+	}
+	before := listDeletions(ctx, client, resources)
+	if len(before) == 0 || ctx.Err() != nil {
+		return nil, ctx.Err()
 	}
 	select {
 	case <-time.After(deletionPeriod):
 	case <-ctx.Done():
 	}
-	stuck, err := deletions(ctx, config)
+	stuck := listDeletions(ctx, client, resources)
 	maps.DeleteFunc(stuck, func(uid types.UID, _ finding) bool { return before[uid] == finding{} })
-	return slices.SortedFunc(maps.Values(stuck), func(a, b finding) int { return strings.Compare(a.object, b.object) }), err
+	byObject := func(a, b finding) int { return strings.Compare(a.object, b.object) }
+	return slices.SortedFunc(maps.Values(stuck), byObject), ctx.Err()
 }
 
-func deletions(ctx context.Context, config *rest.Config) (map[types.UID]finding, error) {
+// deletableResources maps each resource, except Events, to its kind.
+func deletableResources(config *rest.Config) (map[schema.GroupVersionResource]string, error) {
 	discoveryClient, err := discovery.NewDiscoveryClientForConfig(config)
-	if err != nil {
-		return nil, err
-	}
-	client, err := metadata.NewForConfig(config)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +70,7 @@ func deletions(ctx context.Context, config *rest.Config) (map[types.UID]finding,
 			}
 		}
 	}
-	return listDeletions(ctx, client, resources), ctx.Err()
+	return resources, nil
 }
 
 // listDeletions searches the resources, which map to their kinds.
