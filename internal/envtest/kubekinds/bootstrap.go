@@ -156,6 +156,10 @@ func (k *kinds) newServiceStep() (func(context.Context) error, error) {
 		if !cache.WaitFor(ctx, "", synced) {
 			return ctx.Err()
 		}
+		// Admission would sleep if it did not know the namespace yet.
+		if _, err := k.Informers.Core().V1().Namespaces().Lister().Get(metav1.NamespaceDefault); err != nil {
+			return err
+		}
 		for _, allocator := range k.addresses {
 			if allocator.Free() == 0 && allocator.Used() == 0 {
 				return errors.New("the allocator of addresses has not seen a ServiceCIDR for --service-cluster-ip-range")
