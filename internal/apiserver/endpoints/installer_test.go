@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -36,6 +37,9 @@ func TestOrderOfGroups(t *testing.T) {
 	want := []string{}
 	for _, group := range upstream.Groups {
 		want = append(want, group.Name)
+	}
+	if diff := cmp.Diff(want, kubegroups.Named()); diff != "" {
+		t.Errorf("groups (-kube-apiserver +kubegroups.Named):\n%s", diff)
 	}
 	want = append(want, "fleet.test", "toys.example.com")
 
