@@ -73,8 +73,9 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
-	largeCRDs := filepath.Join(dir, "crds")
-	if err := writeLargeCRDs(ctx, largeCRDs); err != nil {
+	crdDir := filepath.Join(dir, "crds")
+	crds, err := writePublicCRDs(ctx, crdDir)
+	if err != nil {
 		return err
 	}
 	// These are the stand-ins of "pinnace envtest".
@@ -91,7 +92,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 	for _, load := range []envtestLoad{
 		{"1 at once", startup, 1, []string{envtestCRDs}},
 		{fmt.Sprint(*parallel, " at once"), startup, *parallel, []string{envtestCRDs}},
-		{"40 large CRDs, then 2,000 writes", "Start to last write (ms)", 1, []string{largeCRDs, "work"}},
+		{fmt.Sprint(crds, " public CRDs, then 2,000 writes"), "Start to last write (ms)", 1, []string{crdDir, "work"}},
 	} {
 		samples, err := sampleEnvironments(ctx, environments, dir, load, *rounds)
 		if err != nil {

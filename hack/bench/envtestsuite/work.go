@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -32,15 +33,19 @@ func work(ctx context.Context, config *rest.Config, crds []*apiextensionsv1.Cust
 		return err
 	}
 	for _, crd := range crds {
-		resource := schema.GroupVersionResource{Group: crd.Spec.Group, Version: "v1", Resource: crd.Spec.Names.Plural}
+		version, err := apihelpers.GetCRDStorageVersion(crd)
+		if err != nil {
+			return err
+		}
+		resource := schema.GroupVersionResource{Group: crd.Spec.Group, Version: version, Resource: crd.Spec.Names.Plural}
 		if _, err := client.Resource(resource).List(ctx, metav1.ListOptions{}); err != nil {
 			return fmt.Errorf("listing %s: %w", crd.Name, err)
 		}
 	}
 	samples := []struct{ resource, manifest string }{
-		{"httproutes", `{apiVersion: copy1.example.com/v1, kind: HTTPRoute,
+		{"httproutes", `{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute,
 			spec: {parentRefs: [{name: a}], rules: [{backendRefs: [{name: a, port: 80}]}]}}`},
-		{"gateways", `{apiVersion: copy1.example.com/v1, kind: Gateway,
+		{"gateways", `{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway,
 			spec: {gatewayClassName: a, listeners: [{name: a, port: 80, protocol: HTTP}]}}`},
 		{"deployments", `{apiVersion: apps/v1, kind: Deployment, spec: {selector: {matchLabels: {app: a}},
 			template: {metadata: {labels: {app: a}}, spec: {containers: [{name: a, image: a}]}}}}`},
