@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apiextensionsv1beta1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1beta1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver"
@@ -32,9 +31,6 @@ import (
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 )
-
-// DefinitionsPrefix is the etcd key prefix of CRDs, below --etcd-prefix.
-const DefinitionsPrefix = apiextensions.GroupName + "/customresourcedefinitions"
 
 // unservedPrefix is a key prefix that holds no objects. It replaces the prefix of a CRD in a reserved group.
 const unservedPrefix = "unserved/"
