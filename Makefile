@@ -196,6 +196,7 @@ bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the pe
 .PHONY: bench-issuance
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (20 minutes)
 	bin/bench issuance --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench records --write=docs/reference/performance.md
 	bin/bench acme --write=docs/reference/performance.md
 	bin/bench device --write=docs/reference/performance.md
 

@@ -37,16 +37,14 @@ func issuanceWorkloads(nodes *nodeRequests) []workload {
 	}
 }
 
-// measureIssuance compares the cost of issuing a certificate in Kubernetes, step-ca and both of Pinnace's paths. It then measures
-// how the cost of a CertificateIssuance changes when the server already stores many records.
+// measureIssuance compares the cost of issuing a certificate in Kubernetes, step-ca and both of Pinnace's paths.
 func measureIssuance(ctx context.Context, args []string) (err error) {
 	set, f := newFlags("bench issuance", run{rounds: 5, minRounds: 3, limit: 25 * time.Minute, extraTimeout: 2 * time.Minute})
 	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
 	csr := set.Bool("csr", false, "with --before, request the certificates with CSRs instead of CertificateIssuances")
 	burst := set.Bool("burst", true, "measure the burst of 5,000 clients, which takes half of the time")
 	_ = set.Parse(args) // exits on error
-	nodes := new(nodeRequests)
-	workloads := issuanceWorkloads(nodes)
+	workloads := issuanceWorkloads(new(nodeRequests))
 	if !*burst {
 		workloads = workloads[:len(workloads)-1]
 	}
@@ -70,13 +68,8 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 	ours := []contender{issuingPinnace("Pinnace, "+string(directly), program, directly), issuingPinnace("Pinnace, "+string(viaCSR), program, viaCSR)}
 	f.contenders = slices.Concat(peers, ours)
 	f.peerVersions = "- step-ca: " + stepCAVersion + "\n"
-	var stored string
-	f.followUp = func(ctx context.Context) (_ string, err error) {
-		stored, err = measureStored(ctx, f.run, nodes)
-		return stored, err
-	}
 	f.formatSummary = func(out *result) (string, error) {
-		return out.issuanceTable(peers, ours, f.workloads()) + "\n" + stored, nil
+		return out.issuanceTable(peers, ours, f.workloads()), nil
 	}
 	return f.publish(ctx, issuanceCommand)
 }

@@ -35,8 +35,6 @@ type flags struct {
 	headline func(*result) string
 	// peerVersions holds extra lines for the report's header: the versions of programs other than kube-apiserver and etcd.
 	peerVersions string
-	// followUp, if set, runs further measurements after the rounds, and returns Markdown for the full report.
-	followUp func(context.Context) (string, error)
 }
 
 func main() {
@@ -72,6 +70,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"memory":       measureMemory,
 		"pgo":          recordPGO,
 		"profile":      profileIssuance,
+		"records":      measureRecords,
 		"revocation":   measureRevocation,
 		"summary":      summarize,
 	}
@@ -152,9 +151,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	f.dir = dir
 	f.probe = probeDisk
 	began := time.Now()
-	f.log = func(format string, args ...any) {
-		fmt.Printf("%6s  %s\n", time.Since(began).Round(time.Second), fmt.Sprintf(format, args...))
-	}
+	f.log = logSince(began)
 
 	environment, err := describe(ctx, assets)
 	if err != nil {
@@ -168,13 +165,6 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		return errNoRound
 	}
 	body := out.table(f.contenders, f.workloads()) + "\n" + legend(f.workloads())
-	if f.followUp != nil {
-		more, err := f.followUp(ctx)
-		if err != nil {
-			return errors.Join(err, saveReport(command, body))
-		}
-		body += "\n" + more
-	}
 	header := environment.details() + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err
@@ -196,6 +186,13 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	}
 	environment.rounds = out.rounds
 	return environment.writeTable(f.document, command, summary+out.confidenceWarning(f.run))
+}
+
+// logSince returns a function that prints a line of progress after the time that has passed.
+func logSince(began time.Time) func(format string, args ...any) {
+	return func(format string, args ...any) {
+		fmt.Printf("%6s  %s\n", time.Since(began).Round(time.Second), fmt.Sprintf(format, args...))
+	}
 }
 
 // dataDir creates a directory for the servers' data. It is inside the repository, because the system's temporary directory may be

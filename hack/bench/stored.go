@@ -6,12 +6,15 @@ package main
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // storedCount is the number of certificates to issue in each round on a prefilled server. A round must span a garbage collection,
@@ -26,6 +29,40 @@ type storedServer struct {
 	// live and database are the sizes of the live heap and of the database before the first round, in bytes.
 	live, database float64
 	samples        map[figure][]float64
+}
+
+// measureRecords publishes the table of measureStored.
+func measureRecords(ctx context.Context, args []string) (err error) {
+	set := flag.NewFlagSet("bench records", flag.ExitOnError)
+	rounds := set.Int("rounds", 5, "number of times each server is measured")
+	share := set.Float64("share", 1, "scale factor for the numbers of records and requests; smaller is faster and less precise")
+	document := set.String("write", "", "replace the generated results in this Markdown file")
+	_ = set.Parse(args) // exits on error
+	if *rounds < 1 || *share <= 0 {
+		return errors.New("--rounds and --share must be greater than 0")
+	}
+	if *share != 1 && *document != "" {
+		return errors.New("--share cannot be combined with --write")
+	}
+	assets, err := kube.Assets()
+	if err != nil {
+		return err
+	}
+	environment, err := describe(ctx, assets)
+	if err != nil {
+		return err
+	}
+	environment.rounds = *rounds
+	dir, remove, err := dataDir()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, remove()) }()
+	table, err := measureStored(ctx, run{rounds: *rounds, share: *share, dir: dir, log: logSince(time.Now())}, new(nodeRequests))
+	if err != nil {
+		return err
+	}
+	return environment.publish(set.Name(), table, *document)
 }
 
 // measureStored measures how the cost of a CertificateIssuance, memory and the database grow with the number of records. It
