@@ -4,6 +4,7 @@
 package storage
 
 import (
+	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -30,6 +31,10 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 		return generic.RESTOptions{}, err
 	}
 	options.Decorator = g.cached
+	if _, isCSR := example.(*certificatesv1.CertificateSigningRequest); isCSR {
+		// Thousands of clients may each wait for their own CSR, while a few signers must keep up with all of them.
+		options.Decorator = withNameTrigger(g.cached)
+	}
 	if g.withoutCache[resource] {
 		options.Decorator = g.uncached
 	}

@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package storage
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
+	"k8s.io/client-go/tools/cache"
+)
+
+// withNameTrigger makes the name the trigger of a resource's watch cache, as kube-apiserver does for Secrets. The cache has one
+// trigger. It gives a watch that selects on the trigger buffers of 10 events, and any other watch up to 1,000.
+func withNameTrigger(decorate generic.StorageDecorator) generic.StorageDecorator {
+	decorate = Wrap(decorate, func(s storage.Interface) storage.Interface { return nameTriggerStorage{s} })
+	return func(
+		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
+		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, _ storage.IndexerFuncs, indexers *cache.Indexers,
+	) (storage.Interface, factory.DestroyFunc, error) {
+		triggers := storage.IndexerFuncs{metav1.ObjectNameField: nameOf}
+		return decorate(config, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
+	}
+}
+
+func nameOf(object runtime.Object) string {
+	name, _ := meta.NewAccessor().Name(object) // cannot fail: every stored object has metadata
+	return name
+}
+
+type nameTriggerStorage struct{ storage.Interface }
+
+// Watch implements storage.Interface. The watch cache uses a trigger only if the predicate lists its field.
+func (s nameTriggerStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
+	opts.Predicate.IndexFields = []string{metav1.ObjectNameField}
+	return s.Interface.Watch(ctx, key, opts)
+}
