@@ -28,6 +28,7 @@ import (
 	"k8s.io/apiserver/pkg/server/routine"
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
@@ -131,7 +132,7 @@ func (routes Routes) Add(group *genericapi.APIGroupVersion, resource string, sto
 			shared := sharedwatch.NewRequest(gvr)
 			defer shared.Close()
 			withSetupGoroutine(func(w http.ResponseWriter, r *http.Request) {
-				if sendsInitialEvents(r.URL.Query()) {
+				if activatesListCache(r) {
 					codecs.Begin(storage.New())
 				}
 				list(w, r.WithContext(shared.With(r.Context(), formats[sharedMediaType(r, requestScope)])))
@@ -174,6 +175,11 @@ func sharedMediaType(r *http.Request, requestScope *handlers.RequestScope) strin
 		return "" // the upstream handler reports the error
 	}
 	return info.MediaType
+}
+
+// activatesListCache reports whether a watch counts as a list. The server's own informers do not, because they list once.
+func activatesListCache(r *http.Request) bool {
+	return sendsInitialEvents(r.URL.Query()) && !serveruser.In(r.Context())
 }
 
 func sendsInitialEvents(query url.Values) bool {

@@ -13,9 +13,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/routine"
 
+	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -87,6 +89,24 @@ func TestSendsInitialEvents(t *testing.T) {
 				t.Errorf("got %v, want %v", got, test.want)
 			}
 		})
+	}
+}
+
+func TestOnlyClientsActivateListCache(t *testing.T) {
+	client := &user.DefaultInfo{Name: "admin", Groups: []string{user.SystemPrivilegedGroup}}
+	for name, test := range map[string]struct {
+		user  user.Info
+		query string
+		want  bool
+	}{
+		"a client's informer":   {client, "sendInitialEvents=true", true},
+		"a client that resumes": {client, "resourceVersion=7", false},
+		"the server's informer": {serveruser.Info(), "sendInitialEvents=true", false},
+	} {
+		r := httptest.NewRequestWithContext(request.WithUser(t.Context(), test.user), http.MethodGet, "/?"+test.query, nil)
+		if got := activatesListCache(r); got != test.want {
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
+		}
 	}
 }
 
