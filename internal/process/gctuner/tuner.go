@@ -26,6 +26,9 @@ const (
 	mediumHeap = 64 << 20
 )
 
+// usualRoots is the size of the GC roots with about 800 open watches or requests.
+const usualRoots = 16 << 20
+
 // minGrowth spreads the fixed cost of a collection over enough allocations.
 const minGrowth = 48 << 20
 
@@ -80,7 +83,8 @@ func tuneAfterGC(last gcState, choose policy) {
 
 // gcPercent returns the GOGC value for the given sizes of the live heap and the GC roots (stacks and globals). The runtime
 // applies GOGC to their sum, but gcPercent bases the allowed growth on the heap alone. Otherwise the large stacks of thousands of
-// idle watches would let the heap grow too far.
+// idle watches would let the heap grow too far. Stacks beyond usualRoots also take the place of garbage: they use up the headroom,
+// and then up to a quarter of the remaining growth.
 //
 // During a connection burst, the value is lower so that collections are more frequent. Each new watch leaves three times as much
 // garbage as it retains, which fragments the heap, and fragmented memory cannot be returned to the operating system.
@@ -90,7 +94,9 @@ func gcPercent(heap, roots uint64, connectionBurst bool) int {
 		return int(max(headroom/8, inUse/16) * 100 / inUse)
 	}
 	extra := headroom * (min(max(heap, smallHeap), mediumHeap) - smallHeap) / (mediumHeap - smallHeap)
-	return int(max(heap+extra, minGrowth) * 100 / inUse)
+	stacks := 2 * (max(roots, usualRoots) - usualRoots) // a stack has about twice the size that is scanned
+	growth := heap + extra - min(stacks, extra+heap/4)
+	return int(max(growth, minGrowth) * 100 / inUse)
 }
 
 // ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. Without this, the Go

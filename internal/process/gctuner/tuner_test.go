@@ -18,7 +18,10 @@ func TestGCPercent(t *testing.T) {
 		"a medium heap grows mostly by the headroom":  {64 * mib, 0, false, 250},
 		"a heap of the headroom triples":              {96 * mib, 0, false, 200},
 		"a large heap doubles, as in other programs":  {10_000 * mib, 0, false, 100},
-		"stacks add nothing":                          {96 * mib, 96 * mib, false, 100},
+		"usual stacks add nothing":                    {96 * mib, 16 * mib, false, 171},
+		"more stacks use up the headroom":             {192 * mib, 64 * mib, false, 75},
+		"the heap can always grow by three quarters":  {200 * mib, 800 * mib, false, 15},
+		"stacks do not reduce the minimum":            {24 * mib, 72 * mib, false, 50},
 		"a connection burst limits fragmentation":     {60 * mib, 60 * mib, true, 10},
 		"a burst on a large heap still allows growth": {10_000 * mib, 0, true, 6},
 	} {
