@@ -59,6 +59,7 @@ func TestExecute(t *testing.T) {
 	require.NoError(t, err)
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	const smallQuota = "--etcd-quota-bytes=268435456" // the default gives a warning on a small disk
 	tests := map[string]struct {
 		args []string
 		code int
@@ -100,7 +101,7 @@ func TestExecute(t *testing.T) {
 				`see: pinnace standalone --help\n$`,
 		},
 		"a port in use": {
-			args: []string{"standalone", "--data-dir=" + t.TempDir(), "--secure-port=" + port}, code: 1,
+			args: []string{"standalone", "--data-dir=" + t.TempDir(), "--secure-port=" + port, smallQuota}, code: 1,
 			stderr:  `^error: 127\.0\.0\.1:` + port + ` is in use by another process: choose another --secure-port, or 0 for a free one\n$`,
 			process: true,
 		},
