@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 // addStandardCommands adds cobra's help and completion commands, and makes them reject unknown arguments.
@@ -49,7 +50,10 @@ func findCommand(root *cobra.Command, args []string) (*cobra.Command, error) {
 	if !cmd.HasSubCommands() {
 		return cmd, nil
 	}
-	if err := cmd.ParseFlags(rest); err != nil {
+	// cobra parses the flags again, so setting them here would repeat the values of a list.
+	cmd.Flags().AddFlagSet(cmd.PersistentFlags())
+	cmd.Flags().AddFlagSet(cmd.InheritedFlags())
+	if err := cmd.Flags().ParseAll(rest, func(*pflag.Flag, string) error { return nil }); err != nil {
 		return cmd, flagError(cmd, err)
 	}
 	if cmd.ArgsLenAtDash() == 0 {
