@@ -213,6 +213,17 @@ func emulatedVersion(serverFlags []string) (emulated string) {
 	return emulated
 }
 
+// versionWarning returns a line that says that the server lacks the API of a version selector, or "" if it has that API.
+func versionWarning(selector string, serverFlags []string) (string, error) {
+	actual := cmp.Or(emulatedVersion(serverFlags), version.Get().Kubernetes)
+	matches, err := standin.MatchesVersion(selector, actual)
+	if err != nil || matches || strings.HasPrefix(selector, actual+".") { // an emulated version has no patch number
+		return "", err
+	}
+	return fmt.Sprintf("warning: Kubernetes %s was requested, but the tests will run on the API of %s; "+
+		"--emulated-version selects one of the three previous versions\n", selector, actual), nil
+}
+
 // envtestServerFlags checks the positional arguments, and returns the flags for the server.
 func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []string, _ error) {
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
@@ -220,12 +231,11 @@ func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []strin
 	}
 	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
 	if cmd.Name() == "use" && len(args) > 0 {
-		actual := cmp.Or(emulatedVersion(flags), version.Get().Kubernetes)
-		if matches, err := standin.MatchesVersion(args[0], actual); err != nil {
+		warning, err := versionWarning(args[0], flags)
+		if err != nil {
 			return nil, err
-		} else if !matches && !strings.HasPrefix(args[0], actual+".") { // an emulated version has no patch number
-			cmd.PrintErrf("warning: Kubernetes %s was requested, but the tests will run on the API of %s\n", args[0], actual)
 		}
+		cmd.PrintErr(warning)
 		args = args[1:]
 	}
 	if len(args) > 0 {
@@ -259,6 +269,9 @@ func checkServerFlags(o Options, args []string) (checked []string, err error) {
 		checked = append(checked, "--"+flag.Name+"="+value)
 		return err
 	})
+	if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown {
+		return nil, fmt.Errorf(`%w; a server flag must be one of "standalone --help", or a supported one of kube-apiserver`, err)
+	}
 	if err != nil {
 		return nil, err
 	}

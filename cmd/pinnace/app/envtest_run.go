@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,7 +18,7 @@ import (
 
 // explainOutcome returns "" if the results are from the stand-ins.
 func explainOutcome(outcome standin.Outcome) string {
-	const onlyCached = `Results that "go test" does not mark "(cached)" are not from Pinnace.`
+	const onlyCached = `Only results that "go test" marks "(cached)" can be from Pinnace.`
 	switch outcome {
 	case standin.StartedWithoutKey:
 		return `warning: the command replaced GODEBUG or TEST_ASSET_ETCD, so "go test" can mix up these results with another server's.
@@ -61,6 +62,9 @@ has a kubeconfig for it, which is named after the test's directory.`,
 		if assets.ServerFlags, err = checkServerFlags(o, serverFlags); err != nil {
 			return usageError{err}
 		}
+		// A value that is no version selector is for the Makefile to interpret.
+		warning, _ := versionWarning(makefileVersion(os.Getenv(makefileVersionVariable), args), assets.ServerFlags)
+		cmd.PrintErr(warning)
 		assets.Kubectl = cmp.Or(assets.Kubectl, os.Getenv("TEST_ASSET_KUBECTL"))
 		if err := findPrograms(&assets); err != nil {
 			return err
@@ -80,6 +84,19 @@ has a kubeconfig for it, which is named after the test's directory.`,
 		return errors.Join(err, standIns.Close())
 	}
 	return command
+}
+
+// makefileVersionVariable selects the Kubernetes version in a kubebuilder Makefile.
+const makefileVersionVariable = "ENVTEST_K8S_VERSION"
+
+// makefileVersion returns the value of that variable in a command's arguments, or else the one from the environment.
+func makefileVersion(fromEnvironment string, args []string) string {
+	for _, arg := range slices.Backward(args) {
+		if value, found := strings.CutPrefix(arg, makefileVersionVariable+"="); found {
+			return value
+		}
+	}
+	return fromEnvironment
 }
 
 const serverFlagUsage = `A flag of "pinnace standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`

@@ -4,6 +4,8 @@
 package app
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -64,5 +66,38 @@ func TestVersionSelectors(t *testing.T) {
 				t.Errorf("%s: got %t and error %v, want %t", selector, got, err, want)
 			}
 		}
+	}
+}
+
+// The command has a subcommand, so its flags are read once more to look for that.
+func TestSetupEnvtestPassesAFlagOnce(t *testing.T) {
+	t.Parallel()
+	const flag = "tls-cipher-suites=TLS_AES_128_GCM_SHA256"
+	var stdout, stderr output
+	args := []string{"setup-envtest", "--bin-dir=" + t.TempDir(), "--server-flag=" + flag}
+	if code := Execute(t.Context(), args, &stdout, &stderr); code != 0 {
+		t.Fatalf("exit code is %d: %s", code, stderr.String())
+	}
+	script, err := os.ReadFile(filepath.Join(strings.TrimSpace(stdout.String()), "kube-apiserver"))
+	require.NoError(t, err)
+	if got := strings.Count(string(script), flag); got != 1 {
+		t.Errorf("the script has the flag %d times, want once:\n%s", got, script)
+	}
+}
+
+func TestEnvtestWarnsAboutAnotherVersion(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ variable, args, serverFlags, want string }{
+		{args: "make test"},
+		{args: "make test ENVTEST_K8S_VERSION=1.37"},
+		{args: "make test ENVTEST_K8S_VERSION=1.35", want: `^warning: Kubernetes 1.35 was requested, .* v1.37.*--emulated-version`},
+		{args: "make test", variable: "1.30.x", want: `^warning: Kubernetes 1.30.x was requested`},
+		{args: "make test ENVTEST_K8S_VERSION=1.37", variable: "1.30"},
+		{args: "make test", variable: "1.35.2", serverFlags: "--emulated-version=1.35"},
+		{args: "make test", variable: "1.37", serverFlags: "--emulated-version=1.35", want: `the API of 1.35`},
+		{args: "make test", variable: "$(VERSION)"},
+	} {
+		got, _ := versionWarning(makefileVersion(test.variable, strings.Fields(test.args)), strings.Fields(test.serverFlags))
+		checkOutput(t, fmt.Sprint(test), got, test.want)
 	}
 }
