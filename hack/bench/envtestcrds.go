@@ -12,15 +12,19 @@ import (
 	"path/filepath"
 )
 
-// publicCRDs lists the CRDs of the working suite, as a module and a pattern of its files. No go.mod requires these modules,
-// because none of their code is used.
-var publicCRDs = []struct{ module, pattern string }{
-	// The other file of this directory is an admission policy.
-	{"sigs.k8s.io/gateway-api@v1.6.3", "config/crd/standard/gateway.networking.k8s.io_[^v]*.yaml"},
-	{"github.com/cert-manager/cert-manager@v1.21.3", "deploy/crds/*.yaml"},
-	{"sigs.k8s.io/kueue@v0.17.0", "config/components/crd/bases/*.yaml"},
-	{"github.com/fluxcd/helm-controller@v1.4.3", "config/crd/bases/*.yaml"},
-	{"github.com/fluxcd/kustomize-controller@v1.7.2", "config/crd/bases/*.yaml"},
+// crdSource is a module and a pattern of its files.
+type crdSource struct{ module, pattern string }
+
+// publicCRDs lists the CRDs of the working suite. No go.mod requires these modules, because none of their code is used.
+func publicCRDs() []crdSource {
+	return []crdSource{
+		// The other file of this directory is an admission policy.
+		{"sigs.k8s.io/gateway-api@v1.6.3", "config/crd/standard/gateway.networking.k8s.io_[^v]*.yaml"},
+		{"github.com/cert-manager/cert-manager@v1.21.3", "deploy/crds/*.yaml"},
+		{"sigs.k8s.io/kueue@v0.17.0", "config/components/crd/bases/*.yaml"},
+		{"github.com/fluxcd/helm-controller@v1.4.3", "config/crd/bases/*.yaml"},
+		{"github.com/fluxcd/kustomize-controller@v1.7.2", "config/crd/bases/*.yaml"},
+	}
 }
 
 // writePublicCRDs copies publicCRDs to a new directory, and returns their number.
@@ -29,7 +33,7 @@ func writePublicCRDs(ctx context.Context, dir string) (int, error) {
 		return 0, err
 	}
 	count := 0
-	for _, source := range publicCRDs {
+	for _, source := range publicCRDs() {
 		root, err := downloadModule(ctx, source.module)
 		if err != nil {
 			return 0, err

@@ -41,8 +41,8 @@ func measureRecords(ctx context.Context, args []string) (err error) {
 	if *rounds < 1 || *share <= 0 {
 		return errors.New("--rounds and --share must be greater than 0")
 	}
-	if *share != 1 && *document != "" {
-		return errors.New("--share cannot be combined with --write")
+	if (*share != 1 || *rounds < 3) && *document != "" {
+		return errors.New("--write needs at least 3 rounds, and cannot be combined with --share")
 	}
 	assets, err := kube.Assets()
 	if err != nil {
