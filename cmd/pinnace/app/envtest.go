@@ -214,14 +214,23 @@ func emulatedVersion(serverFlags []string) (emulated string) {
 }
 
 // versionWarning returns a line that says that the server lacks the API of a version selector, or "" if it has that API.
-func versionWarning(selector string, serverFlags []string) (string, error) {
+func versionWarning(cmd *cobra.Command, selector string, serverFlags []string) (string, error) {
 	actual := cmp.Or(emulatedVersion(serverFlags), version.Get().Kubernetes)
 	matches, err := standin.MatchesVersion(selector, actual)
 	if err != nil || matches || strings.HasPrefix(selector, actual+".") { // an emulated version has no patch number
 		return "", err
 	}
-	return fmt.Sprintf("warning: Kubernetes %s was requested, but the tests will run on the API of %s; "+
-		"--emulated-version selects one of the three previous versions\n", selector, actual), nil
+	warning := fmt.Sprintf("warning: Kubernetes %s was requested, but the tests will run on the API of %s", selector, actual)
+	if !servesMinorVersion(selector, serverFlags) && cmd.Flags().Lookup("emulated-version") != nil {
+		warning += "; --emulated-version selects one of the three previous versions"
+	}
+	return warning + "\n", nil
+}
+
+// servesMinorVersion ignores the patch number of a version selector.
+func servesMinorVersion(selector string, serverFlags []string) bool {
+	requested := standin.ConcreteVersion(selector, version.Get().Kubernetes)
+	return servedRelease(requested, serverFlags) == requested
 }
 
 // envtestServerFlags checks the positional arguments, and returns the flags for the server.
@@ -231,7 +240,7 @@ func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []strin
 	}
 	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
 	if cmd.Name() == "use" && len(args) > 0 {
-		warning, err := versionWarning(args[0], flags)
+		warning, err := versionWarning(cmd, args[0], flags)
 		if err != nil {
 			return nil, err
 		}

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -62,9 +61,7 @@ has a kubeconfig for it, which is named after the test's directory.`,
 		if assets.ServerFlags, err = checkServerFlags(o, serverFlags); err != nil {
 			return usageError{err}
 		}
-		// A value that is no version selector is for the Makefile to interpret.
-		warning, _ := versionWarning(makefileVersion(os.Getenv(makefileVersionVariable), args), assets.ServerFlags)
-		cmd.PrintErr(warning)
+		cmd.PrintErr(makefileVersionWarning(cmd, os.Getenv(makefileVersionVariable), args, assets.ServerFlags))
 		assets.Kubectl = cmp.Or(assets.Kubectl, os.Getenv("TEST_ASSET_KUBECTL"))
 		if err := findPrograms(&assets); err != nil {
 			return err
@@ -89,14 +86,19 @@ has a kubeconfig for it, which is named after the test's directory.`,
 // makefileVersionVariable selects the Kubernetes version in a kubebuilder Makefile.
 const makefileVersionVariable = "ENVTEST_K8S_VERSION"
 
-// makefileVersion returns the value of that variable in a command's arguments, or else the one from the environment.
-func makefileVersion(fromEnvironment string, args []string) string {
-	for _, arg := range slices.Backward(args) {
+// makefileVersionWarning returns "" unless that variable selects a minor version that the server lacks. As in make, a
+// value in the arguments replaces the selector from the environment.
+func makefileVersionWarning(cmd *cobra.Command, selector string, args, serverFlags []string) string {
+	for _, arg := range args {
 		if value, found := strings.CutPrefix(arg, makefileVersionVariable+"="); found {
-			return value
+			selector = value
 		}
 	}
-	return fromEnvironment
+	if servesMinorVersion(selector, serverFlags) {
+		return ""
+	}
+	warning, _ := versionWarning(cmd, selector, serverFlags) // the Makefile may interpret a value that is no selector
+	return warning
 }
 
 const serverFlagUsage = `A flag of "pinnace standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`

@@ -96,8 +96,10 @@ func TestEnvtestWarnsAboutAnotherVersion(t *testing.T) {
 		{args: "make test", variable: "1.35.2", serverFlags: "--emulated-version=1.35"},
 		{args: "make test", variable: "1.37", serverFlags: "--emulated-version=1.35", want: `the API of 1.35`},
 		{args: "make test", variable: "$(VERSION)"},
+		{args: "make test", variable: "1.37.0"},
+		{args: "make test", serverFlags: "--emulated-version=1.35"},
 	} {
-		got, _ := versionWarning(makefileVersion(test.variable, strings.Fields(test.args)), strings.Fields(test.serverFlags))
+		got := makefileVersionWarning(newEnvtest(Options{}), test.variable, strings.Fields(test.args), strings.Fields(test.serverFlags))
 		checkOutput(t, fmt.Sprint(test), got, test.want)
 	}
 }
