@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// withNameTrigger makes the name the trigger of a resource's watch cache, as kube-apiserver does for Secrets. The cache has one
+// withNameTrigger makes the name the trigger of a resource's watch cache, in place of the declared one. The cache has one
 // trigger. It gives a watch that selects on the trigger buffers of 10 events, and any other watch up to 1,000.
 func withNameTrigger(decorate generic.StorageDecorator) generic.StorageDecorator {
 	decorate = Wrap(decorate, func(s storage.Interface) storage.Interface { return nameTriggerStorage{s} })
