@@ -62,7 +62,10 @@ func TestCSRWatchesInBurst(t *testing.T) {
 		require.NoError(t, store.Storage.Create(ctx, key, csr, nil, 0, false))
 	}
 	// After 400 events, the history has room for 800 in 75 seconds, and a large buffer holds one second's worth.
-	const small, large = 10, 11
+	const (
+		small = 10
+		large = 11
+	)
 	for i := range 410 {
 		create(fmt.Sprint("earlier-", i), "example.com/a")
 	}
