@@ -230,6 +230,10 @@ bench-envtest: bench-tool kube-binaries ## Compare test environments with contro
 bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs, and update that page (6 minutes)
 	bin/bench test-cluster --write=docs/reference/performance.md $(BENCH_FLAGS)
 
+.PHONY: bench-optimizations
+bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it, and update that page (12 minutes)
+	bin/bench optimizations --write=docs/reference/performance.md $(BENCH_FLAGS)
+
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)
 	bin/bench $(BENCH_FLAGS)

@@ -53,11 +53,7 @@ func measureACME(ctx context.Context, args []string) (err error) {
 	rounds := set.Int("rounds", 5, "number of times each server is measured")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

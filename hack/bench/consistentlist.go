@@ -6,7 +6,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -28,12 +27,7 @@ func listDuringWrites(ctx context.Context, s *session) error {
 		return err
 	}
 	all := max(10, int(lists*seconds*s.share))
-	changes := make([]request, all*writes/lists)
-	for i := range changes {
-		s.turns++
-		changes[i] = request{method: http.MethodPatch, path: busy.object(i % objects), contentType: "application/merge-patch+json",
-			body: fmt.Appendf(nil, `{"metadata": {"annotations": {"turn": "%d"}}}`, s.turns)}
-	}
+	changes := s.annotations(busy, objects, all*writes/lists)
 	group, running := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		_, err := s.admin.openLoop(running, writes, changes)

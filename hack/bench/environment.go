@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // environment says what was measured, and where.
@@ -28,7 +30,11 @@ type environment struct {
 	binary string
 }
 
-func describe(ctx context.Context, assets string) (environment, error) {
+func describe(ctx context.Context) (environment, error) {
+	assets, err := kube.Assets()
+	if err != nil {
+		return environment{}, err
+	}
 	commit, commitErr := versionOf(ctx, "git", "rev-parse", "--short=12", "HEAD")
 	// The pages that an earlier benchmark has rewritten do not affect this one.
 	if exec.CommandContext(ctx, "git", "diff", "--quiet", "HEAD", "--", ":!*.md", ":!*.svg").Run() != nil {

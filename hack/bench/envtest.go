@@ -64,7 +64,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	conditions, err := describe(ctx, assets)
+	conditions, err := describe(ctx)
 	if err != nil {
 		return err
 	}

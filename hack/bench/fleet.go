@@ -16,8 +16,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 	"golang.org/x/sync/errgroup"
-
-	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 const (
@@ -61,11 +59,7 @@ func measureFleet(ctx context.Context, args []string) (err error) {
 	withStepCA := set.Bool("step-ca", true, "also measure step-ca")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

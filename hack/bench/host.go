@@ -54,7 +54,7 @@ func measureHost(ctx context.Context, args []string) (err error) {
 	if r.assets, err = kube.Assets(); err != nil {
 		return err
 	}
-	environment, err := describe(ctx, r.assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

@@ -57,22 +57,23 @@ func main() {
 // commands returns the subcommands by name. If no subcommand is given, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
-		"acme":         measureACME,
-		"allocs":       verifyAllocs,
-		"crd":          compareWithCRD,
-		"device":       measureDevice,
-		"envtest":      measureEnvtest,
-		"test-cluster": measureTestCluster,
-		"fleet":        measureFleet,
-		"flowcontrol":  measureFlowControl,
-		"host":         measureHost,
-		"issuance":     measureIssuance,
-		"memory":       measureMemory,
-		"pgo":          recordPGO,
-		"profile":      profileIssuance,
-		"records":      measureRecords,
-		"revocation":   measureRevocation,
-		"summary":      summarize,
+		"acme":          measureACME,
+		"allocs":        verifyAllocs,
+		"crd":           compareWithCRD,
+		"device":        measureDevice,
+		"envtest":       measureEnvtest,
+		"test-cluster":  measureTestCluster,
+		"fleet":         measureFleet,
+		"flowcontrol":   measureFlowControl,
+		"host":          measureHost,
+		"issuance":      measureIssuance,
+		"memory":        measureMemory,
+		"optimizations": measureOptimizations,
+		"pgo":           recordPGO,
+		"profile":       profileIssuance,
+		"records":       measureRecords,
+		"revocation":    measureRevocation,
+		"summary":       summarize,
 	}
 }
 
@@ -139,10 +140,6 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if f.rounds < 1 || f.share <= 0 {
 		return errors.New("--rounds and --share must be greater than 0")
 	}
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
 	dir, remove, err := dataDir()
 	if err != nil {
 		return err
@@ -153,7 +150,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	began := time.Now()
 	f.log = logSince(began)
 
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

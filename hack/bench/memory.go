@@ -17,8 +17,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-
-	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 const (
@@ -50,11 +48,7 @@ func measureMemory(ctx context.Context, args []string) (err error) {
 	if *only != "" && *only != "pending" && *only != "issued" {
 		return fmt.Errorf(`--only: %q is not "pending" or "issued"`, *only)
 	}
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

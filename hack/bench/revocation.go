@@ -32,7 +32,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -76,11 +75,7 @@ func measureRevocation(ctx context.Context, args []string) (err error) {
 	if *rounds < 1 {
 		return errors.New("--rounds must be at least 1")
 	}
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

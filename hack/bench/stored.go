@@ -13,8 +13,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"time"
-
-	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // storedCount is the number of certificates to issue in each round on a prefilled server. A round must span a garbage collection,
@@ -44,11 +42,7 @@ func measureRecords(ctx context.Context, args []string) (err error) {
 	if (*share != 1 || *rounds < 3) && *document != "" {
 		return errors.New("--write needs at least 3 rounds, and cannot be combined with --share")
 	}
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}

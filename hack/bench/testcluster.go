@@ -43,11 +43,7 @@ func measureTestCluster(ctx context.Context, args []string) error {
 	pods := set.Int("pods", 3000, "number of pods of the large Deployment; 0 skips it")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
-	assets, err := kube.Assets()
-	if err != nil {
-		return err
-	}
-	environment, err := describe(ctx, assets)
+	environment, err := describe(ctx)
 	if err != nil {
 		return err
 	}
