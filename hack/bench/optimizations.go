@@ -39,37 +39,58 @@ func optimizations() []optimization {
 
 // trial is a workload, and the names of the optimizations that it is meant to show.
 type trial struct {
-	workload
-	shows []string
+	name string
+	run  func(context.Context, *session) error
 	// server returns the contender that runs a program.
 	server func(name, program string) contender
+	shows  []string
 }
 
-// trials returns the workloads. Some start from copies of the objects in the seed directory.
-func trials(seed string, nodes *nodeRequests) []trial {
+// selected returns the trial's optimizations whose rows match a pattern.
+func (t trial) selected(only *regexp.Regexp) []optimization {
+	return slices.DeleteFunc(optimizations(), func(o optimization) bool {
+		return !slices.Contains(t.shows, o.name) || !only.MatchString(o.name+": "+t.name)
+	})
+}
+
+// seeds holds the data directories whose objects some workloads copy.
+type seeds struct{ issued, pending string }
+
+func writeSeeds(ctx context.Context, dir, server string, nodes *nodeRequests) (seeds, error) {
+	written := seeds{issued: filepath.Join(dir, "issued"), pending: filepath.Join(dir, "pending")}
+	c := issuingPinnace("", server, viaCSR)
+	if err := issueSeed(ctx, c, written.issued, nodes); err != nil {
+		return seeds{}, err
+	}
+	return written, writeSeed(ctx, c, written.pending, func(s *session) error { return s.fill(ctx, existingCSRs(), seedCount) })
+}
+
+func trials(from seeds, nodes *nodeRequests) []trial {
 	issuing := func(name, program string) contender { return issuingPinnace(name, program, viaCSR) }
-	filled := func(n int, prefixes ...string) func(name, program string) contender {
+	filled := func(seed string, n int, prefixes ...string) func(name, program string) contender {
 		return func(name, program string) contender { return prefilled(issuing(name, program), seed, n, prefixes...) }
 	}
-	whenIdle := func(ctx context.Context, s *session) error {
+	issueWhenIdle := func(ctx context.Context, s *session) error {
 		if err := s.awaitIdle(ctx); err != nil {
 			return err
 		}
-		return issueThroughCSRs(nodes)(ctx, s)
+		return issueThroughCSRs(nodes, 16)(ctx, s)
 	}
 	consistentLists := func(ctx context.Context, s *session) error {
 		return s.wholeCost(func() error { return listDuringWrites(ctx, s) })
 	}
 	return []trial{
-		{workload{name: "30 informers start, protobuf", run: informersStart(protobufType)}, []string{"List cache"}, pinnace},
-		{workload{name: "30 informers start, JSON", run: informersStart(jsonType)}, []string{"List cache"}, pinnace},
-		{workload{name: "2,000 informers of one CSR each", run: informersWait}, []string{"Watch handler"}, pinnace},
-		{workload{name: "200 informers follow changes", run: informersFollow}, []string{"Shared watches", "Write coalescing"}, pinnace},
-		{workload{name: "Controllers write DaemonSets", run: controllersWrite}, []string{"Non-validating type converter", "GC tuner"}, pinnace},
-		{workload{name: "Lists while others write", run: consistentLists}, []string{"Faster progress requests"}, pinnace},
-		{workload{name: "Issuing through CSRs", run: issueThroughCSRs(nodes)}, []string{"In-process requests"}, issuing},
-		{workload{name: "Issuing beside 30,000 CSRs", run: whenIdle}, []string{"Interning"}, filled(30_000, csrKeys, recordKeys)},
-		{workload{name: "Listing 200,000 records", run: listRecords}, []string{"Derived page counts"}, filled(200_000, recordKeys)},
+		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache", "Write coalescing"}},
+		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
+		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"Watch handler"}},
+		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches", "Write coalescing"}},
+		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter", "GC tuner"}},
+		{"Lists while others write", consistentLists, pinnace, []string{"Faster progress requests"}},
+		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests", "GC tuner"}},
+		{"Issuing to 256 clients", issueThroughCSRs(nodes, 256), issuing, []string{"In-process requests"}},
+		{"Issuing beside 30,000 issued CSRs", issueWhenIdle, filled(from.issued, 30_000, csrKeys, recordKeys), []string{"Interning"}},
+		{"Issuing beside 30,000 pending CSRs", issueWhenIdle, filled(from.pending, 30_000, csrKeys), []string{"Interning"}},
+		{"Listing 200,000 records", listRecords, filled(from.issued, 200_000, recordKeys), []string{"Derived page counts"}},
 	}
 }
 
@@ -80,17 +101,16 @@ const allOptimizations = "All optimizations"
 func measureOptimizations(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench optimizations", flag.ExitOnError)
 	rounds := set.Int("rounds", 5, "number of times each server is measured")
-	pattern := set.String("only", "", "measure the optimizations whose names match this regular expression")
+	pattern := set.String("only", "", "measure the rows whose 'optimization: workload' matches this regular expression")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	only, err := regexp.Compile(*pattern)
 	if err != nil {
 		return fmt.Errorf("--only: %w", err)
 	}
-	selected := slices.DeleteFunc(optimizations(), func(o optimization) bool { return !only.MatchString(o.name) })
 	switch {
-	case len(selected) == 0:
-		return fmt.Errorf("--only: no optimization matches %q", *pattern)
+	case !slices.ContainsFunc(trials(seeds{}, nil), func(t trial) bool { return len(t.selected(only)) > 0 }):
+		return fmt.Errorf("--only: no row matches %q", *pattern)
 	case *rounds < 1:
 		return errors.New("--rounds must be greater than 0")
 	case *document != "" && (*pattern != "" || *rounds < 3):
@@ -116,7 +136,7 @@ func measureOptimizations(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	table, err := r.measureTrials(ctx, server, selected)
+	table, err := r.measureTrials(ctx, server, only)
 	if err != nil {
 		return err
 	}
@@ -125,21 +145,19 @@ func measureOptimizations(ctx context.Context, args []string) (err error) {
 }
 
 // measureTrials returns a Markdown table with a row for each optimization and workload.
-func (r *run) measureTrials(ctx context.Context, server string, selected []optimization) (string, error) {
-	seed := filepath.Join(r.dir, "seed")
+func (r *run) measureTrials(ctx context.Context, server string, only *regexp.Regexp) (string, error) {
 	nodes := new(nodeRequests)
-	if err := issueSeed(ctx, issuingPinnace("", server, viaCSR), seed, nodes); err != nil {
+	from, err := writeSeeds(ctx, r.dir, server, nodes)
+	if err != nil {
 		return "", err
 	}
 	rows := [][]string{{"Optimization", "Workload", "CPU time saved (%)", "Memory saved (%)"}, nil}
 	warning := ""
-	for _, t := range trials(seed, nodes) {
-		r.parts = [][]workload{{t.workload}}
+	for _, t := range trials(from, nodes) {
+		r.parts = [][]workload{{{name: t.name, run: t.run}}}
 		r.contenders = []contender{t.server(allOptimizations, server)}
-		for _, o := range selected {
-			if slices.Contains(t.shows, o.name) {
-				r.contenders = append(r.contenders, t.server(o.name, o.program(filepath.Dir(server))))
-			}
+		for _, o := range t.selected(only) {
+			r.contenders = append(r.contenders, t.server(o.name, o.program(filepath.Dir(server))))
 		}
 		if len(r.contenders) == 1 {
 			continue

@@ -29,7 +29,7 @@ func TestEachOptimizationHasAWorkload(t *testing.T) {
 	for _, o := range optimizations() {
 		want = append(want, o.name)
 	}
-	for _, trial := range trials("", nil) {
+	for _, trial := range trials(seeds{}, nil) {
 		got = append(got, trial.shows...)
 	}
 	slices.Sort(want)

@@ -91,15 +91,15 @@ func informersFollow(ctx context.Context, s *session) error {
 
 // informersWait measures clients that each wait for their own CSR.
 func informersWait(ctx context.Context, s *session) error {
-	const clients, changes = 2000, 90
+	const clients, changes = 5000, 90
 	if err := s.fill(ctx, existingCSRs(), clients); err != nil {
 		return err
 	}
 	return s.withInformers(ctx, protobufType, func(ctx context.Context, i *informers) error {
+		if err := i.startNamedCSRs(ctx, clients); err != nil {
+			return err
+		}
 		return s.wholeCost(func() error {
-			if err := i.startNamedCSRs(ctx, clients); err != nil {
-				return err
-			}
 			return s.during(ctx, s.annotations(existingCSRs(), clients, changes), func(ctx context.Context) error {
 				return i.awaitUpdates(ctx, changes)
 			})
@@ -139,13 +139,13 @@ func controllersWrite(ctx context.Context, s *session) error {
 }
 
 // issueThroughCSRs measures the server's own controllers, which use informers.
-func issueThroughCSRs(nodes *nodeRequests) func(context.Context, *session) error {
+func issueThroughCSRs(nodes *nodeRequests, clients int) func(context.Context, *session) error {
 	return func(ctx context.Context, s *session) error {
 		s.issued = seedCount
 		if err := (enrollment{nodes, 16, 100}).warmUp(ctx, s); err != nil {
 			return err
 		}
-		return enrollment{nodes, 16, 600}.run(ctx, s, func(send func() ([]time.Duration, error)) error {
+		return enrollment{nodes, clients, 800}.run(ctx, s, func(send func() ([]time.Duration, error)) error {
 			return s.wholeCost(func() error {
 				_, err := send()
 				return err
