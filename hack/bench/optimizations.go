@@ -27,7 +27,6 @@ func optimizations() []optimization {
 		{"Shared watches", "internal/apiserver/storage/decorator.go", "return wrapWithResource(decorate, sharedwatch.NewStorage)", "return decorate"},
 		{"Non-validating type converter", "internal/apiserver/fieldmanager/typeconverter.go",
 			"return sizeLimitedConverter{fast, costs}, nil", "return sizeLimitedConverter{converter, costs}, nil"},
-		{"Faster progress requests", "internal/etcd/watchprogress/watchprogress.go", "config.Clock = progressClock{}", ""},
 		{"Interning", "pkg/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
@@ -76,16 +75,12 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 		}
 		return issueThroughCSRs(nodes, 16)(ctx, s)
 	}
-	consistentLists := func(ctx context.Context, s *session) error {
-		return s.wholeCost(func() error { return listDuringWrites(ctx, s) })
-	}
 	return []trial{
 		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache", "Write coalescing"}},
 		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
 		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"Watch handler"}},
 		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches", "Write coalescing"}},
 		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter", "GC tuner"}},
-		{"Lists while others write", consistentLists, pinnace, []string{"Faster progress requests"}},
 		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests", "GC tuner"}},
 		{"Issuing to 256 clients", issueThroughCSRs(nodes, 256), issuing, []string{"In-process requests"}},
 		{"Issuing beside 30,000 issued CSRs", issueWhenIdle, filled(from.issued, 30_000, csrKeys, recordKeys), []string{"Interning"}},

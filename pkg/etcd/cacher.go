@@ -34,8 +34,8 @@ func withCacher(backend Backend, uncached generic.StorageDecorator) generic.Stor
 		if err != nil {
 			return nil, nil, err
 		}
-		watchCache, err := cacher.NewCacherFromConfig(watchprogress.Accelerate(cacher.Config{
-			Storage:             raw,
+		watchCache, err := cacher.NewCacherFromConfig(cacher.Config{
+			Storage:             watchprogress.StreamPerWatch(raw),
 			Versioner:           storage.APIObjectVersioner{},
 			GroupResource:       config.GroupResource,
 			EventsHistoryWindow: config.EventsHistoryWindow,
@@ -47,7 +47,7 @@ func withCacher(backend Backend, uncached generic.StorageDecorator) generic.Stor
 			IndexerFuncs:        indexerFuncs,
 			Indexers:            indexers,
 			Codec:               config.Codec,
-		}))
+		})
 		if err != nil {
 			destroyRaw()
 			return nil, nil, fmt.Errorf("%s: watch cache of %s: %w", backend, config.GroupResource, err)

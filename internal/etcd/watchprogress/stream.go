@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
+// Package watchprogress keeps etcd's progress notifications from reaching the wrong watch of a watch cache.
 package watchprogress
 
 import (
@@ -13,9 +14,13 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// streamPerWatch opens a separate etcd stream for each watch that a watch cache starts. On a shared stream, a new watch
+// StreamPerWatch opens a separate etcd stream for each watch that a watch cache starts. On a shared stream, a new watch
 // can receive a progress notification meant for the previous watch before it receives its own backlog of events. The
 // cache would then consider itself up to date, and would skip those events if the watch failed.
+func StreamPerWatch(inner storage.Interface) storage.Interface {
+	return &streamPerWatch{Interface: inner}
+}
+
 type streamPerWatch struct {
 	storage.Interface
 	lastID atomic.Int64
