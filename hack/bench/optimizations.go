@@ -30,7 +30,6 @@ func optimizations() []optimization {
 		{"Interning", "pkg/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
-		{"Write coalescing", "internal/apiserver/serving/bufferedconn/listener.go", "return l.wrap(raw), nil", "return raw, nil"},
 		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
 		{"GC tuner", "cmd/pinnace/app/serve.go", "gctuner.Start()", ""},
 	}
@@ -76,10 +75,10 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 		return issueThroughCSRs(nodes, 16)(ctx, s)
 	}
 	return []trial{
-		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache", "Write coalescing"}},
+		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache"}},
 		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
 		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"Watch handler"}},
-		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches", "Write coalescing"}},
+		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches"}},
 		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter", "GC tuner"}},
 		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests", "GC tuner"}},
 		{"Issuing to 256 clients", issueThroughCSRs(nodes, 256), issuing, []string{"In-process requests"}},

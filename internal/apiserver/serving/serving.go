@@ -12,12 +12,8 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/serving/bufferedconn"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 )
-
-// flushTimeout limits the wait for buffered responses at shutdown. It is enough for a full write buffer at 0.3 Mbit/s.
-const flushTimeout = 5 * time.Second
 
 // Config configures Run.
 type Config struct {
@@ -34,13 +30,11 @@ type Config struct {
 // Run serves until ctx is done and all connections have been drained or closed. The cancel argument must be the cancel function
 // of ctx; Run calls it if the listener fails. The server's handler chain must include WithConnectionTracking.
 func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapiserver.GenericAPIServer, c Config) error {
-	buffered := bufferedconn.NewListener(&fileLimitListener{Listener: server.SecureServingInfo.Listener, logger: klog.FromContext(ctx)})
-	listener := newTrackingListener(buffered)
+	listener := newTrackingListener(&fileLimitListener{Listener: server.SecureServingInfo.Listener, logger: klog.FromContext(ctx)})
 	server.SecureServingInfo.Listener = listener
 
 	stopped := make(chan struct{})
 	defer close(stopped)
-	defer buffered.Flush(flushTimeout)
 	// Once this much time has passed since the start of shutdown, even the last accepted request has timed out.
 	limit := max(server.ShutdownDelayDuration, c.PreShutdownTimeout) + server.ShutdownTimeout
 	if len(c.Listeners) > 0 {
