@@ -32,6 +32,7 @@ func optimizations() []optimization {
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
 		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
 		{"GC tuner", "cmd/pinnace/app/serve.go", "gctuner.Start()", ""},
+		{"GC tuner of test servers", "internal/envtest/launcher/inprocess.go", "gctuner.StartForTests()", ""},
 	}
 }
 
@@ -77,14 +78,15 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 	return []trial{
 		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache"}},
 		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
-		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"Watch handler"}},
+		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"Watch handler", "GC tuner"}},
 		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches"}},
-		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter", "GC tuner"}},
-		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests", "GC tuner"}},
+		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter"}},
+		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests"}},
 		{"Issuing to 256 clients", issueThroughCSRs(nodes, 256), issuing, []string{"In-process requests"}},
 		{"Issuing beside 30,000 issued CSRs", issueWhenIdle, filled(from.issued, 30_000, csrKeys, recordKeys), []string{"Interning"}},
 		{"Issuing beside 30,000 pending CSRs", issueWhenIdle, filled(from.pending, 30_000, csrKeys), []string{"Interning"}},
 		{"Listing 200,000 records", listRecords, filled(from.issued, 200_000, recordKeys), []string{"Derived page counts"}},
+		{"A test cluster starts a DaemonSet", startAndRollOut, testCluster, []string{"GC tuner of test servers"}},
 	}
 }
 

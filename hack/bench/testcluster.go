@@ -74,7 +74,7 @@ func measureTestCluster(ctx context.Context, args []string) error {
 // compareClusters measures both clusters in alternating order, and returns table rows.
 func compareClusters(ctx context.Context, nodes, rounds int) ([][]string, error) {
 	figures := [...]string{"Start to ready DaemonSet (ms)", "Memory (MiB)", "CPU time (ms)"}
-	starters := [...]clusterStarter{startKubernetesCluster, startTestCluster}
+	starters := [...]clusterStarter{startKubernetesCluster, testClusterOf(program)}
 	var samples [len(figures)][len(starters)][]float64
 	for round := range rounds {
 		for turn := range starters {
@@ -145,7 +145,13 @@ func rollOutDaemonSet(ctx context.Context, kubeconfig string, nodes int) error {
 	})
 }
 
-func startTestCluster(ctx context.Context, nodes int) (simulatedCluster, error) {
+func testClusterOf(program string) clusterStarter {
+	return func(ctx context.Context, nodes int) (simulatedCluster, error) {
+		return startTestCluster(ctx, program, nodes)
+	}
+}
+
+func startTestCluster(ctx context.Context, program string, nodes int) (simulatedCluster, error) {
 	command := exec.CommandContext(ctx, program, "test-cluster", fmt.Sprint("--nodes=", nodes))
 	command.Stderr, command.SysProcAttr = os.Stderr, dieWithParent()
 	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }

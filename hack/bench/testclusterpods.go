@@ -45,7 +45,7 @@ func measureDeployments(ctx context.Context, pods, rounds int) ([][]string, erro
 
 // measureDeployment leaves out the cluster's startup.
 func measureDeployment(ctx context.Context, pods int) (_ []float64, err error) {
-	cluster, err := startTestCluster(ctx, deploymentNodes)
+	cluster, err := startTestCluster(ctx, program, deploymentNodes)
 	if err != nil {
 		return nil, err
 	}

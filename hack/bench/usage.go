@@ -183,3 +183,25 @@ func (c *client) readPages(ctx context.Context, path string) error {
 		}
 	}
 }
+
+const testClusterNodes = 3
+
+func testCluster(name, program string) contender {
+	return contender{name, func(ctx context.Context, _ string) (*server, error) {
+		cluster, err := startTestCluster(ctx, program, testClusterNodes)
+		if err != nil {
+			return nil, err
+		}
+		return &server{processes: cluster.processes, kubeconfig: cluster.kubeconfig, close: func(context.Context) error { return cluster.stop() }}, nil
+	}}
+}
+
+// startAndRollOut counts the CPU time since the process started, because startup is most of a test's cost.
+func startAndRollOut(ctx context.Context, s *session) error {
+	if err := rollOutDaemonSet(ctx, s.server.kubeconfig, testClusterNodes); err != nil {
+		return err
+	}
+	used, err := cpuTime(s.server.processes)
+	s.record(cpuPerRequest, float64(used.Microseconds()))
+	return errors.Join(err, s.recordMemory())
+}

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gctuner adjusts GOGC so that a server with a small heap collects garbage less often. It also returns memory to the
-// operating system when the server is idle. Both features affect the whole process, and are disabled if the GOGC environment
-// variable is set. The Go memory limit (see WatchCgroupLimit) applies in either case.
+// Package gctuner adjusts GOGC so that a server with thousands of watches uses less memory, and a test server less CPU time. It
+// also returns memory to the operating system when the server is idle. These features affect the whole process, and are disabled if
+// the GOGC environment variable is set. The Go memory limit (see WatchCgroupLimit) applies in either case.
 package gctuner
 
 import (
@@ -15,22 +15,14 @@ import (
 	"time"
 )
 
-// headroom is how far the heap may grow beyond twice its live size. With the default GOGC, a server that caches thousands of
-// objects scans them several times a second under load.
-const headroom = 96 << 20
-
-// A server that caches few objects has a live heap below smallHeap. That is cheap to collect, so it gets no headroom. A live heap
-// of mediumHeap gets all of it.
 const (
-	smallHeap  = 40 << 20
-	mediumHeap = 64 << 20
+	// usualRoots is the size of the GC roots with about 800 open watches or requests.
+	usualRoots = 16 << 20
+	// burstGrowth is the least that the heap may grow during a connection burst.
+	burstGrowth = 12 << 20
+	// testServerGrowth is the least that a test server's heap may grow. Its startup then needs few collections.
+	testServerGrowth = 48 << 20
 )
-
-// usualRoots is the size of the GC roots with about 800 open watches or requests.
-const usualRoots = 16 << 20
-
-// minGrowth spreads the fixed cost of a collection over enough allocations.
-const minGrowth = 48 << 20
 
 // Start frees the garbage left by startup, and then adjusts GOGC after every collection.
 func Start() {
@@ -40,17 +32,16 @@ func Start() {
 	}
 }
 
-// StartForTests adjusts GOGC for a test server. Call it before the startup, which is much of such a server's work. It leaves
-// less headroom than Start, because many test servers run at once.
+// StartForTests adjusts GOGC for a test server. Call it before the startup, which is much of such a server's work.
 func StartForTests() {
 	if os.Getenv("GOGC") == "" {
 		tuneAfterGC(gcState{usage: readUsage(), percent: 100}, testServerPercent)
 	}
 }
 
-// testServerPercent lets the heap grow by minGrowth, or by three quarters if that is more.
+// testServerPercent lets the heap grow by testServerGrowth, or by three quarters if that is more.
 func testServerPercent(heap, roots uint64, _ bool) int {
-	return int(max(heap*3/4, minGrowth) * 100 / max(heap+roots, 1<<20))
+	return int(max(heap*3/4, testServerGrowth) * 100 / max(heap+roots, 1<<20))
 }
 
 // policy chooses a GOGC value; see gcPercent.
@@ -81,22 +72,22 @@ func tuneAfterGC(last gcState, choose policy) {
 	}, last)
 }
 
-// gcPercent returns the GOGC value for the given sizes of the live heap and the GC roots (stacks and globals). The runtime
-// applies GOGC to their sum, but gcPercent bases the allowed growth on the heap alone. Otherwise the large stacks of thousands of
-// idle watches would let the heap grow too far. Stacks beyond usualRoots also take the place of garbage: they use up the headroom,
-// and then up to a quarter of the remaining growth.
+// gcPercent returns the GOGC value for the given sizes of the live heap and the GC roots (stacks and globals). It is Go's default
+// up to usualRoots. The runtime applies GOGC to the sum of both, so the stacks of thousands of watches would let the heap grow too
+// far. Stacks beyond usualRoots therefore allow no growth, and take the place of up to a quarter of the garbage.
 //
 // During a connection burst, the value is lower so that collections are more frequent. Each new watch leaves three times as much
 // garbage as it retains, which fragments the heap, and fragmented memory cannot be returned to the operating system.
 func gcPercent(heap, roots uint64, connectionBurst bool) int {
 	inUse := max(heap+roots, 1<<20)
 	if connectionBurst {
-		return int(max(headroom/8, inUse/16) * 100 / inUse)
+		return int(max(burstGrowth, inUse/16) * 100 / inUse)
 	}
-	extra := headroom * (min(max(heap, smallHeap), mediumHeap) - smallHeap) / (mediumHeap - smallHeap)
-	stacks := 2 * (max(roots, usualRoots) - usualRoots) // a stack has about twice the size that is scanned
-	growth := heap + extra - min(stacks, extra+heap/4)
-	return int(max(growth, minGrowth) * 100 / inUse)
+	if roots <= usualRoots {
+		return 100
+	}
+	stacks := 2 * (roots - usualRoots) // a stack has about twice the size that is scanned
+	return int((heap + usualRoots - min(stacks, heap/4)) * 100 / inUse)
 }
 
 // ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. Without this, the Go

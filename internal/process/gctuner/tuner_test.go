@@ -12,18 +12,14 @@ func TestGCPercent(t *testing.T) {
 		connectionBurst bool
 		want            int
 	}{
-		"an empty heap gets a limit, too":             {0, 0, false, 4800},
-		"a small heap grows by the minimum":           {24 * mib, 0, false, 200},
-		"a larger heap gets part of the headroom":     {48 * mib, 0, false, 166},
-		"a medium heap grows mostly by the headroom":  {64 * mib, 0, false, 250},
-		"a heap of the headroom triples":              {96 * mib, 0, false, 200},
-		"a large heap doubles, as in other programs":  {10_000 * mib, 0, false, 100},
-		"usual stacks add nothing":                    {96 * mib, 16 * mib, false, 171},
-		"more stacks use up the headroom":             {192 * mib, 64 * mib, false, 75},
-		"the heap can always grow by three quarters":  {200 * mib, 800 * mib, false, 15},
-		"stacks do not reduce the minimum":            {24 * mib, 72 * mib, false, 50},
-		"a connection burst limits fragmentation":     {60 * mib, 60 * mib, true, 10},
-		"a burst on a large heap still allows growth": {10_000 * mib, 0, true, 6},
+		"an empty heap has the default":                {0, 0, false, 100},
+		"a large heap has the default":                 {10_000 * mib, 0, false, 100},
+		"usual stacks have the default":                {96 * mib, 16 * mib, false, 100},
+		"more stacks take the place of garbage":        {200 * mib, 24 * mib, false, 89},
+		"the heap can always grow by three quarters":   {200 * mib, 800 * mib, false, 16},
+		"a small heap with many stacks can still grow": {24 * mib, 72 * mib, false, 35},
+		"a connection burst limits fragmentation":      {60 * mib, 60 * mib, true, 10},
+		"a burst on a large heap still allows growth":  {10_000 * mib, 0, true, 6},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := gcPercent(test.heap, test.roots, test.connectionBurst); got != test.want {
