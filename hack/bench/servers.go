@@ -46,12 +46,8 @@ type server struct {
 }
 
 func kubeAPIServer(assets string) contender {
-	return kubeAPIServerWithEnv("kube-apiserver + etcd", assets)
-}
-
-func kubeAPIServerWithEnv(name, assets string, env ...string) contender {
-	return contender{name, func(ctx context.Context, dir string) (*server, error) {
-		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Env: env}
+	return contender{"kube-apiserver + etcd", func(ctx context.Context, dir string) (*server, error) {
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}

@@ -18,12 +18,8 @@ import (
 
 const chartFile = "performance.svg"
 
-// comparableGC lets the heaps of kube-apiserver and etcd grow to three times their live size between garbage collections, instead
-// of the default of twice. This makes the comparison fair, because Pinnace lets its own heap grow up to 96 MiB beyond the default.
-const comparableGC = "GOGC=200"
-
-// summaryNames holds the names of the servers in the summary. The tuned server is the baseline server with comparableGC set.
-type summaryNames struct{ baseline, tuned, server string }
+// summaryNames holds the names of the servers in the summary.
+type summaryNames struct{ baseline, server string }
 
 // summaryRow is a table row on the performance page. In every row, a lower value is better.
 type summaryRow struct {
@@ -63,11 +59,11 @@ func summarize(ctx context.Context, args []string) error {
 		return err
 	}
 	rows := summaryRows()
-	f.contenders = []contender{kubeAPIServer(assets), kubeAPIServerWithEnv("With "+comparableGC, assets, comparableGC), pinnace("Pinnace", program)}
+	f.contenders = []contender{kubeAPIServer(assets), pinnace("Pinnace", program)}
 	f.parts = selectWorkloads(func(name string) bool {
 		return slices.ContainsFunc(rows, func(row summaryRow) bool { return row.workload == name })
 	})
-	names := summaryNames{baseline: f.contenders[0].name, tuned: f.contenders[1].name, server: f.contenders[2].name}
+	names := summaryNames{baseline: f.contenders[0].name, server: f.contenders[1].name}
 	f.formatSummary = func(out *result) (string, error) { return out.summary(rows, names, filepath.Dir(f.document)) }
 	f.headline = func(out *result) string { return out.summaryRatios(names) }
 	return f.publish(ctx, "make bench")
@@ -76,18 +72,18 @@ func summarize(ctx context.Context, args []string) error {
 // summary writes the chart to dir and returns Markdown that compares Pinnace with the other servers.
 func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (string, error) {
 	baseline, server := names.baseline, names.server
-	table := [][]string{{"Measurement", "Requests per round", baseline, names.tuned, server, "Ratio", "Ratio, " + comparableGC}, nil}
+	table := [][]string{{"Measurement", "Requests per round", baseline, server, "Ratio"}, nil}
 	var bars []bar
 	for _, row := range rows {
-		base, tuned, values := out.samples[row.point][baseline], out.samples[row.point][names.tuned], out.samples[row.point][server]
-		if len(base) == 0 || len(tuned) == 0 || len(values) == 0 {
+		base, values := out.samples[row.point][baseline], out.samples[row.point][server]
+		if len(base) == 0 || len(values) == 0 {
 			return "", fmt.Errorf("no samples for %q", row.label)
 		}
 		requests := ""
 		if counts := out.samples[point{row.workload, requestCount}][server]; len(counts) > 0 {
 			requests = fmt.Sprintf("%.0f", counts[0])
 		}
-		table = append(table, []string{row.label + " (" + row.unit + ")", requests, center(base), center(tuned), center(values), ratio(base, values), ratio(tuned, values)})
+		table = append(table, []string{row.label + " (" + row.unit + ")", requests, center(base), center(values), ratio(base, values)})
 		if median(base) > 0 && median(values) > 0 {
 			bars = append(bars, bar{row.label, median(values) / median(base)})
 		}
@@ -97,22 +93,20 @@ func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (s
 }
 
 func (out *result) summaryRatios(names summaryNames) string {
-	table := [][]string{{"API requests", "Ratio to " + names.baseline, names.tuned}, nil}
+	table := [][]string{{"API requests", "Ratio to " + names.baseline}, nil}
 	add := func(label string, f figure, workloads ...string) {
-		row := []string{label}
-		for _, peer := range []string{names.baseline, names.tuned} {
-			var ratios []float64
-			for _, name := range workloads {
-				samples := out.samples[point{name, f}]
-				ratios = append(ratios, median(samples[names.server])/median(samples[peer]))
-			}
-			row = append(row, strings.Join(slices.Compact([]string{digits(slices.Min(ratios)), digits(slices.Max(ratios))}), " to "))
+		var ratios []float64
+		for _, name := range workloads {
+			samples := out.samples[point{name, f}]
+			ratios = append(ratios, median(samples[names.server])/median(samples[names.baseline]))
 		}
-		table = append(table, row)
+		extremes := slices.Compact([]string{digits(slices.Min(ratios)), digits(slices.Max(ratios))})
+		table = append(table, []string{label, strings.Join(extremes, " to ")})
 	}
 	add("CPU time per single-object request", cpuPerRequest, singleObjectWorkloads()...)
 	add("CPU time to list 1,000 DaemonSets as JSON", cpuPerRequest, "LIST 1,000 DaemonSets, JSON")
 	add("Anonymous memory when idle", anonymousMiB, "idle")
+	add("Anonymous memory after updates or lists", anonymousMiB, "after the updates", "after the read workloads")
 	return markdown(table)
 }
 

@@ -16,19 +16,19 @@ func TestSummary(t *testing.T) {
 	t.Parallel()
 	get := point{"GET", cpuPerRequest}
 	out := &result{rounds: 5, samples: map[point]map[string][]float64{
-		get:                   {"theirs": {980, 990, 1000, 1010, 1020}, "tuned": {820, 830, 840, 850, 860}, "ours": {410, 415, 420, 425, 430}},
+		get:                   {"theirs": {980, 990, 1000, 1010, 1020}, "ours": {410, 415, 420, 425, 430}},
 		{"GET", requestCount}: {"ours": {40, 40, 40, 40, 40}},
 	}}
-	dir, names := t.TempDir(), summaryNames{"theirs", "tuned", "ours"}
+	dir, names := t.TempDir(), summaryNames{"theirs", "ours"}
 	got, err := out.summary([]summaryRow{{get, "CPU: GET", "µs"}}, names, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	const want = `![ours relative to theirs (lower is better)](performance.svg)
 
-| Measurement   | Requests per round |    theirs |    tuned |     ours | Ratio | Ratio, GOGC=200 |
-|---------------|-------------------:|----------:|---------:|---------:|------:|----------------:|
-| CPU: GET (µs) |                 40 | 1000 ± 2% | 840 ± 2% | 420 ± 2% |  0.42 |            0.50 |
+| Measurement   | Requests per round |    theirs |     ours | Ratio |
+|---------------|-------------------:|----------:|---------:|------:|
+| CPU: GET (µs) |                 40 | 1000 ± 2% | 420 ± 2% |  0.42 |
 `
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("summary (-want +got):\n%s", diff)
@@ -51,15 +51,16 @@ func TestSummaryRatios(t *testing.T) {
 	t.Parallel()
 	out := &result{samples: map[point]map[string][]float64{}}
 	for i, row := range summaryRows() {
-		out.samples[row.point] = map[string][]float64{"theirs": {100}, "tuned": {50}, "ours": {float64(10 + i)}}
+		out.samples[row.point] = map[string][]float64{"theirs": {100}, "ours": {float64(10 + i)}}
 	}
-	const want = `| API requests                              | Ratio to theirs |        tuned |
-|-------------------------------------------|----------------:|-------------:|
-| CPU time per single-object request        |    0.10 to 0.17 | 0.20 to 0.34 |
-| CPU time to list 1,000 DaemonSets as JSON |            0.18 |         0.36 |
-| Anonymous memory when idle                |            0.21 |         0.42 |
+	const want = `| API requests                              | Ratio to theirs |
+|-------------------------------------------|----------------:|
+| CPU time per single-object request        |    0.10 to 0.17 |
+| CPU time to list 1,000 DaemonSets as JSON |            0.18 |
+| Anonymous memory when idle                |            0.21 |
+| Anonymous memory after updates or lists   |    0.22 to 0.24 |
 `
-	if diff := cmp.Diff(want, out.summaryRatios(summaryNames{"theirs", "tuned", "ours"})); diff != "" {
+	if diff := cmp.Diff(want, out.summaryRatios(summaryNames{"theirs", "ours"})); diff != "" {
 		t.Errorf("ratios (-want +got):\n%s", diff)
 	}
 }
