@@ -103,6 +103,16 @@ func TestGoldenCompiles(t *testing.T) {
 	}
 }
 
+// The package's test files add a View to Handlers, and check that the generated provider then fails.
+func TestGoldenRefusesAnUnwiredView(t *testing.T) {
+	require.Long(t)
+	t.Parallel()
+	out, err := exec.CommandContext(t.Context(), "go", "test", "./testdata/full/registry/storage/box").CombinedOutput()
+	if err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 func rewrite(t *testing.T, output *generate.Output) {
 	t.Helper()
 	for file, content := range output.Files {

@@ -71,6 +71,12 @@ func TestPromotedMethodsAreWired(t *testing.T) {
 		if got := strings.ReplaceAll(strings.Join(calls, " "), "c.Handlers.", ""); got != c.want {
 			t.Errorf("%s: got the methods %q, want %q", c.definition, got, c.want)
 		}
+		provider := string(output.Files["pkg/registry/toys/rest/zz_generated.rest.go"])
+		for _, method := range []string{"View", "Get", "Create", "Update", "Delete", "Watch"} {
+			if wired := strings.Contains(c.want, method); strings.Contains(provider, `"`+method+`"`) != wired {
+				t.Errorf("%s: the startup check must list %s if and only if it is wired:\n%s", c.definition, method, provider)
+			}
+		}
 	}
 }
 

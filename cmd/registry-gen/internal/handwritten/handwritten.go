@@ -66,6 +66,8 @@ type Package struct {
 	DefaultStrategy, DefaultStatusStrategy bool
 	// Handlers is nil if the resource has no action, stream or view, and is not computed.
 	Handlers *Handlers
+	// DeclaresHandlers is set if generated code can refer to a type Handlers, even if it needs none of its methods.
+	DeclaresHandlers bool
 	// Injected has the result type's name of each constructor that takes a Provided parameter or returns an error.
 	Injected map[string]bool
 }
@@ -97,6 +99,9 @@ func Check(tree *source.Tree, dir string, group *declaration.Group, r declaratio
 	methods := handlerMethods(tree, dir, r, problems)
 	c.checkStoreVersion(tree, group, r)
 	result := Package{Path: pkg.Path, Name: pkg.Name, Injected: c.injected, Handlers: c.handlers(group, r, methods)}
+	if spec := pkg.Type(handlersType); spec != nil {
+		result.DeclaresHandlers = spec.TypeParams == nil
+	}
 	c.checkView(r, result.Handlers)
 	allowed := []string{clockType, authorizerType}
 	if r.Review {

@@ -11,6 +11,26 @@ import (
 // HasView reports whether the resource's Handlers type has a View method.
 func (r Resource) HasView() bool { return r.Package.Handlers != nil && r.Package.Handlers.View }
 
+// WiredMethods returns the optional methods of Handlers that the generated storage calls.
+func (r Resource) WiredMethods() []string {
+	var methods []string
+	if r.HasView() {
+		methods = append(methods, "View")
+	}
+	if !r.Computed {
+		return methods
+	}
+	if r.Package.Handlers.Get {
+		methods = append(methods, "Get")
+	}
+	for _, method := range []string{"Create", "Update", "Delete", "Watch"} {
+		if r.Has(strings.ToLower(method)) {
+			methods = append(methods, method)
+		}
+	}
+	return methods
+}
+
 // StoredType returns the Go type that the methods of an own store use.
 func (r Resource) StoredType() string {
 	return typeAlias(r.Group.StorePackage(r.Resource)) + "." + r.Kind

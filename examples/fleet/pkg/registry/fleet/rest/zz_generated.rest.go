@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
+	generichandlers "github.com/pinnace-io/pinnace/pkg/registry/handlers"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
@@ -61,6 +62,12 @@ func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Sto
 
 // shipStorage returns the endpoints of ships.
 func (p Provider) shipStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	if err := generichandlers.CheckWiring[ship.Handlers](generichandlers.Wiring{
+		Kind:    "Ship",
+		Methods: []string{"View"},
+	}); err != nil {
+		return nil, err
+	}
 	resourceHandlers, err := dependency.Construct[ship.Handlers](p.Dependencies, ship.NewHandlers, dependency.FromSet{}, dependency.FromSet{})
 	if err != nil {
 		return nil, err
@@ -85,6 +92,12 @@ func (p Provider) shipStorage(getter generic.RESTOptionsGetter) (map[string]rest
 
 // portStorage returns the endpoints of ports.
 func (p Provider) portStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	if err := generichandlers.CheckWiring[port.Handlers](generichandlers.Wiring{
+		Kind:     "Port",
+		Computed: true,
+	}); err != nil {
+		return nil, err
+	}
 	resourceHandlers, err := dependency.Construct[port.Handlers](p.Dependencies, port.NewHandlers, dependency.FromSet{})
 	if err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
+	generichandlers "github.com/pinnace-io/pinnace/pkg/registry/handlers"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
@@ -44,6 +45,13 @@ func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Sto
 
 // reportStorage returns the endpoints of reports.
 func (p Provider) reportStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	if err := generichandlers.CheckWiring[report.Handlers](generichandlers.Wiring{
+		Kind:     "Report",
+		Computed: true,
+		Methods:  []string{"Get", "Create", "Update", "Delete", "Watch"},
+	}); err != nil {
+		return nil, err
+	}
 	resourceHandlers, err := dependency.Construct[report.Handlers](p.Dependencies, report.NewHandlers, dependency.FromSet{})
 	if err != nil {
 		return nil, err

@@ -19,6 +19,7 @@ import (
 
 	strategypkg "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/full/registry/storage/box"
 	strategypkgstorage "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/full/registry/storage/box/storage"
+	generichandlers "github.com/pinnace-io/pinnace/pkg/registry/handlers"
 )
 
 // Provider builds the group's REST storage from the server's dependencies.
@@ -44,6 +45,11 @@ func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Sto
 
 // boxStorage returns the endpoints of boxes.
 func (p Provider) boxStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	if err := generichandlers.CheckWiring[strategypkg.Handlers](generichandlers.Wiring{
+		Kind: "Box",
+	}); err != nil {
+		return nil, err
+	}
 	storage, err := strategypkgstorage.NewStorage(getter, strategypkgstorage.Config{
 		Scheme:       p.Scheme,
 		GroupVersion: p.GroupVersion,
