@@ -116,15 +116,15 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	if problem := findCondition(&old.Status, conditionProjected); !deleting && !adopting && before != after && awaitsAdoption(problem) {
 		warnNotProjected(ctx, problem.Message)
 	}
-	return s.prepareUserWrite(ctx, source, old)
+	return s.updateRecord(ctx, source, old)
 }
 
 func warnNotProjected(ctx context.Context, cause string) {
 	warning.AddWarning(ctx, "", "not projected: "+cause)
 }
 
-// prepareUserWrite signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty.
-func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
+// updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty.
+func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old) && !deleting
 	exported := source.Annotations[recordAnnotation]

@@ -70,7 +70,7 @@ func TestDeletionWithOtherFinalizer(t *testing.T) {
 		for _, others := range test.writes {
 			old := source.DeepCopy()
 			source.DeletionTimestamp, source.Finalizers = &now, append([]string{finalizer}, others...)
-			require.NoError(t, store.prepareUserWrite(t.Context(), source, old))
+			require.NoError(t, store.updateRecord(t.Context(), source, old))
 		}
 		if _, err := c.deleteCopy(t.Context(), source); err != nil {
 			t.Fatal(err)
