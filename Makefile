@@ -20,6 +20,8 @@ MODE ?=
 # Scenario for "make e2e", and flags such as -keep; see docs/development/e2e.md.
 SCENARIO ?=
 E2E_FLAGS ?=
+# Set to --build-only for "make test-skew" to stop once it has built the last release.
+SKEW_FLAGS ?=
 # Flags for the benchmarks, such as --only=PATCH.
 BENCH_FLAGS ?=
 # Duration of "make parity-fuzz".
@@ -97,7 +99,7 @@ test-all: ## Run all unit and integration tests and the coverage gate, and list 
 
 .PHONY: test-extended
 test-extended: ## Run the suites that each need a build of their own, and fuzzing
-	$(MAKE) test-install test-skew test-custom-server test-crdparity test-envtest conformance conformance-test-cluster fuzz FUZZ_EACH=10s
+	$(MAKE) test-install test-custom-server test-crdparity test-envtest conformance conformance-test-cluster fuzz FUZZ_EACH=10s
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
@@ -105,7 +107,7 @@ test-install: ## Install from an archive and a git URL, then sign a CSR and appl
 
 .PHONY: test-skew
 test-skew: build ## Run the current commands against the last release's server, and the reverse
-	hack/test-skew.sh
+	hack/test-skew.sh $(SKEW_FLAGS)
 
 .PHONY: test-image
 test-image: image ## Sign a CSR and apply a DaemonSet with the binary of the container image

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Runs the commands of bin/pinnace against the server of the last release, and the reverse. Requires the git history.
+#
+# Usage: hack/test-skew.sh [--build-only]    With the flag, it builds only the release, and does not use bin/pinnace.
 
 source "$(dirname "$0")/lib.sh"
 
@@ -17,6 +19,7 @@ if [[ ! -x $released ]]; then
   git archive "$release" | tar -xf - -C "$work"
   run go -C "$work" build -ldflags='-s -w' -o "$released" ./cmd/pinnace
 fi
+[[ ${1:-} != --build-only ]] || exit 0
 
 run go test -c -vet=off -ldflags='-s -w' -o "$work/upgrade.test" ./test/integration/upgrade
 cd test/integration/upgrade

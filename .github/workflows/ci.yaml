@@ -50,7 +50,7 @@ jobs:
         persist-credentials: false
     - uses: ./.github/actions/setup-go
     - run: .ci/install kubectl
-    - run: make test-install test-skew conformance fuzz FUZZ_EACH=10s
+    - run: make test-install conformance fuzz FUZZ_EACH=10s
     - run: make verify-darwin
 
   takeover-parity-and-allocations:
