@@ -81,8 +81,6 @@ type Cluster struct {
 	// Args holds additional kube-apiserver flags as "--name=value". They override default flags of the same name, and
 	// may be changed between StopServer and StartServer.
 	Args []string
-	// Env holds additional environment variables, "NAME=value", for all programs.
-	Env []string
 	// EtcdOnly starts etcd without kube-apiserver.
 	EtcdOnly bool
 	// Durable enables fsync in etcd, as in production. It is off by default because fsync dominates test time on a busy
@@ -253,7 +251,8 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 		return nil, err
 	}
 	defer func() { _ = log.Close() }()
-	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = append(os.Environ(), c.Env...), log, log
+	p.cmd.Stdout = log
+	p.cmd.Stderr = log
 	p.cmd.SysProcAttr = DieWithParent()
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
