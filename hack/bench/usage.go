@@ -89,9 +89,10 @@ func informersFollow(ctx context.Context, s *session) error {
 	})
 }
 
-// informersWait measures clients that each wait for their own CSR.
+// informersWait measures clients that each wait for their own CSR, while every CSR changes once. That spans several garbage
+// collections, so the memory is that of a steady state.
 func informersWait(ctx context.Context, s *session) error {
-	const clients, changes = 5000, 90
+	const clients = 5000
 	if err := s.fill(ctx, existingCSRs(), clients); err != nil {
 		return err
 	}
@@ -100,9 +101,10 @@ func informersWait(ctx context.Context, s *session) error {
 			return err
 		}
 		return s.wholeCost(func() error {
-			return s.during(ctx, s.annotations(existingCSRs(), clients, changes), func(ctx context.Context) error {
-				return i.awaitUpdates(ctx, changes)
-			})
+			if err := s.user.closedLoop(ctx, 16, s.annotations(existingCSRs(), clients, clients)); err != nil {
+				return err
+			}
+			return i.awaitUpdates(ctx, clients)
 		})
 	})
 }
