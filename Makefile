@@ -233,7 +233,7 @@ bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" w
 	bin/bench test-cluster --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-optimizations
-bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it, and update that page (12 minutes)
+bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it, and update that page (20 minutes)
 	bin/bench optimizations --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-full
