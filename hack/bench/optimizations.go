@@ -23,7 +23,6 @@ func optimizations() []optimization {
 		{"List cache", "internal/apiserver/endpoints/installer.go",
 			"i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))",
 			"i.codecs = listcache.New(i.scheme.Requests, nil, 0)"},
-		{"Watch handler", "pkg/server/handlerchain.go", "handler = watchhandler.WithRoutes(handler, c.watches)", ""},
 		{"Shared watches", "internal/apiserver/storage/decorator.go", "return wrapWithResource(decorate, sharedwatch.NewStorage)", "return decorate"},
 		{"Non-validating type converter", "internal/apiserver/fieldmanager/typeconverter.go",
 			"return sizeLimitedConverter{fast, costs}, nil", "return sizeLimitedConverter{converter, costs}, nil"},
@@ -78,7 +77,7 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 	return []trial{
 		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache"}},
 		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
-		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"Watch handler", "GC tuner"}},
+		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"GC tuner"}},
 		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches"}},
 		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter"}},
 		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests"}},

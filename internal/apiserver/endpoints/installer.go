@@ -208,11 +208,10 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	if err := i.adaptHandlerRoutes(a, group); err != nil {
 		return nil, err
 	}
-	codecs := watchhandler.Codecs(i.codecs)
 	// The optimized watch routes cannot add deprecation warnings, so do not use them for a version that needs such warnings.
 	if !hasDeprecations(i.scheme, a, gv) {
 		for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
-			if err := i.watches.Add(group, name, group.Storage[name], codecs, a.ServedAsStored); err != nil {
+			if err := i.watches.Add(group, name, group.Storage[name], i.codecs, a.ServedAsStored); err != nil {
 				return nil, err
 			}
 		}

@@ -28,6 +28,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/apiserver/pkg/server/routine"
 	apistorage "k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/util/compatibility"
@@ -107,7 +108,8 @@ func newServerPair(t *testing.T) *serverPair {
 
 	routes := watchhandler.NewRoutes()
 	require.NoError(t, Install(server, Config{Generic: config, Scheme: s, Watches: routes}, []API{api}))
-	pair.optimized = serve(watchhandler.WithRoutes(server.Handler.Director, routes))
+	// The APIServingWithRoutine feature gate adds this filter, which must not end shared watches.
+	pair.optimized = serve(routine.WithRoutine(watchhandler.WithRoutes(server.Handler.Director, routes), config.LongRunningFunc))
 
 	group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
 	group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor

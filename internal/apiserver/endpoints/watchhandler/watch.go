@@ -1,11 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package watchhandler serves watch requests. It uses less goroutine stack per watch than k8s.io/apiserver does.
-//
-// Much of an idle watch's memory is its stack, which grows to 32 KiB during routing and setup. This package runs setup and
-// encoding on other goroutines, so 16 KiB is enough. The APIServingWithRoutine feature gate has the same goal. However, with that
-// gate, audit logs and metrics record a watch as complete when it starts.
+// Package watchhandler connects watch requests to shared watches and to the list cache. The routes of k8s.io/apiserver offer no
+// place for that, so this package has its own, which call the same upstream handler.
 package watchhandler
 
 import (
@@ -88,7 +85,7 @@ func acceptsKnownType(accept string) bool {
 // Add registers the watch handlers of a resource, if its storage supports watches. If shareWatches is true, equivalent requests
 // use one storage watch. Apart from the codecs, the RequestScope built here must match the one in
 // k8s.io/apiserver/pkg/endpoints/installer.go.
-func (routes Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs, shareWatches bool) error {
+func (routes Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, cached listcache.Codecs, shareWatches bool) error {
 	lister, lists := storage.(rest.Lister)
 	watcher, isWatched := storage.(rest.Watcher)
 	scoper, scoped := storage.(rest.Scoper)
@@ -101,6 +98,7 @@ func (routes Routes) Add(group *genericapi.APIGroupVersion, resource string, sto
 	}
 	acceptor, _ := storage.(rest.GroupVersionAcceptor)
 	gvr := group.GroupVersion.WithResource(resource)
+	codecs := cached.Watches(func(encode func()) { encode() })
 	formats := map[string]*sharedwatch.Format{}
 	for _, info := range codecs.SupportedMediaTypes() {
 		if shareWatches && (info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf) {
@@ -131,12 +129,12 @@ func (routes Routes) Add(group *genericapi.APIGroupVersion, resource string, sto
 		return instrument(gvr, scope, func(w http.ResponseWriter, r *http.Request) (written int) {
 			shared := sharedwatch.NewRequest(gvr)
 			defer shared.Close()
-			withSetupGoroutine(func(w http.ResponseWriter, r *http.Request) {
-				if activatesListCache(r) {
-					codecs.Begin(storage.New())
-				}
-				list(w, r.WithContext(shared.With(r.Context(), formats[sharedMediaType(r, requestScope)])))
-			})(w, r)
+			if activatesListCache(r) {
+				codecs.Begin(storage.New())
+			}
+			// With the APIServingWithRoutine feature gate, list would otherwise return before it has written the headers.
+			ctx := routine.WithTask(r.Context(), nil)
+			list(w, r.WithContext(shared.With(ctx, formats[sharedMediaType(r, requestScope)])))
 			return shared.Serve(w, r)
 		})
 	}
@@ -189,16 +187,4 @@ func sendsInitialEvents(query url.Values) bool {
 	}
 	value := query.Get("sendInitialEvents")
 	return value != "0" && !strings.EqualFold(value, "false")
-}
-
-// withSetupGoroutine runs the handler on a temporary goroutine. The handler can hand back a watch event loop as a routine.Task.
-// That loop then runs on the request's own goroutine.
-func withSetupGoroutine(handler http.HandlerFunc) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		var deferred routine.Task
-		runAndWait(func() { handler(w, r.WithContext(routine.WithTask(r.Context(), &deferred))) }, func(task func()) { go task() })
-		if deferred.Func != nil {
-			deferred.Func()
-		}
-	}
 }

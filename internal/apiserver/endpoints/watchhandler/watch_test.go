@@ -8,14 +8,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
-	"k8s.io/apiserver/pkg/server/routine"
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -108,39 +106,4 @@ func TestOnlyClientsActivateListCache(t *testing.T) {
 			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
-}
-
-func TestSetupGoroutine(t *testing.T) {
-	serve := func(handler http.HandlerFunc) (response string, panicked any) {
-		defer func() { panicked = recover() }()
-		w := httptest.NewRecorder()
-		withSetupGoroutine(handler)(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
-		return w.Body.String(), nil
-	}
-	t.Run("the deferred task runs", func(t *testing.T) {
-		response, _ := serve(func(w http.ResponseWriter, r *http.Request) {
-			_, _ = fmt.Fprint(w, "first, ")
-			routine.TaskFrom(r.Context()).Func = func() { _, _ = fmt.Fprint(w, "then") }
-		})
-		if want := "first, then"; response != want {
-			t.Errorf("got %q, want %q", response, want)
-		}
-	})
-	t.Run("no task is deferred after an error", func(t *testing.T) {
-		if response, _ := serve(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", http.StatusGone) }); response != "no\n" {
-			t.Errorf("got response %q, want only the error text", response)
-		}
-	})
-	t.Run("a panic is propagated", func(t *testing.T) {
-		_, panicked := serve(func(http.ResponseWriter, *http.Request) { panic("gone") })
-		if text := fmt.Sprint(panicked); !strings.HasPrefix(text, "gone\n") || !strings.Contains(text, "watch_test.go") {
-			t.Errorf("got %v, want the panic value and its stack", panicked)
-		}
-	})
-	t.Run("ErrAbortHandler is preserved", func(t *testing.T) {
-		_, panicked := serve(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
-		if panicked != http.ErrAbortHandler { //nolint:errorlint // net/http also compares by identity
-			t.Errorf("got panic %v, want http.ErrAbortHandler", panicked)
-		}
-	})
 }
