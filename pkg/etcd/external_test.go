@@ -27,6 +27,8 @@ import (
 	oteltrace "go.opentelemetry.io/otel/trace"
 	"go.opentelemetry.io/otel/trace/noop"
 	"go.uber.org/zap"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/klog/v2"
@@ -129,6 +131,10 @@ func TestExternalLifecycle(t *testing.T) {
 	e.close()
 	if err := x.HealthChecks()[0].Check(request); err == nil || !strings.Contains(err.Error(), address.String()) || !strings.Contains(err.Error(), "refused") {
 		t.Errorf("the health check returned %v without etcd, want a refused connection with the address", err)
+	}
+	// Fail-fast storage recognizes an unreachable etcd by this code, not by the message.
+	if err := x.HealthChecks()[0].Check(request); status.Code(err) != codes.Unavailable {
+		t.Errorf("the health check returned %v with code %s, want Unavailable", err, status.Code(err))
 	}
 	if _, err := x.Monitors()[0].Monitor(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") {
 		t.Errorf("Monitor returned %v, want an error that names the member", err)
