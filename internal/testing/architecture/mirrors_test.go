@@ -149,4 +149,32 @@ var mirrors = []mirror{{
 	upstream: []declaration{
 		{apiserver + "registry/generic/registry", "Store.*", `e\.Storage\.\w+|(create|update|delete)Validation`, "6873a547"},
 	},
+}, {
+	ours:  "internal/aggregated/projection/record.go",
+	check: "no new default changes a stored pod template. The tests miss a default that depends on another field",
+	upstream: []declaration{
+		{kube + "apis/core/v1", "SetObjectDefaults_PodTemplate", `SetDefaults_\w+`, "b0f06b9e"},
+		{kube + "apis/core/v1", "SetDefaults_PodSpec", "", "0452da61"},
+		{kube + "apis/core/v1", "SetDefaults_*Container", "", "f833e8e0"},
+		{kube + "apis/core/v1", "SetDefaults_Volume", "", "2a2ae8be"},
+		{kube + "apis/core/v1", "SetDefaults_*VolumeSource", "", "a1f68b6c"},
+		{kube + "apis/core/v1", "SetDefaults_ServiceAccountTokenProjection", "", "7814f44b"},
+		{kube + "apis/core/v1", "SetDefaults_PersistentVolumeClaimSpec", "", "21d2dffa"},
+		{kube + "apis/core/v1", "SetDefaults_Probe", "", "0b100fb2"},
+		{kube + "apis/core/v1", "SetDefaults_HTTPGetAction", "", "4f0d8194"},
+		{kube + "apis/core/v1", "SetDefaults_ObjectFieldSelector", "", "b1175299"},
+		{kube + "apis/core/v1", "SetDefaults_ResourceList", "", "7784e8b5"},
+	},
+}, {
+	ours:  "internal/apiserver/fieldmanager/limit.go",
+	check: "a create, update or patch succeeds although sizeLimitedConverter returns an error",
+	upstream: []declaration{
+		{apiserver + "endpoints/handlers", "*", `[fF]ieldManager\.Update\w*`, "ff588039"},
+	},
+}, {
+	ours:  "internal/apiserver/filters/partialmetadata.go",
+	check: "metadataOnly negotiates the response as the handlers do",
+	upstream: []declaration{
+		{apiserver + "endpoints/handlers", "*", `negotiation\.NegotiateOutput\w*\([^)]*`, "113ee399"},
+	},
 }}
