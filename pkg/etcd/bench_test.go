@@ -32,7 +32,7 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 	b.Helper()
 	b.Run("transport=process", func(b *testing.B) {
 		e := start(b)
-		s, destroy, err := storageFactory{e, nil}.newStorage(podConfig(b, false), podsPrefix, newPod, newPodList)
+		s, destroy, err := storageFactory{e, nil}.newStorage(podArgs(podConfig(b, false)))
 		require.NoError(b, err)
 		defer destroy()
 		run(b, s)
@@ -43,7 +43,7 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 		config := podConfig(b, false)
 		config.Transport.ServerList = []string{socket.String()}
 		config.Prefix = DefaultPrefix
-		s, destroy, err := generic.NewRawStorage(config, newPod, newPodList, podsPrefix)
+		s, destroy, err := podArgs(config).Open(generic.UndecoratedStorage)
 		require.NoError(b, err)
 		defer destroy()
 		run(b, s)

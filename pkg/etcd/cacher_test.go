@@ -172,8 +172,7 @@ func TestCacherMatchesUpstream(t *testing.T) {
 
 	config := podConfig(t, false)
 	config.Transport.ServerList, config.Prefix = x.config.Endpoints, DefaultPrefix
-	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
-	upstream, destroy, err := genericregistry.StorageWithCacher()(config, podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
+	upstream, destroy, err := podArgs(config).Open(genericregistry.StorageWithCacher())
 	require.NoError(t, err)
 	t.Cleanup(destroy)
 	require.Until(t, "the upstream watch cache", func() bool {

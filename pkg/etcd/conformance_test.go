@@ -32,6 +32,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -55,6 +56,13 @@ func podConfig(t testing.TB, json bool) *storagebackend.ConfigForResource {
 		config.Codec = serializer.NewCodecFactory(scheme).LegacyCodec(examplev1.SchemeGroupVersion)
 	}
 	return config
+}
+
+func podArgs(config *storagebackend.ConfigForResource) storageargs.Args {
+	return storageargs.Args{
+		Config: config, ResourcePrefix: podsPrefix, New: newPod, NewList: newPodList, Attributes: podAttrs,
+		Key: func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) },
+	}
 }
 
 type swappableTransformer struct {
@@ -96,7 +104,7 @@ func newRawStore(t *testing.T) *rawStore {
 	s.lists = storagetesting.NewKubernetesRecorder(s.client.Kubernetes)
 	s.kv = storagetesting.NewKVRecorder(s.client.KV, s.lists)
 	s.client.KV, s.client.Kubernetes = s.kv, s.lists
-	store, closeStore, err := storageFactory{s.embedded, &s.embedded.interned}.newStore(s.client, config, podsPrefix, newPod, newPodList)
+	store, closeStore, err := storageFactory{s.embedded, &s.embedded.interned}.newStore(s.client, podArgs(config))
 	require.NoError(t, err)
 	t.Cleanup(closeStore)
 	s.Interface = store
@@ -339,12 +347,6 @@ func decorated(t testing.TB, b Backend, resource string, namespaced bool) storag
 
 func pods(t testing.TB, decorator generic.StorageDecorator, resource string, namespaced bool) storage.Interface {
 	t.Helper()
-	keyFunc := func(obj runtime.Object) (string, error) {
-		if namespaced {
-			return storage.NamespaceKeyFunc(podsPrefix, obj)
-		}
-		return storage.NoNamespaceKeyFunc(podsPrefix, obj)
-	}
 	nodeName := func(obj runtime.Object) string { return obj.(*example.Pod).Spec.NodeName }
 	indexers := cache.Indexers{
 		storage.FieldIndex("spec.nodeName"): func(obj any) ([]string, error) { return []string{nodeName(obj.(runtime.Object))}, nil },
@@ -355,7 +357,13 @@ func pods(t testing.TB, decorator generic.StorageDecorator, resource string, nam
 	config := podConfig(t, false)
 	config.GroupResource.Resource = resource
 	config.Transformer = identity.NewEncryptCheckTransformer()
-	s, destroy, err := decorator(config, podsPrefix, keyFunc, newPod, newPodList, podAttrs, storage.IndexerFuncs{"spec.nodeName": nodeName}, &indexers)
+	args := podArgs(config)
+	if !namespaced {
+		args.Key = func(obj runtime.Object) (string, error) { return storage.NoNamespaceKeyFunc(podsPrefix, obj) }
+	}
+	args.Triggers = storage.IndexerFuncs{"spec.nodeName": nodeName}
+	args.Indexers = &indexers
+	s, destroy, err := args.Open(decorator)
 	require.NoError(t, err)
 	t.Cleanup(destroy)
 	return s

@@ -22,16 +22,15 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
@@ -325,31 +324,24 @@ func (x *External) Decorator() generic.StorageDecorator { return withCacher(x, x
 
 // Uncached implements Backend with the etcd3 storage of k8s.io/apiserver.
 func (x *External) Uncached() generic.StorageDecorator {
-	return func(
-		config *storagebackend.ConfigForResource,
-		resourcePrefix string,
-		keyFunc func(runtime.Object) (string, error),
-		newFunc, newListFunc func() runtime.Object,
-		getAttrs storage.AttrFunc,
-		indexerFuncs storage.IndexerFuncs,
-		indexers *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
-		storageConfig := *config
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		storageConfig := *args.Config
 		storageConfig.Type = storagebackend.StorageTypeETCD3
 		storageConfig.Transport = x.transport
 		// Use the caller's tracer provider. x.transport has none, because the provider is created after Connect is called.
-		storageConfig.Transport.TracerProvider = config.Transport.TracerProvider
+		storageConfig.Transport.TracerProvider = args.Config.Transport.TracerProvider
 		if storageConfig.Transport.TracerProvider == nil {
 			storageConfig.Transport.TracerProvider = noop.NewTracerProvider()
 		}
 		storageConfig.Prefix = x.config.Prefix
 		storageConfig.CompactionInterval = compactionInterval(x.config.CompactionInterval)
-		s, destroy, err := generic.UndecoratedStorage(&storageConfig, resourcePrefix, keyFunc, newFunc, newListFunc, getAttrs, indexerFuncs, indexers)
+		args.Config = &storageConfig
+		s, destroy, err := args.Open(generic.UndecoratedStorage)
 		if err != nil {
-			return nil, nil, fmt.Errorf("%s: storage of %s: %w", x, config.GroupResource, err)
+			return nil, nil, fmt.Errorf("%s: storage of %s: %w", x, args.Config.GroupResource, err)
 		}
 		return s, destroy, nil
-	}
+	})
 }
 
 // Close implements Backend.

@@ -373,7 +373,7 @@ func TestExternalDecoratorTraces(t *testing.T) {
 		if provider.called.Load() > 0 {
 			t.Error("an untraced storage used another storage's tracer provider")
 		}
-		_, destroy, err := x.Decorator()(config, "/pods", nil, newPod, newPodList, podAttrs, nil, nil)
+		_, destroy, err := podArgs(config).Open(x.Decorator())
 		require.NoError(t, err)
 		t.Cleanup(destroy)
 	}
@@ -387,7 +387,9 @@ func TestExternalDecoratorErrors(t *testing.T) {
 	address := freePort(t, "http")
 	startEtcdServer(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
-	_, _, err := x.Decorator()(podConfig(t, false), "pods", nil, newPod, newPodList, podAttrs, nil, nil)
+	args := podArgs(podConfig(t, false))
+	args.ResourcePrefix = "pods"
+	_, _, err := args.Open(x.Decorator())
 	wantError(t, err, "%s: storage of pods: resourcePrefix needs to start from /", x)
 }
 

@@ -22,7 +22,7 @@ func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
 		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels}}
 		require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
 	}
-	s, destroy, err := storageFactory{e, &e.interned}.newStorage(podConfig(t, false), podsPrefix, newPod, newPodList)
+	s, destroy, err := storageFactory{e, &e.interned}.newStorage(podArgs(podConfig(t, false)))
 	require.NoError(t, err)
 	defer destroy()
 	watching, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{ResourceVersion: "1", Predicate: storage.Everything, Recursive: true})

@@ -8,27 +8,27 @@ import (
 	"sync"
 
 	"go.etcd.io/etcd/client/v3/kubernetes"
-	"k8s.io/apimachinery/pkg/runtime"
 	genericfeatures "k8s.io/apiserver/pkg/features"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3"
-	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
-	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
 // Decorator implements Backend.
 func (e *Embedded) Decorator() generic.StorageDecorator {
-	return withCacher(e, storageFactory{e, &e.interned}.decorate)
+	return withCacher(e, storageargs.Decorator(storageFactory{e, &e.interned}.open))
 }
 
 // Uncached implements Backend.
-func (e *Embedded) Uncached() generic.StorageDecorator { return storageFactory{e, nil}.decorate }
+func (e *Embedded) Uncached() generic.StorageDecorator {
+	return storageargs.Decorator(storageFactory{e, nil}.open)
+}
 
 type storageFactory struct {
 	*Embedded
@@ -36,30 +36,20 @@ type storageFactory struct {
 	pool *intern.Pool
 }
 
-func (f storageFactory) decorate(
-	config *storagebackend.ConfigForResource,
-	resourcePrefix string,
-	_ func(runtime.Object) (string, error),
-	newFunc, newListFunc func() runtime.Object,
-	_ storage.AttrFunc,
-	_ storage.IndexerFuncs,
-	_ *cache.Indexers,
-) (storage.Interface, factory.DestroyFunc, error) {
-	raw, destroy, err := f.newStorage(config, resourcePrefix, newFunc, newListFunc)
+func (f storageFactory) open(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+	raw, destroy, err := f.newStorage(args)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: storage of %s: %w", f, config.GroupResource, err)
+		return nil, nil, fmt.Errorf("%s: storage of %s: %w", f, args.Config.GroupResource, err)
 	}
 	return raw, destroy, nil
 }
 
-func (f storageFactory) newStorage(
-	config *storagebackend.ConfigForResource, resourcePrefix string, newFunc, newListFunc func() runtime.Object,
-) (storage.Interface, factory.DestroyFunc, error) {
+func (f storageFactory) newStorage(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 	client, err := f.gate.NewClient(f.etcd.Server)
 	if err != nil {
 		return nil, nil, err
 	}
-	raw, closeStore, err := f.newStore(client, config, resourcePrefix, newFunc, newListFunc)
+	raw, closeStore, err := f.newStore(client, args)
 	if err != nil {
 		f.gate.CloseClient(client.Client)
 		return nil, nil, err
@@ -72,9 +62,8 @@ func (f storageFactory) newStorage(
 
 // newStore is modeled on newETCD3Storage in k8s.io/apiserver/pkg/storage/storagebackend/factory, but has no gRPC metrics or
 // tracing spans. All stores share one compactor.
-func (f storageFactory) newStore(
-	client *kubernetes.Client, config *storagebackend.ConfigForResource, resourcePrefix string, newFunc, newListFunc func() runtime.Object,
-) (storage.Interface, func(), error) {
+func (f storageFactory) newStore(client *kubernetes.Client, args storageargs.Args) (storage.Interface, func(), error) {
+	config := args.Config
 	client.KV = etcd3.NewETCDLatencyTracker(client.KV)
 	transformer := config.Transformer
 	if transformer == nil {
@@ -91,7 +80,7 @@ func (f storageFactory) newStore(
 	if f.pool != nil {
 		codec, decoder = f.pool.Wrap(codec, decoder)
 	}
-	store, err := etcd3.New(client, f.compactor, codec, newFunc, newListFunc, f.config.Prefix, resourcePrefix,
+	store, err := etcd3.New(client, f.compactor, codec, args.New, args.NewList, f.config.Prefix, args.ResourcePrefix,
 		config.GroupResource, transformer, config.LeaseManagerConfig, decoder, versioner)
 	if err != nil {
 		return nil, nil, err

@@ -155,7 +155,7 @@ func TestPaginatedLists(t *testing.T) {
 	resetFeatures(t)
 	e := start(t)
 	config := podConfig(t, false)
-	raw, destroy, err := storageFactory{e, nil}.newStorage(config, podsPrefix, newPod, newPodList)
+	raw, destroy, err := storageFactory{e, nil}.newStorage(podArgs(config))
 	require.NoError(t, err)
 	t.Cleanup(destroy)
 	const count = 1201
@@ -207,7 +207,9 @@ func TestDecoratorErrors(t *testing.T) {
 	build := func(prefix string, codec runtime.Codec) error {
 		config := podConfig(t, false)
 		config.Codec = codec
-		_, _, err := e.Decorator()(config, prefix, nil, newPod, newPodList, podAttrs, nil, nil)
+		args := podArgs(config)
+		args.ResourcePrefix = prefix
+		_, _, err := args.Open(e.Decorator())
 		return err
 	}
 	codec := podConfig(t, false).Codec
@@ -227,8 +229,7 @@ func TestDecoratorErrors(t *testing.T) {
 func TestDestroyedTwice(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
-	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
-	s, destroy, err := e.Decorator()(podConfig(t, false), podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
+	s, destroy, err := podArgs(podConfig(t, false)).Open(e.Decorator())
 	require.NoError(t, err)
 	createPods(t, s, 1)
 	destroy()
@@ -242,8 +243,7 @@ func TestDestroyedTwice(t *testing.T) {
 func TestStorageThatIsDestroyedAfterClose(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
-	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
-	s, destroy, err := e.Decorator()(podConfig(t, false), podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
+	s, destroy, err := podArgs(podConfig(t, false)).Open(e.Decorator())
 	require.NoError(t, err)
 	createPods(t, s, 1)
 	closeBackend(t, e)

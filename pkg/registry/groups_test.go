@@ -20,10 +20,9 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -105,12 +104,7 @@ func (o options) GetRESTOptions(resource schema.GroupResource, _ runtime.Object)
 	return generic.RESTOptions{
 		ResourcePrefix: resource.Resource,
 		StorageConfig:  &storagebackend.ConfigForResource{GroupResource: resource},
-		Decorator: func(
-			*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
-			storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers,
-		) (storage.Interface, factory.DestroyFunc, error) {
-			return &stubStorage{}, func() {}, nil
-		},
+		Decorator:      storageargs.Fixed(&stubStorage{}),
 	}, o.err
 }
 

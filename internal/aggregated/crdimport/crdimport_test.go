@@ -25,6 +25,7 @@ import (
 	"k8s.io/klog/v2/ktesting"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/coordination"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
@@ -67,8 +68,11 @@ func newFixture(t *testing.T, backend *etcd.Embedded, prefix string) *fixture {
 	options, err := f.RESTOptions(generic.RESTOptions{Decorator: backend.Uncached()}).GetRESTOptions(leases, nil)
 	require.NoError(t, err)
 	key := func(object runtime.Object) (string, error) { return storage.NamespaceKeyFunc(prefix+"/", object) }
+	args := storageargs.Args{
+		Config: config, ResourcePrefix: prefix, Key: key, New: group.Resources[0].New, NewList: group.Resources[0].NewList,
+	}
 	var destroy func()
-	f.storage, destroy, err = options.Decorator(config, prefix, key, group.Resources[0].New, group.Resources[0].NewList, nil, nil, nil)
+	f.storage, destroy, err = args.Open(options.Decorator)
 	require.NoError(t, err)
 	t.Cleanup(destroy)
 	return f

@@ -12,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
 // writers is the number of concurrent writes, which etcd commits with one fsync.
@@ -35,19 +35,14 @@ type optionsGetter struct {
 func (g optionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	options, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
 	decorate := options.Decorator
-	options.Decorator = func(
-		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
-		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
+	options.Decorator = storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		g.importer.stores[resource.Resource] = store{
-			codec: config.Codec, prefix: prefix, key: key, newObject: newFunc, newList: newListFunc,
-			open: func() (storage.Interface, factory.DestroyFunc, error) {
-				return g.importer.Uncached(config, prefix, key, newFunc, newListFunc, attributes, nil, nil)
-			},
+			codec: args.Config.Codec, prefix: args.ResourcePrefix, key: args.Key, newObject: args.New, newList: args.NewList,
+			open: func() (storage.Interface, factory.DestroyFunc, error) { return args.Open(g.importer.Uncached) },
 		}
-		s, destroy, err := decorate(config, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
+		s, destroy, err := args.Open(decorate)
 		return expiringStorage{s}, destroy, err
-	}
+	})
 	return options, err
 }
 

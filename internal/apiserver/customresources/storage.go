@@ -24,12 +24,11 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
-	"k8s.io/client-go/tools/cache"
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
 // unservedPrefix is a key prefix that holds no objects. It replaces the prefix of a CRD in a reserved group.
@@ -87,16 +86,13 @@ func (g resourceOptionsGetter) GetRESTOptions(resource schema.GroupResource, exa
 }
 
 func (s *storages) track(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return func(
-		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
-		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.open == nil {
 			return nil, nil, errors.New("the server has stopped")
 		}
-		inner, destroy, err := decorate(config, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
+		inner, destroy, err := args.Open(decorate)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -108,7 +104,7 @@ func (s *storages) track(decorate generic.StorageDecorator) generic.StorageDecor
 			defer s.mu.Unlock()
 			delete(s.open, created)
 		}, nil
-	}
+	})
 }
 
 // destroy closes the remaining storages. Their destroy functions are idempotent.

@@ -12,22 +12,19 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
 // withNameTrigger makes the name the trigger of a resource's watch cache, in place of the declared one. The cache has one
 // trigger. It gives a watch that selects on the trigger buffers of 10 events, and any other watch up to 1,000.
 func withNameTrigger(decorate generic.StorageDecorator) generic.StorageDecorator {
 	decorate = Wrap(decorate, func(s storage.Interface) storage.Interface { return nameTriggerStorage{s} })
-	return func(
-		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
-		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, _ storage.IndexerFuncs, indexers *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
-		triggers := storage.IndexerFuncs{metav1.ObjectNameField: nameOf}
-		return decorate(config, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
-	}
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		args.Triggers = storage.IndexerFuncs{metav1.ObjectNameField: nameOf}
+		return args.Open(decorate)
+	})
 }
 
 func nameOf(object runtime.Object) string {

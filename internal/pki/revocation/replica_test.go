@@ -26,14 +26,12 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
-	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
@@ -98,11 +96,7 @@ func withReplica(t *testing.T, test func(*replica)) {
 		codec := serializer.NewCodecFactory(scheme).LegacyCodec(gv)
 		options := generic.RESTOptions{
 			StorageConfig: &storagebackend.ConfigForResource{Config: storagebackend.Config{Codec: codec}}, ResourcePrefix: "pki.pinnace.dev/certificaterevocations",
-			Decorator: func(*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
-				storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers,
-			) (storage.Interface, factory.DestroyFunc, error) {
-				return fakeStorage{etcd: r.etcd, codec: codec}, func() {}, nil
-			},
+			Decorator: storageargs.Fixed(fakeStorage{etcd: r.etcd, codec: codec}),
 		}
 		generated, err := revocationstorage.NewStorage(options, revocationstorage.Config{Scheme: scheme, GroupVersion: gv, Clock: r.Clock})
 		require.NoError(t, err)

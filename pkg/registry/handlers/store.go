@@ -17,8 +17,8 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
 var (
@@ -117,12 +117,7 @@ func (a adapter[Item, T]) GetRESTOptions(resource schema.GroupResource, hub runt
 		a.memory = guard
 		guard.ObserveStore(resource, 0)
 	}
-	var open generic.StorageDecorator = func(
-		*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object,
-		func() runtime.Object, storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
-		return &a, func() {}, nil
-	}
+	open := storageargs.Fixed(&a)
 	if server, ok := a.config.Server.(serverLimits); ok {
 		open, a.maxBytes = server.LimitStore(open)
 	}

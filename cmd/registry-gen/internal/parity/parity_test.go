@@ -69,6 +69,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -149,10 +150,10 @@ func (g getter) GetRESTOptions(resource schema.GroupResource, example runtime.Ob
 	return generic.RESTOptions{
 		StorageConfig:  config.ForResource(resource),
 		ResourcePrefix: resource.Resource,
-		Decorator: func(_ *storagebackend.ConfigForResource, _ string, _ func(runtime.Object) (string, error), _, _ func() runtime.Object, _ apistorage.AttrFunc, triggers apistorage.IndexerFuncs, indexers *cache.Indexers) (apistorage.Interface, factory.DestroyFunc, error) {
-			g.served.indexOptions[resource.Resource] = indexOptions{triggers: triggers, indexers: indexers}
+		Decorator: storageargs.Decorator(func(args storageargs.Args) (apistorage.Interface, factory.DestroyFunc, error) {
+			g.served.indexOptions[resource.Resource] = indexOptions{triggers: args.Triggers, indexers: args.Indexers}
 			return nil, func() {}, nil
-		},
+		}),
 	}, nil
 }
 

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
@@ -128,9 +129,15 @@ func TestTrimHistory(t *testing.T) {
 	require.NoError(t, corev1.AddToScheme(scheme))
 	codecs := serializer.NewCodecFactory(scheme)
 	codec := codecs.CodecForVersions(codecs.LegacyCodec(corev1.SchemeGroupVersion), codecs.UniversalDeserializer(), corev1.SchemeGroupVersion, corev1.SchemeGroupVersion)
-	key := func(obj runtime.Object) (string, error) { return storage.NoNamespaceKeyFunc("/secrets/", obj) }
-	s, destroy, err := backend.Decorator()(storagebackend.NewDefaultConfig("", codec).ForResource(corev1.Resource("secrets")), "/secrets", key,
-		func() runtime.Object { return &corev1.Secret{} }, func() runtime.Object { return &corev1.SecretList{} }, storage.DefaultClusterScopedAttr, nil, nil)
+	args := storageargs.Args{
+		Config:         storagebackend.NewDefaultConfig("", codec).ForResource(corev1.Resource("secrets")),
+		ResourcePrefix: "/secrets",
+		New:            func() runtime.Object { return &corev1.Secret{} },
+		NewList:        func() runtime.Object { return &corev1.SecretList{} },
+		Key:            func(obj runtime.Object) (string, error) { return storage.NoNamespaceKeyFunc("/secrets/", obj) },
+		Attributes:     storage.DefaultClusterScopedAttr,
+	}
+	s, destroy, err := args.Open(backend.Decorator())
 	require.NoError(t, err)
 	defer destroy()
 	h, err := historyOf(s.(*cacher.CacheDelegator))

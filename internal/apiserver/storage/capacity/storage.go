@@ -17,13 +17,12 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/cacher"
-	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
-	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/internal/process/heapsize"
 )
@@ -90,18 +89,16 @@ func New(config Config) *Guard {
 
 // Decorate wraps a storage decorator so that each storage that it creates enforces the Guard's limits.
 func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return func(
-		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
-		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
-		largest, _ := g.largestSizes.LoadOrStore(config.GroupResource, new(atomic.Int64))
-		s := &guardedStorage{guard: g, transformer: config.Transformer, largestSize: largest.(*atomic.Int64)}
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		largest, _ := g.largestSizes.LoadOrStore(args.Config.GroupResource, new(atomic.Int64))
+		s := &guardedStorage{guard: g, transformer: args.Config.Transformer, largestSize: largest.(*atomic.Int64)}
 		if s.transformer == nil {
 			s.transformer = identity.NewEncryptCheckTransformer()
 		}
-		guarded := *config
+		guarded := *args.Config
 		guarded.Transformer = s
-		inner, destroy, err := decorate(&guarded, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
+		args.Config = &guarded
+		inner, destroy, err := args.Open(decorate)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -120,7 +117,7 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 			g.heap.remove(s) // the storage of a custom resource ends with its definition
 			destroy()
 		}, nil
-	}
+	})
 }
 
 // guardedStorage wraps a storage and also acts as its value.Transformer. It needs both roles: the storage methods receive the

@@ -22,6 +22,7 @@ import (
 	upstreamstorage "k8s.io/kubernetes/pkg/registry/core/namespace/storage"
 	testingclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 	"github.com/pinnace-io/pinnace/pkg/registry/core/namespace"
@@ -89,7 +90,10 @@ func rawStorage(t *testing.T, options generic.RESTOptions, endpoint interface {
 },
 ) apistorage.Interface {
 	t.Helper()
-	raw, destroy, err := generic.NewRawStorage(options.StorageConfig, endpoint.New, endpoint.NewList, "/namespaces")
+	args := storageargs.Args{
+		Config: options.StorageConfig, ResourcePrefix: "/namespaces", New: endpoint.New, NewList: endpoint.NewList,
+	}
+	raw, destroy, err := args.Open(generic.UndecoratedStorage)
 	require.NoError(t, err)
 	t.Cleanup(destroy)
 	return raw

@@ -24,6 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/apiserver/pkg/storage"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
 )
 
@@ -61,7 +62,8 @@ func CheckWith[Item any, T handlers.Pointer[Item]](ctx context.Context, store ha
 	if err != nil {
 		return err
 	}
-	served, _, err := options.Decorator(options.StorageConfig, options.ResourcePrefix, nil, nil, nil, nil, nil, nil)
+	args := storageargs.Args{Config: options.StorageConfig, ResourcePrefix: options.ResourcePrefix}
+	served, _, err := args.Open(options.Decorator)
 	if err != nil {
 		return err
 	}
