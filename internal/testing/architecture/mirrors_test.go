@@ -74,6 +74,17 @@ var mirrors = []mirror{{
 		{apiserver + "storage/cacher/consistency", "Checker.[cC]alculate*", "", "0781588f"},
 	},
 }, {
+	ours: "internal/apiserver/storage",
+	check: "no new method or option bypasses a type that embeds storage.Interface, here or in another package. " +
+		`To list those types, run: git grep -nE '(^\s+|struct\{ )storage\.Interface( \}|$)' -- ':!*_test.go'`,
+	upstream: []declaration{
+		{apiserver + "storage", "Interface", "", "c91ebd05"},
+		{apiserver + "storage", "*Options", "", "5e692243"},
+		// The registry calls the wrappers above the watch cache, and the delegator calls those below it.
+		{apiserver + "registry/generic/registry", "DryRunnableStorage.*", `s\.Storage\.\w+`, "393a3d9a"},
+		{apiserver + "storage/cacher", "*Delegator.*", `\b[cd]\.storage\.\w+`, "39a13766"},
+	},
+}, {
 	ours:  "pkg/etcd/storage.go",
 	check: "newStore builds the same store as upstream",
 	upstream: []declaration{
