@@ -92,6 +92,7 @@ func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Conf
 			},
 		},
 	}
+	limitHeaderValues(s.server)
 	info.Listener = placeholderListener{Listener: info.Listener, closed: make(chan struct{})}
 	return s
 }
@@ -109,10 +110,7 @@ func (s *Server) serveHTTP2(conn *tls.Conn, next http.Handler) {
 		}
 		next.ServeHTTP(w, r)
 	})
-	// Use the deprecated http2.Server, because the HTTP/2 server in net/http does not accept a wrapped connection. http2.Server
-	// takes all settings except IdleTimeout from BaseConfig.
-	idle := s.server.IdleTimeout
-	(&http2.Server{IdleTimeout: idle}).ServeConn(c, &http2.ServeConnOpts{BaseConfig: s.server, Handler: handler}) //nolint:staticcheck // as above
+	serveConn(s.server, c, handler)
 }
 
 func (s *Server) track(c *goawayConn, open bool) {

@@ -148,6 +148,36 @@ func TestMatchesUpstream(t *testing.T) {
 			t.Errorf("GET %s (-upstream +got):\n%s", path, diff)
 		}
 	}
+	// kube-aggregator sends one header value for each of the user's groups. From Go 1.27, net/http allows 500 by default.
+	for _, protocol := range []string{"h2", "http/1.1"} {
+		for _, values := range []int{1000, 17000} {
+			want := statusWithHeaderValues(t, upstream, protocol, values)
+			if got := statusWithHeaderValues(t, loopback, protocol, values); got != want {
+				t.Errorf("%d header values over %s: got %s, want %s", values, protocol, got, want)
+			}
+		}
+	}
+}
+
+func statusWithHeaderValues(t *testing.T, config *rest.Config, protocol string, values int) string {
+	t.Helper()
+	config = rest.CopyConfig(config)
+	config.NextProtos = []string{protocol}
+	client, err := rest.HTTPClientFor(config)
+	require.NoError(t, err)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, config.Host+"/version", nil)
+	require.NoError(t, err)
+	request.Header["X-Group"] = slices.Repeat([]string{"a"}, values)
+	response, err := client.Do(request)
+	if err != nil {
+		// A server may close the connection before the client has sent all values.
+		return "refused"
+	}
+	defer response.Body.Close()
+	if response.StatusCode == http.StatusRequestHeaderFieldsTooLarge {
+		return "refused"
+	}
+	return response.Proto + " " + response.Status
 }
 
 func dumpResponse(t *testing.T, config *rest.Config, path string) string {
