@@ -30,6 +30,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/emptypb"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/client-go/rest"
 
@@ -37,6 +38,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // dedicatedServer starts a server in its own process, because metrics and profiles are per process. If the tests use an external
@@ -270,17 +272,22 @@ func TestHealthDuringShutdown(t *testing.T) {
 
 func TestVersion(t *testing.T) {
 	t.Parallel()
+	kubernetes := version.Get().Kubernetes
+	release := utilversion.MustParseSemantic(kubernetes)
+	minor := fmt.Sprint(release.Minor())
+	gitVersion := regexp.MustCompile(`^` + regexp.QuoteMeta(kubernetes) + `\+pinnace-[0-9A-Za-z.-]+$`)
 	for _, path := range []string{"/version", "/version/"} {
 		a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path}, http.StatusOK)
 		for field, want := range map[string]string{
-			"major": "1", "minor": "37", "emulationMajor": "1", "emulationMinor": "37", "minCompatibilityMajor": "1", "minCompatibilityMinor": "36",
+			"major": "1", "minor": minor, "emulationMajor": "1", "emulationMinor": minor,
+			"minCompatibilityMajor": "1", "minCompatibilityMinor": fmt.Sprint(release.Minor() - 1),
 		} {
 			if got := a.Text(field); got != want {
 				t.Errorf("%s: %s is %s, want %s", path, field, got, want)
 			}
 		}
-		if got := a.Text("gitVersion"); !ts.External() && !regexp.MustCompile(`^v1\.37\.3\+pinnace-[0-9A-Za-z.-]+$`).MatchString(got) {
-			t.Errorf("%s: gitVersion is %s, want v1.37.3 followed by Pinnace's version", path, got)
+		if got := a.Text("gitVersion"); !ts.External() && !gitVersion.MatchString(got) {
+			t.Errorf("%s: gitVersion is %s, want %s followed by Pinnace's version", path, got, kubernetes)
 		}
 	}
 }
