@@ -45,10 +45,10 @@ func TestFrom(t *testing.T) {
 		},
 		"a working copy": {
 			build: debug.BuildInfo{Main: debug.Module{Path: "github.com/pinnace-io/pinnace", Version: "(devel)"}, Settings: commit},
-			want:  Info{Pinnace: "devel", Commit: "0123abc", Kubernetes: "v1.37.3", Etcd: "v3.7.3", Go: runtime.Version(), Platform: platform},
+			want:  Info{Pinnace: "devel", Commit: "0123abc", Kubernetes: kubernetesVersion, Etcd: etcdVersion, Go: runtime.Version(), Platform: platform},
 		},
 		"a test, or a binary without build information": {
-			want: Info{Pinnace: "devel", Kubernetes: "v1.37.3", Etcd: "v3.7.3", Go: runtime.Version(), Platform: platform},
+			want: Info{Pinnace: "devel", Kubernetes: kubernetesVersion, Etcd: etcdVersion, Go: runtime.Version(), Platform: platform},
 		},
 		"another program that imports Pinnace": {
 			build: debug.BuildInfo{
@@ -56,14 +56,14 @@ func TestFrom(t *testing.T) {
 				Deps:     []*debug.Module{{Path: "github.com/pinnace-io/pinnace", Version: "v0.3.1"}, {Path: "k8s.io/kubernetes", Version: "v1.37.9"}},
 				Settings: commit,
 			},
-			want: Info{Pinnace: "v0.3.1", Kubernetes: "v1.37.9", Etcd: "v3.7.3", Go: runtime.Version(), Platform: platform},
+			want: Info{Pinnace: "v0.3.1", Kubernetes: "v1.37.9", Etcd: etcdVersion, Go: runtime.Version(), Platform: platform},
 		},
 		"a replaced module reports the replacement": {
 			build: debug.BuildInfo{
 				Main: debug.Module{Path: "github.com/pinnace-io/pinnace", Version: "v0.3.1"},
 				Deps: []*debug.Module{{Path: "k8s.io/kubernetes", Version: "v1.37.2", Replace: &debug.Module{Path: "k8s.io/kubernetes", Version: "v1.37.3-rc.0"}}},
 			},
-			want: Info{Pinnace: "v0.3.1", Kubernetes: "v1.37.3-rc.0", Etcd: "v3.7.3", Go: runtime.Version(), Platform: platform},
+			want: Info{Pinnace: "v0.3.1", Kubernetes: "v1.37.3-rc.0", Etcd: etcdVersion, Go: runtime.Version(), Platform: platform},
 		},
 		"a module replaced by another one": {
 			build: debug.BuildInfo{
@@ -95,7 +95,7 @@ func TestFrom(t *testing.T) {
 					{Path: "k8s.io/kubernetes", Version: "v0.0.0-00010101000000-000000000000", Replace: &debug.Module{Path: "../kubernetes"}},
 				},
 			},
-			want: Info{Pinnace: "v0.3.1", Kubernetes: "v1.37.3", Etcd: "v3.7.9", Go: runtime.Version(), Platform: platform},
+			want: Info{Pinnace: "v0.3.1", Kubernetes: kubernetesVersion, Etcd: "v3.7.9", Go: runtime.Version(), Platform: platform},
 		},
 	}
 	for name, test := range tests {
@@ -139,7 +139,7 @@ func TestInfoJSON(t *testing.T) {
 func TestGet(t *testing.T) {
 	t.Parallel()
 	// A test binary has no module list, so Get returns the fallback versions.
-	want := Info{Pinnace: "devel", Kubernetes: "v1.37.3", Etcd: "v3.7.3", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	want := Info{Pinnace: "devel", Kubernetes: kubernetesVersion, Etcd: etcdVersion, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	if diff := cmp.Diff(want, Get(), cmpopts.IgnoreFields(Info{}, "Commit")); diff != "" {
 		t.Errorf("versions (-want +got):\n%s", diff)
 	}
