@@ -58,7 +58,8 @@ func buildSwitchable(ctx context.Context, dir string, optimizations []optimizati
 	}
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
 	for file, source := range sources {
-		overlay.Replace[file] = filepath.Join(dir, strings.ReplaceAll(file, "/", "-"))
+		// Without the suffix, tools that walk the repository would take dir for a Go package.
+		overlay.Replace[file] = filepath.Join(dir, strings.ReplaceAll(file, "/", "-")+".txt")
 		if err := os.WriteFile(overlay.Replace[file], []byte(source), 0o644); err != nil {
 			return "", err
 		}

@@ -48,7 +48,12 @@ func (s *session) during(ctx context.Context, changes []request, work func(conte
 
 // informersStart restarts controllers in batches, as a rollout does.
 func informersStart(contentType string) func(context.Context, *session) error {
-	const objects, batches, batchSize, changes = 1000, 6, 5, 90
+	const (
+		objects   = 1000
+		batches   = 6
+		batchSize = 5
+		changes   = 90
+	)
 	return func(ctx context.Context, s *session) error {
 		if err := s.fill(ctx, daemonSets(present), objects); err != nil {
 			return err
@@ -68,7 +73,11 @@ func informersStart(contentType string) func(context.Context, *session) error {
 
 // informersFollow measures the steady state of node agents, whose informers have each reconnected at least once.
 func informersFollow(ctx context.Context, s *session) error {
-	const objects, agents, changes = 20, 200, 150
+	const (
+		objects = 20
+		agents  = 200
+		changes = 150
+	)
 	if err := s.fill(ctx, daemonSets(present), objects); err != nil {
 		return err
 	}
@@ -111,7 +120,10 @@ func informersWait(ctx context.Context, s *session) error {
 
 // controllersWrite applies, replaces and reports the status of each DaemonSet, while two informers watch.
 func controllersWrite(ctx context.Context, s *session) error {
-	const objects, watchers = 1000, 2
+	const (
+		objects  = 1000
+		watchers = 2
+	)
 	sets := daemonSets(present)
 	if err := s.fill(ctx, sets, objects); err != nil {
 		return err
@@ -158,7 +170,10 @@ func issueThroughCSRs(nodes *nodeRequests, clients int) func(context.Context, *s
 
 // listRecords reads all records as "kubectl get" does, while other objects change.
 func listRecords(ctx context.Context, s *session) error {
-	const objects, changes = 20, 90
+	const (
+		objects = 20
+		changes = 90
+	)
 	if err := errors.Join(s.fill(ctx, daemonSets(present), objects), s.awaitIdle(ctx)); err != nil {
 		return err
 	}
