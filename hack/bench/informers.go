@@ -72,7 +72,7 @@ func (i *informers) adjust(options *metav1.ListOptions) {
 func (i *informers) start(ctx context.Context, n int, kind runtime.Object, source func(*kubernetes.Clientset, int) *cache.ListWatch) error {
 	for range n {
 		if len(i.running)%watchesPerConnection == 0 {
-			if err := errors.Join(i.awaitSync(ctx), i.connect()); err != nil {
+			if err := errors.Join(i.awaitSync(ctx), i.connect(ctx)); err != nil {
 				return err
 			}
 		}
@@ -88,7 +88,7 @@ func (i *informers) start(ctx context.Context, n int, kind runtime.Object, sourc
 }
 
 // connect opens the connection for the next informers. Each certificate gets its own from client-go.
-func (i *informers) connect() error {
+func (i *informers) connect(ctx context.Context) error {
 	config, err := i.session.server.user(userName)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func (i *informers) connect() error {
 		return err
 	}
 	// Concurrent first requests would each open a connection.
-	_, err = i.connection.ServerVersion()
+	_, err = i.connection.ServerVersionWithContext(ctx)
 	return err
 }
 

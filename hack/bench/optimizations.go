@@ -22,7 +22,7 @@ func optimizations() []optimization {
 	return []optimization{
 		{"List cache", "internal/apiserver/endpoints/installer.go",
 			"i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))",
-			"i.codecs = listcache.New(i.scheme.Requests, nil, 0)"},
+			"i.codecs = listcache.Codecs{NegotiatedSerializer: i.scheme.Requests}"},
 		{"Shared watches", "internal/apiserver/storage/decorator.go", "return wrapWithResource(decorate, sharedwatch.NewStorage)", "return decorate"},
 		{"Non-validating type converter", "internal/apiserver/fieldmanager/typeconverter.go",
 			"return sizeLimitedConverter{fast, costs}, nil", "return sizeLimitedConverter{converter, costs}, nil"},

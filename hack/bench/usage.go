@@ -42,8 +42,8 @@ func (s *session) during(ctx context.Context, changes []request, work func(conte
 		_, err := s.user.openLoop(running, changeRate, changes)
 		return err
 	})
-	workErr := work(ctx)
-	return errors.Join(workErr, group.Wait())
+	group.Go(func() error { return work(running) })
+	return group.Wait()
 }
 
 // informersStart restarts controllers in batches, as a rollout does.
@@ -99,17 +99,17 @@ func informersFollow(ctx context.Context, s *session) error {
 }
 
 // informersWait measures clients that each wait for their own CSR, while every CSR changes once. That spans several garbage
-// collections, so the memory is that of a steady state.
+// collections, so the memory does not depend on the time of one.
 func informersWait(ctx context.Context, s *session) error {
 	const clients = 5000
 	if err := s.fill(ctx, existingCSRs(), clients); err != nil {
 		return err
 	}
 	return s.withInformers(ctx, protobufType, func(ctx context.Context, i *informers) error {
-		if err := i.startNamedCSRs(ctx, clients); err != nil {
-			return err
-		}
 		return s.wholeCost(func() error {
+			if err := i.startNamedCSRs(ctx, clients); err != nil {
+				return err
+			}
 			if err := s.user.closedLoop(ctx, 16, s.annotations(existingCSRs(), clients, clients)); err != nil {
 				return err
 			}

@@ -30,7 +30,7 @@ type encoderKey struct {
 }
 
 // Watches returns codecs for watch events. On a cache miss, the codecs call runEncoding with a function that encodes the object.
-// runEncoding must wait for that function to finish. It may use another goroutine, because encoding needs a large stack.
+// runEncoding must wait for that function to finish. It may use another goroutine.
 func (c Codecs) Watches(runEncoding func(func())) WatchCodecs {
 	return WatchCodecs{Codecs: c, runEncoding: runEncoding, versioned: &sync.Map{}}
 }
