@@ -40,6 +40,9 @@ func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
 	require.NoError(t, err)
 	var events []auditv1.Event
 	for line := range strings.Lines(string(content)) {
+		if !strings.HasSuffix(line, "\n") {
+			break // the server is still writing the event of another request
+		}
 		var event auditv1.Event
 		if err := json.Unmarshal([]byte(line), &event); err != nil {
 			t.Fatalf("%s is not an event: %v", line, err)

@@ -471,6 +471,9 @@ rules:
 	require.NoError(t, err)
 	events := map[string]auditv1.Event{}
 	for line := range strings.Lines(string(data)) {
+		if !strings.HasSuffix(line, "\n") {
+			break // the server is still writing the event of another request
+		}
 		var event auditv1.Event
 		if err := json.Unmarshal([]byte(line), &event); err != nil {
 			t.Fatalf("%s is not an event: %v", line, err)
