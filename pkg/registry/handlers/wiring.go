@@ -42,7 +42,8 @@ func CheckWiring[Handlers any](w Wiring) error {
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		if found[name] && (w.Computed || name == "View") && !slices.Contains(w.Methods, name) {
 			errs = append(errs, fmt.Errorf("the type Handlers of %[1]s (%[2]s) has the method %[3]s, which the generated code "+
-				`does not call; run "go generate", and if this error remains, declare %[3]s on Handlers itself`, w.Kind, t, name))
+				`does not call; run "go generate ./..." and rebuild; `+
+				`if %[3]s is from an embedded type and the error remains, declare it on Handlers`, w.Kind, t, name))
 		}
 	}
 	return errors.Join(errs...)

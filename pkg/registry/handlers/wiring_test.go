@@ -53,12 +53,12 @@ func TestCheckWiring(t *testing.T) {
 	type (
 		memory    = memstore.Memory[corev1.Secret, *corev1.Secret]
 		ambiguous struct {
-			valueView
-			pointerView[corev1.Secret]
+			valueView                  //nolint:unused // CheckWiring finds it by reflection
+			pointerView[corev1.Secret] //nolint:unused // as above
 		}
 		shadowed struct {
-			valueView
-			View bool
+			valueView //nolint:unused // as above
+			View      bool
 		}
 		clients struct {
 			typedcorev1.SecretInterface
@@ -112,7 +112,7 @@ type secretGetter interface {
 
 func TestCheckWiringNamesTheRemedy(t *testing.T) {
 	const want = `the type Handlers of Secret (handlers_test.valueView) has the method View, which the generated code does not call; ` +
-		`run "go generate", and if this error remains, declare View on Handlers itself`
+		`run "go generate ./..." and rebuild; if View is from an embedded type and the error remains, declare it on Handlers`
 	if got := fmt.Sprint(handlers.CheckWiring[valueView](handlers.Wiring{Kind: "Secret"})); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
