@@ -11,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -94,6 +95,11 @@ func compare(ctx context.Context, args []string) error {
 	pattern := set.String("only", "", "run the workloads that match this regular expression, such as 'PATCH|apply'")
 	paired := set.Bool("paired", false, "compare bin/pinnace only with the --before binary")
 	set.StringVar(&f.before, "before", "", "path of a second pinnace binary to measure, such as one built before a change")
+	set.Usage = func() {
+		names := slices.Sorted(maps.Keys(commands()))
+		fmt.Fprintf(os.Stderr, "Subcommands, each with its own --help: %s\n\nFlags without a subcommand:\n", strings.Join(names, ", "))
+		set.PrintDefaults()
+	}
 	_ = set.Parse(args) // exits on error
 	assets, err := kube.Assets()
 	if err != nil {

@@ -97,7 +97,7 @@ func measureOptimizations(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench optimizations", flag.ExitOnError)
 	rounds := set.Int("rounds", 5, "number of times each server is measured")
 	pattern := set.String("only", "", "measure the rows whose 'optimization: workload' matches this regular expression")
-	document := set.String("write", "", "replace the generated results in this Markdown file")
+	document := set.String("write", "", "replace the generated results in this Markdown file; needs all rows and 3 rounds")
 	_ = set.Parse(args) // exits on error
 	only, err := regexp.Compile(*pattern)
 	if err != nil {
@@ -105,7 +105,7 @@ func measureOptimizations(ctx context.Context, args []string) (err error) {
 	}
 	switch {
 	case !slices.ContainsFunc(trials(seeds{}, nil), func(t trial) bool { return len(t.selected(only)) > 0 }):
-		return fmt.Errorf("--only: no row matches %q", *pattern)
+		return fmt.Errorf("--only: no row matches %q; the rows are those of \"Optimizations\" in docs/reference/performance.md", *pattern)
 	case *rounds < 1:
 		return errors.New("--rounds must be greater than 0")
 	case *document != "" && (*pattern != "" || *rounds < 3):
