@@ -9,10 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/client-go/tools/cache"
 
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
@@ -60,14 +59,11 @@ func Wrap(decorate generic.StorageDecorator, wrap func(storage.Interface) storag
 func wrapWithResource[S storage.Interface](
 	decorate generic.StorageDecorator, wrap func(storage.Interface, schema.GroupResource, func() runtime.Object) S,
 ) generic.StorageDecorator {
-	return func(
-		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
-		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
-	) (storage.Interface, factory.DestroyFunc, error) {
-		s, destroy, err := decorate(config, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		s, destroy, err := args.Open(decorate)
 		if err != nil {
 			return nil, nil, err
 		}
-		return wrap(s, config.GroupResource, newFunc), destroy, nil
-	}
+		return wrap(s, args.Config.GroupResource, args.New), destroy, nil
+	})
 }
