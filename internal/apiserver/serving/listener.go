@@ -26,6 +26,7 @@ const (
 // trackingListener tracks open connections. It limits the number that never send a request, and closes any that block shutdown.
 type trackingListener struct {
 	net.Listener
+	closed atomic.Bool
 
 	mu   sync.Mutex
 	open map[*trackedConn]struct{}
@@ -55,20 +56,43 @@ func (l *trackingListener) Accept() (net.Conn, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.open[c] = struct{}{}
-	if len(l.open) > maxSilent && !l.sweeping {
-		l.sweeping = true
-		time.AfterFunc(silentAfter, l.closeSilent)
-	}
+	l.startSweeping()
 	return c, nil
 }
 
-// closeSilent closes silent connections, longest idle first, until maxSilent remain. It reschedules itself while more than
-// maxSilent connections are open. It skips connections that have carried a request, because the HTTP server closes those
+// Close also makes the remaining connections end, once they are silent or after their next response. The HTTP server sends no GOAWAY
+// on a connection whose TLS handshake ends after shutdown has begun, so an idle client could delay shutdown until its timeout.
+func (l *trackingListener) Close() error {
+	l.mu.Lock()
+	l.closed.Store(true)
+	l.startSweeping()
+	l.mu.Unlock()
+	return l.Listener.Close()
+}
+
+// silentLimit returns how many silent connections may stay open.
+func (l *trackingListener) silentLimit() int {
+	if l.closed.Load() {
+		return 0
+	}
+	return maxSilent
+}
+
+// startSweeping schedules closeSilent if it may have work to do. The caller must hold l.mu.
+func (l *trackingListener) startSweeping() {
+	if len(l.open) > l.silentLimit() && !l.sweeping {
+		l.sweeping = true
+		time.AfterFunc(silentAfter, l.closeSilent)
+	}
+}
+
+// closeSilent closes silent connections, longest idle first, until silentLimit remain. It reschedules itself while more
+// connections than that are open. It skips connections that have carried a request, because the HTTP server closes those
 // gracefully.
 func (l *trackingListener) closeSilent() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.sweeping = len(l.open) > maxSilent
+	l.sweeping = len(l.open) > l.silentLimit()
 	if !l.sweeping {
 		return
 	}
@@ -85,7 +109,7 @@ func (l *trackingListener) closeSilent() {
 		}
 	}
 	slices.SortFunc(found, func(a, b silent) int { return cmp.Compare(a.since, b.since) })
-	for _, c := range found[:max(0, len(found)-maxSilent)] {
+	for _, c := range found[:max(0, len(found)-l.silentLimit())] {
 		_ = c.Close() // the HTTP server's pending Read then fails, and the server closes the trackedConn
 	}
 }
@@ -115,13 +139,14 @@ type trackedAddr struct {
 }
 
 // WithConnectionTracking exempts a connection from the limit on silent connections once it has carried a request.
-// A connection that was accepted near the open file limit is closed after its response, whatever the status.
+// A connection is closed after its response, whatever the status, if it was accepted near the open file limit or its listener is closed.
 func WithConnectionTracking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if address, ok := r.Context().Value(http.LocalAddrContextKey).(trackedAddr); ok {
+		address, tracked := r.Context().Value(http.LocalAddrContextKey).(trackedAddr)
+		if tracked {
 			address.conn.hadRequest.Store(true)
 		}
-		if usesReservedConn(r) {
+		if usesReservedConn(r) || (tracked && address.conn.listener.closed.Load()) {
 			w.Header().Set("Connection", "close")
 		}
 		next.ServeHTTP(w, r)

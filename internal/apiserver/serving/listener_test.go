@@ -4,6 +4,8 @@
 package serving
 
 import (
+	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -135,4 +137,41 @@ func TestDisconnectWaitsForLastResponse(t *testing.T) {
 			t.Errorf("read %q and error %v until the connection closed, want the response", got, err)
 		}
 	})
+}
+
+// The HTTP server sends no GOAWAY on a connection whose TLS handshake ends after shutdown has begun.
+func TestConnectionsEndAfterTheListenerCloses(t *testing.T) {
+	tcp, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener := newTrackingListener(tcp)
+	defer listener.closeAll()
+	client, err := new(net.Dialer).DialContext(t.Context(), "tcp", tcp.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	conn, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if err := listener.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := conn.SetReadDeadline(time.Now().Add(10 * silentAfter)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, net.ErrClosed) {
+		t.Errorf("reading from a silent connection returned %v, want %v", err, net.ErrClosed)
+	}
+
+	ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, conn.LocalAddr())
+	response := httptest.NewRecorder()
+	WithConnectionTracking(http.NotFoundHandler()).ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodGet, "/", nil))
+	if got := response.Header().Get("Connection"); got != "close" {
+		t.Errorf("a response has the Connection header %q, want close", got)
+	}
 }
