@@ -185,6 +185,9 @@ func diagnose(s *apiService) cause {
 
 const allowTrafficRemedy = "allow traffic from kube-apiserver to the server's port in firewalls and NetworkPolicies"
 
+// refusedDiscovery matches the FailedDiscoveryCheck message for a server that responds, but is not ready.
+const refusedDiscovery = `bad status( from \S+)? 503`
+
 // discoveryFailure explains a FailedDiscoveryCheck message, and appends the original error.
 func discoveryFailure(message string) cause {
 	message = regexp.MustCompile(`^failing or missing response from \S+: (Get "\S+": )?`).ReplaceAllString(message, "")
@@ -208,6 +211,7 @@ func discoveryFailure(message string) cause {
 		}},
 		{`bad status 40[13]`, cause{"the server does not trust kube-apiserver as its front proxy", "see the front-proxy check", noCommand}},
 		{`bad status 404`, cause{"the server does not serve this API group", "start it with the matching --api-group-suffix, or delete the APIServices", deleteAPIServices}},
+		{refusedDiscovery, cause{"the server is not ready", "check its etcd and its log", showPods}},
 	} {
 		if regexp.MustCompile(f.pattern).MatchString(message) {
 			f.what += " (" + message + ")"

@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -292,5 +293,21 @@ func (tc *testCluster) testStorage(t *testing.T) {
 	q := target{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
 	tc.expect(t, q, `\nok       storage `)
 	require.NoError(t, etcd.Stop(t.Context()))
-	tc.expect(t, q, `\nproblem  storage       \w+ cannot be listed: .* → `)
+
+	// The storage check applies only until kube-apiserver notices the outage, which it may already have done.
+	var report strings.Builder
+	tc.examine(t, q).Print(&report, 0)
+	storage := findingsOf(report.String(), "storage")
+	noticed := storage == "" && strings.HasPrefix(findingsOf(report.String(), "availability"), "problem ")
+	if !noticed && !regexp.MustCompile(`^problem \w+ cannot be listed: .* → `).MatchString(storage) {
+		t.Errorf("the storage check reports %q, want a resource that cannot be listed", storage)
+	}
+
+	// A change to the Service makes kube-apiserver recheck its APIServices at once.
+	patch := []byte(`{"metadata":{"labels":{"changed":"true"}}}`)
+	_, err = tc.client.CoreV1().Services("storage").Patch(t.Context(), "pinnace", types.MergePatchType, patch, metav1.PatchOptions{})
+	require.NoError(t, err)
+	q.Timeout = 10 * time.Second // the command's default, which outlasts the timeouts of the server's etcd checks
+	tc.expect(t, q, `\nproblem  availability  .*: the server is not ready \(bad status 503\) → .*\n`+
+		`problem  readiness     Pinnace is not ready: etcd.* failed → `)
 }

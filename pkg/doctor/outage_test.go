@@ -65,6 +65,10 @@ func TestOutageCauses(t *testing.T) {
 			want: noPod + ", because pinnace-0 cannot use its etcd → " +
 				"check the etcd in --etcd-servers, the pods' connection to it, and their client certificate",
 		},
+		"refused discovery": {
+			failure: "bad status 503", pods: []runtime.Object{ready},
+			want: "the server is not ready (bad status 503) → check its etcd and its log: kubectl --namespace pinnace-system get pods,events",
+		},
 		"not etcd": {
 			pods:   []runtime.Object{unready, member("0", ready.Status), member("1", ready.Status)},
 			readyz: "[+]etcd ok\n[-]informer-sync failed: reason withheld\n",

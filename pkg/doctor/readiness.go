@@ -26,9 +26,10 @@ func readiness(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil || len(services) == 0 {
 		return nil, err
 	}
+	responds := services[0].isAvailable() || regexp.MustCompile(refusedDiscovery).MatchString(services[0].available().Message)
 	pods, err := insp.pods(ctx)
 	switch {
-	case errors.Is(err, errOutOfCluster) && services[0].isAvailable():
+	case errors.Is(err, errOutOfCluster) && responds:
 		return insp.externalReadiness(ctx, &services[0])
 	case errors.Is(err, errOutOfCluster), apierrors.IsNotFound(err):
 		return nil, nil // the availability check reports this case
