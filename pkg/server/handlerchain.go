@@ -67,6 +67,5 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	}
 	handler = filters.WithConnectionDrain(handler, config.ShutdownInitiatedNotify())
 	handler = filters.WithLabelSelectorTruncation(handler)
-	handler = serving.WithConnectionTracking(handler)
 	return handler
 }

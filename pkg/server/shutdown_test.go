@@ -5,11 +5,14 @@ package server
 
 import (
 	"context"
+	"crypto/tls"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
@@ -90,5 +93,45 @@ func TestShutdownClosesStalledConnections(t *testing.T) {
 				t.Errorf("Run: %v", err)
 			}
 		})
+	}
+}
+
+// Shutdown closes silent connections, but not one whose request is being served by a filter around the handler chain.
+func TestShutdownFinishesRequestsOfOuterFilters(t *testing.T) {
+	t.Parallel()
+	require.Long(t)
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
+	release := make(chan struct{})
+	c.Generic.BuildHandlerChainFunc = func(apis http.Handler, config *genericapiserver.Config) http.Handler {
+		mux := http.NewServeMux()
+		mux.Handle("/", c.buildHandlerChain(apis, config))
+		mux.HandleFunc("/slow", func(w http.ResponseWriter, _ *http.Request) {
+			_ = http.NewResponseController(w).Flush()
+			<-release
+			_, _ = io.WriteString(w, "done")
+		})
+		return mux
+	}
+	s, _ := newServerOf(t, c, nil)
+	stop := run(t, s)
+	ready(t, s)
+	config, err := rest.TLSConfigFor(s.loopback)
+	require.NoError(t, err)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/slow", nil)
+	require.NoError(t, err)
+	response, err := (&http.Transport{TLSClientConfig: config}).RoundTrip(request)
+	require.NoError(t, err)
+	defer func() { _ = response.Body.Close() }()
+	silent, err := (&tls.Dialer{Config: config}).DialContext(t.Context(), "tcp", request.URL.Host)
+	require.NoError(t, err)
+	defer func() { _ = silent.Close() }()
+	go func() {
+		_, _ = io.Copy(io.Discard, silent)
+		close(release)
+	}()
+
+	require.NoError(t, stop())
+	if body, err := io.ReadAll(response.Body); err != nil || string(body) != "done" {
+		t.Errorf(`read %q and error %v, want "done"`, body, err)
 	}
 }

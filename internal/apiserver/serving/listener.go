@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"k8s.io/klog/v2"
+	"k8s.io/streaming/pkg/httpstream"
 )
 
 const (
@@ -87,12 +88,17 @@ func (l *trackingListener) startSweeping() {
 }
 
 // closeSilent closes silent connections, longest idle first, until silentLimit remain. It reschedules itself while more
-// connections than that are open. It skips connections that have carried a request, because the HTTP server closes those
-// gracefully.
+// connections than that have not carried a request. It skips the others, because the HTTP server closes those gracefully.
 func (l *trackingListener) closeSilent() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.sweeping = len(l.open) > l.silentLimit()
+	var unused []*trackedConn
+	for c := range l.open {
+		if !c.hadRequest.Load() {
+			unused = append(unused, c)
+		}
+	}
+	l.sweeping = len(unused) > l.silentLimit()
 	if !l.sweeping {
 		return
 	}
@@ -103,8 +109,8 @@ func (l *trackingListener) closeSilent() {
 	}
 	var found []silent
 	before := time.Now().Add(-silentAfter).UnixNano()
-	for c := range l.open {
-		if since := c.waitingSince.Load(); since != 0 && since < before && !c.hadRequest.Load() {
+	for _, c := range unused {
+		if since := c.waitingSince.Load(); since != 0 && since < before {
 			found = append(found, silent{c.Conn, since})
 		}
 	}
@@ -138,15 +144,17 @@ type trackedAddr struct {
 	conn *trackedConn
 }
 
-// WithConnectionTracking exempts a connection from the limit on silent connections once it has carried a request.
+// withConnectionTracking exempts a connection from the limit on silent connections once it has carried a request.
 // A connection is closed after its response, whatever the status, if it was accepted near the open file limit or its listener is closed.
-func WithConnectionTracking(next http.Handler) http.Handler {
+func withConnectionTracking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		address, tracked := r.Context().Value(http.LocalAddrContextKey).(trackedAddr)
 		if tracked {
 			address.conn.hadRequest.Store(true)
 		}
-		if usesReservedConn(r) || (tracked && address.conn.listener.closed.Load()) {
+		// A SPDY client rejects an upgrade whose response has this header.
+		draining := tracked && address.conn.listener.closed.Load() && !httpstream.IsUpgradeRequest(r)
+		if draining || usesReservedConn(r) {
 			w.Header().Set("Connection", "close")
 		}
 		next.ServeHTTP(w, r)

@@ -102,7 +102,7 @@ func TestRequestMarksConnectionUsed(t *testing.T) {
 			}
 			return sum
 		}
-		server := httptest.NewUnstartedServer(WithConnectionTracking(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		server := httptest.NewUnstartedServer(withConnectionTracking(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			if got := used(); got != 1 || r.Proto != protocol {
 				t.Errorf("%s: %d connections are marked as used, want 1", r.Proto, got)
 			}
@@ -141,6 +141,7 @@ func TestDisconnectWaitsForLastResponse(t *testing.T) {
 
 // The HTTP server sends no GOAWAY on a connection whose TLS handshake ends after shutdown has begun.
 func TestConnectionsEndAfterTheListenerCloses(t *testing.T) {
+	t.Parallel()
 	tcp, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -169,9 +170,37 @@ func TestConnectionsEndAfterTheListenerCloses(t *testing.T) {
 	}
 
 	ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, conn.LocalAddr())
-	response := httptest.NewRecorder()
-	WithConnectionTracking(http.NotFoundHandler()).ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodGet, "/", nil))
-	if got := response.Header().Get("Connection"); got != "close" {
-		t.Errorf("a response has the Connection header %q, want close", got)
+	for name, test := range map[string]struct {
+		protoMajor       int
+		connection, want string
+	}{
+		"HTTP/1":  {protoMajor: 1, want: "close"},
+		"HTTP/2":  {protoMajor: 2, want: "close"},
+		"upgrade": {protoMajor: 1, connection: "Upgrade"},
+	} {
+		request := httptest.NewRequestWithContext(ctx, http.MethodGet, "/", nil)
+		request.ProtoMajor = test.protoMajor
+		request.Header.Set("Connection", test.connection)
+		response := httptest.NewRecorder()
+		withConnectionTracking(http.NotFoundHandler()).ServeHTTP(response, request)
+		if got := response.Header().Get("Connection"); got != test.want {
+			t.Errorf("%s: the response has the Connection header %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+// A handler can hijack its connection, and leave it open after the server has stopped.
+func TestSweepingEndsWhenAllConnectionsAreUsed(t *testing.T) {
+	t.Parallel()
+	l := newTrackingListener(nil)
+	used := &trackedConn{Conn: &fakeConn{}, listener: l}
+	used.hadRequest.Store(true)
+	l.open[used] = struct{}{}
+	l.closed.Store(true)
+	l.closeSilent()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.sweeping {
+		t.Error("closeSilent is still scheduled although no connection can become silent")
 	}
 }

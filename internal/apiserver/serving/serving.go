@@ -28,10 +28,12 @@ type Config struct {
 }
 
 // Run serves until ctx is done and all connections have been drained or closed. The cancel argument must be the cancel function
-// of ctx; Run calls it if the listener fails. The server's handler chain must include WithConnectionTracking.
+// of ctx; Run calls it if the listener fails.
 func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapiserver.GenericAPIServer, c Config) error {
 	listener := newTrackingListener(&fileLimitListener{Listener: server.SecureServingInfo.Listener, logger: klog.FromContext(ctx)})
 	server.SecureServingInfo.Listener = listener
+	// This filter must be the outermost. Otherwise a request that another filter serves would leave its connection silent.
+	server.Handler.FullHandlerChain = withConnectionTracking(server.Handler.FullHandlerChain)
 
 	stopped := make(chan struct{})
 	defer close(stopped)
