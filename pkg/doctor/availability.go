@@ -211,7 +211,7 @@ func discoveryFailure(message string) cause {
 		}},
 		{`bad status 40[13]`, cause{"the server does not trust kube-apiserver as its front proxy", "see the front-proxy check", noCommand}},
 		{`bad status 404`, cause{"the server does not serve this API group", "start it with the matching --api-group-suffix, or delete the APIServices", deleteAPIServices}},
-		{refusedDiscovery, cause{"the server is not ready", "check its etcd and its log", showPods}},
+		{refusedDiscovery, cause{"the server is not ready", "check its storage and its log", showPods}},
 	} {
 		if regexp.MustCompile(f.pattern).MatchString(message) {
 			f.what += " (" + message + ")"

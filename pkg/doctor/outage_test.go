@@ -67,7 +67,7 @@ func TestOutageCauses(t *testing.T) {
 		},
 		"refused discovery": {
 			failure: "bad status 503", pods: []runtime.Object{ready},
-			want: "the server is not ready (bad status 503) → check its etcd and its log: kubectl --namespace pinnace-system get pods,events",
+			want: "the server is not ready (bad status 503) → check its storage and its log: kubectl --namespace pinnace-system get pods,events",
 		},
 		"not etcd": {
 			pods:   []runtime.Object{unready, member("0", ready.Status), member("1", ready.Status)},

@@ -26,11 +26,13 @@ func readiness(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil || len(services) == 0 {
 		return nil, err
 	}
-	responds := services[0].isAvailable() || regexp.MustCompile(refusedDiscovery).MatchString(services[0].available().Message)
+	responding := slices.IndexFunc(services, func(s apiService) bool {
+		return s.isAvailable() || regexp.MustCompile(refusedDiscovery).MatchString(s.available().Message)
+	})
 	pods, err := insp.pods(ctx)
 	switch {
-	case errors.Is(err, errOutOfCluster) && responds:
-		return insp.externalReadiness(ctx, &services[0])
+	case errors.Is(err, errOutOfCluster) && responding >= 0:
+		return insp.externalReadiness(ctx, &services[responding])
 	case errors.Is(err, errOutOfCluster), apierrors.IsNotFound(err):
 		return nil, nil // the availability check reports this case
 	case err != nil:

@@ -35,3 +35,16 @@ func TestPodReadiness(t *testing.T) {
 		}
 	}
 }
+
+// An APIService for a group that the server does not serve must not hide the readiness check.
+func TestReadinessBesideALeftoverAPIService(t *testing.T) {
+	t.Parallel()
+	report := newFakeCluster([]any{
+		remoteAPIService("apps.pinnace.dev", "False", "FailedDiscoveryCheck", "bad status 404"),
+		availableAPIService("certificates.pinnace.dev"),
+	}, nil, service(corev1.ServiceSpec{})).report(t)
+	const want = "skipped Service pinnace-system/pinnace has neither pods nor an external name to query"
+	if diff := cmp.Diff(want, findingsOf(report, "readiness")); diff != "" {
+		t.Errorf("finding (-want +got):\n%s", diff)
+	}
+}
