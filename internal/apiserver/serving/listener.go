@@ -145,7 +145,8 @@ type trackedAddr struct {
 }
 
 // withConnectionTracking exempts a connection from the limit on silent connections once it has carried a request.
-// A connection is closed after its response, whatever the status, if it was accepted near the open file limit or its listener is closed.
+// A connection is closed after its response, whatever the status, if it was accepted near the open file limit.
+// The same applies once its listener is closed, except to upgrade requests.
 func withConnectionTracking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		address, tracked := r.Context().Value(http.LocalAddrContextKey).(trackedAddr)
