@@ -8,8 +8,8 @@ package rollback
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"strconv"
 	"strings"
@@ -54,12 +54,22 @@ type Restore struct {
 	ID string
 }
 
-// NewHold returns the value of HoldKey for a hold that begins now.
-func NewHold(now time.Time) string { return Timestamp(now) + " " + rand.Text() }
+// zeroNanoseconds separates the time of a hold from its ID. time.Parse ignores the digits that follow it.
+const zeroNanoseconds = ".000000000"
+
+// NewHold returns the value of HoldKey for a hold that begins now. The whole value must be an RFC 3339 time, because
+// v0.5.0 parses it as one to enforce the hold.
+func NewHold(now time.Time) string {
+	id := strconv.FormatUint(rand.Uint64(), 10)
+	return strings.TrimSuffix(Timestamp(now), "Z") + zeroNanoseconds + id + "Z"
+}
 
 // ParseHold decodes the value of HoldKey or EndedHoldKey. A damaged value has the zero time, and still causes a hold.
 func ParseHold(value string) (began time.Time, id string) {
-	timestamp, id, _ := strings.Cut(value, " ")
+	timestamp, id, separate := strings.Cut(value, " ") // as some development builds after v0.5.0 store it
+	if !separate {
+		_, id, _ = strings.Cut(strings.TrimSuffix(value, "Z"), zeroNanoseconds)
+	}
 	began, _ = time.Parse(time.RFC3339, timestamp)
 	return began, id
 }
