@@ -170,7 +170,10 @@ func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var version struct{ GitVersion string }
 	response, err := insp.read(ctx, "/version", &version)
 	if err != nil {
-		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
+		return []Finding{{
+			Status: Problem, Message: "cannot reach the API server: " + err.Error(),
+			Remedy: "check that it is running, and that the kubeconfig's context names it",
+		}}, nil
 	}
 	insp.clockOffset = response.clockOffset().middle()
 	insp.standalone = strings.Contains(version.GitVersion, "+pinnace-") && !hasAPIServices(ctx, insp)

@@ -165,7 +165,7 @@ func TestExamine(t *testing.T) {
 	}{
 		"no kube-apiserver": {
 			cluster: &fakeCluster{err: errors.New("dial tcp: connection refused")},
-			want:    []string{`^problem  cluster  cannot reach kube-apiserver: dial tcp: connection refused → check the kubeconfig and its current context\n$`},
+			want:    []string{`^problem  cluster  cannot reach the API server: dial tcp: connection refused → check that it is running, and that the kubeconfig's context names it\n$`},
 		},
 		"a standalone Pinnace": {
 			cluster: newFakeCluster(nil, map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.3.1"},
