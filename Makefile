@@ -117,13 +117,9 @@ test-image: image ## Sign a CSR and apply a DaemonSet with the binary of the con
 test-custom-server: kube-binaries ## Generate a server, test its handlers, and move a CRD to it
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) hack/test-custom-server.sh $(TEST_FLAGS)
 
-# Two specs of controller-runtime expect an informer not to have synced right after its start. -cpu=1 ensures that, however fast the server is.
 .PHONY: test-envtest
 test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites through "pinnace envtest"
-	go build -ldflags='-s -w' -o bin/sample-apiserver k8s.io/sample-apiserver
-	bin/pinnace envtest --kubectl-path=bin/kube/kubectl -- \
-	  go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' $(TEST_FLAGS) . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
-	    sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,webhook,envtest,metrics/filters}
+	hack/test-envtest.sh $(TEST_FLAGS)
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint

@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Runs test/envtest and the unchanged suites of controller-runtime and trust-manager through "pinnace envtest".
+#
+# Usage: hack/test-envtest.sh [go test flags]
+
+source "$(dirname "$0")/lib.sh"
+
+# Two specs of controller-runtime expect an informer not to have synced right after its start. -cpu=1 ensures that,
+# however fast the server is.
+go_test=(
+  bin/pinnace envtest --kubectl-path=bin/kube/kubectl --
+  go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' "$@"
+)
+
+run go build -ldflags='-s -w' -o bin/sample-apiserver k8s.io/sample-apiserver
+run "${go_test[@]}" . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
+  sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,envtest,metrics/filters}
+
+# Three specs of this suite listen on one port, and do not wait for the previous listener to close. The second and the
+# third therefore each get a process of their own.
+webhook=("${go_test[@]}" sigs.k8s.io/controller-runtime/pkg/webhook -ginkgo.fail-on-empty)
+second='for multi-webhook'
+third='without a manager'
+run "${webhook[@]}" -ginkgo.skip="$second|$third"
+run "${webhook[@]}" -ginkgo.focus="$second"
+run "${webhook[@]}" -ginkgo.focus="$third"
