@@ -69,7 +69,11 @@ func start(t *testing.T, chance float64, proxies dynamiccertificates.CAContentPr
 	loopback := startUpstream(t, func(generic *genericapiserver.GenericAPIServer) {
 		s = goaway.New(t.Context(), generic, goaway.Config{Chance: chance, FrontProxyCA: proxies})
 		s.SetMinAge(time.Second)
-		go s.Serve(func(err error) { t.Error(err) })
+		// Run wraps the handler, so no request may be served before that.
+		generic.AddPostStartHookOrDie("serve-goaway", func(genericapiserver.PostStartHookContext) error {
+			go s.Serve(func(err error) { t.Error(err) })
+			return nil
+		})
 	})
 	client, err := rest.HTTPClientFor(loopback)
 	require.NoError(t, err)
