@@ -33,8 +33,14 @@ FUZZ_IN ?= cmd pkg internal
 LDFLAGS ?= -s -w
 # gRPC tracing uses templates, which stop the linker from dropping unused methods, another third of the binary.
 TAGS ?= grpcnotrace
+# Debug information takes time to compile, and the linker drops it. For a debugger, run "make build DWARF=true LDFLAGS=".
+DWARF ?= false
 # All targets compile with the same flags, so that they share compiled packages. With -trimpath, so do copies of the repository.
-export GOFLAGS := $(filter-out -trimpath -tags=%,$(shell go env GOFLAGS)) -trimpath -tags=$(TAGS)
+override GOFLAGS := $(filter-out -trimpath -tags=% -gcflags=all=-dwarf=%,$(or $(GOFLAGS),$(shell go env GOFLAGS)))
+override GOFLAGS := -gcflags=all=-dwarf=$(DWARF) $(GOFLAGS) -trimpath -tags=$(TAGS)
+# The compiler, linker and vet are faster with less garbage collection. Exporting GOGC would also affect the servers under test.
+override GOFLAGS += $(if $(findstring -toolexec,$(GOFLAGS)),,'-toolexec=env GOGC=400 GOMEMLIMIT=3GiB')
+export GOFLAGS
 # Profile for profile-guided optimization in "make build". It recompiles all dependencies, so only releases and published benchmarks use it.
 PGO ?= off
 # Such a build is also static, like a release, whose compiled packages it then shares.
@@ -57,7 +63,8 @@ help: ## Print this help
 
 .PHONY: build
 build: ## Build bin/pinnace
-	stamp=$$(hack/version.sh ldflags) && $(strip $(BUILD_ENV) go build) -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp" -o bin/pinnace ./cmd/pinnace
+	@echo "Building bin/pinnace"
+	@stamp=$$(hack/version.sh ldflags) && $(BUILD_ENV) hack/go-build.sh bin/pinnace ./cmd/pinnace -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp"
 
 .PHONY: run
 run: build ## Build and run a standalone server with its data in ./.pinnace (DATA_DIR)

@@ -60,8 +60,8 @@ build_binary() {
   [[ -z ${PINNACE_TEST_BINARY:-} ]] || return 0
   # The path is fixed because it is part of the key of cached test results.
   export PINNACE_TEST_BINARY=$PWD/bin/test/pinnace
-  echo "Building bin/test/pinnace (several minutes with an empty build cache)"
-  go build -ldflags='-s -w' -o "$PINNACE_TEST_BINARY" ./cmd/pinnace
+  echo "Building bin/test/pinnace"
+  hack/go-build.sh "$PINNACE_TEST_BINARY" ./cmd/pinnace -ldflags='-s -w'
 }
 
 test_covered() {
@@ -88,8 +88,7 @@ test_all() {
     # Those that the coverage gate applies to run a second time: with -race, counting statements needs slow atomic operations.
     # shellcheck disable=SC2206 # import paths have no spaces
     concurrent=("${race_suites[@]}" $concurrent)
-    # This compiles all dependencies again, and go test would drop their debug information anyway.
-    go_test race -race -gcflags=all=-dwarf=false "${concurrent[@]}" "$@"
+    go_test race -race "${concurrent[@]}" "$@"
     rest+=("${concurrent[@]}")
   fi
   # shellcheck disable=SC2046 # import paths have no spaces

@@ -47,15 +47,11 @@ ldflags="-s -w -X $stamp.gitVersion=$kubernetes -X $stamp.gitMajor=1 -X $stamp.g
 # packages with Pinnace. Without grpcnotrace, the linker keeps every method.
 tags=selinux,grpcnotrace
 
-# build compiles one binary, and reports progress every 100 packages.
 build() {
   local name=$1 package=$2 version=$3 started=$SECONDS
   [[ ${ONLY:-$name} == "$name" ]] || return 0
   printf '%s %s: loading packages\n' "$name" "$version"
-  go build -v -trimpath -tags="$tags" -ldflags="$ldflags" -o "$out/$name" "$package" 2>&1 | awk -v name="$name" '
-    /^go: downloading/ { printf "%s: %s\n", name, substr($0, 5); fflush(); next }
-    /^[a-z0-9._-]+(\/[^ ]+)*$/ { n++; if (n % 100 == 0) { printf "%s: %d packages compiled (latest: %s)\n", name, n, $0; fflush() } next }
-    { print; fflush() }'
+  ../go-build.sh "$out/$name" "$package" -trimpath -tags="$tags" -ldflags="$ldflags"
   printf '%s %s: built in %d s\n' "$name" "$version" "$((SECONDS - started))"
 }
 
