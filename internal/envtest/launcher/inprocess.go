@@ -9,7 +9,7 @@ import (
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/envtest/unserved"
+	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
