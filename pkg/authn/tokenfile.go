@@ -28,10 +28,11 @@ var (
 	trailingComment = regexp.MustCompile(`^((?:[^"]|"[^"]*")*?)\s+(#(\D|$)|//(\s|$))`)
 	// possibleComment matches a "--" or "#" that could either start a comment or be part of a token or name.
 	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
-	otherSeparator  = regexp.MustCompile(`^[^,;\t]+[;\t][\pL\d_.@: "-]+[;\t][\w "-]*([;\t]|$)`)
-	placeholder     = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
-	tokenHeading    = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
-	otherHeading    = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
+	// otherSeparator captures a separator that comes before the first comma, outside of quotes.
+	otherSeparator = regexp.MustCompile(`^(?:"[^"]*"|[^",;|\t])+([;|\t])`)
+	placeholder    = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
+	tokenHeading   = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
+	otherHeading   = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
 )
 
 // tokenParser reads kube-apiserver's token file format: token,user,uid[,"group,group"].
@@ -99,16 +100,25 @@ func (p *tokenParser) parseLine(line string) error {
 	return nil
 }
 
-// splitFields splits a line at commas, or at the semicolons or tabs that spreadsheets export. An ambiguous line is an error.
+// splitFields splits a line at commas, or at the semicolons, tabs or bars that spreadsheets and databases export. A line that can
+// be read both ways is an error, because the wrong way would make a part of it a token.
 func splitFields(line string) ([]string, error) {
-	fields, err := splitAt(line, ',')
-	switch {
-	case !otherSeparator.MatchString(line):
-		return fields, err
-	case err == nil:
-		return nil, errors.New("ambiguous column separator: use commas, not semicolons or tabs")
+	byComma, commaErr := splitAt(line, ',')
+	match := otherSeparator.FindStringSubmatch(line)
+	if match == nil {
+		return byComma, commaErr
 	}
-	return splitAt(line, rune(line[strings.IndexAny(line, ";\t")]))
+	separator := match[1]
+	isPadding := commaErr == nil && !strings.Contains(byComma[0], separator)
+	if isPadding || strings.Count(line, separator) < 2 {
+		return byComma, commaErr
+	}
+	fields, err := splitAt(line, rune(separator[0]))
+	if commaErr == nil || (len(fields) == 3 && strings.Contains(fields[2], ",")) {
+		return nil, fmt.Errorf(`ambiguous column separator: the line has both "," and %q; `+
+			"separate the columns with commas, and put a value that contains either in double quotes", separator)
+	}
+	return fields, err
 }
 
 func splitAt(line string, separator rune) ([]string, error) {
@@ -147,6 +157,9 @@ func (p *tokenParser) add(fields []string) {
 	}
 	if slices.ContainsFunc(fields, func(field string) bool { return strings.IndexAny(field, "'“„‘") == 0 }) {
 		p.warn(`reading single or typographic quotes as part of a value; use "`)
+	}
+	if strings.Contains(token, ";") {
+		p.warn(`reading ";" as part of the token, and not as a column separator`)
 	}
 	if !utf8.ValidString(strings.Join(fields, ",")) {
 		p.warn("a value is not valid UTF-8 and will match no role binding; save the file as UTF-8")

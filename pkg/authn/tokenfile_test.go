@@ -5,6 +5,7 @@ package authn_test
 
 import (
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -25,6 +26,10 @@ func TestTokenFileForms(t *testing.T) {
 		"BOM":                  {"\ufeffs3c,ann,1\r\n", "s3c", ann, ""},
 		"UTF-16":               {"\xff\xfe" + strings.Join(strings.Split("s3c,ann,1", ""), "\x00") + "\x00", "s3c", ann, ""},
 		"semicolons":           {"s3c;ann;1;ops", "s3c", annOps, ""},
+		"bars":                 {"s3c|ann|1|ops", "s3c", annOps, ""},
+		"tabs around commas":   {"s3c\t,ann\t,1\t,ops", "s3c", annOps, ""},
+		"separator in token":   {"s;3c,ann,1", "s;3c", ann, "line 1: "},
+		"quoted separators":    {`"s|3|c",ann,1`, "s|3|c", ann, ""},
 		"tabs":                 {"s3c\tann\t1\tops", "s3c", annOps, ""},
 		"empty file":           {"", "s3c", invalid, "no tokens"},
 		"spaces":               {"s3c , ann, 1, ops ", "s3c", annOps, ""},
@@ -64,6 +69,27 @@ func TestTokenFileForms(t *testing.T) {
 				t.Errorf("log is %q, want %q and no token", log, test.warning)
 			}
 		})
+	}
+}
+
+func TestTokenFileSeparators(t *testing.T) {
+	t.Parallel()
+	check := func(line string) error {
+		path := filepath.Join(t.TempDir(), "tokens.csv")
+		write(t, path, line)
+		return authn.CheckTokenFile(path)
+	}
+	for _, separator := range []string{";", "\t", "|"} {
+		for _, start := range []string{"t;builder;ci.builder", "t;ann+ci@example.com;1", "t;o'neil;ü", "t;ci/ann;urn:a", "t;Doe, Ann;1"} {
+			ambiguous := strings.ReplaceAll(start+";dev,ops,qa", ";", separator)
+			if err := check(ambiguous); err == nil || !strings.Contains(err.Error(), strconv.Quote(separator)) {
+				t.Errorf("%q: got %v, want an error that names the separator", ambiguous, err)
+			}
+			quoted := strings.ReplaceAll(start+`;"dev,ops,qa"`, ";", separator)
+			if err := check(quoted); err != nil {
+				t.Errorf("%q: %v", quoted, err)
+			}
+		}
 	}
 }
 
