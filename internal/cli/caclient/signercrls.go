@@ -6,6 +6,7 @@ package caclient
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -59,6 +60,8 @@ func (c *Client) SignerCRLs(ctx context.Context, signer string) (trust SignerTru
 	}
 }
 
+var errExternalSigner = errors.New("it uses none of this server's CAs")
+
 func (a Authorities) forSigner(ctx context.Context, signer string) (*pkiv1alpha1.CertificateAuthority, error) {
 	list, err := a.List(ctx)
 	if err != nil {
@@ -71,7 +74,7 @@ func (a Authorities) forSigner(ctx context.Context, signer string) (*pkiv1alpha1
 			}
 		}
 	}
-	return nil, fmt.Errorf("signer %s has no CRL, because it uses none of this server's CAs", signer)
+	return nil, fmt.Errorf("signer %s has no CRL, because %w", signer, errExternalSigner)
 }
 
 func (a Authorities) parsedCRLs(ctx context.Context, name string) (crls []*x509.RevocationList, _ error) {

@@ -70,7 +70,7 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		_, _ = csrutil.WaitForCertificate(klog.NewContext(ctx, logr.Discard()), g.clientset, name, uid)
 		finished <- struct{}{}
 	}()
-	var reported string
+	var reported, obstacle string
 	for delay := firstPoll; ; delay = min(2*delay, maxPoll) {
 		if refusal := Refusal(csr); refusal != nil {
 			return nil, refusal
@@ -87,7 +87,7 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		var status string
 		switch {
 		case ctx.Err() != nil:
-			return nil, fmt.Errorf("%w while waiting for %s", context.Cause(ctx), awaited(csr))
+			return nil, fmt.Errorf("%w while waiting for %s%s", context.Cause(ctx), awaited(csr), obstacle)
 		case apierrors.IsNotFound(err), err == nil && current.UID != uid:
 			return nil, fmt.Errorf("CSR %s %w", name, ErrDeleted)
 		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
@@ -95,7 +95,11 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		case err != nil:
 			status = fmt.Sprintf("Waiting for the server: %v", err)
 		default:
-			csr, status = current, g.progress(ctx, current, program)
+			csr = current
+			if found := g.obstacle(ctx, csr); ctx.Err() == nil {
+				obstacle = found
+			}
+			status = g.progress(csr, program) + obstacle
 		}
 		if status != "" && status != reported {
 			g.report("%s", status)
@@ -104,18 +108,27 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 	}
 }
 
-func (g *Group) progress(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, program string) string {
+func (g *Group) progress(csr *certificatesv1.CertificateSigningRequest, program string) string {
 	switch state, _ := certificaterequests.StateOf(csr); state {
 	case certificaterequests.Pending:
 		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(csr), program, g.ApproveArguments(csr.Name))
 	case certificaterequests.Unissued:
-		if g.pki != nil {
-			authority, err := Authorities{pki: g.pki}.forSigner(ctx, csr.Spec.SignerName)
-			if err == nil && authority.Status.Message != "" {
-				return fmt.Sprintf("Waiting for %s. CA %s reports: %s", awaited(csr), authority.Name, authority.Status.Message)
-			}
-		}
 		return "Waiting for " + awaited(csr)
+	}
+	return ""
+}
+
+// obstacle returns a sentence, to append to a message, on why this server does not sign an approved CSR. It is empty if no cause is known.
+func (g *Group) obstacle(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) string {
+	if state, _ := certificaterequests.StateOf(csr); state != certificaterequests.Unissued || g.pki == nil {
+		return ""
+	}
+	authority, err := Authorities{pki: g.pki}.forSigner(ctx, csr.Spec.SignerName)
+	switch {
+	case errors.Is(err, errExternalSigner):
+		return ". The server has no such signer: add it to the signers configuration (--signers-config), or run an external signer"
+	case err == nil && authority.Status.Message != "":
+		return fmt.Sprintf(". CA %s reports: %s", authority.Name, authority.Status.Message)
 	}
 	return ""
 }
