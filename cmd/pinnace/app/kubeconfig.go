@@ -9,13 +9,11 @@ import (
 	"io/fs"
 	"net/url"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
 func newKubeconfig(o Options) *cobra.Command {
@@ -53,39 +51,19 @@ It contains a private key that grants full access. Do not share it.`,
 	return command
 }
 
-// readAdminKubeconfig returns the admin kubeconfig in dataDir. If the server argument is set, it replaces the server URL.
+// readAdminKubeconfig returns the admin kubeconfig in dataDir, without what users have added to it. If the server argument is set,
+// it replaces the server URL.
 func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
 	path := filepath.Join(dataDir, "admin.kubeconfig")
-	config, err := clientcmd.LoadFromFile(path)
+	admin, err := kubeconfig.ReadAdmin(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist: set --data-dir to the directory of a standalone server that has started", path)
-	}
-	if err == nil {
-		err = clientcmd.ConfirmUsable(*config, "")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", path, err)
 	}
 	if server != "" {
-		setServer(config, server)
+		admin.Server = server
 	}
-	return clientcmd.Write(*config)
-}
-
-// setServer changes the server URL in an admin kubeconfig. It also updates the names that are derived from that URL.
-func setServer(config *clientcmdapi.Config, server string) {
-	for _, cluster := range config.Clusters {
-		cluster.Server = server
-	}
-	old := *config.Contexts[config.CurrentContext]
-	if !userfile.IsGeneratedClusterName(old.Cluster) {
-		return
-	}
-	cluster, user := config.Clusters[old.Cluster], config.AuthInfos[old.AuthInfo]
-	delete(config.Clusters, old.Cluster)
-	delete(config.AuthInfos, old.AuthInfo)
-	delete(config.Contexts, config.CurrentContext)
-	name := userfile.ClusterName(server, nil, old.Cluster)
-	context := &clientcmdapi.Context{Cluster: name, AuthInfo: strings.Replace(old.AuthInfo, old.Cluster, name, 1)}
-	config.Clusters[name], config.AuthInfos[context.AuthInfo], config.Contexts[name], config.CurrentContext = cluster, user, context, name
+	return clientcmd.Write(*admin.Config())
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -19,6 +20,13 @@ func TestKubeconfigAdmin(t *testing.T) {
 	dataDir := filepath.Join(t.TempDir(), "data")
 	address := startStandalone(t, "--data-dir="+dataDir).Host
 	t.Setenv("PINNACE_DATA_DIR", dataDir)
+
+	path := filepath.Join(dataDir, "admin.kubeconfig")
+	edited, err := clientcmd.LoadFromFile(path)
+	require.NoError(t, err)
+	edited.AuthInfos["ann"] = &clientcmdapi.AuthInfo{Token: "token-of-ann"}
+	edited.Contexts[edited.CurrentContext].AuthInfo = "ann"
+	require.NoError(t, clientcmd.WriteToFile(*edited, path))
 
 	byName := strings.Replace(address, "127.0.0.1", "localhost", 1)
 	for server, want := range map[string]string{"": address, byName: byName} {
@@ -30,6 +38,9 @@ func TestKubeconfigAdmin(t *testing.T) {
 		require.NoError(t, err)
 		if config.Host != want {
 			t.Errorf("server = %q, want %q", config.Host, want)
+		}
+		if strings.Contains(stdout.String(), "token-of-ann") {
+			t.Error("the output has another user's token")
 		}
 		checkUser(t, config, "kubernetes-admin")
 	}

@@ -1,0 +1,139 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package kubeconfig
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
+)
+
+// An admin kubeconfig has each entry twice: under a generated name, which is safe to merge into other files, and under one of
+// these, on which scripts can rely.
+const (
+	fixedName = "pinnace"
+	fixedUser = "kubernetes-admin"
+)
+
+// Admin is the part of admin.kubeconfig that the server owns. The rest of the file belongs to the user.
+type Admin struct {
+	Server                string
+	CAs, Certificate, Key []byte
+	// Name is a generated cluster name. Its digest is used unless the file already has one.
+	Name string
+}
+
+// ReadAdmin returns the server's part of a file.
+func ReadAdmin(path string) (Admin, error) {
+	config, err := clientcmd.LoadFromFile(path)
+	if err != nil {
+		return Admin{}, err
+	}
+	cluster, user := config.Clusters[fixedName], config.AuthInfos[fixedUser]
+	if cluster == nil || user == nil {
+		return Admin{}, fmt.Errorf("the cluster %q or the user %q is missing; restart the server to add them", fixedName, fixedUser)
+	}
+	admin := Admin{Server: cluster.Server, CAs: cluster.CertificateAuthorityData, Certificate: user.ClientCertificateData, Key: user.ClientKeyData}
+	admin.Name = admin.nameIn(config)
+	return admin, nil
+}
+
+// Config returns a kubeconfig with nothing else in it.
+func (a Admin) Config() *clientcmdapi.Config {
+	config := clientcmdapi.NewConfig()
+	a.MergeInto(config)
+	return config
+}
+
+// MergeInto updates the server's clusters and users, and adds its contexts if they are missing.
+func (a Admin) MergeInto(config *clientcmdapi.Config) {
+	previous := a.nameIn(config)
+	name := userfile.ClusterName(a.Server, a.CAs, previous)
+	if previous != "" && previous != name {
+		renameServer(config, previous, name)
+	}
+	a.setEntries(config, name, userOf(name))
+	a.setEntries(config, fixedName, fixedUser)
+	// Programs that get this file, such as the command of a test cluster, must not reach another cluster through it.
+	if current := config.Contexts[config.CurrentContext]; current == nil || !isServer(config.Clusters[current.Cluster], a.Server) {
+		config.CurrentContext = name
+	}
+}
+
+func isServer(cluster *clientcmdapi.Cluster, url string) bool {
+	return cluster != nil && cluster.Server == url
+}
+
+func userOf(name string) string { return fixedUser + "@" + name }
+
+// nameIn returns the generated name that the server has used in a file, or else a.Name. The file may also have the entries of
+// other servers, and of this server at other addresses.
+func (a Admin) nameIn(config *clientcmdapi.Config) string {
+	fixed := config.AuthInfos[fixedUser]
+	found := a.Name
+	for _, name := range slices.Sorted(maps.Keys(config.Clusters)) {
+		user := config.AuthInfos[userOf(name)]
+		if fixed == nil || user == nil || !bytes.Equal(user.ClientCertificateData, fixed.ClientCertificateData) {
+			continue
+		}
+		if isServer(config.Clusters[fixedName], config.Clusters[name].Server) {
+			return name
+		}
+		found = name
+	}
+	return found
+}
+
+func (a Admin) setEntries(config *clientcmdapi.Config, name, user string) {
+	if config.Clusters[name] == nil {
+		config.Clusters[name] = clientcmdapi.NewCluster()
+	}
+	cluster := config.Clusters[name]
+	cluster.Server = a.Server
+	cluster.CertificateAuthorityData = a.CAs
+	// Clients refuse these two together with certificate-authority-data.
+	cluster.CertificateAuthority = ""
+	cluster.InsecureSkipTLSVerify = false
+
+	config.AuthInfos[user] = &clientcmdapi.AuthInfo{ClientCertificateData: a.Certificate, ClientKeyData: a.Key}
+
+	if config.Contexts[name] == nil {
+		config.Contexts[name] = clientcmdapi.NewContext()
+	}
+	context := config.Contexts[name]
+	if context.Cluster != name {
+		context.Cluster = name
+		context.AuthInfo = user
+	}
+}
+
+// renameServer follows a change of the server's address, which is part of the generated name.
+func renameServer(config *clientcmdapi.Config, from, to string) {
+	if cluster := config.Clusters[from]; cluster != nil {
+		config.Clusters[to] = cluster
+	}
+	if context := config.Contexts[from]; context != nil {
+		config.Contexts[to] = context
+	}
+	delete(config.Clusters, from)
+	delete(config.Contexts, from)
+	delete(config.AuthInfos, userOf(from))
+	for _, context := range config.Contexts {
+		if context.Cluster == from {
+			context.Cluster = to
+		}
+		if context.AuthInfo == userOf(from) {
+			context.AuthInfo = userOf(to)
+		}
+	}
+	if config.CurrentContext == from {
+		config.CurrentContext = to
+	}
+}

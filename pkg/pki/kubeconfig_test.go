@@ -1,0 +1,83 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package pki
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+func TestWriteKubeconfigKeepsEdits(t *testing.T) {
+	t.Parallel()
+	first, replaced := newFixture(t).ensure(t), newFixture(t).ensure(t)
+	const other = "pinnace-a-example-abcdef"
+	for selected, wantSelected := range map[string]string{"NAME": "NAME", "ann": "ann", "pinnace": "pinnace", other: "NAME", "gone": "NAME"} {
+		t.Run(selected, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "admin.kubeconfig")
+			write := func(b *Bundle, url string) *clientcmdapi.Config {
+				require.NoError(t, b.WriteKubeconfig(path, url))
+				config, err := clientcmd.LoadFromFile(path)
+				require.NoError(t, err)
+				return config
+			}
+			config := write(first, "https://localhost:1")
+			name := config.CurrentContext
+			config.Contexts[name].Namespace = "demo"
+			config.Contexts["pinnace"].AuthInfo = "ann"
+			config.Clusters[name].ProxyURL = "http://proxy.example"
+			config.AuthInfos["ann"] = &clientcmdapi.AuthInfo{TokenFile: "ann.token"}
+			config.Contexts["ann"] = &clientcmdapi.Context{Cluster: name, AuthInfo: "ann"}
+			config.Clusters[other] = &clientcmdapi.Cluster{Server: "https://a.example"}
+			config.AuthInfos["kubernetes-admin@"+other] = &clientcmdapi.AuthInfo{ClientCertificateData: []byte("other")}
+			config.Contexts[other] = &clientcmdapi.Context{Cluster: other, AuthInfo: "kubernetes-admin@" + other}
+			config.CurrentContext = strings.Replace(selected, "NAME", name, 1)
+			require.NoError(t, clientcmd.WriteToFile(*config, path))
+
+			write(first, "https://localhost:1")
+			config = write(replaced, "https://localhost:2")
+
+			name = strings.Replace(name, "localhost-1", "localhost-2", 1)
+			type access struct{ Server, Proxy, Namespace, Credential string }
+			got := map[string]access{}
+			for key, context := range config.Contexts {
+				cluster, user := config.Clusters[context.Cluster], config.AuthInfos[context.AuthInfo]
+				got[key] = access{cluster.Server, cluster.ProxyURL, context.Namespace, user.TokenFile + string(user.ClientCertificateData)}
+			}
+			want := map[string]access{
+				name:      {"https://localhost:2", "http://proxy.example", "demo", string(replaced.Admin.CertPEM)},
+				"ann":     {"https://localhost:2", "http://proxy.example", "", "ann.token"},
+				"pinnace": {"https://localhost:2", "", "", "ann.token"},
+				other:     {"https://a.example", "", "", "other"},
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("contexts (-want +got):\n%s", diff)
+			}
+			if want := strings.Replace(wantSelected, "NAME", name, 1); config.CurrentContext != want {
+				t.Errorf("the current context is %s, want %s", config.CurrentContext, want)
+			}
+			if len(config.Clusters) != 3 || len(config.AuthInfos) != 4 {
+				t.Errorf("got %d clusters and %d users, want 3 and 4", len(config.Clusters), len(config.AuthInfos))
+			}
+		})
+	}
+}
+
+func TestWriteKubeconfigSavesAnInvalidFile(t *testing.T) {
+	t.Parallel()
+	const typo = "users: [{name: ann"
+	path := filepath.Join(t.TempDir(), "admin.kubeconfig")
+	require.NoError(t, os.WriteFile(path, []byte(typo), 0o600))
+	require.NoError(t, newFixture(t).ensure(t).WriteKubeconfig(path, "https://localhost:1"))
+	if saved, err := os.ReadFile(path + ".invalid"); string(saved) != typo {
+		t.Errorf("the saved file has %q, want %q: %v", saved, typo, err)
+	}
+}
