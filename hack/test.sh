@@ -97,17 +97,8 @@ test_all() {
   (cd hack/bench && go_test bench ./... "$@" && exit "$status") || status=1
 }
 
-# unexpected_skips prints the skipped tests, except fuzz inputs and those whose message starts with "not applicable:".
-unexpected_skips() {
-  awk '
-    !match($0, /"Package":"[^"]*","Test":"([^"\\]|\\.)*"/) { next }
-    { test = substr($0, RSTART, RLENGTH) }
-    /: not applicable:/ { exempt[test] = 1 }
-    /"Action":"skip"/ && !(test in exempt) && test !~ /"Test":"Fuzz[^"]*\// { print "  " test }
-  ' "$results"/*.json
-}
-
 cpus=$(getconf _NPROCESSORS_ONLN)
+echo "Building gotestsum"
 gotestsum=$(tool gotestsum)
 # The tests compare exact output, so they prefer the programs of "make kube-binaries" and .ci/install. Debian has nginx in /usr/sbin.
 PATH=$PWD/bin/kube:$PWD/bin/.ci-tools/bin:$PATH:/usr/sbin
@@ -116,9 +107,9 @@ rm -rf "$results" && mkdir -p "$results"
 case $mode in
 quick)
   build_binary
+  echo "Compiling and running the tests; each package is listed when it ends"
   go_test quick -short "${quick[@]}" "$@"
   echo 'This was the quick run. "make kube-binaries test-all" adds the other packages and the slow tests.'
-  exit "$status"
   ;;
 all)
   build_binary
@@ -134,9 +125,9 @@ cover)
   ;;
 esac
 
-skips=$(unexpected_skips)
+skips=$(awk -f hack/skipped-tests.awk "$results"/*.json)
 if [[ -n $skips ]]; then
-  printf '\nSkipped for a missing prerequisite (see docs/development/testing.md):\n%s\n' "$skips"
+  printf '\nNOT TESTED, for a missing prerequisite (see docs/development/testing.md#optional-prerequisites):\n%s\n' "$skips"
   [[ ${FAIL_ON_SKIP:-false} == false ]] || status=1
 fi
 exit "$status"

@@ -246,7 +246,6 @@ func TestEnsureRenews(t *testing.T) {
 		"the serving key pair is gone":             {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.crt", "serving.key") }, []string{"serving.crt", "serving.key"}},
 		"the admin key pair is gone":               {func(t *testing.T, f *fixture) { removeAll(t, f, "admin.crt", "admin.key") }, []string{"admin.crt", "admin.key"}},
 		"the CA is gone":                           {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}},
-		"the CA was renewed with OpenSSL":          {opensslCA, []string{"ca.crt", "serving.crt", "admin.crt"}},
 		"a key is readable by other users":         {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
 		"admin.crt has another subject":            {changeAdminSubject, []string{"admin.crt"}},
 		"a leftover temporary file":                {func(t *testing.T, f *fixture) { require.NoError(t, os.WriteFile(f.path(".tmp-1"), nil, 0o600)) }, nil},
@@ -259,39 +258,52 @@ func TestEnsureRenews(t *testing.T) {
 			f := newFixture(t)
 			before := f.ensure(t)
 			tt.change(t, f)
-			after := f.ensure(t)
-			if diff := cmp.Diff(tt.want, changedFiles(before, after)); diff != "" {
-				t.Error(diff)
-			}
-			roots := x509.NewCertPool()
-			roots.AddCert(after.CA.Certificate)
-			for _, pair := range []KeyPair{after.Serving, after.Admin} {
-				if _, err := pair.Certificate.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: f.clock.Now(), KeyUsages: pair.Certificate.ExtKeyUsage}); err != nil {
-					t.Errorf("verifying %s: %v", pair.Certificate.Subject, err)
-				}
-			}
-			for path, mode := range map[string]os.FileMode{f.path("admin.key"): 0o600, f.config.Dir: 0o700} {
-				if info, err := os.Stat(path); err != nil || info.Mode().Perm() != mode {
-					t.Errorf("%s: %v %v, want mode %s", path, info.Mode(), err, mode)
-				}
-			}
-			if _, err := os.Stat(f.path(".tmp-1")); err == nil {
-				t.Error("the leftover temporary file was not removed")
-			}
-			if diff := cmp.Diff([]string(nil), changedFiles(after, f.ensure(t))); diff != "" {
-				t.Errorf("a second run changed files, want no changes: %s", diff)
-			}
+			f.wantChanges(t, before, tt.want)
 		})
 	}
 }
 
-// opensslCA renews the CA certificate with "openssl req -x509", which encodes the subject differently and omits key usages.
-func opensslCA(t *testing.T, f *fixture) {
+// wantChanges checks that Ensure changes only the given files, and leaves a valid and private bundle.
+func (f *fixture) wantChanges(t *testing.T, before *Bundle, want []string) {
+	t.Helper()
+	after := f.ensure(t)
+	if diff := cmp.Diff(want, changedFiles(before, after)); diff != "" {
+		t.Error(diff)
+	}
+	roots := x509.NewCertPool()
+	roots.AddCert(after.CA.Certificate)
+	for _, pair := range []KeyPair{after.Serving, after.Admin} {
+		if _, err := pair.Certificate.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: f.clock.Now(), KeyUsages: pair.Certificate.ExtKeyUsage}); err != nil {
+			t.Errorf("verifying %s: %v", pair.Certificate.Subject, err)
+		}
+	}
+	for path, mode := range map[string]os.FileMode{f.path("admin.key"): 0o600, f.config.Dir: 0o700} {
+		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != mode {
+			t.Errorf("%s: %v %v, want mode %s", path, info.Mode(), err, mode)
+		}
+	}
+	if _, err := os.Stat(f.path(".tmp-1")); err == nil {
+		t.Error("the leftover temporary file was not removed")
+	}
+	if diff := cmp.Diff([]string(nil), changedFiles(after, f.ensure(t))); diff != "" {
+		t.Errorf("a second run changed files, want no changes: %s", diff)
+	}
+}
+
+// "openssl req -x509" encodes the subject differently and omits key usages.
+func TestEnsureAfterOpenSSLRenewsTheCA(t *testing.T) {
+	t.Parallel()
+	require.Programs(t, "openssl")
+	f := newFixture(t)
+	// OpenSSL uses the real time. From an earlier start, age alone would renew the certificates.
+	f.clock.SetTime(time.Now())
+	before := f.ensure(t)
 	openssl := exec.CommandContext(t.Context(), "openssl", "req", "-x509", "-key", f.path("ca.key"), "-subj", "/CN="+caName, "-days", "3650", "-out", f.path("ca.crt"))
 	if out, err := openssl.CombinedOutput(); err != nil {
 		t.Fatalf("running openssl: %v: %s", err, out)
 	}
 	f.clock.SetTime(time.Now())
+	f.wantChanges(t, before, []string{"ca.crt", "serving.crt", "admin.crt"})
 }
 
 func removeAll(t *testing.T, f *fixture, names ...string) {

@@ -35,8 +35,8 @@ func StartEtcd(t *testing.T, changes ...func(*embed.Config)) *clientv3.Client {
 	t.Cleanup(server.Close)
 	select {
 	case <-server.Server.ReadyNotify():
-	case <-time.After(30 * time.Second):
-		t.Fatal("etcd was not ready within 30 s")
+	case <-time.After(Timeout):
+		t.Fatal("etcd was not ready in time")
 	}
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: []string{"http://" + server.Clients[0].Addr().String()},

@@ -5,19 +5,21 @@ package testserver
 
 import (
 	"bytes"
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// Kubectl runs kubectl against the shared server.
+// Kubectl runs kubectl against one server.
 type Kubectl struct {
 	binary, kubeconfig, home string
 }
@@ -32,16 +34,16 @@ type Output struct {
 // in PATH, and skips the test if there is neither.
 func NewKubectl(t *testing.T, namespace string) Kubectl {
 	t.Helper()
-	binary := os.Getenv("KUBECTL")
-	if binary == "" {
-		var err error
-		if binary, err = exec.LookPath("kubectl"); err != nil {
-			t.Skip("kubectl not found: run \"make kube-binaries\", or set KUBECTL")
-		}
-	}
+	return KubectlFor(t, shared.config, namespace)
+}
+
+// KubectlFor is like NewKubectl for another server or user.
+func KubectlFor(t *testing.T, c *rest.Config, namespace string) Kubectl {
+	t.Helper()
+	binary := cmp.Or(os.Getenv("KUBECTL"), "kubectl")
+	require.Programs(t, binary)
 	home := t.TempDir()
 	k := Kubectl{binary: binary, kubeconfig: filepath.Join(home, "kubeconfig"), home: home}
-	c := shared.config
 	config := clientcmdapi.Config{
 		Clusters: map[string]*clientcmdapi.Cluster{"it": {
 			Server: c.Host, CertificateAuthority: c.CAFile, CertificateAuthorityData: c.CAData, InsecureSkipTLSVerify: c.Insecure,

@@ -66,8 +66,8 @@ func StartBinary(t *testing.T, program, dataDir string, args ...string) *Process
 		p.Config.QPS = -1
 	case err := <-p.Exited:
 		t.Fatalf("pinnace exited before it was ready: %v: %s", err, p.Stderr)
-	case <-time.After(60 * time.Second):
-		t.Fatalf("pinnace was not ready within 60 s: %s", p.Stderr)
+	case <-time.After(Timeout):
+		t.Fatalf("pinnace was not ready within %s: %s", Timeout, p.Stderr)
 	}
 	return p
 }
@@ -79,8 +79,8 @@ func (p *Process) Stop(t *testing.T, signal os.Signal) error {
 	select {
 	case err := <-p.Exited:
 		return err
-	case <-time.After(30 * time.Second):
-		t.Fatalf("pinnace did not exit within 30 s of %s: %s", signal, p.Stderr)
+	case <-time.After(Timeout):
+		t.Fatalf("pinnace did not exit within %s of %s: %s", Timeout, signal, p.Stderr)
 		return nil
 	}
 }
@@ -108,7 +108,7 @@ func (p *Process) CreateNamespace(t *testing.T, name string) error {
 func RunFailing(t *testing.T, args ...string) (int, string) {
 	t.Helper()
 	binary := Binary(t) // this may build the binary, so call it before the timeout starts
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), Timeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, binary, args...)
 	var stderr bytes.Buffer

@@ -5,13 +5,14 @@ package testserver
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Timeout bounds each wait for a watch event or a command. It is long so that tests pass on a busy machine.
-const Timeout = 30 * time.Second
+const Timeout = require.Timeout
 
 // DiffError returns an error that shows how got differs from want, or nil if they are equal.
 func DiffError(want, got any) error {

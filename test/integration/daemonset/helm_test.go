@@ -19,16 +19,13 @@ import (
 
 func TestHelm(t *testing.T) {
 	t.Parallel()
-	binary, err := exec.LookPath("helm")
-	if err != nil {
-		t.Skip("helm not found in PATH")
-	}
+	require.Programs(t, "helm")
 	home, namespace := t.TempDir(), ts.UniqueName("helm")
 	kubeconfig := filepath.Join(home, "kubeconfig")
 	require.NoError(t, kube.WriteKubeconfig(kubeconfig, ts.Config()))
 	helm := func(args ...string) {
 		t.Helper()
-		command := exec.CommandContext(t.Context(), binary, append(args, "--kubeconfig="+kubeconfig, "--namespace="+namespace)...)
+		command := exec.CommandContext(t.Context(), "helm", append(args, "--kubeconfig="+kubeconfig, "--namespace="+namespace)...)
 		// Use a minimal environment, because the user's HELM_* variables could select another cluster or storage driver.
 		command.Env = []string{"HOME=" + home, "PATH=" + os.Getenv("PATH")}
 		if out, err := command.CombinedOutput(); err != nil {

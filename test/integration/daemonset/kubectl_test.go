@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -86,7 +85,14 @@ func TestKubectlRollout(t *testing.T) {
 	ns := ts.NewNamespace(t)
 	k := ts.NewKubectl(t, ns)
 	created := ts.CreateDaemonSet(t, ns, "x")
-	restartUntilSameSecond(t, k, ns)
+	k.WantOutput(t, "daemonset.apps/x restarted", "rollout", "restart", "ds/x")
+	restarted := ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "x")))
+	ts.WantField(t, restarted, "metadata.generation", "2")
+	ts.WantField(t, restarted, `metadata.annotations.deprecated\.daemonset\.template\.generation`, `"2"`)
+	// A second restart within the same second would send the same time, which must change nothing.
+	at := restarted.Text(`spec.template.metadata.annotations.kubectl\.kubernetes\.io/restartedAt`)
+	again := fmt.Sprintf(`{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":%q}}}}}`, at)
+	ts.WantUnchanged(t, restarted, ts.MustSend(t, ts.Patch(ts.MergePatch, ts.DaemonSetPath(ns, "x"), again)))
 	k.WantOutput(t, "Waiting for daemon set spec update to be observed...", "rollout", "status", "ds/x", "--watch=false")
 	k.WantError(t, "error: no last revision to roll back to", "rollout", "undo", "ds/x")
 	k.WantOutput(t, "No rollout history found.", "rollout", "history", "ds/x")
@@ -104,32 +110,6 @@ func TestKubectlRollout(t *testing.T) {
 	if uid := ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "x"))).Field("metadata.uid"); uid != created.Field("metadata.uid") {
 		t.Errorf("the uid is %v", uid)
 	}
-}
-
-// restartUntilSameSecond restarts the DaemonSet "x" until two restarts fall in the same second. At that point the patch is empty,
-// and kubectl refuses to send it. Each successful restart must increment the generation and the template generation.
-func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
-	t.Helper()
-	generation := 1
-	require.Until(t, "two restarts in the same second", func() bool {
-		out := k.Run(t, "", "rollout", "restart", "ds/x")
-		if out.Code == 0 {
-			generation++
-		}
-		ds := ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "x")))
-		got := []any{ds.Field("metadata.generation"), ds.Text(`metadata.annotations.deprecated\.daemonset\.template\.generation`)}
-		if diff := cmp.Diff([]any{float64(generation), strconv.Itoa(generation)}, got); diff != "" {
-			t.Errorf("the generations differ (-want +got):\n%s", diff)
-		}
-		if out.Code == 0 {
-			return false
-		}
-		const tooSoon = "if restart has already been triggered within the past second, please wait before attempting to trigger another"
-		if generation == 1 || !strings.Contains(out.Stderr, tooSoon) {
-			t.Errorf("restart %d printed %s", generation, out.Stderr)
-		}
-		return true
-	})
 }
 
 // TestKubectlRolloutHistory lists ControllerRevisions that mimic the DaemonSet controller's, and rolls back to one of them.

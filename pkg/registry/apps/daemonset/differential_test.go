@@ -53,7 +53,6 @@ func compareServers(t *testing.T, name string, us ours, them oracle, r request) 
 
 func TestDecodeLikeUpstream(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
 	us, them, fuzz, random := newOurs(t), newOracle(), newFuzzedDaemonSets(1), rand.New(rand.NewSource(2))
 	failed := 0
 	for i := range 300 {
@@ -104,7 +103,6 @@ func TestCreateLikeUpstream(t *testing.T) {
 
 func TestUpdateLikeUpstream(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
 	us, them, random, seen := newOurs(t), newOracle(), rand.New(rand.NewSource(5)), &tally{}
 	for i := range 450 {
 		old := mutated(random, minimal(), 3, validMutations())
@@ -128,7 +126,6 @@ func TestUpdateLikeUpstream(t *testing.T) {
 // unchanged.
 func TestUpdateOfInvalidLikeUpstream(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
 	us, them, random, seen := newOurs(t), newOracle(), rand.New(rand.NewSource(6)), &tally{}
 	for i := range 300 {
 		old := mutated(random, minimal(), 1+i%3, invalidMutations())

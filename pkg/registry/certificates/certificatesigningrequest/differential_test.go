@@ -63,7 +63,6 @@ func TestCreateMatchesUpstream(t *testing.T) {
 
 func TestUpdatesMatchUpstream(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
 	tests := map[string]struct {
 		theirs rest.RESTUpdateStrategy
 		seed   uint64

@@ -1,0 +1,70 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package architecture
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+// script returns the path of a file in hack. Reading it makes a change invalidate the cached test result.
+func script(t *testing.T, name string) string {
+	t.Helper()
+	path, err := filepath.Abs(filepath.Join("../../../hack", name))
+	require.NoError(t, err)
+	_, err = os.ReadFile(path)
+	require.NoError(t, err)
+	return path
+}
+
+func TestSkippedTestsAreReportedWithTheirCause(t *testing.T) {
+	t.Parallel()
+	var events strings.Builder
+	for _, test := range []struct{ name, message, action string }{
+		{"TestReadme", "not installed: kubectl", "skip"},
+		{"TestSlow", "not applicable: too slow for -short", "skip"},
+		{"TestHost", `run \"make kube-binaries\"`, "skip"},
+		{"TestPage/a", "not installed: kubectl", "skip"},
+		{"FuzzName/seed#0", "too long", "skip"},
+		{"TestLogs", "a log line", "pass"},
+	} {
+		id := `"Package":"` + modulePath + `/docs","Test":"` + test.name + `"`
+		events.WriteString(`{"Action":"output",` + id + `,"Output":"    a_test.go:7: ` + test.message + `\n"}` + "\n")
+		events.WriteString(`{"Action":"` + test.action + `",` + id + "}\n")
+	}
+	awk := exec.CommandContext(t.Context(), "awk", "-f", script(t, "skipped-tests.awk"))
+	awk.Stdin = strings.NewReader(events.String())
+	got, err := awk.CombinedOutput()
+	want := `  not installed: kubectl
+    docs TestReadme
+    docs TestPage/a
+  run "make kube-binaries"
+    docs TestHost
+`
+	if diff := cmp.Diff(want, string(got)); diff != "" || err != nil {
+		t.Errorf("got the error %v, and the report (-want +got):\n%s", err, diff)
+	}
+}
+
+func TestBuildShowsProgressAndErrors(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte("package main\n\nfunc main() { missing() }\n"), 0o600))
+	build := exec.CommandContext(t.Context(), script(t, "go-build.sh"), "bin/demo", "main.go")
+	build.Dir = dir
+	build.Env = append(build.Environ(), "PROGRESS_SECONDS=0")
+	got, err := build.CombinedOutput()
+	for _, want := range []string{"demo: compiling package 1 of at most ", "undefined: missing"} {
+		if err == nil || !strings.Contains(string(got), want) {
+			t.Errorf("got the error %v, want a failure with %q:\n%s", err, want, got)
+		}
+	}
+}
