@@ -68,7 +68,7 @@ build: ## Build bin/pinnace
 
 .PHONY: run
 run: build ## Build and run a standalone server with its data in ./.pinnace (DATA_DIR)
-	bin/pinnace standalone --data-dir=$(DATA_DIR) $(RUN_FLAGS)
+	bin/pinnace standalone --data-dir=$(DATA_DIR) --allow-privileged $(RUN_FLAGS)
 
 .PHONY: image
 image: ## Build the container image (IMAGE)

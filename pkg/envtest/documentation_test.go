@@ -35,3 +35,17 @@ func TestDocumentedCode(t *testing.T) {
 		}
 	}
 }
+
+// An older controller-runtime stops compiling once the dependency is added, so the page must first upgrade it to the tested version.
+func TestDocumentedControllerRuntimeVersion(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../docs/reference/envtest.md")
+	require.NoError(t, err)
+	module, err := os.ReadFile("../../examples/node-agent/go.mod")
+	require.NoError(t, err)
+	tested := regexp.MustCompile(`sigs.k8s.io/controller-runtime v\S+`).FindString(string(module))
+	want := "go get " + strings.Replace(tested, " ", "@", 1) + "\n"
+	if before, _, _ := strings.Cut(string(page), "go mod edit -require"); !strings.Contains(before, want) {
+		t.Errorf("the page adds the dependency without first running %q", want)
+	}
+}

@@ -34,6 +34,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -62,7 +64,7 @@ type Environment struct {
 	// removes. A directory set by the caller is kept.
 	DataDir string
 	// Args are additional flags for "pinnace standalone", or for "pinnace aggregated" if Cluster is set. Use DataDir
-	// instead of --data-dir. Feature gates, --emulated-version, --allow-privileged and the default tolerations are process-wide:
+	// instead of --data-dir. Feature gates, --emulated-version and the default tolerations are process-wide:
 	// unless Program is set, they also apply to servers started later.
 	Args []string
 	// Options is called, if set, to modify the options after Args is parsed. It cannot be used with Program.
@@ -158,7 +160,7 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 		}
 		found.Kubeconfig = cluster.Kubeconfig
 	}
-	config, err := clientcmd.BuildConfigFromFlags("", found.Kubeconfig)
+	config, err := e.loadConfig(found.Kubeconfig)
 	if err != nil {
 		return nil, fmt.Errorf("loading the admin kubeconfig: %w", err)
 	}
@@ -172,6 +174,18 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 		}
 	}
 	return config, nil
+}
+
+// loadConfig returns the administrator's client config, even if a kept DataDir has another user in its current context.
+func (e *Environment) loadConfig(path string) (*rest.Config, error) {
+	if e.Cluster != nil {
+		return clientcmd.BuildConfigFromFlags("", path)
+	}
+	admin, err := kubeconfig.ReadAdmin(path)
+	if err != nil {
+		return nil, err
+	}
+	return clientcmd.NewDefaultClientConfig(*admin.Config(), &clientcmd.ConfigOverrides{}).ClientConfig()
 }
 
 // Stop shuts the server down, waits for it to release its resources, and removes any temporary data directory. It
@@ -230,13 +244,13 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	// The last occurrence of a flag wins, so Args can override these defaults.
 	mode, preset, args := "standalone", options.NewStandalone, []string{"--data-dir=" + e.DataDir, "--secure-port=0"}
 	if e.Cluster != nil {
-		kubeconfig, err := writeKubeconfig(e.DataDir, e.Cluster)
+		hostKubeconfig, err := writeKubeconfig(e.DataDir, e.Cluster)
 		if err != nil {
 			return nil, nil, err
 		}
 		// Stop deletes the APIServices first, so no shutdown delay is needed.
 		mode, preset, args = "aggregated", options.NewAggregated, append(args,
-			"--kubeconfig="+kubeconfig, "--api-group-suffix="+DefaultGroupSuffix, "--bind-address=127.0.0.1", "--shutdown-delay-duration=0s")
+			"--kubeconfig="+hostKubeconfig, "--api-group-suffix="+DefaultGroupSuffix, "--bind-address=127.0.0.1", "--shutdown-delay-duration=0s")
 	}
 	if e.installs() {
 		args = append(args, "--enable-custom-resources")
@@ -251,6 +265,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	}
 	// Tests of controllers skip fsync, as in controller-runtime. The zero value stays the production server.
 	o.Test.Etcd.NoFsync = e.temporary && (e.Kinds != nil || e.installs())
+	o.Test.NoEmptyLists = true
 	if e.Kinds != nil {
 		if e.Program != "" || e.Cluster != nil {
 			return nil, nil, errors.New("cannot use Kinds with Cluster or Program")
@@ -271,6 +286,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 		program := launcher.Program{
 			Path:        e.Program,
 			Args:        append([]string{mode}, args...),
+			Env:         []string{testsettings.NoEmptyListsEnv + "=true"},
 			StopTimeout: orDefault(e.StopTimeout, DefaultStopTimeout),
 		}
 		return program.Start, o.Cluster, nil
@@ -285,8 +301,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	if kinds := completed.TestKinds(); kinds != nil && kinds.ClusterControllers() != nil {
 		e.assumed = kinds.Assumptions()
 	}
-	// Without CRDs and webhooks, all responses are those of the production server.
-	inProcess := launcher.InProcess{Options: completed, Groups: e.Groups, ExplainUnserved: e.installs()}
+	inProcess := launcher.InProcess{Options: completed, Groups: e.Groups}
 	return inProcess.Start, completed.Cluster, completed.Validate()
 }
 

@@ -159,8 +159,11 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 		}
 	}()
 
-	if err := podtemplate.AllowPrivileged(o.AllowPrivileged); err != nil {
-		return nil, err
+	// A server can allow privileged containers for its own requests, but cannot refuse them if the whole process allows them.
+	if !o.AllowPrivileged {
+		if err := podtemplate.AllowPrivileged(false); err != nil {
+			return nil, err
+		}
 	}
 	if c.mode, err = newMode(c); err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
 // buildHandlerChain wraps the API routes in all HTTP filters. As in k8s.io/apiserver, each filter wraps the ones above it, so a
@@ -41,6 +42,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	}
 	if c.testKinds.Filter != nil {
 		handler = c.testKinds.Filter(handler)
+	}
+	if c.options.AllowPrivileged {
+		handler = privileged.AllowAll(handler)
 	}
 	if c.rollback != nil {
 		handler = c.rollback.Filter(handler, config.Serializer)

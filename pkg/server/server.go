@@ -9,9 +9,7 @@ import (
 	"fmt"
 	"net"
 
-	genericapifilters "k8s.io/apiserver/pkg/endpoints/filters"
 	genericapiserver "k8s.io/apiserver/pkg/server"
-	"k8s.io/apiserver/pkg/util/notfoundhandler"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
@@ -32,8 +30,7 @@ type Server struct {
 // New creates a server and installs its API groups. It takes ownership of the configuration's resources, and
 // releases them on error.
 func New(ctx context.Context, c CompletedConfig) (*Server, error) {
-	notFound := notfoundhandler.New(c.Generic.Serializer, genericapifilters.NoMuxAndDiscoveryIncompleteKey)
-	generic, err := c.newGenericServer(ctx, notFound)
+	generic, err := c.newGenericServerWithNotFound(ctx)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("creating the generic API server: %w", err), c.Close(ctx))
 	}

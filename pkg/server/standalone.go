@@ -46,10 +46,11 @@ import (
 type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
-	if m.options.TestKinds() != nil {
-		available = optionalapis.AddWebhooksTo(available) // the test kinds have ServiceAccounts, with tokens
-	} else if m.options.CustomResources {
-		available = optionalapis.AddTo(available)
+	if m.options.TestKinds() == nil { // the test kinds have ServiceAccounts, with tokens
+		available = optionalapis.AddServiceAccountsTo(available)
+	}
+	if m.options.CustomResources {
+		available = optionalapis.AddWebhooksTo(available)
 	}
 	m.Groups = available
 	for _, group := range available {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -22,7 +23,9 @@ import (
 	metricsfeatures "k8s.io/component-base/metrics/features"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -49,14 +52,18 @@ access. All other users are authorized with RBAC.`,
 		example: `  # Serve on https://127.0.0.1:7443
   pinnace standalone --data-dir=./data
 
+  # Store manifests that have privileged containers and CRDs
+  pinnace standalone --allow-privileged --enable-custom-resources
+
   # Accept connections from other hosts
   pinnace standalone --bind-address=0.0.0.0 --serving-names=ca.example.com
 
   # Use custom signers and write an audit log
   pinnace standalone --signers-config=signers.yaml --audit-log-path=audit.log`,
 		commonFlags: []string{
-			"data-dir", "bind-address", "secure-port", "serving-names", "signers-config", "token-auth-file", "client-ca-file",
-			"authentication-config", "tls-cert-file", "tls-private-key-file", "etcd-servers", "acme-url", "audit-log-path", "v",
+			"data-dir", "bind-address", "secure-port", "serving-names", "allow-privileged", "enable-custom-resources",
+			"signers-config", "token-auth-file", "client-ca-file", "authentication-config",
+			"tls-cert-file", "tls-private-key-file", "etcd-servers", "acme-url", "audit-log-path", "v",
 		},
 		preset: options.NewStandalone, extension: o,
 	}.command()
@@ -114,6 +121,7 @@ func (c serverCommand) command() *cobra.Command {
 		if help || wantsAllFlags(cmd) {
 			return cmd.Help()
 		}
+		o.Test.NoEmptyLists = os.Getenv(testsettings.NoEmptyListsEnv) != ""
 		completed, completeErr := o.Complete()
 		if completeErr == nil {
 			completeErr = validate(cmd.Context(), completed)
@@ -161,6 +169,10 @@ func (c serverCommand) serve(ctx context.Context, o options.CompletedOptions, ou
 	metricsfeatures.ApplyFeatureGates(utilfeature.DefaultFeatureGate)
 	// Do not log the API warnings that the server's own loopback clients receive.
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
+	if o.AllowPrivileged {
+		// A custom server may validate pod templates outside of its registries. Those follow the flag even if this fails.
+		_ = podtemplate.AllowPrivileged(true)
+	}
 
 	s, err := c.build(ctx, o)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
@@ -240,7 +252,15 @@ Try it, in another terminal:
   kubectl api-resources
   kubectl get %s --all-namespaces
 `, name, took.Seconds(), s.StorageName(), s.URL(), kubeconfig, kubeconfig, c.exampleResource())
+	if !c.extension.OmitBuiltinAPIs {
+		_, _ = fmt.Fprint(out, noPodsNote)
+	}
 }
+
+const noPodsNote = `
+This server stores DaemonSets, but no pods run here. They run in a cluster
+(docs/operations/daemonsets.md), and "pinnace test-cluster" simulates them.
+`
 
 func (c serverCommand) exampleResource() string {
 	for _, group := range c.extension.Groups {

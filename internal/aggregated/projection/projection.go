@@ -118,7 +118,7 @@ func (p *Projector) withHostDecision(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, found := request.RequestInfoFrom(r.Context())
 		if found && info.APIGroup == p.sources.resource.Group && info.Resource == daemonSets && p.namespaces.Has(info.Namespace) {
-			r = r.WithContext(privileged.WithHostDecision(r.Context()))
+			r = r.WithContext(privileged.Allow(r.Context()))
 		}
 		next.ServeHTTP(w, r)
 	})

@@ -1,87 +1,89 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package unserved explains the 404 that a test gets for a resource that only kube-apiserver serves.
+// Package unserved responds to requests for the resources of kube-apiserver that a standalone server lacks. It sees only
+// authorized requests that match no route, so it never hides a resource.
 package unserved
 
 import (
-	"context"
 	"fmt"
 	"net/http"
-	"slices"
-	"strings"
+	"sync"
 
-	apiextensionsclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/typed/apiextensions/v1"
+	"github.com/emicklei/go-restful/v3"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
-	genericapiserver "k8s.io/apiserver/pkg/server"
-	clientscheme "k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
-// Explain makes the server name the resource in its 404 for a built-in resource of Kubernetes that is not among the served ones.
-// The generic 404 names nothing, and reads as if only the object were missing.
-func Explain(config *genericapiserver.Config, served []scheme.Served) {
-	missing, build := missingResources(served), config.BuildHandlerChainFunc
-	config.BuildHandlerChainFunc = func(next http.Handler, config *genericapiserver.Config) http.Handler {
-		return build(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			info, ok := request.RequestInfoFrom(r.Context())
-			if !ok || !info.IsResourceRequest {
-				next.ServeHTTP(w, r)
-				return
-			}
-			name := schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}
-			if missing[name] == "" && info.Subresource != "" {
-				name.Resource += "/" + info.Subresource
-			}
-			if missing[name] == "" || hasDefinition(r.Context(), config.LoopbackClientConfig, name) {
-				next.ServeHTTP(w, r)
-				return
-			}
-			err := &apierrors.StatusError{ErrStatus: metav1.Status{
-				Status: metav1.StatusFailure, Code: http.StatusNotFound, Reason: metav1.StatusReasonNotFound,
-				Message: fmt.Sprintf("Pinnace does not serve %s (kind %s) here; package envtest/allkinds adds it to a test server", name, missing[name]),
-			}}
-			responsewriters.ErrorNegotiated(err, config.Serializer, schema.GroupVersion{Version: "v1"}, w, r)
-		}), config)
-	}
+// Config describes a server.
+type Config struct {
+	Serializer runtime.NegotiatedSerializer
+	Served     []scheme.Served
+	// CustomResources is true if the server also serves CRDs.
+	CustomResources bool
+	// EmptyLists makes lists of Pods and CRDs succeed. kubectl lists Pods to describe a DaemonSet. It lists CRDs before it reports
+	// an unknown kind, and skips the rest of the file if that fails.
+	EmptyLists bool
 }
 
-// hasDefinition reports whether a test has installed a CRD in place of a built-in resource, such as ingresses.networking.k8s.io.
-func hasDefinition(ctx context.Context, loopback *rest.Config, name schema.GroupResource) bool {
-	client, err := apiextensionsclient.NewForConfig(loopback)
-	if err == nil {
-		_, err = client.CustomResourceDefinitions().Get(ctx, name.String(), metav1.GetOptions{})
-	}
-	return err == nil
+// Responder names the kind in a 404, and what serves it. The generic 404 reads as if only the object were missing.
+type Responder struct {
+	config  Config
+	missing func() map[schema.GroupVersionResource]kind
 }
 
-// missingResources returns the kinds of the built-in resources that are not served.
-func missingResources(served []scheme.Served) map[schema.GroupResource]string {
-	missing := map[schema.GroupResource]string{
-		{Resource: "serviceaccounts/token"}:                        "TokenRequest",
-		{Group: "apiregistration.k8s.io", Resource: "apiservices"}: "APIService",
-	}
-	for list, goType := range clientscheme.Scheme.AllKnownTypes() {
-		// Tests add their own types to this scheme, and controller-runtime adds CRDs.
-		if kind, isList := strings.CutSuffix(list.Kind, "List"); isList && kind != "" && strings.HasPrefix(goType.PkgPath(), "k8s.io/api/") {
-			plural, _ := meta.UnsafeGuessKindToResource(list.GroupVersion().WithKind(kind))
-			missing[plural.GroupResource()] = kind
+// New returns a Responder. A server needs both of its methods.
+func New(c Config) *Responder { return &Responder{config: c, missing: sync.OnceValue(c.missingKinds)} }
+
+// WrapNotFound handles the paths outside of the served group versions, and passes those of unknown resources to next.
+func (u *Responder) WrapNotFound(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !u.respond(w, r) {
+			next.ServeHTTP(w, r)
 		}
+	})
+}
+
+// HandleRoutingError is the restful.ServiceErrorHandleFunction for the paths within a served group version.
+func (u *Responder) HandleRoutingError(failure restful.ServiceError, r *restful.Request, w *restful.Response) {
+	if failure.Code == http.StatusNotFound && u.respond(w, r.Request) {
+		return
 	}
-	for _, group := range served {
-		for name := range missing {
-			if name.Group == group.As.Group && slices.ContainsFunc(group.Resources, func(r resource.Resource) bool { return r.Plural == name.Resource }) {
-				delete(missing, name)
-			}
-		}
+	err := apierrors.NewGenericServerResponse(failure.Code, "", schema.GroupResource{}, "", failure.Message, 0, false)
+	responsewriters.ErrorNegotiated(err, u.config.Serializer, schema.GroupVersion{}, w, r.Request)
+}
+
+// respond reports whether it has written a response.
+func (u *Responder) respond(w http.ResponseWriter, r *http.Request) bool {
+	info, ok := request.RequestInfoFrom(r.Context())
+	if !ok || !info.IsResourceRequest {
+		return false
 	}
-	return missing
+	version := schema.GroupVersion{Group: info.APIGroup, Version: info.APIVersion}
+	resource := version.WithResource(info.Resource)
+	missing, found := u.missing()[resource]
+	if !found {
+		resource.Resource += "/" + info.Subresource
+		missing, found = u.missing()[resource]
+	}
+	if !found {
+		return false
+	}
+	if u.config.EmptyLists && missing.listedByKubectl && info.Verb == "list" {
+		responsewriters.WriteRawJSON(http.StatusOK, metav1.List{
+			TypeMeta: metav1.TypeMeta{APIVersion: version.String(), Kind: missing.name + "List"},
+			Items:    []runtime.RawExtension{},
+		}, w)
+		return true
+	}
+	err := apierrors.NewGenericServerResponse(http.StatusNotFound, "", schema.GroupResource{}, "", "", 0, false)
+	err.ErrStatus.Message = fmt.Sprintf("Pinnace does not serve %s (kind %s) here; %s", resource.GroupResource(), missing.name, missing.remedy)
+	responsewriters.ErrorNegotiated(err, u.config.Serializer, schema.GroupVersion{Version: "v1"}, w, r)
+	return true
 }

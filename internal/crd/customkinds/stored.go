@@ -39,7 +39,6 @@ const webhookGroup = "admissionregistration.k8s.io"
 func OptionalResources() []schema.GroupResource {
 	return []schema.GroupResource{
 		DefinitionResource().GroupResource(),
-		{Resource: "serviceaccounts"},
 		{Group: webhookGroup, Resource: "mutatingwebhookconfigurations"},
 		{Group: webhookGroup, Resource: "validatingwebhookconfigurations"},
 	}

@@ -1,11 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package optionalapis holds the built-in kinds that a standalone server serves only together with custom resources: webhook
-// configurations and ServiceAccounts.
+// Package optionalapis holds the built-in kinds that not every standalone server gets from Pinnace. Webhook configurations are
+// served only together with custom resources, and a server with the test kinds has kube-apiserver's ServiceAccounts.
 //
-// They are declared and generated like the kinds in pkg/apis and pkg/registry, but in a tree of their own. A server without
-// custom resources therefore has no scheme entry, schema or store for them.
+// They are declared and generated like the kinds in pkg/apis and pkg/registry, but in a tree of their own.
 package optionalapis
 
 import (
@@ -31,13 +30,17 @@ func AddWebhooksTo(groups []registry.Group) []registry.Group {
 	return add(groups, slices.DeleteFunc(optional.Groups(), func(group registry.Group) bool { return group.Name == "" }))
 }
 
+// AddServiceAccountsTo is like AddTo, but leaves out webhook configurations.
+func AddServiceAccountsTo(groups []registry.Group) []registry.Group {
+	return add(groups, slices.DeleteFunc(optional.Groups(), func(group registry.Group) bool { return group.Name != "" }))
+}
+
 func add(groups, additions []registry.Group) []registry.Group {
 	groups = slices.Clone(groups)
 	for _, added := range additions {
 		if at := slices.IndexFunc(groups, func(g registry.Group) bool { return g.Name == added.Name }); at >= 0 && added.Name == "" {
 			groups[at] = union{groups[at], added}.group()
 		} else {
-			// The server merges the definitions of all groups, so these also cover the kinds that joined another group.
 			added.Definitions = openapi.GetOpenAPIDefinitions
 			groups = append(groups, added)
 		}
@@ -59,6 +62,7 @@ func (u union) group() registry.Group {
 	group := u.base
 	group.Resources = slices.Concat(u.base.Resources, u.added.Resources)
 	group.Install, group.Storage = u.install, u.storage
+	group.Definitions = openapi.GetOpenAPIDefinitions // the server always has those of its built-in groups
 	return group
 }
 

@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Roles returns the bootstrap roles that give view, edit and admin kube-apiserver's permissions for ServiceAccounts. They are
-// separate from the other bootstrap roles so that the server can delete them when it stops serving the kind.
+// Roles returns the bootstrap roles that give view, edit and admin all of kube-apiserver's permissions for ServiceAccounts. The
+// other bootstrap roles lack impersonation, so that no editor gains a ServiceAccount's access without --enable-custom-resources.
 func Roles() []rbacv1.ClusterRole {
 	role := func(target string, verbs ...string) rbacv1.ClusterRole {
 		return rbacv1.ClusterRole{

@@ -25,6 +25,7 @@ import (
 	nodestore "k8s.io/kubernetes/pkg/registry/core/node/storage"
 	persistentvolumestore "k8s.io/kubernetes/pkg/registry/core/persistentvolume/storage"
 	persistentvolumeclaimstore "k8s.io/kubernetes/pkg/registry/core/persistentvolumeclaim/storage"
+	"k8s.io/kubernetes/pkg/registry/core/pod"
 	podstore "k8s.io/kubernetes/pkg/registry/core/pod/storage"
 	podtemplatestore "k8s.io/kubernetes/pkg/registry/core/podtemplate/storage"
 	replicationcontrollerstore "k8s.io/kubernetes/pkg/registry/core/replicationcontroller/storage"
@@ -95,12 +96,16 @@ func openNodes(o generic.RESTOptionsGetter) (endpoints, error) {
 
 func (k *kinds) openPods(o generic.RESTOptionsGetter) (endpoints, error) {
 	s, err := podstore.NewStorage(o, noKubelet{}, nil, k.client.PolicyV1(), k.Generic.Authorization.Authorizer)
+	if err != nil {
+		return nil, err
+	}
 	return endpoints{
 		"pods": s.Pod, "pods/status": s.Status, "pods/binding": s.Binding, "bindings": s.LegacyBinding,
-		"pods/eviction": s.Eviction, "pods/ephemeralcontainers": s.EphemeralContainers, "pods/resize": s.Resize,
-		"pods/log": s.Log, "pods/attach": noKubelet{s.Attach}, "pods/exec": noKubelet{s.Exec},
+		"pods/eviction": s.Eviction, "pods/resize": newPodSubresource(s.Pod, pod.ResizeStrategy),
+		"pods/ephemeralcontainers": newPodSubresource(s.Pod, pod.EphemeralContainersStrategy),
+		"pods/log":                 s.Log, "pods/attach": noKubelet{s.Attach}, "pods/exec": noKubelet{s.Exec},
 		"pods/portforward": noKubelet{s.PortForward}, "pods/proxy": noKubelet{s.Proxy},
-	}, err
+	}, nil
 }
 
 // openServices stores allocated addresses as IPAddress objects. Ports are in memory; see restoreNodePorts.

@@ -146,6 +146,7 @@ func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkind
 		for _, endpoints := range group.VersionedResourcesStorageMap {
 			for _, endpoint := range endpoints {
 				server.RegisterDestroyFunc(endpoint.Destroy)
+				filterPrivileged(endpoint)
 			}
 		}
 		if err == nil {

@@ -9,7 +9,6 @@ import (
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/unserved"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
@@ -24,8 +23,6 @@ type InProcess struct {
 	// OwnsProcess lets the server tune the garbage collector, which affects the whole process. It must be false in the
 	// process of a user's test.
 	OwnsProcess bool
-	// ExplainUnserved makes a server without test kinds name the missing kind in a 404.
-	ExplainUnserved bool
 	// Configure, if set, changes the configuration before the server is built.
 	Configure func(*genericapiserver.Config)
 	// Publish, if set, receives the path of the admin kubeconfig before the server handles a request. Without it, the
@@ -74,9 +71,6 @@ func (p InProcess) build(ctx context.Context) (*server.Server, error) {
 	config, err := server.NewConfig(ctx, p.Options, p.Groups...)
 	if err != nil {
 		return nil, err
-	}
-	if p.ExplainUnserved && p.Options.TestKinds() == nil {
-		unserved.Explain(config.Generic, config.Served)
 	}
 	if p.Configure != nil {
 		p.Configure(config.Generic)

@@ -19,6 +19,8 @@ type Program struct {
 	Path string
 	// The first element of Args is the subcommand: "standalone" or "aggregated".
 	Args []string
+	// Env is added to the environment of this process.
+	Env []string
 	// StopTimeout is the time between SIGTERM and SIGKILL.
 	StopTimeout time.Duration
 }
@@ -42,6 +44,7 @@ func (p Program) Start(ctx context.Context) (*Server, error) {
 func (p Program) run(ctx context.Context, printed *output) error {
 	command := exec.CommandContext(ctx, p.Path, p.Args...)
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
+	command.Env = append(command.Environ(), p.Env...)
 	command.WaitDelay = p.StopTimeout
 	command.SysProcAttr = dieWithParent()
 	command.Stdout = printed

@@ -39,6 +39,7 @@ type APIServer struct {
 // NewAPIServer takes ownership of the default options of standalone mode.
 func NewAPIServer(o *options.Options) *APIServer {
 	o.CustomResources = true
+	o.Test.NoEmptyLists = true
 	o.ServeTestKinds(o.Extension().TestKinds)
 	return &APIServer{options: o, flags: kubeFlags{runtimeConfig: cliflag.ConfigurationMap{}}}
 }
@@ -124,11 +125,10 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 	ready := make(chan struct{})
 	defer s.unlinkKubeconfig()
 	server, err := launcher.InProcess{
-		Options:         o,
-		OwnsProcess:     true,
-		ExplainUnserved: true,
-		Configure:       func(config *genericapiserver.Config) { s.answerHealthCheck(config, ready) },
-		Publish:         func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
+		Options:     o,
+		OwnsProcess: true,
+		Configure:   func(config *genericapiserver.Config) { s.answerHealthCheck(config, ready) },
+		Publish:     func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
 	}.Start(ctx)
 	if err != nil {
 		return err

@@ -12,7 +12,12 @@ type Server struct {
 	Etcd Etcd
 	// Authorizer, if set, replaces RBAC.
 	Authorizer Authorizer
+	// NoEmptyLists makes a list of Pods or CRDs fail if the kind is not served. With an empty list, a test could pass without them.
+	NoEmptyLists bool
 }
+
+// NoEmptyListsEnv sets NoEmptyLists in a subprocess. It is no flag, because a test may run the binary of an earlier release.
+const NoEmptyListsEnv = "PINNACE_ENVTEST_NO_EMPTY_LISTS"
 
 // Authorizer is an authorization mode of kube-apiserver.
 type Authorizer string

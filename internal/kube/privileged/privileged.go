@@ -1,39 +1,69 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package privileged exempts a projected DaemonSet from --allow-privileged, because the host validates its copy. Upstream's
-// setting is process-wide, so the exemption removes the errors that the setting causes.
+// Package privileged decides for each request whether privileged containers are allowed. Upstream's validation reads a setting
+// that is process-wide and can be set only once, so this package removes the errors that the setting causes.
 package privileged
 
 import (
 	"context"
+	"net/http"
 	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/warning"
 )
 
 // ConditionProjected is the condition that a DaemonSet gets on a server with projection.
 const ConditionProjected appsv1.DaemonSetConditionType = "Projected"
 
-type hostDecisionKey struct{}
+// remedy is a warning, because the error must stay kube-apiserver's.
+const remedy = "to allow privileged and host process containers, start Pinnace with --allow-privileged"
 
-// WithHostDecision marks a request for a DaemonSet in a namespace in which projection is enabled.
-func WithHostDecision(ctx context.Context) context.Context {
-	return context.WithValue(ctx, hostDecisionKey{}, true)
+type allowedKey struct{}
+
+// Allow marks a request that may store privileged and host process containers.
+func Allow(ctx context.Context) context.Context { return context.WithValue(ctx, allowedKey{}, true) }
+
+// AllowAll marks every request, for a server with --allow-privileged.
+func AllowAll(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		next.ServeHTTP(w, r.WithContext(Allow(r.Context())))
+	})
 }
 
-// Exempt removes the errors about privileged and host process containers if the host decides on them. old is nil on creation.
+// Allowed reports whether a request is marked.
+func Allowed(ctx context.Context) bool { return ctx.Value(allowedKey{}) != nil }
+
+// Filter removes the errors about such containers if the request is marked. Otherwise, it adds a warning that names the flag.
+func Filter(ctx context.Context, errs field.ErrorList) field.ErrorList {
+	if !slices.ContainsFunc(errs, isRefusal) {
+		return errs
+	}
+	if Allowed(ctx) {
+		return slices.DeleteFunc(errs, isRefusal)
+	}
+	warning.AddWarning(ctx, "", remedy)
+	return errs
+}
+
+func isRefusal(err *field.Error) bool {
+	const detail = "disallowed by cluster policy"
+	aboutPrivileged := err.Detail == detail && strings.HasSuffix(err.Field, ".securityContext.privileged")
+	aboutHostProcess := err.Detail == "hostProcess containers are "+detail
+	return err.Type == field.ErrorTypeForbidden && (aboutPrivileged || aboutHostProcess)
+}
+
+// Exempt is Filter for a DaemonSet. old is nil on creation.
 //
 // After projection is disabled, the spec of a former source stays valid. Otherwise nobody could remove its finalizers.
 func Exempt(ctx context.Context, ds, old *appsv1.DaemonSet, errs field.ErrorList) field.ErrorList {
-	if len(errs) == 0 || (ctx.Value(hostDecisionKey{}) == nil && !keepsProjectedSpec(ds, old)) {
-		return errs
+	if keepsProjectedSpec(ds, old) {
+		ctx = Allow(ctx)
 	}
-	return slices.DeleteFunc(errs, func(err *field.Error) bool {
-		return err.Type == field.ErrorTypeForbidden && strings.HasSuffix(err.Detail, "disallowed by cluster policy")
-	})
+	return Filter(ctx, errs)
 }
 
 func keepsProjectedSpec(ds, old *appsv1.DaemonSet) bool {

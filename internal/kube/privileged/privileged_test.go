@@ -57,7 +57,7 @@ spec:
 	} {
 		ctx := t.Context()
 		if test.enabled {
-			ctx = privileged.WithHostDecision(ctx)
+			ctx = privileged.Allow(ctx)
 		}
 		var got []string
 		for _, err := range privileged.Exempt(ctx, ds, test.old, apps.ValidateDaemonSet(ds)) {

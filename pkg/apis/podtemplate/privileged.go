@@ -12,6 +12,8 @@ import (
 // AllowPrivileged sets whether templates may have privileged containers, like kube-apiserver's --allow-privileged.
 // Upstream's setting is process-wide and can be set only once, so a later call with a different value fails. If
 // validation runs before the first call, privileged containers are rejected.
+//
+// A server does not need this call: its --allow-privileged applies to its own registries.
 func AllowPrivileged(allow bool) error {
 	capabilities.Setup(allow, 0)
 	if got := capabilities.Get().AllowPrivileged; got != allow {

@@ -42,14 +42,15 @@ clusterRoles:
     verbs: [create, delete, deletecollection, get, list, patch, update, watch]
 - metadata: {name: "system:aggregate-to-edit", labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}}
   rules:
-  - {apiGroups: [""], resources: [configmaps], verbs: [create, delete, deletecollection, patch, update]}
+  - {apiGroups: [""], resources: [configmaps, serviceaccounts], verbs: [create, delete, deletecollection, patch, update]}
   - {apiGroups: [""], resources: [secrets], verbs: [create, delete, deletecollection, get, list, patch, update, watch]}
   - {apiGroups: ["", events.k8s.io], resources: [events], verbs: [create, delete, deletecollection, patch, update]}
   - {apiGroups: [apps], resources: [daemonsets], verbs: [create, delete, deletecollection, patch, update]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create, delete, deletecollection, get, list, patch, update, watch]}
 - metadata: {name: "system:aggregate-to-view", labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"}}
   rules:
-  - {apiGroups: [""], resources: [configmaps, namespaces, namespaces/status], verbs: [get, list, watch]}
+  - {apiGroups: [""], resources: [configmaps, namespaces, namespaces/status, serviceaccounts], verbs: [get, list, watch]}
+  - {apiGroups: [""], resources: [pods], verbs: [list]}  # for "kubectl describe daemonset"
   - {apiGroups: ["", events.k8s.io], resources: [events], verbs: [get, list, watch]}
   - {apiGroups: [apps], resources: [controllerrevisions, daemonsets, daemonsets/status], verbs: [get, list, watch]}
 

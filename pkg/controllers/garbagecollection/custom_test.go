@@ -16,7 +16,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	corev1 "k8s.io/api/core/v1"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -77,21 +77,21 @@ func (s singleKV) Get(_ context.Context, prefix string, _ ...clientv3.OpOption) 
 
 // A dependent that kept its reference would be deleted once --enable-custom-resources is set again.
 func TestOrphaningWaitsForKindsThatAreTurnedOff(t *testing.T) {
-	account := &corev1.ServiceAccount{
+	hooks := &admissionregistrationv1.MutatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: "kept", OwnerReferences: []metav1.OwnerReference{{UID: "owner"}}},
-		Secrets:    []corev1.ObjectReference{{Name: "secret"}},
+		Webhooks:   []admissionregistrationv1.MutatingWebhook{{Name: "hook"}},
 	}
 	var binary strings.Builder
-	require.NoError(t, protobuf.NewSerializer(nil, nil).Encode(account, &binary))
+	require.NoError(t, protobuf.NewSerializer(nil, nil).Encode(hooks, &binary))
 	const crd = `{"metadata": {"name": "kept", "ownerReferences": [{"uid": "owner"}]}}`
 	for key, test := range map[string]struct {
 		value string
 		waits bool
 	}{
-		"/serviceaccounts/here/kept":                           {binary.String(), true},
+		"/mutatingwebhookconfigurations/kept":                  {binary.String(), true},
 		"/validatingwebhookconfigurations/kept":                {binary.String(), true},
 		"/apiextensions.k8s.io/customresourcedefinitions/kept": {crd, true},
-		"/serviceaccounts/here/unrelated":                      {"{}", false},
+		"/mutatingwebhookconfigurations/unrelated":             {"{}", false},
 	} {
 		t.Run(key, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

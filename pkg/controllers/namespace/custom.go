@@ -26,10 +26,6 @@ func (c *Controller) deleteCustomResources(ctx context.Context, namespace instan
 	if err != nil {
 		result.deleteErrs = append(result.deleteErrs, err)
 	}
-	if c.catalog != nil && !c.catalog.Serving() {
-		// Stored ServiceAccounts would reappear in a new namespace of this name.
-		resources = append(resources, schema.GroupResource{Resource: "serviceaccounts"})
-	}
 	for _, resource := range resources {
 		if err := c.deleteCustomResource(ctx, namespace, resource, result); err != nil {
 			result.deleteErrs = append(result.deleteErrs, err)

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/registry/rest"
+
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
 // DeclarativeValidation wraps rest.DeclarativeValidation and keeps at most MaxErrors hand-written validation errors. Generated
@@ -22,9 +24,13 @@ func NewDeclarativeValidation(scheme *runtime.Scheme) DeclarativeValidation {
 }
 
 // ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The MaxErrors limit is applied here because errs also
-// includes metadata errors, which a strategy's own Validate method never sees.
+// includes metadata errors, which a strategy's own Validate method never sees. So is --allow-privileged, for every kind that
+// validates a pod template.
 func (v DeclarativeValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {
+	if len(errs) < MaxErrors { // a list that was truncated must not become empty
+		errs = privileged.Filter(ctx, errs)
+	}
 	return v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, TruncateErrors(errs), kind, config)
 }

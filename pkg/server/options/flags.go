@@ -88,7 +88,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	}
 	if o.Cluster == nil {
 		apis.BoolVar(&o.CustomResources, "enable-custom-resources", o.CustomResources,
-			"If true, serve CustomResourceDefinitions, admission webhooks and ServiceAccounts. The server then connects to the webhook URLs that they name.")
+			"If true, serve CustomResourceDefinitions and admission webhooks. The server then connects to the webhook URLs that they name.")
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+

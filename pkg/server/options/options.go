@@ -75,16 +75,15 @@ type Options struct {
 	// also applies to transient kinds that set no TTL of their own.
 	EventTTL time.Duration
 
-	// CustomResources serves CustomResourceDefinitions and their custom resources, admission webhook configurations and
-	// ServiceAccounts. It is off by default, because webhooks make the process that holds the CA keys open connections.
+	// CustomResources serves CustomResourceDefinitions and their custom resources, and admission webhook configurations.
+	// It is off by default, because webhooks make the process that holds the CA keys open connections.
 	// It must be false in aggregated mode.
 	CustomResources bool
 	// ImportCRDs names groups of the Extension whose objects are copied from the cluster's CustomResourceDefinitions at startup.
 	// It applies only in aggregated mode.
 	ImportCRDs []string
 
-	// AllowPrivileged allows privileged containers in pod templates. It is process-wide: all servers in a process must use
-	// the same value.
+	// AllowPrivileged allows privileged containers in pod templates.
 	AllowPrivileged bool
 
 	// AuthorizationConfigFile is the path of an AuthorizationConfiguration, which adds webhook authorizers to RBAC. It is

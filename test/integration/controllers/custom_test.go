@@ -30,6 +30,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -338,10 +339,10 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 `, base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600))
 	start := func(enabled bool) (*rest.Config, func()) {
 		config, stop := startWith(t, dir, "--encryption-provider-config="+encryption, fmt.Sprint("--enable-custom-resources=", enabled))
-		require.Until(t, fmt.Sprint("the role edit to cover ServiceAccounts: ", enabled), func() bool {
+		require.Until(t, fmt.Sprint("the role edit to impersonate ServiceAccounts: ", enabled), func() bool {
 			edit, err := kubernetes.NewForConfigOrDie(config).RbacV1().ClusterRoles().Get(t.Context(), "edit", metav1.GetOptions{})
 			require.NoError(t, err)
-			return strings.Contains(fmt.Sprint(edit.Rules), "[serviceaccounts]") == enabled
+			return strings.Contains(fmt.Sprint(edit.Rules), "impersonate") == enabled
 		})
 		return config, stop
 	}
@@ -365,10 +366,11 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	remove("c", orphan)(g)
 	g.want(map[string]string{"a": "gone", "of-a": "present, owned by a", "b": "terminating", "of-b": "gone", "c": "gone"})
 	withAccount.connect(config)
-	for resource, blocked := range map[string]*graph{emptied.widgetKind(): emptied, "serviceaccounts": withAccount} {
-		require.NoError(t, namespaces(g.client).Delete(t.Context(), blocked.here, metav1.DeleteOptions{}))
-		blocked.wantNamespaceBlocked(resource, "the server runs without --enable-custom-resources")
-	}
+	require.NoError(t, namespaces(g.client).Delete(t.Context(), emptied.here, metav1.DeleteOptions{}))
+	emptied.wantNamespaceBlocked(emptied.widgetKind(), "the server runs without --enable-custom-resources")
+	require.NoError(t, namespaces(g.client).Delete(t.Context(), withAccount.here, metav1.DeleteOptions{}))
+	withAccount.wantGone()
+	ts.MustSend(t, ts.Request{Config: config, Path: ts.NamespacePath(withAccount.here) + "/serviceaccounts/a"}, http.StatusNotFound)
 	stop()
 
 	config, stop = start(true)
@@ -377,6 +379,4 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	emptied.connect(config)
 	g.want(map[string]string{"a": "present", "of-a": "present, owned by a", "b": "gone", "of-b": "present", "c": "gone"})
 	emptied.wantGone()
-	withAccount.connect(config)
-	withAccount.wantGone()
 }

@@ -85,7 +85,7 @@ apply() {
 renew() { rm -r caddy/certificates; apply; }`, "9080", "9443"),
 	} {
 		t.Run(client, func(t *testing.T) {
-			requireTools(t, client, "curl")
+			require.Programs(t, client, "curl")
 			const want = "new shop www.two"
 			script := cliSetup(t) + functions + sitesScript
 			var log strings.Builder

@@ -33,7 +33,7 @@ func TestAddingAResource(t *testing.T) {
 	t.Parallel()
 	require.Extended(t)
 	ts.SkipIfExternal(t, "the test builds a server")
-	requireTools(t, "bash", "kubectl", "make")
+	require.Programs(t, "bash", "kubectl", "make")
 	root := filepath.Join("..", "..", "..")
 	page, err := os.ReadFile(filepath.Join(root, addingAResource))
 	require.NoError(t, err)

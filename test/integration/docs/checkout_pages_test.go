@@ -11,7 +11,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
 func TestReadme(t *testing.T) {
@@ -24,11 +23,11 @@ func TestAPIPage(t *testing.T) {
 	runInCheckout(t, "docs/reference/api.md")
 }
 
-// runInCheckout runs a page that expects "make run" in another terminal. It starts that server with envtest.
+// runInCheckout runs a page that expects "make run" in another terminal.
 func runInCheckout(t *testing.T, page string) {
 	t.Helper()
 	ts.SkipIfExternal(t, "the page is about Pinnace")
-	requireTools(t, "bash", "kubectl", "openssl")
+	require.Programs(t, "bash", "kubectl", "openssl")
 	root := filepath.Join("..", "..", "..")
 	text, err := os.ReadFile(filepath.Join(root, page))
 	require.NoError(t, err)
@@ -44,7 +43,7 @@ func runInCheckout(t *testing.T, page string) {
 	require.NoError(t, os.CopyFS(filepath.Join(dir, examples), os.DirFS(filepath.Join(root, examples))))
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
 	require.NoError(t, os.Symlink(ts.Binary(t), filepath.Join(dir, "bin", "pinnace")))
-	ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, pageDataDir)})
+	startAsMakeRun(t, root, filepath.Join(dir, pageDataDir))
 	steps = append([]consoleStep{{command: "export no_proxy='*'; unset XDG_CACHE_HOME XDG_DATA_HOME PINNACE_DATA_DIR"}}, steps...)
 	for i, output := range runSession(t, dir, steps) {
 		checkStep(t, page, steps[i], output)

@@ -18,15 +18,6 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-func requireTools(t *testing.T, tools ...string) {
-	t.Helper()
-	for _, tool := range tools {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("%s not found: install it", tool)
-		}
-	}
-}
-
 // runSession runs the steps in one bash process in dir and returns the combined output of each.
 func runSession(t *testing.T, dir string, steps []consoleStep) []string {
 	t.Helper()

@@ -19,7 +19,7 @@ func TestCustomAPITutorial(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test builds a server")
-	requireTools(t, "bash", "kubectl")
+	require.Programs(t, "bash", "kubectl")
 	const (
 		tutorial = "docs/tutorials/custom-api.md"
 		serve    = "go run . standalone --data-dir=data"

@@ -28,7 +28,7 @@ const pageDataDir = ".pinnace"
 
 func TestGettingStarted(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "bash", "kubectl", "make", "openssl")
+	require.Programs(t, "bash", "kubectl", "make", "openssl")
 	root := filepath.Join("..", "..", "..")
 	text, err := os.ReadFile(filepath.Join(root, gettingStarted))
 	require.NoError(t, err)
@@ -55,24 +55,40 @@ func TestGettingStarted(t *testing.T) {
 	}
 }
 
-// makeRunOutput starts the server in dir for the duration of the test. It returns the output that "make run" would print: the
-// commands that make echoes, followed by the server's startup message.
-func makeRunOutput(t *testing.T, root, dir, want string) string {
+// makeRunCommand returns the command line with which "make run" starts the server.
+func makeRunCommand(t *testing.T, root string) string {
 	t.Helper()
-	dryRun := exec.CommandContext(t.Context(), "make", "--no-print-directory", "--dry-run", "-C", root, "run")
+	dryRun := exec.CommandContext(t.Context(), "make", "--no-print-directory", "--dry-run", "--assume-old=build", "-C", root, "run")
 	dryRun.Env = environWithout("MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "DATA_DIR", "RUN_FLAGS", "LDFLAGS", "TAGS")
 	var problems bytes.Buffer
 	dryRun.Stderr = &problems
-	echo, err := dryRun.Output()
+	line, err := dryRun.Output()
 	if err != nil {
 		t.Fatalf("%s: %v: %s", dryRun, err, &problems)
 	}
+	return string(line)
+}
 
+// startAsMakeRun starts the binary with the flags of "make run", except for its port and data directory.
+func startAsMakeRun(t *testing.T, root, dataDir string) *ts.Process {
+	t.Helper()
+	require.Programs(t, "make")
+	flags := strings.Fields(strings.TrimPrefix(makeRunCommand(t, root), "bin/pinnace standalone"))
+	server := ts.StartProcess(t, dataDir, append(flags, "--data-dir="+dataDir)...)
+	t.Cleanup(func() { require.NoError(t, server.Stop(t, syscall.SIGTERM)) })
+	return server
+}
+
+// makeRunOutput starts the server in dir for the duration of the test. It returns the output that "make run" would print after the
+// build: the command that make echoes, followed by the server's startup message.
+func makeRunOutput(t *testing.T, root, dir, want string) string {
+	t.Helper()
+	echo := makeRunCommand(t, root)
 	stdout, err := os.CreateTemp(t.TempDir(), "stdout")
 	require.NoError(t, err)
 	defer func() { _ = stdout.Close() }()
 	var stderr bytes.Buffer
-	command := exec.Command(ts.Binary(t), "standalone", "--data-dir="+pageDataDir, "--secure-port=0")
+	command := exec.Command(ts.Binary(t), append(strings.Fields(echo)[1:], "--secure-port=0")...)
 	command.Dir, command.Stdout, command.Stderr = dir, stdout, &stderr
 	require.NoError(t, command.Start())
 	exited := make(chan error, 1)
@@ -84,9 +100,9 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 			if err != nil {
 				t.Errorf("the server exited with %v: %s", err, &stderr)
 			}
-		case <-time.After(30 * time.Second):
+		case <-time.After(ts.Timeout):
 			_ = command.Process.Kill()
-			t.Error("the server did not exit within 30 s")
+			t.Error("the server did not exit")
 		}
 	})
 
@@ -95,7 +111,7 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 	require.Poll(t, func() string {
 		printed, err := os.ReadFile(stdout.Name())
 		require.NoError(t, err)
-		if got = string(echo) + string(printed); strings.Count(got, "\n") >= strings.Count(want, "\n") {
+		if got = echo + string(printed); strings.Count(got, "\n") >= strings.Count(want, "\n") {
 			return ""
 		}
 		return "the server printed fewer lines than the page shows (-want +got):\n" + cmp.Diff(normalize(want), normalize(got))

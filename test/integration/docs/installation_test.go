@@ -16,7 +16,7 @@ import (
 
 func TestServerUnitIsValidAndHardened(t *testing.T) {
 	t.Parallel()
-	requireTools(t, "systemd-analyze")
+	require.Programs(t, "systemd-analyze")
 	content, err := os.ReadFile("../../../artifacts/systemd/pinnace.service")
 	require.NoError(t, err)
 	unit := filepath.Join(t.TempDir(), "pinnace.service")

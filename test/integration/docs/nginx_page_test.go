@@ -74,7 +74,7 @@ func TestNginxPage(t *testing.T) {
 	page{path: "docs/tutorials/nginx.md", tools: []string{"curl", "nginx"}, usesCLI: true, edit: edit}.run(t)
 
 	t.Run("unit", func(t *testing.T) {
-		requireTools(t, "systemd-analyze")
+		require.Programs(t, "systemd-analyze")
 		output, err := exec.CommandContext(t.Context(), "systemd-analyze", "verify", filepath.Join(host, "etc/systemd/system/pinnace-renew.service")).CombinedOutput()
 		if err != nil || strings.Contains(string(output), "pinnace-renew") {
 			t.Errorf("systemd-analyze verify: %v\n%s", err, output)

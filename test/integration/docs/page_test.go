@@ -37,7 +37,7 @@ type page struct {
 func (p page) run(t *testing.T) string {
 	t.Helper()
 	ts.SkipIfExternal(t, "the page is about Pinnace")
-	requireTools(t, append([]string{"bash", "kubectl"}, p.tools...)...)
+	require.Programs(t, append([]string{"bash", "kubectl"}, p.tools...)...)
 	const (
 		start   = "pinnace standalone "
 		dataDir = "--data-dir=.pinnace"

@@ -24,7 +24,7 @@ func runWithTestClusters(t *testing.T, steps ...consoleStep) {
 	t.Parallel()
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test is about Pinnace")
-	requireTools(t, "bash", "kubectl", "helm", "ct")
+	require.Programs(t, "bash", "kubectl", "helm", "ct")
 	steps = append([]consoleStep{{command: cliSetup(t) + "; export TMPDIR=" + t.TempDir()}}, steps...)
 	steps = append(steps, consoleStep{command: `find "$TMPDIR" "$HOME" -mindepth 1`})
 	for i, output := range runSession(t, filepath.Join("..", "..", ".."), steps) {

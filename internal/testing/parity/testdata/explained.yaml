@@ -20,6 +20,11 @@
     to: no $1 here$2
   reason: The request body has a kind that only kube-apiserver serves.
   better: The message says that the kind is not registered. The status code and reason are the same.
+- id: privileged-remedy
+  paths: [header Warning]
+  rewrite: {from: '\n?Warning: 299 - "to allow privileged and host process containers, start Pinnace with --allow-privileged"', to: ''}
+  reason: The refusal of a privileged container has a warning that names the flag.
+  better: Users learn what the cluster policy is. The status code and body are the same.
 - id: shard-selector-status
   scenarios: parameters/shardselector/*
   paths: [code, "(/object)?/code", "(/object)?/reason"]
