@@ -11,10 +11,10 @@ const (
 	workloadsSigner = "example.com/workloads"
 )
 
-// requestAsInReadme checks that the README's first command works after an installation with default values.
-func requestAsInReadme(sh *shell) {
+// requestWithDefaults checks that one command gets a certificate after an installation with default values.
+func requestWithDefaults(sh *shell) {
 	sh.run(`kubectl wait --for=condition=Available --timeout=2m apiservices -l app.kubernetes.io/name=pinnace`)
-	sh.run(sh.run(`grep '^\$ pinnace certificate request web ' "$ROOT/README.md" | cut -c3-`))
+	sh.run(`pinnace certificate request web --dns=web.example.test --approve`)
 	sh.expect(`openssl verify -CAfile web-ca.crt -purpose sslserver -verify_hostname web.example.test web.crt`, "web.crt: OK")
 }
 

@@ -11,7 +11,7 @@ import (
 // quickStart returns the README's commands for a cluster: those that create it, and those that use it.
 func quickStart(sh *shell) (create, use string) {
 	const firstUse = "kubectl create namespace"
-	create, use, found := strings.Cut(sh.block(filepath.Join(sh.root, "README.md"), "Run it in a cluster", 1), firstUse)
+	create, use, found := strings.Cut(sh.block(filepath.Join(sh.root, "README.md"), "Three ways to run it", 1), firstUse)
 	if !found {
 		sh.Fatalf("the README's quick start lacks %q", firstUse)
 	}

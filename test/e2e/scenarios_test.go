@@ -85,7 +85,7 @@ func scenarios() []scenario {
 		{"clients", []step{
 			{"cluster", documented(serviceTLSPage, "Create a cluster", 2)},
 			{"default-install", documented(helmPage, "Renamed groups", 1)},
-			{"readme", requestAsInReadme},
+			{"request", requestWithDefaults},
 			{"acme", orderWithCertbot},
 			{"install", documented(serviceTLSPage, "Install Pinnace", 1)},
 			{"kubectl", requestForService},
