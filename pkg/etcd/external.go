@@ -155,6 +155,10 @@ type External struct {
 	closed    chan struct{} // closed when shutdown completes
 }
 
+// maxAttempts lets a call move on from a member that refuses it, such as a learner. The client's default of 100 would hide a
+// connection error behind a timeout.
+const maxAttempts = 10
+
 // Connect validates config and returns without waiting for the cluster; use [WaitReady] to wait. ctx only provides the logger.
 // Canceling ctx does not close the connection: the caller must call Close.
 func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
@@ -175,7 +179,7 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 		TLS:       tlsConfig,
 		// Discard the client's logs. It warns about every failed attempt, and the health checks already report those failures.
 		Logger:               zap.NewNop(),
-		MaxUnaryRetries:      1,
+		MaxUnaryRetries:      maxAttempts,
 		DialKeepAliveTime:    keepAliveTime,
 		DialKeepAliveTimeout: keepAliveTimeout,
 		DialOptions: []grpc.DialOption{
