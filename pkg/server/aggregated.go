@@ -198,6 +198,7 @@ func (m aggregatedMode) configure(ctx context.Context, client kubernetes.Interfa
 
 	if !o.SecureServing.DisableHTTP2Serving {
 		m.serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
+		m.serving.Failover = m.failover.Run
 		config.GoawayChance = 0 // package goaway sends the GOAWAY frames instead of the k8s.io/apiserver filter
 		if frontProxy := config.Authentication.RequestHeaderConfig; frontProxy != nil {
 			m.serving.GoAway.FrontProxyCA = frontProxy.CAContentProvider

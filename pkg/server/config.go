@@ -31,6 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/policyparams"
+	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/loopback"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
@@ -79,6 +80,7 @@ type Config struct {
 	mode      mode
 	watches   watchhandler.Routes
 	writes    filters.InFlightWrites
+	failover  readiness.Failover
 	inProcess loopback.Router
 	capacity  *capacity.Guard
 	importers []*crdimport.Importer

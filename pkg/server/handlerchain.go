@@ -29,6 +29,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	if c.proxied {
 		handler = readiness.WithDiscoveryOnlyWhenReady(handler, config.Serializer)
+		handler = c.failover.TrackWatches(handler)
 	}
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)

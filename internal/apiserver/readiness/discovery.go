@@ -38,7 +38,7 @@ func WithDiscoveryOnlyWhenReady(handler http.Handler, serializer runtime.Negotia
 			handler.ServeHTTP(w, r)
 			return
 		}
-		// This makes kube-apiserver connect again through the Service, and so reach a replica that is ready, if there is one.
+		// This makes a client connect again through the Service. kube-apiserver's HTTP/2 connection is left to Failover.
 		w.Header().Set("Connection", "close")
 		responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("the server is not ready; see its /readyz"), serializer, schema.GroupVersion{}, w, r)
 	})

@@ -7,6 +7,7 @@ package serving
 import (
 	"context"
 	"errors"
+	"net/http"
 	"time"
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -19,6 +20,8 @@ import (
 type Config struct {
 	// GoAway, if set, replaces the upstream HTTP server with one that drains HTTP/2 connections gracefully.
 	GoAway *goaway.Config
+	// Failover, if set together with GoAway, runs until shutdown. It gets the handler of /readyz, and can drain the connections.
+	Failover func(ctx context.Context, health http.Handler, drain func())
 	// PreShutdownTimeout is the maximum time for which the pre-shutdown hooks can keep the server accepting requests.
 	PreShutdownTimeout time.Duration
 	// Listeners are served beside the API.
@@ -64,6 +67,9 @@ func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapi
 		return err
 	}
 	go httpServer.Serve(cancel)
+	if c.Failover != nil {
+		go c.Failover(ctx, server.UnprotectedHandler(), httpServer.Drain)
+	}
 	err = prepared.RunWithContext(ctx)
 	return errors.Join(err, httpServer.Shutdown(ctx))
 }

@@ -12,7 +12,6 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
-	"io"
 	"math/big"
 	"net"
 	"net/http"
@@ -144,71 +143,17 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-// tcpProxy forwards connections to etcd and can simulate an outage.
-type tcpProxy struct {
-	address, target string
-
-	mu          sync.Mutex
-	listener    net.Listener
-	connections []net.Conn
-}
-
-func newTCPProxy(t *testing.T, endpoint string) *tcpProxy {
-	t.Helper()
-	g := &tcpProxy{address: "127.0.0.1:0", target: strings.TrimPrefix(endpoint, "http://")}
-	g.open(t)
-	t.Cleanup(g.shut)
-	return g
-}
-
-func (g *tcpProxy) open(t *testing.T) {
-	t.Helper()
-	listener, err := net.Listen("tcp", g.address)
-	require.NoError(t, err)
-	g.mu.Lock()
-	g.listener, g.address = listener, listener.Addr().String()
-	g.mu.Unlock()
-	go func() {
-		for {
-			in, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			out, err := net.Dial("tcp", g.target)
-			if err != nil {
-				_ = in.Close()
-				continue
-			}
-			g.mu.Lock()
-			g.connections = append(g.connections, in, out)
-			g.mu.Unlock()
-			go func() { _, _ = io.Copy(in, out); _ = in.Close() }()
-			go func() { _, _ = io.Copy(out, in); _ = out.Close() }()
-		}
-	}()
-}
-
-func (g *tcpProxy) shut() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	_ = g.listener.Close()
-	for _, connection := range g.connections {
-		_ = connection.Close()
-	}
-	g.connections = nil
-}
-
 // While etcd is unavailable, the server is reachable but unhealthy. It recovers automatically.
 func TestHealthWithoutEtcd(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can cut off")
-	g := newTCPProxy(t, ts.StartEtcd(t).Endpoints()[0])
-	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--etcd-servers=http://" + g.address}})
+	g := ts.NewEtcdProxy(t, ts.StartEtcd(t).Endpoints()[0])
+	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--etcd-servers=http://" + g.Address}})
 	get := func(path string) ts.Response {
 		return ts.Send(t, ts.Request{Config: config, Method: http.MethodGet, Path: path, Accept: "*/*"})
 	}
 
-	g.shut()
+	g.Close()
 	for endpoint, failing := range map[string][]string{"livez": {"etcd"}, "healthz": {"etcd"}, "readyz": {"etcd", "etcd-readiness"}} {
 		require.Poll(t, func() string {
 			a := get("/" + endpoint)
@@ -236,7 +181,7 @@ func TestHealthWithoutEtcd(t *testing.T) {
 		t.Errorf("/livez/etcd returned %d: %s", a.Code, a.Raw)
 	}
 
-	g.open(t)
+	g.Open(t)
 	require.Poll(t, func() string {
 		if a := get("/readyz"); a.Code != http.StatusOK {
 			return fmt.Sprintf("/readyz returned %d after etcd recovered: %s", a.Code, a.Raw)
