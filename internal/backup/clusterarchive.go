@@ -53,6 +53,8 @@ func (m Manifest) wantedFormat() int {
 type object struct {
 	Key   []byte `json:"key"`
 	Value []byte `json:"value"`
+	// revisions are not archived.
+	revisions revisions
 }
 
 func inRanges(ranges []string, key []byte) bool {

@@ -116,7 +116,8 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 					yield(object{}, fmt.Errorf("reading etcd: %w", err))
 					return
 				}
-				if kv.Lease == 0 && !yield(object{Key: kv.Key[len(d.key("")):], Value: kv.Value}, nil) {
+				stored := object{Key: kv.Key[len(d.key("")):], Value: kv.Value, revisions: revisions{kv.CreateRevision, kv.ModRevision}}
+				if kv.Lease == 0 && !yield(stored, nil) {
 					return
 				}
 				pager.Add(len(kv.Value))
@@ -152,6 +153,18 @@ func (d Database) settledRevision(ctx context.Context) (int64, error) {
 		return 0, fmt.Errorf("reading etcd: %w", err)
 	case response.Count > 0:
 		return 0, errRestoring
+	}
+	return response.Header.Revision, nil
+}
+
+// revisionBeforeRestore returns the current revision, without the writes of a restore that has begun.
+func (d Database) revisionBeforeRestore(ctx context.Context) (int64, error) {
+	response, err := d.KV.Get(ctx, d.stateKey(restoreKey))
+	switch {
+	case err != nil:
+		return 0, fmt.Errorf("reading etcd: %w", err)
+	case len(response.Kvs) > 0:
+		return response.Kvs[0].CreateRevision - 1, nil
 	}
 	return response.Header.Revision, nil
 }

@@ -133,3 +133,22 @@ func TestClusterRestoresInEitherOrder(t *testing.T) {
 		})
 	}
 }
+
+// Two new etcds that get the same writes stand for a database and a copy of its volumes.
+func TestClusterRestoreOverACopy(t *testing.T) {
+	t.Parallel()
+	start := tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "c": "c"}
+	original := inNewEtcd(t).put(start)
+	original.withdraw("a")
+	archive := original.put(tree{credentialKey + "b": "b"}).archive()
+	for _, laterWrites := range []int{0, 10} {
+		copied := inNewEtcd(t).put(start)
+		for range laterWrites {
+			copied.put(tree{sourceKey + "other": "1"})
+		}
+		for range 2 {
+			copied.restore(archive, ClusterRestore{})
+			copied.wantCredentials("b", "c")
+		}
+	}
+}

@@ -105,6 +105,10 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 	if err != nil {
 		return Changes{}, err
 	}
+	revision, err := m.database.revisionBeforeRestore(ctx)
+	if err != nil {
+		return Changes{}, err
+	}
 	// All writes are to keys that the scan has passed, so it does not see them.
 	next, stop := iter.Pull2(m.database.scan(ctx, ranges, 0))
 	defer stop()
@@ -112,6 +116,9 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 	// mergeUpTo handles the stored keys that precede key, and returns the value stored at key. A nil key handles all remaining ones.
 	mergeUpTo := func(key []byte) (value []byte, _ error) {
 		for ; more && scanErr == nil && (key == nil || bytes.Compare(stored.Key, key) <= 0); stored, scanErr, more = next() {
+			if rollback.IsACMEGrant(m.database.key(string(stored.Key))) {
+				m.grants.revisions[string(stored.Key)] = stored.revisions
+			}
 			if bytes.Equal(stored.Key, key) {
 				value = stored.Value
 			} else if err := m.merge(stored.Key, nil, stored.Value); err != nil {
@@ -121,7 +128,7 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 		return value, scanErr
 	}
 	m.newer = map[string]int{}
-	m.grants = grantStates{archived: map[string][]byte{}, stored: map[string][]byte{}}
+	m.grants = grantStates{revision: revision, archived: map[string][]byte{}, stored: map[string][]byte{}, revisions: map[string]revisions{}}
 	var skipped int
 	_, err = a.readCluster(ctx, func(archived object) error {
 		if !inRanges(ranges, archived.Key) {

@@ -19,6 +19,9 @@ import (
 // grantStates are the two sides of a restore. The maps have the ACME credentials and accounts, by etcd key.
 type grantStates struct {
 	archived, stored map[string][]byte
+	// revision is that of the replaced database, and revisions has those of its objects.
+	revision  int64
+	revisions map[string]revisions
 	// backup describes the archive, and base is the baseline of the replaced database.
 	backup, base baseline
 	// lastHold is the value of the replaced database's last hold, even if that has ended.
@@ -53,11 +56,17 @@ const (
 // wins, and so does a withdrawal on either side. In doubt, the object is kept, and a hold suspends it.
 func mergeGrants(s grantStates, now time.Time) mergedGrants {
 	later, base := s.laterSide()
+	if later == databaseIsLater && s.missesBackup(base) {
+		later = neitherKnown
+	}
 	merged := mergedGrants{objects: map[string][]byte{}, base: base}
 	var returned int
 	var omitted, disputed []string
 	for _, key := range sets.List(sets.KeySet(s.archived).Union(sets.KeySet(s.stored))) {
 		value, certain := mergeGrant(s.archived[key], s.stored[key], base.Versions[digest(key)], later)
+		if _, wasKnown := s.createdBefore(key, s.position(base)); wasKnown && s.archived[key] == nil {
+			value, certain = nil, true // the archive has withdrawn it
+		}
 		if !certain {
 			disputed = append(disputed, path.Base(key))
 		}

@@ -70,6 +70,14 @@ func (g storedGrants) acme() map[string][]byte {
 	return objects
 }
 
+func (g storedGrants) revisions() map[string]revisions {
+	all := map[string]revisions{}
+	for key, kv := range g {
+		all[key] = revisions{created: kv.CreateRevision, modified: kv.ModRevision}
+	}
+	return all
+}
+
 func (g storedGrants) lastHold() string {
 	return string(cmp.Or(g[rollback.HoldKey], g[rollback.EndedHoldKey]).GetValue())
 }
@@ -100,9 +108,12 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	dir := filepath.Join(m.restored, datadir.EtcdDir)
 	custom := readCustomPrefixes(dir)
 	var replaced storedGrants
+	var revision int64
 	restored, err := readGrants(dir, custom)
 	if err == nil && current != "" {
-		replaced, err = readGrants(filepath.Join(current, datadir.EtcdDir), custom)
+		replacedDir := filepath.Join(current, datadir.EtcdDir)
+		revision, _ = dbfile.LastRevision(replacedDir) // readGrants reports a damaged file
+		replaced, err = readGrants(replacedDir, custom)
 	}
 	if err != nil {
 		return err
@@ -110,6 +121,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	merged := mergeGrants(grantStates{
 		archived: restored.acme(), backup: parseBaseline(restored[stagedKey].GetValue()),
 		stored: replaced.acme(), base: parseBaseline(replaced[baselineKey].GetValue()),
+		revision: revision, revisions: replaced.revisions(),
 		lastHold:  replaced.lastHold(),
 		complete:  current != "",
 		needsHold: current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil,
@@ -135,8 +147,12 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 		return err
 	}
 	for _, key := range sets.List(sets.KeySet(restored).Union(sets.KeySet(want))) {
-		if !bytes.Equal(want[key], restored[key].GetValue()) {
-			writer.Put(key, want[key], restored[key])
+		previous := restored[key]
+		if current != "" && rollback.IsACMEGrant(key) && want[key] != nil {
+			previous = replaced[key] // later restores need the revision at which this lineage got the object
+		}
+		if !bytes.Equal(want[key], restored[key].GetValue()) || previous.GetCreateRevision() != restored[key].GetCreateRevision() {
+			writer.Put(key, want[key], previous)
 		}
 	}
 	return writer.Close()

@@ -5,6 +5,7 @@ package pki
 
 import (
 	"net/http"
+	"os/exec"
 	"path"
 	"strings"
 	"syscall"
@@ -138,6 +139,45 @@ func TestTwoRestoresInEitherOrder(t *testing.T) {
 				mustOrder(t, created)
 				mustOrder(t, createdLater)
 			}
+		})
+	}
+}
+
+func TestRestoreOverAnEarlierCopy(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ encrypted, restoredBefore bool }{
+		"untouched": {}, "encrypted": {encrypted: true}, "with a higher revision": {restoredBefore: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := &acmeListeners{}
+			args := l.flags(t)
+			if test.encrypted {
+				args = append(args, encryptionFlag(t, `"*.pki.pinnace.dev"`))
+			}
+			s := startRestorableServer(t, args...)
+			kept, _ := s.newAccount(t, l, webCredential())
+			earliest := s.backUp(t)
+			withdrawn, credential := s.newAccount(t, l, webCredential())
+			require.NoError(t, s.process.Stop(t, syscall.SIGTERM))
+			copied := &restorableServer{dir: t.TempDir(), args: s.args}
+			require.NoError(t, exec.CommandContext(t.Context(), "cp", "-a", s.dir+"/.", copied.dir).Run())
+			s.start(t)
+			s.succeeds(t, "acme withdraw "+credential.name)
+			created, _ := s.newAccount(t, l, webCredential())
+			archive := s.backUp(t)
+			s.kill(t)
+
+			if test.restoredBefore {
+				copied.run(t, "restore", earliest, "--overwrite")
+			}
+			copied.run(t, "restore", archive, "--overwrite")
+			copied.start(t)
+			copied.succeeds(t, "certificate resume-renewals")
+			refreshNonces(t, kept, withdrawn, created)
+			wantNoOrder(t, withdrawn, "accountDoesNotExist", "")
+			mustOrder(t, kept)
+			mustOrder(t, created)
 		})
 	}
 }
