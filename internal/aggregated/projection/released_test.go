@@ -11,6 +11,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -18,12 +19,23 @@ import (
 
 // TestReleasedRecord checks that a DaemonSet signed by an earlier release still verifies, and that its copy is not rewritten.
 func TestReleasedRecord(t *testing.T) {
-	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/09c84979/secrets.zip")
+	for release, hasNamespaceID := range map[string]bool{"09c84979": false, "a73af047": true} {
+		t.Run(release, func(t *testing.T) { testReleasedRecord(t, release, hasNamespaceID) })
+	}
+}
+
+func testReleasedRecord(t *testing.T, release string, hasNamespaceID bool) {
+	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/" + release + "/secrets.zip")
 	require.NoError(t, err)
 	defer fixture.Close()
 	var secret corev1.Secret
 	var source, native appsv1.DaemonSet
-	for name, object := range map[string]any{"projection-secret.json": &secret, "source.json": &source, "copy.json": &native} {
+	var namespace corev1.Namespace
+	objects := map[string]runtime.Object{"projection-secret.json": &secret, "source.json": &source, "copy.json": &native}
+	if hasNamespaceID {
+		objects["namespace.json"] = &namespace
+	}
+	for name, object := range objects {
 		content, err := fs.ReadFile(fixture, name)
 		if err == nil {
 			err = json.Unmarshal(content, object)
@@ -32,8 +44,12 @@ func TestReleasedRecord(t *testing.T) {
 	}
 	key, err := loadKey(t.Context(), fake.NewClientset(&secret).CoreV1(), secret.Namespace)
 	require.NoError(t, err)
-	if r, valid := key.verify(&source); !valid || !r.owns(&source, &native) {
+	r, valid := key.verify(&source)
+	if !valid || !r.owns(&source, &native) {
 		t.Errorf("record = %+v, valid = %t; want a valid record that owns the copy", r, valid)
+	}
+	if want := key.namespaceID(&namespace); hasNamespaceID && r.Namespace != want {
+		t.Errorf("namespace ID = %q, want %q", r.Namespace, want)
 	}
 	if revision, err := key.revision(&source); err != nil || revision != native.Annotations[revisionAnnotation] {
 		t.Errorf("revision = %q, %v; want the native copy's revision", revision, err)

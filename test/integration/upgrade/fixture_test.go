@@ -35,6 +35,8 @@ const (
 	releasesWithACME
 	// releasesWithGrantStates also have approvals of grants, ended holds, clock records and test clusters.
 	releasesWithGrantStates
+	// releasesWithLineages also have the lineages of backups, the IDs of holds, and namespace IDs in the records of projection.
+	releasesWithLineages
 )
 
 // commits returns the first eight digits of each commit, which name its directory in testdata.

@@ -48,6 +48,7 @@ func TestFixtures(t *testing.T) {
 		recordGrants(t)
 		recordReplacedCA(t)
 		recordClock(t)
+		recordLineage(t)
 		recordTestCluster(t)
 	}
 	entries, err := os.ReadDir("testdata")
@@ -211,7 +212,7 @@ spec:
 	r.kubectl(t, "wait", "--namespace=fixture", "--for=create", "daemonsets.apps/agent")
 	for file, object := range map[string]string{
 		"secret.json": "secret/serving", "ca-secret.json": "secret/api-ca-web", "projection-secret.json": "secret/pinnace-projection",
-		"source.json": "daemonsets.apps.pinnace.dev/agent", "copy.json": "daemonsets.apps/agent",
+		"source.json": "daemonsets.apps.pinnace.dev/agent", "copy.json": "daemonsets.apps/agent", "namespace.json": "namespace/fixture",
 	} {
 		r.write(t, file, json.RawMessage(r.kubectl(t, "get", "--namespace=fixture", "--output=json", "--show-managed-fields", object)))
 	}
