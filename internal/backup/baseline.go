@@ -31,7 +31,8 @@ type Position struct {
 // baseline describes a backup. A database that has lost its data keeps the baseline of the latest backup that it was
 // restored from, because it knows nothing of what happened between that backup and the loss.
 type baseline struct {
-	// Lineage identifies a database from one loss of its data to the next. It is empty until the first loss.
+	// Lineage identifies a database from one loss of its data to the next. It is empty until the first loss. It also changes
+	// when a restore finds that the database is a copy.
 	Lineage string `json:"lineage,omitempty"`
 	// History has the position of the backup, then that of the backup which its database was restored from, and so on.
 	History []Position `json:"history,omitempty"`
@@ -108,7 +109,9 @@ func versionOf(value []byte) objectVersion {
 func versionsOf(objects map[string][]byte) map[string]objectVersion {
 	versions := map[string]objectVersion{}
 	for key, value := range objects {
-		versions[digest(key)] = versionOf(value)
+		if !isMarker(key) {
+			versions[digest(key)] = versionOf(value)
+		}
 	}
 	return versions
 }

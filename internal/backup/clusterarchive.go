@@ -53,8 +53,8 @@ func (m Manifest) wantedFormat() int {
 type object struct {
 	Key   []byte `json:"key"`
 	Value []byte `json:"value"`
-	// revisions are not archived.
-	revisions revisions
+	// modified is the revision of the last write, which is not archived.
+	modified int64
 }
 
 func inRanges(ranges []string, key []byte) bool {

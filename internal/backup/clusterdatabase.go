@@ -116,7 +116,7 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 					yield(object{}, fmt.Errorf("reading etcd: %w", err))
 					return
 				}
-				stored := object{Key: kv.Key[len(d.key("")):], Value: kv.Value, revisions: revisions{kv.CreateRevision, kv.ModRevision}}
+				stored := object{Key: kv.Key[len(d.key("")):], Value: kv.Value, modified: kv.ModRevision}
 				if kv.Lease == 0 && !yield(stored, nil) {
 					return
 				}

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -137,18 +138,37 @@ func TestClusterRestoresInEitherOrder(t *testing.T) {
 // Two new etcds that get the same writes stand for a database and a copy of its volumes.
 func TestClusterRestoreOverACopy(t *testing.T) {
 	t.Parallel()
-	start := tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "c": "c"}
-	original := inNewEtcd(t).put(start)
-	original.withdraw("a")
-	archive := original.put(tree{credentialKey + "b": "b"}).archive()
-	for _, laterWrites := range []int{0, 10} {
-		copied := inNewEtcd(t).put(start)
-		for range laterWrites {
-			copied.put(tree{sourceKey + "other": "1"})
-		}
-		for range 2 {
-			copied.restore(archive, ClusterRestore{})
-			copied.wantCredentials("b", "c")
-		}
+	for name, test := range map[string]struct {
+		markers     bool
+		laterWrites int
+		want        []string
+	}{
+		"untouched":              {true, 0, []string{"b", "c"}},
+		"with a higher revision": {true, 10, []string{"b", "c"}},
+		"from v0.6.0":            {false, 0, []string{"a", "b", "c"}},
+		"from v0.6.0, and used":  {false, 10, []string{"a", "b", "c"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			create := func(d testDatabase, names ...string) testDatabase {
+				for _, name := range names {
+					d.put(tree{credentialKey + name: name})
+					if test.markers {
+						d.put(tree{rollback.MarkerKey(credentialKey+name, name): rollback.MarkerValue})
+					}
+				}
+				return d
+			}
+			original, copied := create(inNewEtcd(t), "a", "c"), create(inNewEtcd(t), "a", "c")
+			original.withdraw("a")
+			archive := create(original, "b").archive()
+			for range test.laterWrites {
+				copied.put(tree{sourceKey + "other": "1"})
+			}
+			warnings := strings.Join(copied.restore(archive, ClusterRestore{}).Warnings, "\n")
+			copied.wantCredentials(test.want...)
+			if disputed := strings.Contains(warnings, "before you resume: a, b"); disputed == test.markers || !strings.Contains(warnings, "suspended") {
+				t.Errorf("got the warnings %q, want a hold, and names only without markers", warnings)
+			}
+		})
 	}
 }

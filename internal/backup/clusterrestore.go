@@ -116,8 +116,8 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 	// mergeUpTo handles the stored keys that precede key, and returns the value stored at key. A nil key handles all remaining ones.
 	mergeUpTo := func(key []byte) (value []byte, _ error) {
 		for ; more && scanErr == nil && (key == nil || bytes.Compare(stored.Key, key) <= 0); stored, scanErr, more = next() {
-			if rollback.IsACMEGrant(m.database.key(string(stored.Key))) {
-				m.grants.revisions[string(stored.Key)] = stored.revisions
+			if rollback.IsACMEGrant(string(stored.Key)) {
+				m.grants.modified[string(stored.Key)] = stored.modified
 			}
 			if bytes.Equal(stored.Key, key) {
 				value = stored.Value
@@ -128,7 +128,7 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 		return value, scanErr
 	}
 	m.newer = map[string]int{}
-	m.grants = grantStates{revision: revision, archived: map[string][]byte{}, stored: map[string][]byte{}, revisions: map[string]revisions{}}
+	m.grants = grantStates{revision: revision, archived: map[string][]byte{}, stored: map[string][]byte{}, modified: map[string]int64{}}
 	var skipped int
 	_, err = a.readCluster(ctx, func(archived object) error {
 		if !inRanges(ranges, archived.Key) {
@@ -200,7 +200,7 @@ func (m *keyMerger) checkEncryption(archived object, archivedPrefix string) erro
 // merge decides the value of one key. archived and stored are nil if the archive or the database lacks the key.
 func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	key := m.database.key(string(relativeKey))
-	isGrant := rollback.IsACMEGrant(key)
+	isGrant := isACMEState(key)
 	if isGrant && archived != nil {
 		m.grants.archived[string(relativeKey)] = archived
 	}
@@ -260,6 +260,7 @@ func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
 			return err
 		}
 	}
+	// The order puts each marker after its object, so that an interruption does not look like a withdrawal.
 	for _, key := range sets.List(sets.KeySet(s.stored).Union(sets.KeySet(merged.objects))) {
 		if bytes.Equal(merged.objects[key], s.stored[key]) {
 			continue

@@ -6,59 +6,122 @@ package backup
 import (
 	"encoding/json"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
 // A copy of a data directory or of etcd has the lineage of the original, and repeats its later revisions. So lineages alone do not
-// show that a database has seen what a backup has. The objects of the database can show that it has not.
+// show what each side of a restore has seen.
 
-// revisions are those of a stored object. Each is 0 if it is unknown.
-type revisions struct{ created, modified int64 }
+// isACMEState reports whether mergeGrants decides a key.
+func isACMEState(key string) bool { return rollback.IsACMEGrant(key) || isMarker(key) }
+
+func isMarker(key string) bool {
+	_, _, found := rollback.ParseMarker(key)
+	return found
+}
+
+// side is what an archive or a database knows about one key.
+type side struct {
+	// value is nil if the object does not exist.
+	value []byte
+	// marked has the digests of the UIDs that objects at this key have had.
+	marked sets.Set[string]
+}
+
+func sidesOf(entries map[string][]byte) map[string]side {
+	sides := map[string]side{}
+	for key := range entries {
+		objectKey, uid, found := rollback.ParseMarker(key)
+		if !found {
+			objectKey = key
+		}
+		if sides[objectKey].marked == nil {
+			sides[objectKey] = side{value: entries[objectKey], marked: sets.New[string]()}
+		}
+		if found {
+			sides[objectKey].marked.Insert(digest(uid))
+		}
+	}
+	return sides
+}
+
+// withdrawnBy reports whether the other side has had this side's object, and has deleted it.
+func (s side) withdrawnBy(other side) bool {
+	if s.value == nil {
+		return false
+	}
+	uid, otherUID := versionOf(s.value).UID, versionOf(other.value).UID
+	if uid != "" && (otherUID != "" || other.value == nil) {
+		return other.marked.Has(uid) && otherUID != uid
+	}
+	// The UID of an encrypted object is unknown, but is among the marked ones.
+	goneOrReplaced := other.value == nil || len(other.marked) > max(len(s.marked), 1)
+	return len(other.marked) > 0 && other.marked.IsSuperset(s.marked) && goneOrReplaced
+}
+
+// unknownTo reports whether this side has an object that the other side has never had.
+func (s side) unknownTo(other side) bool {
+	return s.value != nil && other.value == nil && !other.marked.IsSuperset(s.marked)
+}
+
+// mergeByMarkers decides an object that one side has withdrawn or has never had. Objects of v0.6.0 and earlier have no markers.
+func mergeByMarkers(archived, stored side) (value []byte, decided bool) {
+	archivedIsGone, storedIsGone := archived.withdrawnBy(stored), stored.withdrawnBy(archived)
+	switch {
+	case archivedIsGone && storedIsGone:
+		return nil, true
+	case storedIsGone:
+		return archived.value, true
+	case archivedIsGone, stored.unknownTo(archived):
+		return stored.value, true
+	case archived.unknownTo(stored):
+		return archived.value, true
+	}
+	return nil, false
+}
 
 // missesBackup reports whether the database is shown to lack changes that the backup has.
 func (s grantStates) missesBackup(base baseline) bool {
-	backup := s.position(base)
-	if s.revision != 0 && s.revision < backup.Revision {
+	var backup Position
+	if len(s.backup.History) > 0 {
+		backup = s.backup.History[0]
+	}
+	isBehind := func(revision int64) bool {
+		return backup.Lineage == base.Lineage && revision != 0 && revision < backup.Revision
+	}
+	if isBehind(s.revision) {
 		return true
+	}
+	for key := range s.archived {
+		if isMarker(key) && s.stored[key] == nil {
+			return true
+		}
 	}
 	for key, stored := range s.stored {
 		archived := s.archived[key]
-		if versionOf(archived) == versionOf(stored) {
+		if isMarker(key) || versionOf(archived) == versionOf(stored) {
 			continue
 		}
-		modified := s.revisions[key].modified
-		unchangedSince := modified != 0 && modified <= backup.Revision
-		older, _ := s.createdBefore(key, backup)
-		missesWithdrawal := archived == nil && older
+		missesWithdrawal := archived == nil && createdBefore(stored, backup.Time)
 		missesDeactivation := isDeactivated(archived) && !isDeactivated(stored)
-		if unchangedSince || missesWithdrawal || missesDeactivation {
+		if isBehind(s.modified[key]) || missesWithdrawal || missesDeactivation {
 			return true
 		}
 	}
 	return false
 }
 
-// position returns that of the backup. It has a revision only if those of the database can be compared with it.
-func (s grantStates) position(base baseline) Position {
-	if len(s.backup.History) == 0 {
-		return Position{}
-	}
-	position := s.backup.History[0]
-	if position.Lineage != base.Lineage {
-		position.Revision = 0
-	}
-	return position
-}
-
-// createdBefore reports whether a stored object is older than a backup by its revision or its time. That is certain if the revision
-// says so, and the time does not contradict it.
-func (s grantStates) createdBefore(key string, backup Position) (older, certain bool) {
+// createdBefore is false for an encrypted object.
+func createdBefore(value []byte, t time.Time) bool {
 	var object struct {
 		Metadata struct{ CreationTimestamp time.Time }
 	}
-	_ = json.Unmarshal(s.stored[key], &object) // the time of an encrypted object is unknown
-	created := Position{Revision: s.revisions[key].created, Time: object.Metadata.CreationTimestamp}
-	byRevision := created.Revision != 0 && created.Revision <= backup.Revision
-	byTime := !created.Time.IsZero() && created.Time.Before(backup.Time)
-	laterByTime := !backup.Time.IsZero() && created.Time.After(backup.Time)
-	return byRevision || byTime, byRevision && !laterByTime
+	if json.Unmarshal(value, &object) != nil {
+		return false
+	}
+	created := object.Metadata.CreationTimestamp
+	return !created.IsZero() && created.Before(t)
 }

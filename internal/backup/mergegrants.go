@@ -16,12 +16,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
-// grantStates are the two sides of a restore. The maps have the ACME credentials and accounts, by etcd key.
+// grantStates are the two sides of a restore. The maps have the ACME credentials and accounts, and their markers, by etcd key.
 type grantStates struct {
 	archived, stored map[string][]byte
-	// revision is that of the replaced database, and revisions has those of its objects.
-	revision  int64
-	revisions map[string]revisions
+	// revision is that of the replaced database, and modified has that of each of its objects. 0 means unknown.
+	revision int64
+	modified map[string]int64
 	// backup describes the archive, and base is the baseline of the replaced database.
 	backup, base baseline
 	// lastHold is the value of the replaced database's last hold, even if that has ended.
@@ -58,14 +58,20 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 	later, base := s.laterSide()
 	if later == databaseIsLater && s.missesBackup(base) {
 		later = neitherKnown
+		base.Lineage = rand.Text() // this is a copy, which later backups of the original must not be taken to precede
 	}
+	archived, stored := sidesOf(s.archived), sidesOf(s.stored)
 	merged := mergedGrants{objects: map[string][]byte{}, base: base}
 	var returned int
 	var omitted, disputed []string
 	for _, key := range sets.List(sets.KeySet(s.archived).Union(sets.KeySet(s.stored))) {
-		value, certain := mergeGrant(s.archived[key], s.stored[key], base.Versions[digest(key)], later)
-		if _, wasKnown := s.createdBefore(key, s.position(base)); wasKnown && s.archived[key] == nil {
-			value, certain = nil, true // the archive has withdrawn it
+		if isMarker(key) {
+			merged.objects[key] = []byte(rollback.MarkerValue)
+			continue
+		}
+		value, certain := mergeByMarkers(archived[key], stored[key])
+		if !certain {
+			value, certain = mergeGrant(s.archived[key], s.stored[key], base.Versions[digest(key)], later)
 		}
 		if !certain {
 			disputed = append(disputed, path.Base(key))

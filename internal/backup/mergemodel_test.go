@@ -11,115 +11,107 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
-// modelDatabase has what a restore reads of a database, and what only the model knows.
+// modelDatabase has what a restore reads of a database or an archive, and what only the model knows.
 type modelDatabase struct {
-	objects   map[string][]byte
-	revisions map[string]revisions
-	revision  int64
-	base      baseline
-	hold      string
-	// withdrawn has every credential that this database, or one that it descends from, has withdrawn.
-	withdrawn sets.Set[string]
+	entries map[string][]byte
+	// The base of an archive describes the backup.
+	base     baseline
+	revision int64
+	// created and withdrawn have what happened in this database, and in all that it descends from.
+	created, withdrawn sets.Set[string]
 }
 
-func newModelDatabase() *modelDatabase {
-	return &modelDatabase{objects: map[string][]byte{}, revisions: map[string]revisions{}, revision: 1, withdrawn: sets.New[string]()}
+func newModelDatabase() modelDatabase {
+	return modelDatabase{entries: map[string][]byte{}, created: sets.New[string](), withdrawn: sets.New[string]()}
 }
 
-func (d *modelDatabase) clone() *modelDatabase {
-	c := *d
-	c.objects = maps.Clone(d.objects)
-	c.revisions = maps.Clone(d.revisions)
-	c.withdrawn = d.withdrawn.Clone()
-	return &c
+func (d modelDatabase) clone() modelDatabase {
+	d.entries = maps.Clone(d.entries)
+	d.created = d.created.Clone()
+	d.withdrawn = d.withdrawn.Clone()
+	return d
 }
 
-func (d *modelDatabase) create(name string, value []byte) {
-	d.revision++
-	d.objects[name] = value
-	d.revisions[name] = revisions{d.revision, d.revision}
-}
-
-func (d *modelDatabase) remove(name string) {
-	d.revision++
-	delete(d.objects, name)
-	delete(d.revisions, name)
-}
-
-// restore returns a description of what the merge got wrong, or "". The base of an archive describes the backup.
-func (d *modelDatabase) restore(archive *modelDatabase, complete, hasCopies bool, now time.Time) string {
-	merged := mergeGrants(grantStates{
-		archived: archive.objects, backup: archive.base,
-		stored: d.objects, revision: d.revision, revisions: d.revisions, base: d.base, lastHold: d.hold, complete: complete,
-	}, now)
-	d.withdrawn = d.withdrawn.Union(archive.withdrawn)
-	d.base = merged.base
-	d.hold = merged.base.Hold
-	d.revision++
-	for _, name := range sets.List(sets.KeySet(d.objects).Union(sets.KeySet(archive.objects))) {
-		switch kept := merged.objects[name] != nil; {
-		case kept && d.withdrawn.Has(name) && merged.hold == "":
-			return name + " was withdrawn, and works again"
-		case !kept && !d.withdrawn.Has(name) && !hasCopies:
-			return name + " is lost"
-		case !kept, d.withdrawn.Has(name): // an administrator repeats withdrawals during a hold
-			d.remove(name)
-		case d.objects[name] == nil:
-			d.create(name, merged.objects[name])
+func (d modelDatabase) credentials() []string {
+	names := sets.New[string]()
+	for key := range d.entries {
+		if name, found := strings.CutPrefix(key, credentialKey); found {
+			names.Insert(name)
 		}
 	}
-	return ""
+	return sets.List(names)
 }
 
-// What either side has withdrawn never works again without a hold. Unless a database was copied, nothing else is lost.
+func (d *modelDatabase) create(name string, encrypted bool) {
+	value := fmt.Sprintf(`{"metadata": {"uid": %q}}`, name)
+	if encrypted {
+		value = "k8s:enc:" + name
+	}
+	d.entries[credentialKey+name] = []byte(value)
+	d.entries[rollback.MarkerKey(credentialKey+name, name)] = []byte(rollback.MarkerValue)
+	d.created.Insert(name)
+}
+
+func (d *modelDatabase) restore(archive modelDatabase, complete bool, now time.Time) {
+	merged := mergeGrants(grantStates{
+		archived: archive.entries, backup: archive.base,
+		stored: d.entries, revision: d.revision, base: d.base, lastHold: d.base.Hold, complete: complete,
+	}, now)
+	d.entries = merged.objects
+	d.base = merged.base
+	d.created = d.created.Union(archive.created)
+	d.withdrawn = d.withdrawn.Union(archive.withdrawn)
+}
+
+// After a restore, a database has exactly the credentials that either side has created and neither has withdrawn.
 func TestRestoresAgainstAModel(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(2000) {
-		random, hasCopies := rand.New(rand.NewPCG(seed, 0)), seed%2 == 0
-		databases := []*modelDatabase{newModelDatabase(), newModelDatabase()}
-		var archives []*modelDatabase
+	for seed := range uint64(500) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		hosts := []modelDatabase{newModelDatabase(), newModelDatabase()}
+		var archives []modelDatabase
 		var steps []string
 		for step := range 30 {
 			now := time.Date(2030, time.January, 1, 0, step, 0, 0, time.UTC)
-			host := 0
-			if hasCopies {
-				host = random.IntN(len(databases))
-			}
-			d := databases[host]
-			var action, problem string
-			switch choice := random.IntN(10); {
+			host := random.IntN(len(hosts))
+			d := &hosts[host]
+			d.revision += 1 + random.Int64N(5)
+			var action string
+			switch choice, names := random.IntN(10), d.credentials(); {
 			case choice < 2:
 				name := fmt.Sprint("c", step)
 				action = "create " + name
-				d.create(name, fmt.Appendf(nil, `{"metadata": {"uid": %q, "creationTimestamp": %q}}`, name, now.Format(time.RFC3339)))
-			case choice < 4 && len(d.objects) > 0:
-				name := sets.List(sets.KeySet(d.objects))[random.IntN(len(d.objects))]
+				d.create(name, seed%2 == 0)
+			case choice < 4 && len(names) > 0:
+				name := names[random.IntN(len(names))]
 				action = "withdraw " + name
-				d.remove(name)
+				delete(d.entries, credentialKey+name)
 				d.withdrawn.Insert(name)
 			case choice < 6 || len(archives) == 0:
 				action = fmt.Sprint("back up to ", len(archives))
-				d.revision += random.Int64N(5) // other writes
 				archive := d.clone()
-				archive.base = d.base.ofBackup(d.revision, now, d.objects)
+				archive.base = d.base.ofBackup(d.revision, now, d.entries)
 				archives = append(archives, archive)
-			case choice == 6 && hasCopies:
+			case choice == 6:
 				action = "copy to the other host"
-				databases[1-host] = d.clone()
+				hosts[1-host] = d.clone()
 			default:
 				archive, complete := random.IntN(len(archives)), choice != 7
-				action = fmt.Sprintf("restore %d, with the data: %t", archive, complete)
+				action = fmt.Sprintf("restore %d, over the data: %t", archive, complete)
 				if !complete {
-					*d = *newModelDatabase()
+					*d = newModelDatabase()
 				}
-				problem = d.restore(archives[archive], complete, hasCopies, now)
+				d.restore(archives[archive], complete, now)
 			}
 			steps = append(steps, fmt.Sprintf("host %d: %s", host, action))
-			if problem != "" {
-				t.Fatalf("seed %d: %s after:\n%s", seed, problem, strings.Join(steps, "\n"))
+			if diff := cmp.Diff(sets.List(d.created.Difference(d.withdrawn)), d.credentials()); diff != "" {
+				t.Fatalf("seed %d: credentials (-want +got):\n%safter:\n%s", seed, diff, strings.Join(steps, "\n"))
 			}
 		}
 	}

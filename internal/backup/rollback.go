@@ -52,7 +52,7 @@ type storedGrants map[string]*mvccpb.KeyValue
 
 func readGrants(dir string, custom customPrefixes) (storedGrants, error) {
 	isRelevant := func(key string) bool {
-		isGrant := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || rollback.IsACMEGrant(key)
+		isGrant := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || isACMEState(key)
 		isState := slices.Contains([]string{rollback.HoldKey, rollback.EndedHoldKey, baselineKey, stagedKey}, key)
 		return isState || (isGrant && !custom.contains(key))
 	}
@@ -63,19 +63,19 @@ func readGrants(dir string, custom customPrefixes) (storedGrants, error) {
 func (g storedGrants) acme() map[string][]byte {
 	objects := map[string][]byte{}
 	for key, kv := range g {
-		if rollback.IsACMEGrant(key) {
+		if isACMEState(key) {
 			objects[key] = kv.Value
 		}
 	}
 	return objects
 }
 
-func (g storedGrants) revisions() map[string]revisions {
-	all := map[string]revisions{}
+func (g storedGrants) modified() map[string]int64 {
+	revisions := map[string]int64{}
 	for key, kv := range g {
-		all[key] = revisions{created: kv.CreateRevision, modified: kv.ModRevision}
+		revisions[key] = kv.ModRevision
 	}
-	return all
+	return revisions
 }
 
 func (g storedGrants) lastHold() string {
@@ -121,7 +121,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	merged := mergeGrants(grantStates{
 		archived: restored.acme(), backup: parseBaseline(restored[stagedKey].GetValue()),
 		stored: replaced.acme(), base: parseBaseline(replaced[baselineKey].GetValue()),
-		revision: revision, revisions: replaced.revisions(),
+		revision: revision, modified: replaced.modified(),
 		lastHold:  replaced.lastHold(),
 		complete:  current != "",
 		needsHold: current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil,
@@ -147,12 +147,8 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 		return err
 	}
 	for _, key := range sets.List(sets.KeySet(restored).Union(sets.KeySet(want))) {
-		previous := restored[key]
-		if current != "" && rollback.IsACMEGrant(key) && want[key] != nil {
-			previous = replaced[key] // later restores need the revision at which this lineage got the object
-		}
-		if !bytes.Equal(want[key], restored[key].GetValue()) || previous.GetCreateRevision() != restored[key].GetCreateRevision() {
-			writer.Put(key, want[key], previous)
+		if !bytes.Equal(want[key], restored[key].GetValue()) {
+			writer.Put(key, want[key], restored[key])
 		}
 	}
 	return writer.Close()

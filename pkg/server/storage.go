@@ -16,6 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
@@ -32,6 +33,9 @@ func (c *Config) applyStorage() error {
 		d = c.capacity.Decorate(d)
 		d = storage.WithShardSelectorErrors(d)
 		d = patch.WithCostLimit(d)
+		if c.certificates != nil {
+			d = rollback.WithMarkers(d, c.backend.(revocation.Etcd).KV(), c.options.Etcd.StorageConfig.Prefix)
+		}
 		if c.failFast {
 			d = storage.WithFailFast(d, c.backend.HealthChecks())
 		}

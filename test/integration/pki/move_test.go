@@ -145,8 +145,8 @@ func TestTwoRestoresInEitherOrder(t *testing.T) {
 
 func TestRestoreOverAnEarlierCopy(t *testing.T) {
 	t.Parallel()
-	for name, test := range map[string]struct{ encrypted, restoredBefore bool }{
-		"untouched": {}, "encrypted": {encrypted: true}, "with a higher revision": {restoredBefore: true},
+	for name, test := range map[string]struct{ encrypted, changed bool }{
+		"untouched": {}, "encrypted": {encrypted: true}, "changed since": {changed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -156,7 +156,8 @@ func TestRestoreOverAnEarlierCopy(t *testing.T) {
 				args = append(args, encryptionFlag(t, `"*.pki.pinnace.dev"`))
 			}
 			s := startRestorableServer(t, args...)
-			kept, _ := s.newAccount(t, l, webCredential())
+			first, firstCredential := s.newAccount(t, l, webCredential())
+			kept := first
 			earliest := s.backUp(t)
 			withdrawn, credential := s.newAccount(t, l, webCredential())
 			require.NoError(t, s.process.Stop(t, syscall.SIGTERM))
@@ -168,13 +169,20 @@ func TestRestoreOverAnEarlierCopy(t *testing.T) {
 			archive := s.backUp(t)
 			s.kill(t)
 
-			if test.restoredBefore {
-				copied.run(t, "restore", earliest, "--overwrite")
+			if test.changed {
+				copied.run(t, "restore", earliest, "--overwrite") // this bumps the revision
+				copied.start(t)
+				copied.succeeds(t, "acme withdraw "+firstCredential.name)
+				kept, _ = copied.newAccount(t, l, webCredential())
+				copied.kill(t)
 			}
 			copied.run(t, "restore", archive, "--overwrite")
 			copied.start(t)
 			copied.succeeds(t, "certificate resume-renewals")
-			refreshNonces(t, kept, withdrawn, created)
+			refreshNonces(t, first, kept, withdrawn, created)
+			if test.changed {
+				wantNoOrder(t, first, "accountDoesNotExist", "")
+			}
 			wantNoOrder(t, withdrawn, "accountDoesNotExist", "")
 			mustOrder(t, kept)
 			mustOrder(t, created)
