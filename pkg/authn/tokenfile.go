@@ -30,6 +30,8 @@ var (
 	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
 	// otherSeparator captures a separator that comes before the first comma, outside of quotes.
 	otherSeparator = regexp.MustCompile(`^(?:"[^"]*"|[^",;|\t])+([;|\t])`)
+	roundedNumber  = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`)
+	title          = regexp.MustCompile(`^(\p{Lu}[\pL ._()-]*)?$`)
 	placeholder    = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
 	tokenHeading   = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
 	otherHeading   = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
@@ -87,8 +89,14 @@ func (p *tokenParser) parseLine(line string) error {
 	if err != nil {
 		return err
 	}
+	if strings.ContainsAny(fields[0], ";|") && line[0] != '"' {
+		p.warn(`reading ";" or "|" as part of the token, and not as a column separator; if that is intended, put the token in double quotes`)
+	}
+	header := isHeader(fields) || (len(p.users) == 0 && isTitleRow(fields))
 	switch token := fields[0]; {
-	case isHeader(fields):
+	case header && slices.IndexFunc(fields, tokenHeading.MatchString) > 0:
+		return errors.New("the header has the token in another column than the first; the order must be token, user name, user uid, groups")
+	case header:
 		p.warn("skipping a header row")
 	case token == "", fields[1] == "":
 		p.warn("skipping a line with an empty token or user name")
@@ -109,12 +117,16 @@ func splitFields(line string) ([]string, error) {
 		return byComma, commaErr
 	}
 	separator := match[1]
+	count := strings.Count(line, separator)
+	// A token can contain a separator or two. With three, the commas are more likely those of a list of groups.
 	isPadding := commaErr == nil && !strings.Contains(byComma[0], separator)
-	if isPadding || strings.Count(line, separator) < 2 {
+	isInToken := count < 2 || (count == 2 && commaErr == nil)
+	if isPadding || isInToken {
 		return byComma, commaErr
 	}
 	fields, err := splitAt(line, rune(separator[0]))
-	if commaErr == nil || (len(fields) == 3 && strings.Contains(fields[2], ",")) {
+	endsInBareList := len(fields) == 3 && strings.Contains(fields[2], ",") && !strings.HasSuffix(line, `"`)
+	if commaErr == nil || endsInBareList {
 		return nil, fmt.Errorf(`ambiguous column separator: the line has both "," and %q; `+
 			"separate the columns with commas, and put a value that contains either in double quotes", separator)
 	}
@@ -158,8 +170,8 @@ func (p *tokenParser) add(fields []string) {
 	if slices.ContainsFunc(fields, func(field string) bool { return strings.IndexAny(field, "'“„‘") == 0 }) {
 		p.warn(`reading single or typographic quotes as part of a value; use "`)
 	}
-	if strings.Contains(token, ";") {
-		p.warn(`reading ";" as part of the token, and not as a column separator`)
+	if roundedNumber.MatchString(token) {
+		p.warn("the token looks like a number that a spreadsheet has rounded")
 	}
 	if !utf8.ValidString(strings.Join(fields, ",")) {
 		p.warn("a value is not valid UTF-8 and will match no role binding; save the file as UTF-8")
@@ -182,6 +194,12 @@ func isHeader(fields []string) bool {
 		}
 	}
 	return headings >= 3 && slices.ContainsFunc(fields, tokenHeading.MatchString)
+}
+
+// isTitleRow recognizes a header with other column names than the known ones: it has one of those, and only capitalized words.
+func isTitleRow(fields []string) bool {
+	hasHeading := slices.ContainsFunc(fields, tokenHeading.MatchString) || otherHeading.MatchString(fields[2])
+	return hasHeading && !slices.ContainsFunc(fields, func(field string) bool { return !title.MatchString(field) })
 }
 
 func trim(s string) string {

@@ -28,7 +28,7 @@ func TestTokenFileForms(t *testing.T) {
 		"semicolons":           {"s3c;ann;1;ops", "s3c", annOps, ""},
 		"bars":                 {"s3c|ann|1|ops", "s3c", annOps, ""},
 		"tabs around commas":   {"s3c\t,ann\t,1\t,ops", "s3c", annOps, ""},
-		"separator in token":   {"s;3c,ann,1", "s;3c", ann, "line 1: "},
+		"separator in token":   {"s;3;c,ann,1", "s;3;c", ann, "line 1: "},
 		"quoted separators":    {`"s|3|c",ann,1`, "s|3|c", ann, ""},
 		"tabs":                 {"s3c\tann\t1\tops", "s3c", annOps, ""},
 		"empty file":           {"", "s3c", invalid, "no tokens"},
@@ -46,6 +46,9 @@ func TestTokenFileForms(t *testing.T) {
 		"slashes":              {"//s3c,ann,1", "//s3c", invalid, "line 1: "},
 		"semicolon":            {";s3c,ann,1", ";s3c", invalid, "line 1: "},
 		"header":               {"Token,User Name,UID,Groups", "Token", invalid, "line 1: "},
+		"other header":         {"Token,Owner,Employee ID,Teams", "Token", invalid, "line 1: "},
+		"translated header":    {"Jeton;Utilisateur;UID;Groupes", "Jeton", invalid, "line 1: "},
+		"rounded number":       {"1.2E+15,ann,1", "1.2E+15", ann, "line 1: "},
 		"ruler":                {"---,---,---", "---", invalid, "line 1: "},
 		"title":                {"Staff,,,", "Staff", invalid, "line 1: "},
 		"placeholder":          {"${TOKEN},ann,1", "${TOKEN}", invalid, "line 1: "},
@@ -95,7 +98,7 @@ func TestTokenFileSeparators(t *testing.T) {
 
 func TestTokenFileErrors(t *testing.T) {
 	t.Parallel()
-	for _, line := range []string{"t,ann", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
+	for _, line := range []string{"t,ann", "t;ann;a,b", "User,Token,UID,Groups\nann,t,1,ops", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
 		path := filepath.Join(t.TempDir(), "tokens.csv")
 		write(t, path, "\n"+line)
 		if err := authn.CheckTokenFile(path); err == nil || !strings.Contains(err.Error(), "line 2: ") {
