@@ -81,3 +81,23 @@ func TestWriteKubeconfigSavesAnInvalidFile(t *testing.T) {
 		t.Errorf("the saved file has %q, want %q: %v", saved, typo, err)
 	}
 }
+
+func TestWriteKubeconfigRepairsAMinifiedFile(t *testing.T) {
+	t.Parallel()
+	path, bundle := filepath.Join(t.TempDir(), "admin.kubeconfig"), newFixture(t).ensure(t)
+	require.NoError(t, bundle.WriteKubeconfig(path, "https://localhost:1"))
+	config, err := clientcmd.LoadFromFile(path)
+	require.NoError(t, err)
+	require.NoError(t, clientcmdapi.MinifyConfig(config))
+	config.Contexts[config.CurrentContext].Namespace = "demo"
+	config.Contexts[config.CurrentContext].AuthInfo = "deleted"
+	require.NoError(t, clientcmd.WriteToFile(*config, path))
+
+	require.NoError(t, bundle.WriteKubeconfig(path, "https://localhost:2"))
+	config, err = clientcmd.LoadFromFile(path)
+	require.NoError(t, err)
+	require.NoError(t, clientcmd.Validate(*config))
+	if got := config.Contexts[config.CurrentContext].Namespace; got != "demo" || len(config.Contexts) != 2 {
+		t.Errorf("got the namespace %q and %d contexts, want demo and 2", got, len(config.Contexts))
+	}
+}

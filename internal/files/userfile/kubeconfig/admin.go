@@ -36,13 +36,21 @@ func ReadAdmin(path string) (Admin, error) {
 	if err != nil {
 		return Admin{}, err
 	}
-	cluster, user := config.Clusters[fixedName], config.AuthInfos[fixedUser]
+	cluster, user := ownEntries(config)
 	if cluster == nil || user == nil {
 		return Admin{}, fmt.Errorf("the cluster %q or the user %q is missing; restart the server to add them", fixedName, fixedUser)
 	}
 	admin := Admin{Server: cluster.Server, CAs: cluster.CertificateAuthorityData, Certificate: user.ClientCertificateData, Key: user.ClientKeyData}
 	admin.Name = admin.nameIn(config)
 	return admin, nil
+}
+
+// ownEntries returns the entries with the fixed names or, in a file that was minified, the only ones. Each can be nil.
+func ownEntries(config *clientcmdapi.Config) (*clientcmdapi.Cluster, *clientcmdapi.AuthInfo) {
+	if names := slices.Collect(maps.Keys(config.Clusters)); len(names) == 1 && names[0] != fixedName {
+		return config.Clusters[names[0]], config.AuthInfos[userOf(names[0])]
+	}
+	return config.Clusters[fixedName], config.AuthInfos[fixedUser]
 }
 
 // Config returns a kubeconfig with nothing else in it.
@@ -76,14 +84,14 @@ func userOf(name string) string { return fixedUser + "@" + name }
 // nameIn returns the generated name that the server has used in a file, or else a.Name. The file may also have the entries of
 // other servers, and of this server at other addresses.
 func (a Admin) nameIn(config *clientcmdapi.Config) string {
-	fixed := config.AuthInfos[fixedUser]
+	cluster, admin := ownEntries(config)
 	found := a.Name
 	for _, name := range slices.Sorted(maps.Keys(config.Clusters)) {
 		user := config.AuthInfos[userOf(name)]
-		if fixed == nil || user == nil || !bytes.Equal(user.ClientCertificateData, fixed.ClientCertificateData) {
+		if admin == nil || user == nil || !bytes.Equal(user.ClientCertificateData, admin.ClientCertificateData) {
 			continue
 		}
-		if isServer(config.Clusters[fixedName], config.Clusters[name].Server) {
+		if isServer(cluster, config.Clusters[name].Server) {
 			return name
 		}
 		found = name
@@ -108,7 +116,7 @@ func (a Admin) setEntries(config *clientcmdapi.Config, name, user string) {
 		config.Contexts[name] = clientcmdapi.NewContext()
 	}
 	context := config.Contexts[name]
-	if context.Cluster != name {
+	if context.Cluster != name || config.AuthInfos[context.AuthInfo] == nil {
 		context.Cluster = name
 		context.AuthInfo = user
 	}
