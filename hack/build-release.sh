@@ -9,4 +9,5 @@ source "$(dirname "$0")/lib.sh"
 output=${1:?usage: hack/build-release.sh OUTPUT}
 stamp=$(hack/version.sh ldflags)
 # The Makefile explains grpcnotrace and -s -w. "make update-pgo" records the profile.
-CGO_ENABLED=0 run go build -pgo=hack/release.pgo -trimpath -buildvcs=false -tags=grpcnotrace -ldflags="-s -w $stamp" -o "$output" ./cmd/pinnace
+CGO_ENABLED=0 run hack/go-build.sh "$output" ./cmd/pinnace \
+  -pgo=hack/release.pgo -trimpath -buildvcs=false -tags=grpcnotrace -ldflags="-s -w $stamp"

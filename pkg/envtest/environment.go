@@ -96,7 +96,7 @@ type Environment struct {
 
 	// Config is an admin client config, set by Start. In aggregated mode it is a copy of Cluster.
 	Config *rest.Config
-	// KubeconfigPath is the path of a kubeconfig file equivalent to Config, set by Start.
+	// KubeconfigPath is the path of a kubeconfig file equivalent to Config, set by Start. Changes to it stay in a kept DataDir.
 	KubeconfigPath string
 
 	started   bool

@@ -19,8 +19,8 @@ import (
 // ConditionProjected is the condition that a DaemonSet gets on a server with projection.
 const ConditionProjected appsv1.DaemonSetConditionType = "Projected"
 
-// remedy is a warning, because the error must stay kube-apiserver's.
-const remedy = "to allow privileged and host process containers, start Pinnace with --allow-privileged"
+// Remedy is a warning, because the error must stay kube-apiserver's.
+const Remedy = "to allow privileged and host process containers, start Pinnace with --allow-privileged"
 
 type allowedKey struct{}
 
@@ -45,7 +45,7 @@ func Filter(ctx context.Context, errs field.ErrorList) field.ErrorList {
 	if Allowed(ctx) {
 		return slices.DeleteFunc(errs, isRefusal)
 	}
-	warning.AddWarning(ctx, "", remedy)
+	warning.AddWarning(ctx, "", Remedy)
 	return errs
 }
 

@@ -17,7 +17,7 @@ import (
 func AllowPrivileged(allow bool) error {
 	capabilities.Setup(allow, 0)
 	if got := capabilities.Get().AllowPrivileged; got != allow {
-		return fmt.Errorf("--allow-privileged=%t conflicts with an earlier server in this process, which set it to %t; the setting is process-wide", allow, got)
+		return fmt.Errorf("--allow-privileged=%t conflicts with an earlier server or call in this process, which set it to %t; the setting is process-wide", allow, got)
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ import (
 	upstream "k8s.io/kubernetes/pkg/registry/apps/daemonset"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
@@ -226,7 +227,12 @@ func fillSystemFields(obj runtime.Object) {
 
 type warnings struct{ texts []string }
 
-func (w *warnings) AddWarning(_, text string) { w.texts = append(w.texts, text) }
+// AddWarning omits the one warning that upstream lacks. TestEachServerDecidesOnPrivilegedContainers checks it.
+func (w *warnings) AddWarning(_, text string) {
+	if text != privileged.Remedy {
+		w.texts = append(w.texts, text)
+	}
+}
 
 func v1(obj runtime.Object) *appsv1.DaemonSet { return obj.(*appsv1.DaemonSet) }
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The default values of v0.5.0. "helm upgrade --reuse-values" uses them in place of the current ones.
+# The default values of v0.5.0, which lack more than those of later releases. "helm upgrade --reuse-values" uses them in place of the current ones.
 mode: renamed
 apiGroupSuffix: pinnace.dev
 formerTakeover: false
