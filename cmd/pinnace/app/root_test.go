@@ -252,6 +252,9 @@ Try it, in another terminal:
   export KUBECONFIG=`+regexp.QuoteMeta(kubeconfig)+`
   kubectl api-resources
   kubectl get csr,daemonsets --all-namespaces
+
+This server stores DaemonSets, but no pods run here\. They run in a cluster
+\(docs/operations/daemonsets\.md\), and "pinnace test-cluster" simulates them\.
 $`)
 }
 

@@ -126,6 +126,8 @@ func TestDiscoveryResources(t *testing.T) {
 			subresource("namespaces/finalize", "Namespace", false, "update"),
 			subresource("namespaces/status", "Namespace", false, "get", "patch", "update"),
 			{"name": "secrets", "singularName": "secret", "namespaced": true, "kind": "Secret", "verbs": allVerbs, "storageVersionHash": "S6u1pOWzb84="},
+			{"name": "serviceaccounts", "singularName": "serviceaccount", "namespaced": true, "kind": "ServiceAccount",
+				"verbs": allVerbs, "shortNames": []any{"sa"}, "storageVersionHash": "pbx9ZvyFpBE="},
 		}},
 	}
 	for path, tc := range cases {

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -351,10 +352,14 @@ func TestResourceStorage(t *testing.T) {
 	require.NoError(t, err)
 	var got []string
 	for _, kv := range all.Kvs {
+		if object, _, isMarker := rollback.ParseMarker(string(kv.Key)); isMarker {
+			kv.Key = []byte(rollback.MarkerKey(object, "UID"))
+		}
 		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // replicas share their CAs under this prefix
 			got = append(got, string(kv.Key))
 		}
 	}
+	keys = append(keys, "/registry/pki.pinnace.dev/acmemarkers/acmeaccounts:x:UID")
 	for _, name := range systemnamespaces.Names() {
 		keys = append(keys, "/registry/namespaces/"+name)
 	}
