@@ -7,8 +7,6 @@ package require
 import (
 	"errors"
 	"os"
-	"os/exec"
-	"strings"
 	"testing"
 	"time"
 )
@@ -29,20 +27,6 @@ func Extended(t testing.TB) {
 	t.Helper()
 	if os.Getenv("PINNACE_TEST_EXTENDED") == "" {
 		t.Skip(`not applicable: builds a server; run "make test-extended"`)
-	}
-}
-
-// Programs skips a test unless all the programs are in PATH. "make test" reports the message.
-func Programs(t testing.TB, names ...string) {
-	t.Helper()
-	var missing []string
-	for _, name := range names {
-		if _, err := exec.LookPath(name); err != nil {
-			missing = append(missing, name)
-		}
-	}
-	if len(missing) > 0 {
-		t.Skipf("not installed: %s", strings.Join(missing, ", "))
 	}
 }
 

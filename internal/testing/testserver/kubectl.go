@@ -41,7 +41,7 @@ func NewKubectl(t *testing.T, namespace string) Kubectl {
 func KubectlFor(t *testing.T, c *rest.Config, namespace string) Kubectl {
 	t.Helper()
 	binary := cmp.Or(os.Getenv("KUBECTL"), "kubectl")
-	require.Programs(t, binary)
+	require.Kubectl(t, binary, require.OldestKubectl)
 	home := t.TempDir()
 	k := Kubectl{binary: binary, kubeconfig: filepath.Join(home, "kubeconfig"), home: home}
 	config := clientcmdapi.Config{

@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -30,14 +31,8 @@ const kubectlVariable = "KUBECTL"
 // kubectl is missing.
 func kubectlFor(t *testing.T) func(arguments ...string) (string, error) {
 	t.Helper()
-	program := os.Getenv(kubectlVariable)
-	if program == "" {
-		found, err := exec.LookPath("kubectl")
-		if err != nil {
-			t.Skip(`kubectl not found: run "make kube-binaries", or set ` + kubectlVariable)
-		}
-		program = found
-	}
+	program := ts.OrDefault(os.Getenv(kubectlVariable), "kubectl")
+	require.Kubectl(t, program, require.OldestKubectl)
 	dir := t.TempDir()
 	kubeconfig := filepath.Join(dir, "kubeconfig")
 	require.NoError(t, clientcmd.WriteToFile(kubeconfigOf(ts.Config()), kubeconfig))
@@ -130,7 +125,7 @@ func TestOpenAPIResources(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	var want, got []string
-	for _, group := range registry.Groups() {
+	for _, group := range optionalapis.AddServiceAccountsTo(registry.Groups()) {
 		for _, r := range group.Resources {
 			line := []string{r.Plural, strings.Join(r.ShortNames, ","), group.GroupVersion().String(), strconv.FormatBool(r.Namespaced), r.Kind,
 				strings.Join(r.Verbs, ","), strings.Join(r.Categories, ",")}

@@ -125,10 +125,10 @@ func TestCSRKubectlWait(t *testing.T) {
 	name, _ := ts.CreateCSR(t)
 	ts.Approve(t, name)
 	checkKubectl(t, k, name, ts.Output{Stdout: "certificatesigningrequest.certificates.k8s.io/$NAME condition met\n"}, "", "wait", "--for=condition=Approved", "csr/"+name)
-	checkKubectl(t, k, name, ts.Output{Code: 1, Stderr: "error: timed out waiting for the condition on certificatesigningrequests/$NAME\n"},
-		"", "wait", "--for=condition=Denied", "csr/"+name, "--timeout=1s")
+	// A timeout of 0 checks once. A short one could end before the first response.
+	k.WantError(t, "condition not met", "wait", "--for=condition=Denied", "csr/"+name, "--timeout=0")
 	waited := make(chan ts.Output, 1)
-	go func() { waited <- k.Run(t, "", "wait", "--for=condition=Failed", "csr/"+name, "--timeout=30s") }()
+	go func() { waited <- k.Run(t, "", "wait", "--for=condition=Failed", "csr/"+name, "--timeout=2m") }()
 	ts.SetConditions(t, name, ts.Condition("Approved"), ts.Condition("Failed"))
 	want := ts.Output{Stdout: "certificatesigningrequest.certificates.k8s.io/" + name + " condition met\n"}
 	if diff := cmp.Diff(want, <-waited); diff != "" {

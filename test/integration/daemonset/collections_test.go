@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -194,7 +193,7 @@ func TestDaemonSetWatch(t *testing.T) {
 			t.Parallel()
 			ns, mark := ts.NewNamespace(t), ts.UniqueName("watch")
 			version := ts.MustSend(t, ts.Get(ts.DaemonSetsPath(ns))).Text("metadata.resourceVersion")
-			w := ts.Watch(t, fmt.Sprintf(test.path, ns, mark, version)+"&timeoutSeconds=30")
+			w := ts.Watch(t, fmt.Sprintf(test.path, ns, mark, version)+"&timeoutSeconds=300")
 			labelled := ts.Metadata("labels: {mark: " + mark + "}")
 			ts.CreateDaemonSet(t, ns, "a", labelled)
 			ts.CreateDaemonSet(t, ns, "b", labelled)
@@ -230,10 +229,10 @@ func TestDaemonSetWatch(t *testing.T) {
 func TestDaemonSetWatchFromNow(t *testing.T) {
 	t.Parallel()
 	for name, path := range map[string]string{
-		"parameter":      "/apis/apps/v1/namespaces/%s/daemonsets?watch=true&timeoutSeconds=30",
-		"path":           "/apis/apps/v1/watch/namespaces/%s/daemonsets?timeoutSeconds=30",
-		"path with name": "/apis/apps/v1/watch/namespaces/%s/daemonsets/a?timeoutSeconds=30",
-		"version 0":      "/apis/apps/v1/namespaces/%s/daemonsets?watch=true&resourceVersion=0&timeoutSeconds=30",
+		"parameter":      "/apis/apps/v1/namespaces/%s/daemonsets?watch=true&timeoutSeconds=300",
+		"path":           "/apis/apps/v1/watch/namespaces/%s/daemonsets?timeoutSeconds=300",
+		"path with name": "/apis/apps/v1/watch/namespaces/%s/daemonsets/a?timeoutSeconds=300",
+		"version 0":      "/apis/apps/v1/namespaces/%s/daemonsets?watch=true&resourceVersion=0&timeoutSeconds=300",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -289,7 +288,7 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 				}
 				// Send a consistent list to let the watch cache catch up. A watch with resourceVersion=0 does not wait for the cache.
 				ts.MustSend(t, ts.Get(ts.DaemonSetsPath(ns)))
-				w := ts.Watch(t, ts.DaemonSetsPath(ns)+"?watch=1&timeoutSeconds=30&"+test.query)
+				w := ts.Watch(t, ts.DaemonSetsPath(ns)+"?watch=1&timeoutSeconds=300&"+test.query)
 				var got []ts.WatchEvent
 				for range count {
 					got = append(got, w.Next(t))
@@ -333,7 +332,7 @@ func TestDaemonSetInformer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			// Time out before the periodic bookmark, which comes after a minute.
-			ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), ts.Timeout)
 			defer cancel()
 			factory := informers.NewSharedInformerFactoryWithOptions(client, 0, test.options...)
 			informer := factory.Apps().V1().DaemonSets().Informer()

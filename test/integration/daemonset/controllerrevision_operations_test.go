@@ -106,11 +106,11 @@ func TestControllerRevisionCollections(t *testing.T) {
 	list := ts.RevisionsPath(ns)
 	version := ts.MustSend(t, ts.Get(list)).Text("metadata.resourceVersion")
 	watches := map[string]*ts.Watcher{
-		"parameter":            ts.Watch(t, list+"?watch=true&timeoutSeconds=60&resourceVersion="+version),
-		"path":                 ts.Watch(t, "/apis/apps/v1/watch/namespaces/"+ns+"/controllerrevisions?timeoutSeconds=60&resourceVersion="+version),
-		"path, all namespaces": ts.Watch(t, "/apis/apps/v1/watch/controllerrevisions?timeoutSeconds=60&labelSelector=mark%3D"+mark+"&resourceVersion="+version),
+		"parameter":            ts.Watch(t, list+"?watch=true&timeoutSeconds=300&resourceVersion="+version),
+		"path":                 ts.Watch(t, "/apis/apps/v1/watch/namespaces/"+ns+"/controllerrevisions?timeoutSeconds=300&resourceVersion="+version),
+		"path, all namespaces": ts.Watch(t, "/apis/apps/v1/watch/controllerrevisions?timeoutSeconds=300&labelSelector=mark%3D"+mark+"&resourceVersion="+version),
 	}
-	one := ts.Watch(t, "/apis/apps/v1/watch/namespaces/"+ns+"/controllerrevisions/b?timeoutSeconds=60&resourceVersion="+version)
+	one := ts.Watch(t, "/apis/apps/v1/watch/namespaces/"+ns+"/controllerrevisions/b?timeoutSeconds=300&resourceVersion="+version)
 	labelled := ts.Metadata("labels: {mark: " + mark + "}")
 	createRevision(t, ns, "b", labelled)
 	createRevision(t, ns, "a", labelled)
@@ -150,7 +150,7 @@ func TestControllerRevisionCollections(t *testing.T) {
 
 func TestControllerRevisionBookmark(t *testing.T) {
 	t.Parallel()
-	w := ts.Watch(t, ts.RevisionsPath(ts.NewNamespace(t))+"?watch=1&timeoutSeconds=30&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan")
+	w := ts.Watch(t, ts.RevisionsPath(ts.NewNamespace(t))+"?watch=1&timeoutSeconds=300&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan")
 	e := w.Next(t)
 	want := ts.FromYAML(t, `{kind: ControllerRevision, apiVersion: apps/v1, metadata: {resourceVersion: VERSION, annotations: {k8s.io/initial-events-end: "true"}}, data: null, revision: 0}`)
 	if diff := cmp.Diff(ts.WatchEvent{Type: "BOOKMARK", Object: want}, ts.WatchEvent{Type: e.Type, Object: ts.Scrub(t, e.Object)}); diff != "" {

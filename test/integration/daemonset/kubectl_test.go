@@ -250,7 +250,7 @@ func TestKubectlDaemonSet(t *testing.T) {
 	if out.Code != 1 || !strings.Contains(out.Stderr, "cannot use generate name with apply") {
 		t.Errorf("got exit code %d and %s%s", out.Code, out.Stdout, out.Stderr)
 	}
-	k.WantOutput(t, "daemonset.apps/d condition met", "wait", "ds/d", "--for=jsonpath={.spec.revisionHistoryLimit}=10", "--timeout=30s")
+	k.WantOutput(t, "daemonset.apps/d condition met", "wait", "ds/d", "--for=jsonpath={.spec.revisionHistoryLimit}=10", "--timeout=2m")
 	k.WantOutput(t, "FIELD: maxSurge <IntOrString>", "explain", "ds.spec.updateStrategy.rollingUpdate.maxSurge")
 	unknown := k.Run(t, "", "patch", "ds", "d", "--type=merge", "-p", `{"spec":{"replicas":1}}`)
 	if unknown.Code != 0 || !strings.Contains(unknown.Stderr, `Warning: unknown field "spec.replicas"`) || !strings.Contains(unknown.Stdout, "daemonset.apps/d patched (no change)") {

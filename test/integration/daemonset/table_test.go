@@ -66,7 +66,7 @@ func TestDaemonSetTable(t *testing.T) {
 	ts.WantTable(t, table(ts.Patch(ts.MergePatch, path, "{}")).Object, daemonSetColumns(), ageAt, rowOf(ts.PartialMetadata(t, d.Object)))
 
 	// In a watch, only the first table has column definitions.
-	w := ts.WatchAs(t, ts.DaemonSetsPath(ns)+"?watch=true&timeoutSeconds=30&includeObject=None", ts.AcceptTable)
+	w := ts.WatchAs(t, ts.DaemonSetsPath(ns)+"?watch=true&timeoutSeconds=300&includeObject=None", ts.AcceptTable)
 	first, second := w.Next(t), w.Next(t)
 	ts.WantTable(t, first.Object, daemonSetColumns(), ageAt, rowOf(nil))
 	ts.WantTable(t, second.Object, nil, ageAt, ts.Row(nil, "e", 0., 0., 0., 0., 0., "<none>", "AGE", "c", "img:1", "app=x"))

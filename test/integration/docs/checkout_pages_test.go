@@ -20,6 +20,7 @@ func TestReadme(t *testing.T) {
 
 func TestAPIPage(t *testing.T) {
 	t.Parallel()
+	require.Kubectl(t, "kubectl", 32) // for --subresource=approval
 	runInCheckout(t, "docs/reference/api.md")
 }
 
