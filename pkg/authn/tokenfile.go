@@ -28,8 +28,8 @@ var (
 	trailingComment = regexp.MustCompile(`^((?:[^"]|"[^"]*")*?)\s+(#(\D|$)|//(\s|$))`)
 	// possibleComment matches a "--" or "#" that could either start a comment or be part of a token or name.
 	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
-	// otherSeparator captures a separator that comes before the first comma, outside of quotes.
-	otherSeparator = regexp.MustCompile(`^(?:"[^"]*"|[^",;|\t])+([;|\t])`)
+	// otherSeparator captures a semicolon, a tab or else a bar that comes before the first comma, outside of quotes.
+	otherSeparator = regexp.MustCompile(`^(?:"[^"]*"|[^",;\t])+([;\t])|^[^",|]+(\|)`)
 	roundedNumber  = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`)
 	title          = regexp.MustCompile(`^(\p{Lu}[\pL ._()-]*)?$`)
 	placeholder    = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
@@ -108,7 +108,7 @@ func (p *tokenParser) parseLine(line string) error {
 	return nil
 }
 
-// splitFields splits a line at commas, or at the semicolons, tabs or bars that spreadsheets and databases export. A line that can
+// splitFields splits a line at commas, or at the semicolons or tabs that spreadsheets export. A line that can
 // be read both ways is an error, because the wrong way would make a part of it a token.
 func splitFields(line string) ([]string, error) {
 	byComma, commaErr := splitAt(line, ',')
@@ -116,7 +116,7 @@ func splitFields(line string) ([]string, error) {
 	if match == nil {
 		return byComma, commaErr
 	}
-	separator := match[1]
+	separator := match[1] + match[2]
 	count := strings.Count(line, separator)
 	// A token can contain a separator or two. With three, the commas are more likely those of a list of groups.
 	isPadding := commaErr == nil && !strings.Contains(byComma[0], separator)
@@ -126,9 +126,9 @@ func splitFields(line string) ([]string, error) {
 	}
 	fields, err := splitAt(line, rune(separator[0]))
 	endsInBareList := len(fields) == 3 && strings.Contains(fields[2], ",") && !strings.HasSuffix(line, `"`)
-	if commaErr == nil || endsInBareList {
-		return nil, fmt.Errorf(`ambiguous column separator: the line has both "," and %q; `+
-			"separate the columns with commas, and put a value that contains either in double quotes", separator)
+	if commaErr == nil || endsInBareList || separator == "|" {
+		return nil, fmt.Errorf("ambiguous column separator %q: "+
+			"separate the columns with commas, and put a value that contains a separator in double quotes", separator)
 	}
 	return fields, err
 }

@@ -26,7 +26,7 @@ func TestTokenFileForms(t *testing.T) {
 		"BOM":                  {"\ufeffs3c,ann,1\r\n", "s3c", ann, ""},
 		"UTF-16":               {"\xff\xfe" + strings.Join(strings.Split("s3c,ann,1", ""), "\x00") + "\x00", "s3c", ann, ""},
 		"semicolons":           {"s3c;ann;1;ops", "s3c", annOps, ""},
-		"bars":                 {"s3c|ann|1|ops", "s3c", annOps, ""},
+		"bars in token":        {"s|3|c;ann;1;ops", "s|3|c", annOps, "line 1: "},
 		"tabs around commas":   {"s3c\t,ann\t,1\t,ops", "s3c", annOps, ""},
 		"separator in token":   {"s;3;c,ann,1", "s;3;c", ann, "line 1: "},
 		"quoted separators":    {`"s|3|c",ann,1`, "s|3|c", ann, ""},
@@ -89,7 +89,7 @@ func TestTokenFileSeparators(t *testing.T) {
 				t.Errorf("%q: got %v, want an error that names the separator", ambiguous, err)
 			}
 			quoted := strings.ReplaceAll(start+`;"dev,ops,qa"`, ";", separator)
-			if err := check(quoted); err != nil {
+			if err := check(quoted); (err != nil) != (separator == "|") {
 				t.Errorf("%q: %v", quoted, err)
 			}
 		}
@@ -98,7 +98,7 @@ func TestTokenFileSeparators(t *testing.T) {
 
 func TestTokenFileErrors(t *testing.T) {
 	t.Parallel()
-	for _, line := range []string{"t,ann", "t;ann;a,b", "User,Token,UID,Groups\nann,t,1,ops", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
+	for _, line := range []string{"t,ann", "t;ann;a,b", "t|u;ann;1;a,b,c", "User,Token,UID,Groups\nann,t,1,ops", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
 		path := filepath.Join(t.TempDir(), "tokens.csv")
 		write(t, path, "\n"+line)
 		if err := authn.CheckTokenFile(path); err == nil || !strings.Contains(err.Error(), "line 2: ") {
