@@ -84,7 +84,7 @@ func mergeByMarkers(archived, stored side) (value []byte, decided bool) {
 }
 
 // missesBackup reports whether the database is shown to lack changes that the backup has.
-func (s grantStates) missesBackup(base baseline) bool {
+func (s grantStates) missesBackup(base baseline, archived, stored map[string]side) bool {
 	var backup Position
 	if len(s.backup.History) > 0 {
 		backup = s.backup.History[0]
@@ -100,18 +100,29 @@ func (s grantStates) missesBackup(base baseline) bool {
 			return true
 		}
 	}
-	for key, stored := range s.stored {
-		archived := s.archived[key]
-		if isMarker(key) || versionOf(archived) == versionOf(stored) {
+	for key, here := range stored {
+		there, version := archived[key], versionOf(here.value)
+		// An object that a restore has brought keeps the revision and the time of its origin.
+		restoredSince := s.precedesBaseline(base) && version == base.Versions[digest(key)]
+		if here.value == nil || version == versionOf(there.value) || here.unknownTo(there) || restoredSince {
 			continue
 		}
-		missesWithdrawal := archived == nil && createdBefore(stored, backup.Time)
-		missesDeactivation := isDeactivated(archived) && !isDeactivated(stored)
+		missesWithdrawal := there.value == nil && createdBefore(here.value, backup.Time)
+		missesDeactivation := isDeactivated(there.value) && !isDeactivated(here.value)
 		if isBehind(s.modified[key]) || missesWithdrawal || missesDeactivation {
 			return true
 		}
 	}
 	return false
+}
+
+// precedesBaseline reports whether a backup of this database was taken before the database was restored from its present baseline.
+func (s grantStates) precedesBaseline(base baseline) bool {
+	if s.backup.Lineage != base.Lineage || len(s.backup.History) < 2 || len(base.History) == 0 {
+		return false
+	}
+	order, certain := s.backup.History[1].compare(base.History[0])
+	return certain && order < 0
 }
 
 // createdBefore is false for an encrypted object.

@@ -56,14 +56,17 @@ const (
 // wins, and so does a withdrawal on either side. In doubt, the object is kept, and a hold suspends it.
 func mergeGrants(s grantStates, now time.Time) mergedGrants {
 	later, base := s.laterSide()
-	if later == databaseIsLater && s.missesBackup(base) {
-		later = neitherKnown
-		base.Lineage = rand.Text() // this is a copy, which later backups of the original must not be taken to precede
-	}
 	archived, stored := sidesOf(s.archived), sidesOf(s.stored)
+	var isCopy bool
+	if later == databaseIsLater && s.missesBackup(base, archived, stored) {
+		later = neitherKnown
+		isCopy = s.backup.Lineage == base.Lineage
+	}
+	if isCopy {
+		base.Lineage = rand.Text() // otherwise the original's next backup could pass for an earlier one
+	}
 	merged := mergedGrants{objects: map[string][]byte{}, base: base}
-	var returned int
-	var omitted, disputed []string
+	var returned, omitted, disputed []string
 	for _, key := range sets.List(sets.KeySet(s.archived).Union(sets.KeySet(s.stored))) {
 		if isMarker(key) {
 			merged.objects[key] = []byte(rollback.MarkerValue)
@@ -82,16 +85,16 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 		}
 		merged.objects[key] = value
 		if versionOf(value) != versionOf(s.stored[key]) {
-			returned++
+			returned = append(returned, path.Base(key))
 		}
 	}
 
-	if !s.complete || later == archiveIsLater {
+	if !s.complete || later == archiveIsLater || isCopy {
 		merged.base = s.backup
 		merged.base.Lineage = base.Lineage
 		merged.base.Hold = base.Hold
 	}
-	if s.needsHold || returned > 0 || len(disputed) > 0 {
+	if s.needsHold || len(returned) > 0 || len(disputed) > 0 {
 		merged.hold = rollback.NewHold(now)
 		merged.base.Hold = merged.hold
 	}
@@ -101,6 +104,10 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 	if len(disputed) > 0 && (s.complete || len(s.stored) > 0) {
 		merged.Warnings = []string{"the backup and the replaced database disagree about these ACME credentials and accounts, " +
 			"and either may be right. They are kept, so check them before you resume: " + grantreport.JoinNames(disputed)}
+	}
+	if isCopy && len(returned) > 0 {
+		merged.Warnings = append(merged.Warnings, "the replaced database lacks changes that the backup has, as a copy would. "+
+			"These ACME credentials and accounts come from the backup: "+grantreport.JoinNames(returned))
 	}
 	return merged
 }

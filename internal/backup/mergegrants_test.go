@@ -117,3 +117,28 @@ func TestMergeGrantsAfterRestoringACopy(t *testing.T) {
 		t.Errorf("got the objects %q, the hold %q and the warnings %q; want both kept, held and named", second.objects, second.hold, second.Warnings)
 	}
 }
+
+// The objects of v0.6.0 have no markers, so only the order of the backups decides.
+func TestMergeGrantsOfAnEarlierBackupWithoutMarkers(t *testing.T) {
+	t.Parallel()
+	noon := time.Date(2030, time.January, 1, 12, 0, 0, 0, time.UTC)
+	at := func(hours time.Duration) time.Time { return noon.Add(hours * time.Hour) }
+	object := map[string][]byte{"a": []byte(`{"metadata": {"uid": "a", "creationTimestamp": "2030-01-01T12:30:00Z"}}`)}
+	restore := func(d mergedGrants, backup baseline, archived map[string][]byte) mergedGrants {
+		return mergeGrants(grantStates{
+			archived: archived, backup: backup, stored: d.objects, revision: 100, base: d.base, lastHold: d.base.Hold, complete: true,
+		}, at(9))
+	}
+
+	copied := restore(mergedGrants{}, backupAt("", 200, at(2), nil), nil)
+	if got := restore(copied, backupAt("", 50, at(1), object), object); len(got.objects) != 0 || got.hold != "" {
+		t.Errorf("a copy got the objects %q and the hold %q, want the withdrawal to stay", got.objects, got.hold)
+	}
+
+	moved := mergeGrants(grantStates{backup: backupAt("", 10, at(0), nil)}, at(2))
+	own := moved.base.ofBackup(90, at(3), nil)
+	moved = restore(moved, backupAt("", 20, at(1), object), object)
+	if got := restore(moved, own, nil); len(got.objects) != 1 || got.hold != "" {
+		t.Errorf("a moved server got the objects %q and the hold %q, want its object and no hold", got.objects, got.hold)
+	}
+}

@@ -89,7 +89,7 @@ func (s markingStorage) Delete(
 	return nil
 }
 
-// mark only logs a failure, because the request has taken effect. A restore then decides as for an earlier release's object.
+// mark only logs a failure, because the request has taken effect.
 func (s markingStorage) mark(ctx context.Context, key string, obj runtime.Object) {
 	object, ok := obj.(metav1.Object)
 	if !ok || object.GetUID() == "" {
@@ -97,7 +97,10 @@ func (s markingStorage) mark(ctx context.Context, key string, obj runtime.Object
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), markerTimeout)
 	defer cancel()
-	if _, err := s.kv.Put(ctx, MarkerKey(path.Join("/", s.prefix, key), string(object.GetUID())), MarkerValue); err != nil {
+	marker := MarkerKey(path.Join("/", s.prefix, key), string(object.GetUID()))
+	// After a crash, a restore reads only conditional writes from the write-ahead log.
+	isNew := clientv3.Compare(clientv3.ModRevision(marker), "=", 0)
+	if _, err := s.kv.Txn(ctx).If(isNew).Then(clientv3.OpPut(marker, MarkerValue)).Commit(); err != nil {
 		klog.FromContext(ctx).Error(err, "Failed to store the marker by which a restore recognizes a withdrawal", "key", key)
 	}
 }
