@@ -39,10 +39,10 @@ func TestClientsLeaveAReplicaWithoutEtcd(t *testing.T) {
 	watch := open(t, h.config, call{path: daemonSets + "?watch=true"})
 	defer watch.Body.Close()
 	var watchEnded atomic.Bool
-	go func() {
-		_, _ = io.Copy(io.Discard, watch.Body)
+	go func(events io.Reader) {
+		_, _ = io.Copy(io.Discard, events)
 		watchEnded.Store(true)
-	}()
+	}(watch.Body)
 	require.NoError(t, h.addReplicaOn(ctx, etcd))
 	if watchEnded.Load() {
 		t.Fatalf("the watch ended before the fault, with the status %s", watch.Status)
