@@ -222,12 +222,12 @@ func TestAdmissionPluginsMatchUpstream(t *testing.T) {
 	}
 }
 
-// The program links the kinds, but its servers must not have them.
+// The program links the kinds, but its servers must not have them. A list of Pods shows nothing, because kubectl gets an empty one.
 func TestProductionLacksTheKinds(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	c := client{t, ts.StartProcess(t, t.TempDir(), "--enable-custom-resources").Config}
-	for _, path := range []string{core + "pods", apps + "deployments", "/apis/batch/v1"} {
+	for _, path := range []string{core + "pods?watch=true&timeoutSeconds=1", core + "services", apps + "deployments", "/apis/batch/v1"} {
 		ts.WantCode(t, c.send("GET", path, ""), 404)
 	}
 }
