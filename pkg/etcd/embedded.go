@@ -494,7 +494,7 @@ func (e *Embedded) check(ctx context.Context) error {
 }
 
 // checkRead makes a linearizable read of the key that kube-apiserver's health check uses. The key does not have to exist.
-func checkRead(ctx context.Context, client *clientv3.Client, prefix string) error {
+func checkRead(ctx context.Context, client clientv3.KV, prefix string) error {
 	if _, err := client.Get(ctx, path.Join(prefix, "health")); err != nil {
 		return fmt.Errorf("error getting data from etcd: %w", err)
 	}

@@ -14,7 +14,7 @@ func (x *External) EndpointsUp(ctx context.Context) map[string]bool {
 	var requests sync.WaitGroup
 	for n, endpoint := range x.config.Endpoints {
 		requests.Go(func() {
-			status, err := x.client.Status(ctx, endpoint)
+			status, err := x.direct.Status(ctx, endpoint)
 			up[n] = err == nil && status.Leader != 0 && !status.IsLearner
 		})
 	}

@@ -19,10 +19,9 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.opentelemetry.io/otel/trace/noop"
-	"go.uber.org/zap"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/server/egressselector"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
@@ -139,8 +138,7 @@ type External struct {
 	config    ExternalConfig
 	transport storagebackend.TransportConfig
 	logger    klog.Logger
-	// client is used for health checks. Each storage has its own client, as in kube-apiserver.
-	client *clientv3.Client
+	connections
 
 	ready chan struct{} // closed by awaitCluster
 	errc  chan error    // never receives a value; closed during shutdown
@@ -149,45 +147,17 @@ type External struct {
 	pending error  // guarded by mu; nil once the cluster is ready
 	version string // guarded by mu
 
-	cancel    context.CancelFunc // stops awaitCluster
+	cancel    context.CancelFunc // stops awaitCluster and the gate
 	waiting   sync.WaitGroup
 	closeOnce sync.Once
 	closed    chan struct{} // closed when shutdown completes
 }
-
-// maxAttempts lets a call move on from a member that refuses it, such as a learner. The client's default of 100 would hide a
-// connection error behind a timeout.
-const maxAttempts = 10
 
 // Connect validates config and returns without waiting for the cluster; use [WaitReady] to wait. ctx only provides the logger.
 // Canceling ctx does not close the connection: the caller must call Close.
 func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
-		return nil, fmt.Errorf("external etcd: %w", err)
-	}
-	tlsConfig, err := config.tlsConfig()
-	if err != nil {
-		return nil, fmt.Errorf("external etcd: %w", err)
-	}
-	logger := klog.FromContext(ctx).WithName("etcd")
-	// Shorten the reconnect backoff. gRPC's default reaches two minutes, which would delay readiness after an outage.
-	reconnect := backoff.DefaultConfig
-	reconnect.BaseDelay, reconnect.MaxDelay = probeInterval, 4*probeInterval
-	client, err := clientv3.New(clientv3.Config{
-		Endpoints: config.Endpoints,
-		TLS:       tlsConfig,
-		// Discard the client's logs. It warns about every failed attempt, and the health checks already report those failures.
-		Logger:               zap.NewNop(),
-		MaxUnaryRetries:      maxAttempts,
-		DialKeepAliveTime:    keepAliveTime,
-		DialKeepAliveTimeout: keepAliveTimeout,
-		DialOptions: []grpc.DialOption{
-			grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnect, MinConnectTimeout: checkTimeout}),
-			grpc.WithChainUnaryInterceptor(failFast),
-		},
-	})
-	if err != nil {
 		return nil, fmt.Errorf("external etcd: %w", err)
 	}
 	x := &External{
@@ -198,22 +168,24 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 			KeyFile:       config.KeyFile,
 			TrustedCAFile: config.CAFile,
 		},
-		logger:  logger,
-		client:  client,
+		logger:  klog.FromContext(ctx).WithName("etcd"),
 		ready:   make(chan struct{}),
 		errc:    make(chan error),
 		pending: errors.New("no response yet"),
 		closed:  make(chan struct{}),
 	}
+	if err := x.open(config); err != nil {
+		x.closeAll()
+		return nil, fmt.Errorf("external etcd: %w", err)
+	}
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	x.cancel = cancel
+	if x.gate != nil {
+		x.transport.EgressLookup = func(egressselector.NetworkContext) (utilnet.DialFunc, error) { return x.gate.Dial, nil }
+		x.waiting.Go(func() { x.gate.Run(background) })
+	}
 	x.waiting.Go(func() { x.awaitCluster(background) })
 	return x, nil
-}
-
-// failFast disables WaitForReady, so that a call returns the connection error instead of a bare timeout.
-func failFast(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-	return invoke(ctx, method, request, reply, conn, append(opts, grpc.WaitForReady(false))...)
 }
 
 // awaitCluster probes the cluster until it responds, and then closes the x.ready channel.
@@ -302,7 +274,7 @@ func (x *External) memberStatus(ctx context.Context) (*clientv3.StatusResponse, 
 	var requests sync.WaitGroup
 	for n, endpoint := range x.config.Endpoints {
 		requests.Go(func() {
-			status, err := x.client.Status(ctx, endpoint)
+			status, err := x.direct.Status(ctx, endpoint)
 			if err != nil {
 				errs[n] = fmt.Errorf("etcd at %s: %w", endpoint, err)
 				return
@@ -363,7 +335,7 @@ func (x *External) shutdown() {
 	defer close(x.closed)
 	x.cancel()
 	x.waiting.Wait()
-	_ = x.client.Close() // ignore the error, because the client is not used again
+	x.closeAll()
 	close(x.errc)
 }
 

@@ -76,11 +76,20 @@ func (x *External) Status(ctx context.Context) (Status, error) {
 // Defragment defragments the members one at a time. A member serves no requests while it is being defragmented. Defragment then
 // clears the NOSPACE alarms, which etcd raises again if the database is still full.
 func (x *External) Defragment(ctx context.Context) error {
+	var errs []error
 	for _, endpoint := range x.config.Endpoints {
-		if _, err := x.client.Defragment(ctx, endpoint); err != nil {
-			return fmt.Errorf("defragmenting etcd at %s: %w", endpoint, err)
+		// A member that is down must not keep the others full.
+		if _, err := x.direct.Defragment(ctx, endpoint); err != nil {
+			errs = append(errs, fmt.Errorf("defragmenting etcd at %s: %w", endpoint, err))
 		}
 	}
+	if len(errs) < len(x.config.Endpoints) {
+		errs = append(errs, x.clearSpaceAlarms(ctx))
+	}
+	return errors.Join(errs...)
+}
+
+func (x *External) clearSpaceAlarms(ctx context.Context) error {
 	active, err := x.client.AlarmList(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: listing alarms: %w", x, err)

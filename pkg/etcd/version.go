@@ -20,7 +20,7 @@ func (x *External) warnAboutOldMembers(ctx context.Context) {
 	var requests sync.WaitGroup
 	for _, endpoint := range x.config.Endpoints {
 		requests.Go(func() {
-			status, err := x.client.Status(ctx, endpoint)
+			status, err := x.direct.Status(ctx, endpoint)
 			if err != nil {
 				return
 			}
