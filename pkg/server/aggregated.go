@@ -183,6 +183,12 @@ func (m aggregatedMode) configure(ctx context.Context, client kubernetes.Interfa
 	if err := auth.ApplyTo(ctx, config); err != nil {
 		return err
 	}
+	connection, err := auth.NewConnectionCheck()
+	if err != nil {
+		return fmt.Errorf("--kubeconfig: %w", err)
+	}
+	config.AddReadyzChecks(connection)
+	m.tasks = append(m.tasks, connection.Run)
 	if err := m.addSigners(ctx, auth); err != nil {
 		return err
 	}
