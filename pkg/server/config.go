@@ -275,7 +275,6 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err := c.applyCertificateServices(ctx); err != nil {
 		return err
 	}
-	c.pollForRollback()
 	if err := c.applyTestKinds(); err != nil {
 		return err
 	}

@@ -11,16 +11,14 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/steadyclock"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // openHold returns the hold that a restore puts on grants. It begins one if external etcd was restored.
 func (c *Config) openHold(ctx context.Context) (rollback.Hold, error) {
 	hold, o := rollback.Hold{KV: c.backend.(revocation.Etcd).KV()}, c.options
 	if !o.Embedded() {
-		hold.Prefix = o.Etcd.StorageConfig.Prefix + "/"
-		if o.Cluster != nil { // the rest of the prefix can belong to kube-apiserver, with its bootstrap tokens
-			hold.Prefix = backup.Database{Prefix: o.Etcd.StorageConfig.Prefix, GroupSuffix: o.Cluster.GroupSuffix}.StatePrefix()
-		}
+		hold.Prefix = c.statePrefix()
 		if err := hold.DetectRestore(ctx, time.Now(), false); err != nil {
 			return hold, err
 		}
@@ -41,11 +39,20 @@ func (c *Config) openSteadyClock(ctx context.Context, hold rollback.Hold) error 
 	return nil
 }
 
-// pollForRollback covers a server without the certificate services, which otherwise follow etcd's revision.
-func (c *Config) pollForRollback() {
-	if c.rollback == nil || c.certificates != nil {
-		return
+// statePrefix starts the keys in external etcd that belong to this installation, but are no API objects.
+func (c *Config) statePrefix() string {
+	o := c.options
+	if o.Cluster == nil {
+		return o.Etcd.StorageConfig.Prefix + "/"
 	}
-	kv, key := c.backend.(revocation.Etcd).KV(), c.options.Etcd.StorageConfig.Prefix+"/"
-	c.tasks = append(c.tasks, func(ctx context.Context) { c.rollback.Poll(ctx, kv, key) })
+	// The rest of the prefix can belong to kube-apiserver, with its bootstrap tokens.
+	return backup.Database{Prefix: o.Etcd.StorageConfig.Prefix, GroupSuffix: o.Cluster.GroupSuffix}.StatePrefix()
+}
+
+func (c *Config) monitorRollbacks(ctx context.Context, external *etcd.External) (err error) {
+	if c.rollback, err = rollback.NewMonitor(ctx, external.KV(), c.statePrefix()); err != nil {
+		return err
+	}
+	c.tasks = append(c.tasks, c.rollback.Poll)
+	return nil
 }

@@ -90,15 +90,21 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		return err
 	}
 	c.backend = external
-	c.rollback = rollback.NewMonitor()
-	// Reclaim space only if Pinnace manages this etcd. That is not the case if compaction is disabled, or in aggregated mode, where
-	// the etcd may belong to the host cluster.
-	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0 && o.Cluster == nil})
-	if err := waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout); err != nil || o.Cluster == nil {
+	// Reclaim space only if Pinnace manages this etcd. That is not the case if compaction is disabled. In aggregated mode, any but
+	// the bundled etcd may belong to the host cluster.
+	reclaim := compaction > 0 && (o.Cluster == nil || capacity.IsBundled(config.Transport.ServerList))
+	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: reclaim})
+	if err := waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout); err != nil {
 		return err
 	}
-	// Wait before any key is read from a Secret, because a restore replaces the Secrets too.
-	return backup.Database{KV: external.KV(), Prefix: config.Prefix, GroupSuffix: o.Cluster.GroupSuffix}.AwaitRestore(ctx)
+	if o.Cluster != nil {
+		// Wait before any key is read from a Secret, because a restore replaces the Secrets too.
+		database := backup.Database{KV: external.KV(), Prefix: config.Prefix, GroupSuffix: o.Cluster.GroupSuffix}
+		if err := database.AwaitRestore(ctx); err != nil {
+			return err
+		}
+	}
+	return c.monitorRollbacks(ctx, external)
 }
 
 const etcdWaitLogPeriod = 10 * time.Second

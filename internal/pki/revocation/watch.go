@@ -170,7 +170,11 @@ func (f *follower) readRevision(ctx context.Context) revisionRead {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
 	known, r := f.currentStatus().revision, revisionRead{began: time.Now()}
-	if r.revision, r.err = f.store.revision(ctx); r.err == nil && r.revision < known {
+	r.revision, r.err = f.store.revision(ctx)
+	if r.err == nil && r.revision < known { // one response is not enough to suspend every grant
+		r.revision, r.err = f.store.revision(ctx)
+	}
+	if r.err == nil && r.revision < known {
 		r.err = errRolledBack
 	}
 	r.ended = time.Now()

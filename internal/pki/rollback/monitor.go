@@ -6,10 +6,14 @@ package rollback
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -19,6 +23,10 @@ import (
 )
 
 const (
+	// wentBackKey holds the Unix time, in nanoseconds, at which a replica last saw etcd go back. The others may never see that
+	// themselves, because the next writes use the lost revisions again.
+	wentBackKey = "rollback.pinnace.dev/went-back"
+
 	pollPeriod  = time.Second
 	pollTimeout = 5 * time.Second
 )
@@ -29,12 +37,31 @@ var ErrWentBack = errors.New("etcd has gone back to an earlier revision, so the 
 // Monitor stops a server whose external etcd has gone back in time. Watch caches and informers ignore the revisions that
 // they have already passed, so they would keep a deleted role binding, for example.
 type Monitor struct {
-	stale atomic.Bool
-	done  chan struct{}
+	kv  clientv3.KV
+	key string
+	// opened is what etcd had before the server filled its caches.
+	opened observation
+	stale  atomic.Bool
+	done   chan struct{}
+
+	mu sync.Mutex
+	// hold is nil if the server has no grants.
+	hold *Hold
 }
 
-// NewMonitor returns a Monitor. The server must use either BeforeRelist or Poll, from one goroutine.
-func NewMonitor() *Monitor { return &Monitor{done: make(chan struct{})} }
+// observation is etcd's revision, and the value of wentBackKey.
+type observation struct {
+	revision, wentBackAt int64
+}
+
+// NewMonitor returns a Monitor for the replicas whose keys start with prefix. Call it before the server reads its objects.
+func NewMonitor(ctx context.Context, kv clientv3.KV, prefix string) (_ *Monitor, err error) {
+	m := &Monitor{kv: kv, key: prefix + wentBackKey, done: make(chan struct{})}
+	if m.opened, err = m.observe(ctx); err != nil {
+		return nil, fmt.Errorf("reading etcd: %w", err)
+	}
+	return m, nil
+}
 
 // Done is closed when the server must stop.
 func (m *Monitor) Done() <-chan struct{} { return m.done }
@@ -42,39 +69,78 @@ func (m *Monitor) Done() <-chan struct{} { return m.done }
 // BeforeRelist returns the hook for the revocations of a server that has grants. That server stops only once the hold
 // is stored, because its next process cannot tell that etcd went back.
 func (m *Monitor) BeforeRelist(hold Hold) func(ctx context.Context, wentBack bool) error {
+	m.hold = &hold
 	return func(ctx context.Context, wentBack bool) error {
-		select {
-		case <-m.done:
-			return ErrWentBack
-		default:
+		if wentBack || m.stale.Load() {
+			return m.stop(ctx)
 		}
-		if wentBack {
-			m.stale.Store(true)
-		}
-		if err := hold.DetectRestore(ctx, time.Now(), wentBack); err != nil || !wentBack {
-			return err
-		}
-		close(m.done)
-		return ErrWentBack
+		return hold.DetectRestore(ctx, time.Now(), false)
 	}
 }
 
-// Poll follows etcd's revision for a server that has no grants, until ctx is done. The key need not exist.
-func (m *Monitor) Poll(ctx context.Context, kv clientv3.KV, key string) {
-	var latest int64
-	err := wait.PollUntilContextCancel(ctx, pollPeriod, true, func(ctx context.Context) (wentBack bool, _ error) {
+// Poll follows etcd's revision and the reports of the other replicas, until ctx is done or the server must stop.
+func (m *Monitor) Poll(ctx context.Context) {
+	latest := m.opened.revision
+	_ = wait.PollUntilContextCancel(ctx, pollPeriod, true, func(ctx context.Context) (stopped bool, _ error) {
 		ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 		defer cancel()
-		if response, err := kv.Get(ctx, key, clientv3.WithCountOnly()); err == nil { // readiness reports an outage
-			wentBack = response.Header.Revision < latest
-			latest = response.Header.Revision
+		now, err := m.observe(ctx)
+		if err == nil && now.revision < latest {
+			now, err = m.observe(ctx) // one response is not enough to suspend every grant
 		}
-		return wentBack, nil
+		if err == nil && (now.revision < latest || now.wentBackAt > m.opened.wentBackAt) { // readiness reports an outage
+			m.stale.Store(true)
+		}
+		latest = max(latest, now.revision)
+		return m.stale.Load() && errors.Is(m.stop(ctx), ErrWentBack), nil
 	})
-	if err == nil {
-		m.stale.Store(true)
-		close(m.done)
+}
+
+func (m *Monitor) observe(ctx context.Context) (observation, error) {
+	response, err := m.kv.Get(ctx, m.key)
+	if err != nil {
+		return observation{}, err
 	}
+	out := observation{revision: response.Header.Revision}
+	for _, stored := range response.Kvs {
+		out.wentBackAt, _ = strconv.ParseInt(string(stored.Value), 10, 64) // the next report replaces a damaged value
+	}
+	return out, nil
+}
+
+// stop returns ErrWentBack once Done is closed. After any other error, it must be called again.
+func (m *Monitor) stop(ctx context.Context) error {
+	m.stale.Store(true)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	select {
+	case <-m.done:
+		return ErrWentBack
+	default:
+	}
+	if err := m.report(ctx); err != nil {
+		return err
+	}
+	close(m.done)
+	return ErrWentBack
+}
+
+// report stores the hold and wentBackKey, unless another replica has done so. A second report would restart that replica again.
+func (m *Monitor) report(ctx context.Context) error {
+	now, err := m.observe(ctx)
+	if err != nil || now.wentBackAt > m.opened.wentBackAt {
+		return err
+	}
+	if m.hold != nil {
+		if err := m.hold.DetectRestore(ctx, time.Now(), true); err != nil {
+			return err
+		}
+	}
+	at := max(time.Now().UnixNano(), m.opened.wentBackAt+1)
+	if _, err := m.kv.Put(ctx, m.key, strconv.FormatInt(at, 10)); !errors.Is(err, rpctypes.ErrNoSpace) {
+		return err
+	}
+	return nil // the server must restart so that space can be freed
 }
 
 // Filter refuses every request once the caches are stale, because a shutdown can take long. The liveness probe passes, so that

@@ -5,6 +5,7 @@ package capacity
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"time"
 
@@ -35,6 +36,12 @@ type Database interface {
 	Status(ctx context.Context) (etcd.Status, error)
 	Compact(ctx context.Context) error
 	Defragment(ctx context.Context) error
+}
+
+// IsBundled reports whether the endpoints are those of the etcd that the chart and the overlays install.
+func IsBundled(endpoints []string) bool {
+	member := regexp.MustCompile(`^https://pinnace-etcd-\d\.pinnace-etcd\.[^.]+\.svc:2379$`)
+	return !slices.ContainsFunc(endpoints, func(endpoint string) bool { return !member.MatchString(endpoint) })
 }
 
 // reserveFor returns the number of bytes that are reserved for writes with more than ordinary priority. Even a small write can
