@@ -176,6 +176,11 @@ conformance-test-cluster: build kube-binaries ## Run the upstream tests that nee
 e2e: ## Test the installations in kind clusters; SCENARIO selects one
 	go -C test/e2e test -v -count=1 -timeout=3h -scenario='$(SCENARIO)' $(E2E_FLAGS)
 
+.PHONY: test-failures
+test-failures: build kube-binaries ## Fail each replica and etcd member in each way, behind a real kube-apiserver (needs Helm)
+	PATH=$(CURDIR)/bin/.ci-tools/bin:$$PATH PINNACE_TEST_BINARY=$(CURDIR)/bin/pinnace \
+	  go test -vet=off -count=1 -v -timeout=45m ./test/integration/aggregated -run=^TestSingleFailures -all-failures $(TEST_FLAGS)
+
 .PHONY: robustness
 robustness: build kube-binaries ## Check consistency and trust under crashes, pauses and partitions (TEST_FLAGS='-seed=2 -rounds=5')
 	go -C test/robustness test -vet=off ./history
@@ -225,6 +230,10 @@ bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace,
 .PHONY: bench-host
 bench-host: bench-tool kube-binaries ## Measure aggregated mode behind hosts of several sizes, and update that page (3 minutes)
 	bin/bench host --write=docs/reference/performance.md $(BENCH_FLAGS)
+
+.PHONY: bench-failures
+bench-failures: ## Time the recovery from each failure of test-failures, and update that page (12 minutes)
+	$(MAKE) test-failures TEST_FLAGS=-recovery-page=$(CURDIR)/docs/reference/performance.md
 
 .PHONY: bench-envtest
 bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (12 minutes)

@@ -191,14 +191,8 @@ func (c *Cluster) StartEtcd(ctx context.Context) error {
 	if c.etcd != nil {
 		return errors.New("etcd has been started already")
 	}
-	var all []string
 	for _, m := range c.members {
-		all = append(all, m.name+"="+m.peer)
-	}
-	for _, m := range c.members {
-		p, err := c.run("etcd", "--name="+m.name, "--data-dir="+filepath.Join(c.Dir, m.name), "--listen-client-urls="+m.client, "--advertise-client-urls="+m.client,
-			"--listen-peer-urls="+m.peer, "--initial-advertise-peer-urls="+m.peer, "--initial-cluster="+strings.Join(all, ","), "--log-level=warn",
-			fmt.Sprintf("--unsafe-no-fsync=%t", !c.Durable))
+		p, err := c.runMember(m)
 		if err != nil {
 			return err
 		}

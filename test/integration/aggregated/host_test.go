@@ -181,18 +181,13 @@ func apiServices() schema.GroupVersionResource {
 }
 
 func (h *host) addReplica(ctx context.Context) error {
-	return h.addReplicaOn(ctx, h.etcd.EtcdEndpoint())
-}
-
-// addReplicaOn turns off the random GOAWAY, which would hide a client that stays on a failed replica.
-func (h *host) addReplicaOn(ctx context.Context, etcd string) error {
 	const service = "--service=" + hostNamespace + "/" + hostService
 	kubeconfig, err := shippedKubeconfig(ctx, h.cluster, service)
 	if err != nil {
 		return err
 	}
 	r, err := startReplica(ctx, h.service, kubeconfig, service,
-		"--api-group-suffix=pinnace.dev", "--etcd-servers="+etcd, "--shutdown-delay-duration=5s", "--goaway-chance=0")
+		"--api-group-suffix=pinnace.dev", "--etcd-servers="+h.etcd.EtcdEndpoint(), "--shutdown-delay-duration=5s")
 	if r != nil {
 		h.replicas = append(h.replicas, r)
 	}

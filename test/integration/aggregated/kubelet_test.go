@@ -6,12 +6,14 @@ package aggregated
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -41,14 +43,17 @@ type kubelet struct {
 	// capacity is the number of pods that may run. The kubelet kills those beyond it, and restarts them when it is raised.
 	capacity atomic.Int32
 
-	// Only the sync loop uses these fields.
+	// mu guards the remaining fields.
+	mu        sync.Mutex
 	running   map[types.UID]*container
 	addresses int
 }
 
 type container struct {
 	replica
-	process *os.Process
+	pod            string
+	process        *os.Process
+	toEtcd, toHost link
 }
 
 func startKubelet(t *testing.T, cluster *busyCluster, client kubernetes.Interface) *kubelet {
@@ -88,6 +93,22 @@ func (c *container) hasEnded() bool {
 	}
 }
 
+// containers returns the running containers.
+func (k *kubelet) containers() []*container {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return slices.Collect(maps.Values(k.running))
+}
+
+// crash kills a container. It restarts when the capacity is raised.
+func (k *kubelet) crash(c *container) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	c.kill()
+	maps.DeleteFunc(k.running, func(_ types.UID, other *container) bool { return other == c })
+	k.capacity.Store(int32(len(k.running)))
+}
+
 // logs returns what all pods have logged.
 func (k *kubelet) logs() string {
 	content, _ := os.ReadFile(filepath.Join(k.dir, "log")) // the file exists once a pod has started
@@ -103,6 +124,8 @@ func (k *kubelet) sync(ctx context.Context) {
 	if err != nil {
 		return
 	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
 	for _, pod := range pods.Items {
 		_ = k.syncPod(ctx, &pod)
 	}
@@ -149,8 +172,9 @@ func (k *kubelet) syncPod(ctx context.Context, pod *corev1.Pod) (err error) {
 	return err
 }
 
-// prepare writes a pod's ConfigMaps and credentials to a directory, and returns its arguments with the paths there.
-func (k *kubelet) prepare(ctx context.Context, pod *corev1.Pod) ([]string, error) {
+// prepare writes a pod's ConfigMaps and credentials to a directory, and returns its arguments with the paths there, and with
+// the addresses of its links.
+func (k *kubelet) prepare(ctx context.Context, pod *corev1.Pod, c *container) ([]string, error) {
 	dir := filepath.Join(k.dir, pod.Name)
 	spec := pod.Spec.Containers[0]
 	args := slices.Clone(spec.Args)
@@ -179,12 +203,24 @@ func (k *kubelet) prepare(ctx context.Context, pod *corev1.Pod) ([]string, error
 	if err != nil {
 		return nil, err
 	}
+	if account.Host, err = c.toHost.relay(ctx, account.Host); err != nil {
+		return nil, err
+	}
+	servers := strings.Split(flagValue(args, "etcd-servers", ""), ",")
+	for i := range servers {
+		if servers[i], err = c.toEtcd.relay(ctx, servers[i]); err != nil {
+			return nil, err
+		}
+	}
+	args = slices.DeleteFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--etcd-servers=") })
+	args = append(args, "--etcd-servers="+strings.Join(servers, ","))
 	kubeconfig := filepath.Join(dir, "kubeconfig")
 	return append(args, "--kubeconfig="+kubeconfig), kube.WriteKubeconfig(kubeconfig, account)
 }
 
 func (k *kubelet) start(ctx context.Context, pod *corev1.Pod) (*container, error) {
-	args, err := k.prepare(ctx, pod)
+	c := &container{pod: pod.Name}
+	args, err := k.prepare(ctx, pod, c)
 	if err != nil {
 		return nil, err
 	}
@@ -198,7 +234,7 @@ func (k *kubelet) start(ctx context.Context, pod *corev1.Pod) (*container, error
 		return nil, err
 	}
 	command := exec.Command(k.cluster.binary, args...)
-	command.Args = append(command.Args, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port.Number), "--shutdown-delay-duration=2s")
+	command.Args = append(command.Args, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port.Number))
 	command.Stdout = log
 	command.Stderr = log
 	command.SysProcAttr = kube.DieWithParent()
@@ -206,11 +242,12 @@ func (k *kubelet) start(ctx context.Context, pod *corev1.Pod) (*container, error
 		_ = port.Close()
 		return nil, err
 	}
-	c := &container{process: command.Process, replica: replica{
+	c.process = command.Process
+	c.replica = replica{
 		address: fmt.Sprint("127.0.0.1:", port.Number),
 		probe:   pod.Spec.Containers[0].ReadinessProbe,
 		ended:   make(chan struct{}),
-	}}
+	}
 	var signaled atomic.Bool
 	c.signal = func() {
 		if !signaled.Swap(true) { // a second signal would end the shutdown

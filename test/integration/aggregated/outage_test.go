@@ -41,23 +41,22 @@ func outageRow(t *testing.T, unavailable string) map[string]bool {
 	return nil
 }
 
-// testOutages checks each row of the outage table, and again after kube-controller-manager has restarted during the outage.
+// testOutages checks the rows of the outage table that TestSingleFailures leaves, and again after kube-controller-manager has
+// restarted during the outage.
 func (c *busyCluster) testOutages(t *testing.T) {
 	for _, outage := range []struct {
 		unavailable string
-		readyPods   int
 		begin, end  func(*testing.T)
 	}{
-		{"One of several replicas", 1, func(*testing.T) { c.kubelet.capacity.Store(1) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
-		{"All replicas", 0, func(*testing.T) { c.kubelet.capacity.Store(0) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
-		{"Pinnace's etcd, or its quorum", 0, c.breakQuorum, c.restoreQuorum},
+		{"All replicas", func(*testing.T) { c.kubelet.capacity.Store(0) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
+		{"Pinnace's etcd, or its quorum", c.breakQuorum, c.restoreQuorum},
 	} {
 		passed := t.Run(outage.unavailable, func(t *testing.T) {
 			row := outageRow(t, outage.unavailable)
 			before := c.namespaceWithObjects(t)
 			after := c.namespaceWithObjects(t)
 			outage.begin(t)
-			c.awaitReadyPods(t, outage.readyPods)
+			c.awaitReadyPods(t, 0)
 			t.Run("running controllers", func(t *testing.T) { c.checkHost(t, row, before) })
 			require.NoError(t, c.cluster.StopControllerManager(t.Context()))
 			c.startControllerManager(t)

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -102,7 +103,7 @@ func (r *replica) stop() error {
 	}
 }
 
-// endpoints simulates a Service: it forwards each new connection to a ready replica for the life of the connection.
+// endpoints simulates kube-proxy: it forwards each new connection to a random ready replica, for the life of the connection.
 type endpoints struct {
 	listener net.Listener
 	probe    *http.Client
@@ -110,7 +111,10 @@ type endpoints struct {
 	lock    sync.Mutex
 	changed *sync.Cond
 	ready   []*replica
-	next    int
+	// pinned, if set, gets all new connections.
+	pinned *replica
+	// connections maps each client's net.Conn to its *replica.
+	connections sync.Map
 }
 
 func newEndpoints(ctx context.Context) (*endpoints, error) {
@@ -119,7 +123,6 @@ func newEndpoints(ctx context.Context) (*endpoints, error) {
 		return nil, err
 	}
 	e := &endpoints{listener: listener, probe: &http.Client{
-		Timeout:   require.Timeout,
 		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
 	}}
 	e.changed = sync.NewCond(&e.lock)
@@ -140,8 +143,10 @@ func (e *endpoints) port() int { return e.listener.Addr().(*net.TCPAddr).Port }
 // watch probes a replica's readiness until it stops. It probes more often than a kubelet, but tolerates failures for as long.
 func (e *endpoints) watch(r *replica) {
 	const defaultFailureThreshold = 3
-	tolerance := time.Duration((cmp.Or(r.probe.FailureThreshold, defaultFailureThreshold)-1)*r.probe.PeriodSeconds) * time.Second
+	threshold := cmp.Or(r.probe.FailureThreshold, defaultFailureThreshold)
+	tolerance := time.Duration(threshold*r.probe.PeriodSeconds) * time.Second
 	var lastSuccess time.Time
+	failures := threshold
 	for ended := false; !ended; {
 		select {
 		case <-r.ended:
@@ -149,12 +154,14 @@ func (e *endpoints) watch(r *replica) {
 		case <-time.After(100 * time.Millisecond):
 		}
 		passed, terminating := e.check(r)
+		failures++
 		if passed {
 			lastSuccess = time.Now()
+			failures = 0
 		}
 		e.lock.Lock()
 		e.ready = slices.DeleteFunc(e.ready, func(other *replica) bool { return other == r })
-		if !terminating && time.Since(lastSuccess) <= tolerance {
+		if !terminating && (failures < threshold || time.Since(lastSuccess) <= tolerance) {
 			e.ready = append(e.ready, r)
 		}
 		e.changed.Broadcast()
@@ -164,9 +171,11 @@ func (e *endpoints) watch(r *replica) {
 
 // check sends a replica's probe. A Service drops a terminating pod without waiting for further failures.
 func (e *endpoints) check(r *replica) (passed, terminating bool) {
-	response, err := e.probe.Get("https://" + r.address + r.probe.HTTPGet.Path)
+	client := *e.probe
+	client.Timeout = time.Duration(r.probe.TimeoutSeconds) * time.Second
+	response, err := client.Get("https://" + r.address + r.probe.HTTPGet.Path)
 	if err != nil {
-		return false, true
+		return false, !os.IsTimeout(err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
@@ -202,11 +211,22 @@ func (e *endpoints) await(enough func(ready []*replica) bool) error {
 func (e *endpoints) pick() *replica {
 	e.lock.Lock()
 	defer e.lock.Unlock()
-	if len(e.ready) == 0 {
-		return nil
+	if e.pinned != nil || len(e.ready) == 0 {
+		return e.pinned
 	}
-	e.next++
-	return e.ready[e.next%len(e.ready)]
+	return e.ready[rand.IntN(len(e.ready))]
+}
+
+// pin moves all clients to one replica. With nil, the Service chooses again for new connections.
+func (e *endpoints) pin(r *replica) {
+	e.lock.Lock()
+	defer e.lock.Unlock()
+	e.pinned = r
+	for client, current := range e.connections.Range {
+		if r != nil && current != r {
+			_ = client.(net.Conn).Close()
+		}
+	}
 }
 
 func (e *endpoints) forward(client net.Conn) {
@@ -215,6 +235,8 @@ func (e *endpoints) forward(client net.Conn) {
 	if r == nil {
 		return
 	}
+	e.connections.Store(client, r)
+	defer e.connections.Delete(client)
 	server, err := net.Dial("tcp", r.address)
 	if err != nil {
 		return

@@ -159,7 +159,7 @@ containers:
       port: https
       path: /readyz
     periodSeconds: 2
-    timeoutSeconds: 15
+    timeoutSeconds: 10
   resources: {{- toYaml .Values.resources | nindent 4 }}
   securityContext:
     allowPrivilegeEscalation: false

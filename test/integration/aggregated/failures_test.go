@@ -1,0 +1,162 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"bufio"
+	"flag"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+var allFailures = flag.Bool("all-failures", false, "run every row of TestSingleFailures, instead of one for each way to fail")
+
+type failure struct {
+	part, how string
+	begin     func(victims, *testing.T)
+	// target is the benchmark's limit for the recovery, in seconds. Zero means that no request may fail.
+	target int
+	// always selects the row without -all-failures.
+	always bool
+}
+
+func failures() []failure {
+	return []failure{
+		{connectedReplica, "Killed", victims.killReplica, 15, false},
+		{connectedReplica, "Frozen", victims.freezeReplica, 60, false},
+		{connectedReplica, "Cut off from etcd", victims.cutOffFromEtcd, 30, true},
+		{connectedReplica, "Cut off from kube-apiserver", victims.cutOffFromHost, 30, true},
+		{leadingReplica, "Killed", victims.killReplica, 15, true},
+		{leadingReplica, "Frozen", victims.freezeReplica, 60, false},
+		{leadingReplica, "Cut off from etcd", victims.cutOffFromEtcd, 30, false},
+		{leadingReplica, "Cut off from kube-apiserver", victims.cutOffFromHost, 30, false},
+		{etcdFollower, "Killed", victims.killMember, 15, false},
+		{etcdFollower, "Frozen", victims.freezeMember, 60, false},
+		{etcdFollower, "Replaced by a learner", victims.replaceWithLearner, 0, true},
+		{etcdLeader, "Killed", victims.killMember, 15, false},
+		{etcdLeader, "Frozen", victims.freezeMember, 60, true},
+		{etcdLeader, "Replaced by a learner", victims.replaceWithLearner, 0, false},
+		{sharedNode, "Drained", victims.drain, 0, true},
+	}
+}
+
+// TestSingleFailures checks that the chart's defaults keep the API working while one part has failed. The rows share an
+// installation, so each also shows that the part before it has come back.
+func TestSingleFailures(t *testing.T) {
+	t.Parallel()
+	c := startBusyCluster(t)
+	c.objects.kubectl(t, "", "create", "namespace", "agents")
+	c.objects.kubectl(t, "", "create", "clusterrolebinding", "ann", "--clusterrole=cluster-admin", "--user=ann")
+	// The random GOAWAY would hide a client that stays on a failed replica.
+	c.helm(t, "install", "pinnace", chart, "--create-namespace", "--set=daemonSetNamespaces={agents},extraArgs={--goaway-chance=0}",
+		"--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=")
+	// Unlike system:masters, this user needs access reviews.
+	user, err := c.cluster.User("ann")
+	require.NoError(t, err)
+	var results []interruption
+	for _, f := range failures() {
+		if f.always || *allFailures {
+			t.Run(f.part+"/"+f.how, func(t *testing.T) { results = append(results, c.testFailure(t, f, user)) })
+		}
+	}
+	if *recoveryPage != "" {
+		writeRecoveryTable(t, results)
+	}
+}
+
+func (c *busyCluster) testFailure(t *testing.T, f failure, user *rest.Config) interruption {
+	c.awaitReadyPods(t, 2)
+	chosen := c.chooseVictims(t, f.part)
+	c.awaitServing(t)
+	watched, unrelated := c.newNamespace(t), c.namespaceWithObjects(t)
+	client := discovery.NewDiscoveryClientForConfigOrDie(user)
+	load := startTraffic(t, client.RESTClient(), fmt.Sprintf(revisionsIn, watched))
+	load.awaitSteady(t)
+	collections := listableCollections(t, client)
+	watchReacted := watchFor(t, user, fmt.Sprintf(daemonSetsIn, watched), "during-the-fault")
+
+	c.service.pin(nil)
+	began := time.Now()
+	f.begin(chosen, t)
+	load.awaitSteady(t)
+
+	c.awaitServing(t)
+	c.listWithoutWaiting(t, user, collections)
+	c.awaitCode(t, http.StatusCreated, creation(fmt.Sprintf(daemonSetsIn, watched), "{metadata: {generateName: during-the-fault-}"+daemonSetSpecSuffix))
+	require.Until(t, "an event, or the end of the watch", watchReacted.Load)
+	c.wantServing(t, watched)
+	c.checkHost(t, outageRow(t, "One replica, etcd member or node"), unrelated)
+
+	if *recoveryPage != "" {
+		time.Sleep(time.Until(began.Add(minMeasurement)))
+	}
+	load.stop()
+	if lost := load.lost(c.awaitCode(t, http.StatusOK, call{path: load.collection})); len(lost) > 0 {
+		t.Errorf("these acknowledged writes are lost: %q", lost)
+	}
+	result := load.interruptionSince(began)
+	t.Logf("recovered after %s, with %d errors: %v", result.took, len(result.errors), result.errors[:min(len(result.errors), 3)])
+	// In the other rows, a request that is in flight can meet a GOAWAY or an election.
+	if f.target == 0 && f.part == etcdFollower && len(result.errors) > 0 {
+		t.Error("no request may fail")
+	}
+	return result
+}
+
+// listableCollections returns the path of each kind that Pinnace can list.
+func listableCollections(t *testing.T, client *discovery.DiscoveryClient) (paths []string) {
+	t.Helper()
+	for _, gv := range []string{renamedApps + "/v1", renamedCertificates + "/v1", pkiGroup + "/v1alpha1"} {
+		list, err := client.ServerResourcesForGroupVersion(gv)
+		require.NoError(t, err)
+		for _, resource := range list.APIResources {
+			if slices.Contains(resource.Verbs, "list") {
+				paths = append(paths, "/apis/"+gv+"/"+resource.Name)
+			}
+		}
+	}
+	return paths
+}
+
+// listWithoutWaiting lists each kind once for each etcd member. Each kind has its own etcd client, which would wait 10 seconds
+// for a frozen member.
+func (c *busyCluster) listWithoutWaiting(t *testing.T, user *rest.Config, collections []string) {
+	t.Helper()
+	for _, path := range collections {
+		for range c.etcd.EtcdMembers {
+			mustSend(t, user, call{path: path + "?limit=1&timeout=9s"})
+		}
+	}
+}
+
+// watchFor opens a watch. The result becomes true when an event has the text, or the watch ends.
+func watchFor(t *testing.T, user *rest.Config, collection, text string) *atomic.Bool {
+	t.Helper()
+	response := open(t, user, call{path: collection + "?watch=true"})
+	t.Cleanup(func() { _ = response.Body.Close() })
+	if response.StatusCode != http.StatusOK {
+		t.Fatalf("the watch has the status %s", response.Status)
+	}
+	var reacted atomic.Bool
+	events := bufio.NewScanner(response.Body)
+	go func() {
+		defer reacted.Store(true)
+		for events.Scan() {
+			if strings.Contains(events.Text(), text) {
+				return
+			}
+		}
+	}()
+	return &reacted
+}
