@@ -104,6 +104,8 @@ func checks() []check {
 		{"policies", policies},
 		{"discovery", discovery},
 		{"etcd", bundledEtcd},
+		{"etcd-tls", etcdCertificates},
+		{"placement", placement},
 		{"storage", storage},
 		{"backup", scheduledBackups},
 		{"signers", signersConfig},

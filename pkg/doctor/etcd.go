@@ -81,6 +81,13 @@ func (insp *inspection) unreadyEtcdMember(ctx context.Context, pod *corev1.Pod, 
 		return Finding{Status: Problem, Message: pod.Name + " " + message, Remedy: remedy, Command: kubectl + " " + command}
 	}
 	describe, logs := "describe pod "+pod.Name, "logs "+pod.Name+" --container "
+	if node := pod.Spec.NodeName; insp.nodeIsUnreachable(ctx, node) {
+		return Finding{
+			Status: Problem, Message: fmt.Sprintf("%s is on node %s, which does not respond", pod.Name, node),
+			Remedy:  "start the node; only if it is gone for good (docs/operations/etcd.md#a-node-that-is-gone), delete it",
+			Command: "kubectl delete node " + node,
+		}
+	}
 	if pod.DeletionTimestamp != nil {
 		return problem("is terminating", "if this lasts, check its node", describe)
 	}
@@ -109,6 +116,14 @@ func (insp *inspection) unreadyEtcdMember(ctx context.Context, pod *corev1.Pod, 
 		}
 	}
 	return problem("is not ready", "check its node and its Events", describe)
+}
+
+// nodeIsUnreachable reports whether a node has stopped reporting its status. Its pods cannot finish terminating then.
+func (insp *inspection) nodeIsUnreachable(ctx context.Context, name string) bool {
+	node, err := insp.Kube.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
+	return err == nil && slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown
+	})
 }
 
 // etcdWaitReason returns the reason that the init container logged last, as a suffix for a message. It returns "" if there is

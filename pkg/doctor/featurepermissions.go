@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -38,7 +39,7 @@ func eventPermission(namespace string) permission {
 }
 
 // projectionRequirements returns the permissions that --daemonset-namespaces needs.
-func (insp *inspection) projectionRequirements(pod serverPod) []requirement {
+func (insp *inspection) projectionRequirements(ctx context.Context, pod serverPod) []requirement {
 	namespaces := pod.listFlag("--daemonset-namespaces")
 	if len(namespaces) == 0 {
 		return nil
@@ -46,14 +47,23 @@ func (insp *inspection) projectionRequirements(pod serverPod) []requirement {
 	remedy := featureRemedy("the namespaces in daemonSetNamespaces", "daemonsets")
 	copies := requirement{impact: "renamed DaemonSets run no pods there", remedy: remedy}
 	events := requirement{impact: "it cannot record Events for DaemonSets", status: Warning, remedy: remedy}
+	deleted := requirement{
+		impact: "there is no such namespace, so Helm can neither upgrade nor roll back the release",
+		remedy: "remove the namespace from daemonSetNamespaces, or create it and then upgrade the release",
+	}
 	for _, namespace := range namespaces {
 		if len(validation.IsDNS1123Label(namespace)) > 0 {
 			continue // a reference to a variable whose value is not in the pod spec
 		}
-		copies.needs = append(copies.needs, permission{
+		daemonSets := permission{
 			group: appsv1.GroupName, resource: "daemonsets", namespace: namespace,
 			verbs: []string{"get", "list", "watch", "create", "update", "delete"},
-		})
+		}
+		if _, err := insp.Kube.CoreV1().Namespaces().Get(ctx, namespace, metav1.GetOptions{}); apierrors.IsNotFound(err) {
+			deleted.needs = append(deleted.needs, daemonSets, eventPermission(namespace))
+			continue
+		}
+		copies.needs = append(copies.needs, daemonSets)
 		events.needs = append(events.needs, eventPermission(namespace))
 	}
 	return []requirement{
@@ -62,7 +72,7 @@ func (insp *inspection) projectionRequirements(pod serverPod) []requirement {
 			impact: "it cannot store the key that authorizes DaemonSets, and does not start", remedy: remedy,
 		},
 		{needs: insp.leasePermissions("daemonsets"), impact: "it cannot elect a leader, so renamed DaemonSets run no pods", remedy: remedy},
-		copies, events,
+		copies, deleted, events,
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 func TestFeaturePermissions(t *testing.T) {
 	t.Parallel()
 	pod := serverPod(time.Hour, "--api-group-suffix=pinnace.dev", "--signers-config", "/etc/signers/signers.yaml",
-		"--daemonset-namespaces=a,$(LITERAL)", "--daemonset-namespaces", "c,$(FROM_CONFIGMAP)")
+		"--daemonset-namespaces=a,$(LITERAL)", "--daemonset-namespaces", "c,gone,$(FROM_CONFIGMAP)")
 	pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "LITERAL", Value: "b"}, {Name: "FROM_CONFIGMAP", ValueFrom: &corev1.EnvVarSource{}}}
 	pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "signers", MountPath: "/etc/signers"}}
 	pod.Spec.Volumes = []corev1.Volume{{Name: "signers", VolumeSource: corev1.VolumeSource{
@@ -45,6 +45,7 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 		"delete daemonsets": {
 			"problem delete daemonsets in a, daemonsets in b and daemonsets in c: renamed DaemonSets run no pods there → " +
 				"upgrade the Helm release with the namespaces in daemonSetNamespaces",
+			"problem delete daemonsets in gone: there is no such namespace, so Helm can neither upgrade nor roll back the release → remove",
 		},
 		"update leases": {"problem update leases/pinnace-daemonsets:", "problem update leases/pinnace-certificates:"},
 		"patch events":  {"warning patch events in a, events in b and events in c:", "warning patch events in default:"},
@@ -58,6 +59,9 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 		// No APIService is available, as when a missing permission keeps the server from starting.
 		cluster := newFakeCluster([]any{remoteAPIService("apps.pinnace.dev", "False", "MissingEndpoints", "")}, nil,
 			service(corev1.ServiceSpec{Selector: pod.Labels}), pod, helper, rolledBack, config)
+		for _, name := range []string{"a", "b", "c"} {
+			cluster.objects = append(cluster.objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		}
 		cluster.forbidden = forbidden
 		got := strings.ReplaceAll(cluster.report(t), "  permissions   service account pinnace-system:custom may not", "")
 		for _, finding := range want {

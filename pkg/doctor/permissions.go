@@ -150,7 +150,7 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var out []Finding
 	checked := 0
 	for _, d := range slices.Concat(
-		baseRequirements(account), insp.leaderElection(account), serving, insp.projectionRequirements(pod), insp.signerRequirements(ctx, pod),
+		baseRequirements(account), insp.leaderElection(account), serving, insp.projectionRequirements(ctx, pod), insp.signerRequirements(ctx, pod),
 	) {
 		for _, n := range d.needs {
 			checked += len(n.verbs)

@@ -47,9 +47,9 @@ other than cluster administrators need these permissions:
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
             namespaces, admission policies and their bindings, and Pinnace's
             resources
-    get     Pinnace's Service, Secret and signer ConfigMap, the backup CronJob
-            and its PersistentVolumeClaim, pods/proxy, namespaces, and the
-            ConfigMap kube-system/extension-apiserver-authentication
+    get     Pinnace's Service, Secrets and signer ConfigMap, the backup CronJob
+            and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, and
+            the ConfigMap kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 
 The exit status is 0 if there are no problems, 1 if there are, and 2 for an
