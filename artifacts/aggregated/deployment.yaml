@@ -36,10 +36,22 @@ spec:
         runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
+      # With a spread constraint for zones, the scheduler would not spread over nodes that have no zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm:
+              topologyKey: topology.kubernetes.io/zone
+              matchLabelKeys: [pod-template-hash]
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: pinnace
       topologySpreadConstraints:
       - topologyKey: kubernetes.io/hostname
         maxSkew: 1
         whenUnsatisfiable: ScheduleAnyway
+        matchLabelKeys: [pod-template-hash]
         labelSelector:
           matchLabels:
             app.kubernetes.io/name: pinnace
@@ -75,7 +87,7 @@ spec:
             port: https
             path: /readyz
           periodSeconds: 2
-          timeoutSeconds: 15
+          timeoutSeconds: 10
         resources:
           # No limit, because memory use grows with the number of objects. With a limit, the server refuses new objects at about
           # half of it.

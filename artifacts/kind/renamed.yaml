@@ -1,10 +1,16 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A cluster for overlays/renamed. Any cluster works; three nodes let the replicas run on different nodes.
+# A cluster for overlays/renamed. Any cluster works; with one etcd member on each of three nodes, any worker can fail.
 apiVersion: kind.x-k8s.io/v1alpha4
 kind: Cluster
 name: pinnace-renamed
+# The third member runs on the control plane's node.
+kubeadmConfigPatches:
+- |
+  kind: InitConfiguration
+  nodeRegistration:
+    taints: []
 nodes:
 # The default node image of kind 0.33.0.
 - role: control-plane

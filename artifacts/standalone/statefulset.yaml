@@ -72,7 +72,7 @@ spec:
             port: https
             path: /readyz
           periodSeconds: 2
-          timeoutSeconds: 15
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 100m

@@ -54,6 +54,10 @@ backup:
   keep: 7
   # A volume source whose data outlives the namespace, such as {nfs: {server: nas, path: /pinnace}}.
   volume: {}
+  cronJobAnnotations: {}
+  serviceAccount:
+    annotations: {}
+  # podLabels, podAnnotations and resources default to Pinnace's. See also the values at the end of this file.
 
 etcd:
   # Without servers, aggregated mode gets a three-member etcd, and standalone mode embeds one.
@@ -62,9 +66,23 @@ etcd:
     prefix: /pinnace
     # A Secret with ca.crt, tls.crt and tls.key.
     clientSecret: pinnace-etcd-client
-  # Set to false if you deploy the output of "helm template", which would have new certificates each time.
+  # Set to false if you apply the output of "helm template", which has new certificates each time. For Argo CD, see artifacts/argocd.
   generateCertificates: true
   image: quay.io/coreos/etcd:v3.7.3
+  imagePullPolicy: ""
+  # The size limit of the database. 0 means etcd's default, 2 GiB. Keep it under 40% of persistence.size.
+  quotaBytes: 0
+  # See also the values at the end of this file.
+  podLabels: {}
+  podAnnotations: {}
+  statefulSetAnnotations: {}
+  extraArgs: []
+  extraEnv: []
+  startupProbe: {}
+  livenessProbe: {}
+  readinessProbe: {}
+  podDisruptionBudget:
+    enabled: true
   resources:
     requests:
       cpu: 100m
@@ -81,6 +99,8 @@ standalone:
   etcdQuotaBytes: 3221225472
   # Required for webhooks and JWT issuers.
   allowEgress: false
+  # With "", Helm gives a new StatefulSet Parallel, which a rollback needs. Set that yourself under Argo CD or "helm template".
+  podManagementPolicy: ""
 
 # For aggregated mode: a Secret with tls.crt and tls.key for pinnace.NAMESPACE.svc. "" lets Pinnace generate the certificate and set the
 # APIServices' caBundle. See docs/operations/helm.md#serving-certificate-from-cert-manager.
@@ -91,28 +111,65 @@ apiService:
 service:
   type: ClusterIP
   nodePort: 0
+  labels: {}
+  annotations: {}
+serviceAccount:
+  labels: {}
   annotations: {}
 networkPolicy:
+  enabled: true
+  # Egress rules for Pinnace and its backups, to which the chart adds DNS and the bundled etcd. See docs/operations/helm.md#connections.
+  egress: []
+# With two or more replicas. You can set minAvailable, which defaults to 1, or maxUnavailable.
+podDisruptionBudget:
   enabled: true
 serviceMonitor:
   enabled: false
   labels: {}
+  interval: ""
+  scrapeTimeout: ""
+  relabelings: []
+  metricRelabelings: []
 
+# Labels for every object and pod. No selector uses them.
+commonLabels: {}
+# revisionHistoryLimit: 10
+
+# These apply to Pinnace's Deployment, or to its StatefulSet in standalone mode.
+deploymentAnnotations: {}
+updateStrategy: {}
+statefulSetAnnotations: {}
+# Timings, such as {failureThreshold: 5}.
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
 resources:
   requests:
     cpu: 100m
     memory: 128Mi
+podLabels: {}
 podAnnotations: {}
 extraArgs: []
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# These also apply to the bundled etcd.
 # Set to true to omit user and group IDs, as OpenShift requires.
 platformAssignsIDs: false
+
+# These and imagePullSecrets also apply to etcd and to backups, unless you set the same key under "etcd" or "backup", even to an empty value.
+# Backups inherit no pod affinity, spread constraints or priority class.
 nodeSelector: {}
 tolerations: []
 affinity: {}
+# These replace the default spread over nodes. Omit the labelSelector, so that each workload gets its own.
+topologySpreadConstraints: []
+schedulerName: ""
+runtimeClassName: ""
+dnsConfig: {}
+hostAliases: []
+# Each field replaces that of the default, which meets the restricted Pod Security Standard.
+podSecurityContext: {}
+containerSecurityContext: {}
 # If omitted, aggregated mode uses system-cluster-critical. "" means none.
 # priorityClassName: ""

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Prints two Secrets for "kubectl apply", with the mutual TLS certificates of the etcd members and Pinnace. They are valid for ten
-# years. The CA key is discarded, so no other client can get a certificate. To replace the certificates, apply new ones and
-# restart etcd and Pinnace. Needs openssl. The optional argument is the namespace.
+# years. The CA key is discarded, so no other client can get a certificate. To replace the certificates, see
+# docs/operations/etcd.md. Needs openssl. The optional argument is the namespace.
 
 set -euo pipefail
 umask 077

@@ -37,6 +37,16 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      # With a spread constraint for zones, the scheduler would not spread over nodes that have no zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm:
+              topologyKey: topology.kubernetes.io/zone
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: pinnace-etcd
       topologySpreadConstraints:
       - topologyKey: kubernetes.io/hostname
         maxSkew: 1

@@ -120,6 +120,7 @@
 The containers and volumes of a Pinnace pod. Liveness excludes external etcd, because restarting Pinnace cannot fix it.
 Readiness includes it: if discovery offers kinds that cannot be listed, the quota controller of a restarted kube-controller-manager waits
 for them for ever, whereas it skips an unavailable APIService. Garbage collection works either way.
+Three readiness timeouts must pass before kube-apiserver gives up on a frozen replica, after 45 seconds, and connects again.
 */}}
 {{- define "pinnace.containers" -}}
 {{- $standalone := eq .Values.mode "standalone" }}
@@ -144,29 +145,20 @@ containers:
       scheme: HTTPS
       port: https
       path: {{ $livez }}
-    periodSeconds: {{ $standalone | ternary 1 2 }}
-    failureThreshold: {{ $standalone | ternary 300 150 }}
+    {{- include "pinnace.overlay" (list (dict "periodSeconds" ($standalone | ternary 1 2) "failureThreshold" ($standalone | ternary 300 150)) .Values.startupProbe) | nindent 4 }}
   livenessProbe:
     httpGet:
       scheme: HTTPS
       port: https
       path: {{ $livez }}
-    timeoutSeconds: 15
-    failureThreshold: 8
+    {{- include "pinnace.overlay" (list (dict "timeoutSeconds" 15 "failureThreshold" 8) .Values.livenessProbe) | nindent 4 }}
   readinessProbe:
     httpGet:
       scheme: HTTPS
       port: https
       path: /readyz
-    periodSeconds: 2
-    timeoutSeconds: 10
-  resources: {{- toYaml .Values.resources | nindent 4 }}
-  securityContext:
-    allowPrivilegeEscalation: false
-    readOnlyRootFilesystem: true
-    capabilities:
-      drop:
-      - ALL
+    {{- include "pinnace.overlay" (list (dict "periodSeconds" 2 "timeoutSeconds" 10) .Values.readinessProbe) | nindent 4 }}
+  {{- include "pinnace.containerFields" .Values | nindent 2 }}
   {{- with include "pinnace.volumeMounts" . }}
   volumeMounts: {{- trim . | nindent 2 }}
   {{- end }}

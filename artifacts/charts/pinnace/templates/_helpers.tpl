@@ -48,22 +48,38 @@ mode={{ .Values.mode }}
 {{- if .Values.etcd.external.servers }},etcd.external.prefix={{ .Values.etcd.external.prefix }}{{ end }}
 {{- end }}
 
-{{/* Object metadata. The argument is a list of the name and, for a namespaced object, the namespace. */}}
-{{- define "pinnace.metadata" -}}
-metadata:
-  name: {{ first . }}
-  {{- with rest . }}
-  namespace: {{ first . | quote }}
-  {{- end }}
-  labels:
-    app.kubernetes.io/name: pinnace
+{{/* Non-empty if "lookup" works. Under "helm template" and Argo CD, it finds nothing. */}}
+{{- define "pinnace.seesCluster" -}}
+{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end }}
 {{- end }}
 
-{{/* Binds the role .kind/.name to the service account of .release, in .namespace or, without one, cluster-wide. */}}
+{{/* A list of maps as one YAML map. A key replaces that of an earlier map whole, even with an empty value. */}}
+{{- define "pinnace.overlay" -}}
+{{- $out := dict }}
+{{- range . }}{{ range $key, $value := . }}{{ $_ := set $out $key $value }}{{ end }}{{ end }}
+{{- with $out }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{/* Labels. The argument is a list of the root context, the name that selectors use, and any maps of further labels. */}}
+{{- define "pinnace.labels" -}}
+{{ include "pinnace.overlay" (concat (list (first .).Values.commonLabels (dict "app.kubernetes.io/name" (index . 1))) (slice . 2)) }}
+{{- end }}
+
+{{/* Object metadata. The argument is a list of the root context, the name and, for a namespaced object, the namespace. */}}
+{{- define "pinnace.metadata" -}}
+metadata:
+  name: {{ index . 1 }}
+  {{- with slice . 2 }}
+  namespace: {{ first . | quote }}
+  {{- end }}
+  labels: {{- include "pinnace.labels" (list (first .) "pinnace") | nindent 4 }}
+{{- end }}
+
+{{/* Binds the role .kind/.name to the service account of the release in .root, in .namespace or, without one, cluster-wide. */}}
 {{- define "pinnace.binding" -}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ if not .namespace }}Cluster{{ end }}RoleBinding
-{{ include "pinnace.metadata" (list .name .namespace | compact) }}
+{{ include "pinnace.metadata" (list .root .name .namespace | compact) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: {{ .kind }}
@@ -71,39 +87,7 @@ roleRef:
 subjects:
 - kind: ServiceAccount
   name: pinnace
-  namespace: {{ .release.Namespace | quote }}
-{{- end }}
-
-{{/* The pod fields that Pinnace and etcd share. An unavailable APIService blocks namespace deletion, hence the default priority. */}}
-{{- define "pinnace.scheduling" -}}
-{{- with hasKey .Values "priorityClassName" | ternary .Values.priorityClassName (eq .Values.mode "standalone" | ternary "" "system-cluster-critical") }}
-priorityClassName: {{ quote . }}
-{{- end }}
-{{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "affinity" }}
-{{- if $value }}
-{{ $field }}: {{- toYaml $value | nindent 2 }}
-{{- end }}
-{{- end }}
-{{- end }}
-
-{{/* The securityContext of a pod that has a writable volume. */}}
-{{- define "pinnace.podSecurityContext" -}}
-{{ include "pinnace.statelessSecurityContext" . }}
-  {{- if not .Values.platformAssignsIDs }}
-  fsGroup: 65532
-  {{- end }}
-  fsGroupChangePolicy: OnRootMismatch
-{{- end }}
-
-{{- define "pinnace.statelessSecurityContext" -}}
-securityContext:
-  runAsNonRoot: true
-  {{- if not .Values.platformAssignsIDs }}
-  runAsUser: 65532
-  runAsGroup: 65532
-  {{- end }}
-  seccompProfile:
-    type: RuntimeDefault
+  namespace: {{ .root.Release.Namespace | quote }}
 {{- end }}
 
 {{- define "pinnace.image" -}}

@@ -10,7 +10,7 @@
 # Pinnace sets the caBundle, unless it is given a certificate.
 apiVersion: apiregistration.k8s.io/v1
 kind: APIService
-{{ include "pinnace.metadata" (list .) }}
+{{ include "pinnace.metadata" (list $ .) }}
   {{- with ($.Values.apiService).annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}

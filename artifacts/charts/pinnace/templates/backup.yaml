@@ -8,8 +8,7 @@
 metadata:
   name: pinnace-backup
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace-backup
+  labels: {{- include "pinnace.labels" (list $ "pinnace-backup") | nindent 4 }}
 {{- end }}
 
 {{- if (.Values.backup).schedule }}
@@ -22,42 +21,35 @@ metadata:
 {{- end }}
 {{- $secrets := .Values.daemonSetNamespaces | empty | ternary (list) (list "pinnace-projection") }}
 {{- $secrets = concat $secrets (include "pinnace.caSecrets" . | fromJsonArray) }}
+{{- $workload := include "pinnace.workload" (list $ "backup") | fromYaml }}
 apiVersion: batch/v1
 kind: CronJob
 {{ include "pinnace.backupMetadata" . }}
+  {{- with $workload.cronJobAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   schedule: {{ quote .Values.backup.schedule }}
   concurrencyPolicy: Forbid
   successfulJobsHistoryLimit: 1
   jobTemplate:
     metadata:
-      labels:
-        app.kubernetes.io/name: pinnace-backup
+      labels: {{- include "pinnace.labels" (list $ "pinnace-backup") | nindent 8 }}
     spec:
       backoffLimit: 3
       # Without a deadline, a pod that cannot mount its volume would block all later backups and never fail.
       activeDeadlineSeconds: 3600
       template:
         metadata:
-          labels:
-            app.kubernetes.io/name: pinnace-backup
-          {{- with .Values.podAnnotations }}
+          labels: {{- include "pinnace.labels" (list $ "pinnace-backup" $workload.podLabels) | nindent 12 }}
+          {{- with $workload.podAnnotations }}
           annotations: {{- toYaml . | nindent 12 }}
           {{- end }}
         spec:
           restartPolicy: Never
           serviceAccountName: pinnace-backup
           automountServiceAccountToken: true
-          {{- include "pinnace.podSecurityContext" . | nindent 10 }}
-          {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
-          {{- if $value }}
-          {{ $field }}: {{- toYaml $value | nindent 12 }}
-          {{- end }}
-          {{- end }}
-          {{- with (.Values.affinity).nodeAffinity }}
-          affinity:
-            nodeAffinity: {{- toYaml . | nindent 14 }}
-          {{- end }}
+          {{- include "pinnace.podFields" $workload | nindent 10 }}
           containers:
           - name: backup
             {{- include "pinnace.image" . | nindent 12 }}
@@ -72,13 +64,7 @@ spec:
             env: {{- trim . | nindent 12 }}
             {{- end }}
             terminationMessagePolicy: FallbackToLogsOnError
-            resources: {{- toYaml .Values.resources | nindent 14 }}
-            securityContext:
-              allowPrivilegeEscalation: false
-              readOnlyRootFilesystem: true
-              capabilities:
-                drop:
-                - ALL
+            {{- include "pinnace.containerFields" $workload | nindent 12 }}
             volumeMounts:
             - name: pinnace-backups
               mountPath: /backups
@@ -91,6 +77,9 @@ spec:
 apiVersion: v1
 kind: ServiceAccount
 {{ include "pinnace.backupMetadata" . }}
+  {{- with ($workload.serviceAccount).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- /* An empty resourceNames would match every Secret. */}}
 {{- if $secrets }}

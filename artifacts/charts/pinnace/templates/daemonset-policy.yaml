@@ -7,7 +7,7 @@
 # Tells users about changes to a copy that Pinnace would revert. It is no security boundary, so it ignores its own errors.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
-{{ include "pinnace.metadata" (list "pinnace-daemonset-copies") }}
+{{ include "pinnace.metadata" (list $ "pinnace-daemonset-copies") }}
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -54,7 +54,7 @@ spec:
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
-{{ include "pinnace.metadata" (list (print "pinnace-daemonset-copies-" $operation)) }}
+{{ include "pinnace.metadata" (list $ (print "pinnace-daemonset-copies-" $operation)) }}
 spec:
   policyName: pinnace-daemonset-copies
   validationActions: [{{ $action }}]

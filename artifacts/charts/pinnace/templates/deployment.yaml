@@ -4,15 +4,25 @@
 */ -}}
 
 {{- if ne .Values.mode "standalone" }}
+{{- $workload := include "pinnace.workload" (list $ "server") | fromYaml }}
 apiVersion: apps/v1
 kind: Deployment
-{{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ "pinnace" .Release.Namespace) }}
+  {{- with .Values.deploymentAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
+  {{- if not (kindIs "invalid" .Values.revisionHistoryLimit) }}
+  revisionHistoryLimit: {{ int .Values.revisionHistoryLimit }}
+  {{- end }}
   selector:
     matchLabels:
       app.kubernetes.io/name: pinnace
   strategy:
+    {{- with .Values.updateStrategy }}
+    {{- toYaml . | nindent 4 }}
+    {{- else }}
     rollingUpdate:
       {{- if .Values.hostNetwork }}
       {{- /* Two pods cannot share a node's ports, so without a spare node a surge pod would never be scheduled. */}}
@@ -22,10 +32,10 @@ spec:
       maxUnavailable: 0
       maxSurge: 1
       {{- end }}
+    {{- end }}
   template:
     metadata:
-      labels:
-        app.kubernetes.io/name: pinnace
+      labels: {{- include "pinnace.labels" (list $ "pinnace" $workload.podLabels) | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: pinnace
         {{- with .Values.podAnnotations }}
@@ -40,14 +50,6 @@ spec:
       {{- /* The node's resolver does not know the names of etcd and of webhook Services. */}}
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
-      {{- include "pinnace.statelessSecurityContext" . | nindent 6 }}
-      topologySpreadConstraints:
-      - topologyKey: kubernetes.io/hostname
-        maxSkew: 1
-        whenUnsatisfiable: ScheduleAnyway
-        labelSelector:
-          matchLabels:
-            app.kubernetes.io/name: pinnace
-      {{- include "pinnace.scheduling" . | trim | nindent 6 }}
+      {{- include "pinnace.podFields" $workload | nindent 6 }}
       {{- include "pinnace.containers" . | nindent 6 }}
 {{- end }}

@@ -6,7 +6,7 @@
 {{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-{{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ "pinnace" .Release.Namespace) }}
 spec:
   podSelector:
     matchLabels:
@@ -25,4 +25,31 @@ spec:
     {{- if (.Values.acme).enabled }}
     - port: acme
     {{- end }}
+{{- with .Values.networkPolicy.egress }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "pinnace.metadata" (list $ "pinnace-egress" $.Release.Namespace) }}
+spec:
+  podSelector:
+    matchExpressions:
+    - {key: app.kubernetes.io/name, operator: In, values: [pinnace, pinnace-backup]}
+  policyTypes:
+  - Egress
+  egress:
+  - ports:
+    - {port: 53, protocol: UDP}
+    - {port: 53, protocol: TCP}
+  {{- if include "pinnace.bundledEtcd" $ }}
+  - to:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: pinnace-etcd
+    ports:
+    - port: 2379
+  {{- end }}
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- else if .Values.networkPolicy.egress }}
+{{- fail "networkPolicy.egress requires networkPolicy.enabled=true" }}
 {{- end }}

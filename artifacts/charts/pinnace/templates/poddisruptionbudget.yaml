@@ -3,16 +3,20 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- if and (ne .Values.mode "standalone") (gt (int .Values.replicas) 1) }}
+{{- $budget := .Values.podDisruptionBudget | default dict }}
+{{- $limits := pick $budget "minAvailable" "maxUnavailable" | default (dict "minAvailable" 1) }}
+{{- if gt (len $limits) 1 }}
+{{- fail "set only one of podDisruptionBudget.minAvailable and podDisruptionBudget.maxUnavailable" }}
+{{- end }}
+{{- if and (ne .Values.mode "standalone") (gt (int .Values.replicas) 1) (dig "enabled" true $budget) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: pinnace
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 spec:
-  minAvailable: 1
+  {{- toYaml $limits | nindent 2 }}
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

@@ -5,7 +5,10 @@
 
 apiVersion: v1
 kind: Service
-{{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
+metadata:
+  name: pinnace
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "pinnace.labels" (list $ "pinnace" .Values.service.labels) | nindent 4 }}
   annotations:
     pinnace.dev/storage: {{ include "pinnace.storage" . | quote }}
     {{- if include "pinnace.defaultSigner" . }}

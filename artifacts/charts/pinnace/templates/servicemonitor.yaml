@@ -9,11 +9,7 @@ kind: ServiceMonitor
 metadata:
   name: pinnace
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace
-    {{- with .Values.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  labels: {{- include "pinnace.labels" (list $ "pinnace" .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -21,6 +17,9 @@ spec:
   endpoints:
   - port: https
     scheme: https
+    {{- range $field, $value := pick .Values.serviceMonitor "interval" "scrapeTimeout" "relabelings" "metricRelabelings" }}
+    {{- if $value }}{{ toYaml (dict $field $value) | nindent 4 }}{{ end }}
+    {{- end }}
     bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
     tlsConfig:
       serverName: pinnace.{{ .Release.Namespace }}.svc

@@ -6,7 +6,7 @@
 {{- with include "pinnace.signersConfig" . | fromYaml }}
 apiVersion: v1
 kind: ConfigMap
-{{ include "pinnace.metadata" (list "pinnace-signers" $.Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ "pinnace-signers" $.Release.Namespace) }}
 data:
   signers.yaml: |
     apiVersion: pinnace.dev/v1alpha1

@@ -4,27 +4,47 @@
 */ -}}
 
 {{- if eq .Values.mode "standalone" }}
+{{- $workload := include "pinnace.workload" (list $ "server") | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
-{{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ "pinnace" .Release.Namespace) }}
+  {{- with .Values.statefulSetAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   replicas: 1
   serviceName: pinnace
+  {{- /*
+  With OrderedReady, a rollback never replaces a pod that cannot start. The field is immutable, so only a StatefulSet that is known to be
+  new gets Parallel. Every namespace has a default ServiceAccount, which an installer who is confined to the namespace can read.
+  */}}
+  {{- $policy := .Values.standalone.podManagementPolicy }}
+  {{- if not $policy }}
+  {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "pinnace" }}
+  {{- $policy = .spec.podManagementPolicy }}
+  {{- else }}
+  {{- if or (lookup "v1" "ServiceAccount" .Release.Namespace "default") (include "pinnace.seesCluster" .) }}{{ $policy = "Parallel" }}{{ end }}
+  {{- end }}
+  {{- end }}
+  {{- with $policy }}
+  podManagementPolicy: {{ . }}
+  {{- end }}
+  {{- if not (kindIs "invalid" .Values.revisionHistoryLimit) }}
+  revisionHistoryLimit: {{ int .Values.revisionHistoryLimit }}
+  {{- end }}
   selector:
     matchLabels:
       app.kubernetes.io/name: pinnace
   template:
     metadata:
-      labels:
-        app.kubernetes.io/name: pinnace
+      labels: {{- include "pinnace.labels" (list $ "pinnace" $workload.podLabels) | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 70
-      {{- include "pinnace.podSecurityContext" . | nindent 6 }}
-      {{- include "pinnace.scheduling" . | trim | nindent 6 }}
+      {{- include "pinnace.podFields" $workload | nindent 6 }}
       {{- include "pinnace.containers" . | nindent 6 }}
   volumeClaimTemplates: {{- include "pinnace.volumeClaim" . | nindent 2 }}
 {{- end }}

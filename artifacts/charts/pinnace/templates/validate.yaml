@@ -73,3 +73,14 @@
 {{- if and (.Values.acme).nodePort (eq .Values.service.type "ClusterIP") }}
 {{- fail "acme.nodePort requires service.type=NodePort or LoadBalancer" }}
 {{- end }}
+{{- if and .Values.etcd.quotaBytes (not (include "pinnace.bundledEtcd" .)) }}
+{{- fail "etcd.quotaBytes applies only to the bundled etcd: for embedded etcd, set standalone.etcdQuotaBytes" }}
+{{- end }}
+{{- if and (or .Values.deploymentAnnotations .Values.updateStrategy) (eq .Values.mode "standalone") }}
+{{- fail "deploymentAnnotations and updateStrategy require aggregated mode: a standalone server has statefulSetAnnotations" }}
+{{- end }}
+{{- range list .Values.commonLabels .Values.podLabels .Values.etcd.podLabels (.Values.backup).podLabels .Values.service.labels }}
+{{- if hasKey (. | default dict) "app.kubernetes.io/name" }}
+{{- fail "the label app.kubernetes.io/name cannot be set, because the chart's selectors use it" }}
+{{- end }}
+{{- end }}

@@ -9,8 +9,7 @@ kind: NetworkPolicy
 metadata:
   name: pinnace-etcd
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace-etcd
+  labels: {{- include "pinnace.labels" (list $ "pinnace-etcd") | nindent 4 }}
 spec:
   podSelector:
     matchLabels:

@@ -3,14 +3,13 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- if include "pinnace.bundledEtcd" . }}
+{{- if and (include "pinnace.bundledEtcd" .) (dig "podDisruptionBudget" "enabled" true .Values.etcd) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: pinnace-etcd
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace-etcd
+  labels: {{- include "pinnace.labels" (list $ "pinnace-etcd") | nindent 4 }}
 spec:
   minAvailable: 2
   selector:

@@ -7,7 +7,7 @@
 {{- $server := (lookup "v1" "Secret" .Release.Namespace "pinnace-etcd-server").data }}
 {{- $client := (lookup "v1" "Secret" .Release.Namespace "pinnace-etcd-client").data }}
 {{- if ne (empty $server) (empty $client) }}
-{{- fail "only one of the Secrets pinnace-etcd-server and pinnace-etcd-client exists: delete it to generate both, then restart etcd and Pinnace" }}
+{{- fail "only one of the Secrets pinnace-etcd-server and pinnace-etcd-client exists: replace both, as docs/operations/etcd.md#replace-the-certificates describes" }}
 {{- end }}
 {{- if not $server }}
 {{- /* The CA's key is discarded, so no other client can get a certificate. */}}
@@ -24,10 +24,19 @@
 ---
 apiVersion: v1
 kind: Secret
-{{ include "pinnace.metadata" (list $name $.Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ $name $.Release.Namespace) }}
   annotations:
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 type: kubernetes.io/tls
+{{- /*
+Without "lookup", each rendering has new certificates, which must not replace those in use. A Secret from an earlier chart stays mutable,
+because "helm rollback" could not undo the change.
+*/}}
+{{- $existing := lookup "v1" "Secret" $.Release.Namespace $name }}
+{{- if or (not $existing) $existing.immutable }}
+immutable: true
+{{- end }}
 data: {{- toYaml $data | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -4,38 +4,38 @@
 */ -}}
 
 {{- if include "pinnace.bundledEtcd" . }}
+{{- $workload := include "pinnace.workload" (list $ "etcd") | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: pinnace-etcd
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace-etcd
+  labels: {{- include "pinnace.labels" (list $ "pinnace-etcd") | nindent 4 }}
+  {{- with .Values.etcd.statefulSetAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   replicas: 3
   serviceName: pinnace-etcd
   podManagementPolicy: Parallel
   minReadySeconds: 15
+  {{- if not (kindIs "invalid" .Values.revisionHistoryLimit) }}
+  revisionHistoryLimit: {{ int .Values.revisionHistoryLimit }}
+  {{- end }}
   selector:
     matchLabels:
       app.kubernetes.io/name: pinnace-etcd
   template:
     metadata:
-      labels:
-        app.kubernetes.io/name: pinnace-etcd
+      labels: {{- include "pinnace.labels" (list $ "pinnace-etcd" $workload.podLabels) | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: etcd
+        {{- with $workload.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       automountServiceAccountToken: false
-      {{- include "pinnace.scheduling" . | trim | nindent 6 }}
-      {{- include "pinnace.podSecurityContext" . | nindent 6 }}
-      topologySpreadConstraints:
-      - topologyKey: kubernetes.io/hostname
-        maxSkew: 1
-        whenUnsatisfiable: ScheduleAnyway
-        labelSelector:
-          matchLabels:
-            app.kubernetes.io/name: pinnace-etcd
+      {{- include "pinnace.podFields" $workload | nindent 6 }}
       initContainers:
       - name: prepare
         {{- include "pinnace.image" . | nindent 8 }}
@@ -62,13 +62,7 @@ spec:
               name: pinnace-etcd-recovery
               key: member-id
               optional: true
-        resources: {{- toYaml .Values.etcd.resources | nindent 10 }}
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities:
-            drop:
-            - ALL
+        {{- include "pinnace.containerFields" $workload | nindent 8 }}
         volumeMounts:
         - name: data
           mountPath: /var/lib/etcd
@@ -78,6 +72,9 @@ spec:
       containers:
       - name: etcd
         image: {{ .Values.etcd.image | quote }}
+        {{- with $workload.imagePullPolicy }}
+        imagePullPolicy: {{ . }}
+        {{- end }}
         command:
         - /usr/local/bin/etcd
         args:
@@ -97,11 +94,20 @@ spec:
         - --peer-cert-file=/etc/etcd/tls.crt
         - --peer-key-file=/etc/etcd/tls.key
         - --listen-metrics-urls=http://0.0.0.0:2381
+        {{- with $workload.quotaBytes }}
+        - --quota-backend-bytes={{ int64 . }}
+        {{- end }}
+        {{- range $workload.extraArgs }}
+        - {{ quote . }}
+        {{- end }}
         env:
         - name: POD_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        {{- with $workload.extraEnv }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         ports:
         - name: client
           containerPort: 2379
@@ -113,26 +119,18 @@ spec:
           httpGet:
             port: metrics
             path: /readyz
-          periodSeconds: 2
-          failureThreshold: 150
+          {{- include "pinnace.overlay" (list (dict "periodSeconds" 2 "failureThreshold" 150) $workload.startupProbe) | nindent 10 }}
         livenessProbe:
           httpGet:
             port: metrics
             path: /livez
-          timeoutSeconds: 15
-          failureThreshold: 8
+          {{- include "pinnace.overlay" (list (dict "timeoutSeconds" 15 "failureThreshold" 8) $workload.livenessProbe) | nindent 10 }}
         readinessProbe:
           httpGet:
             port: metrics
             path: /readyz
-          timeoutSeconds: 15
-        resources: {{- toYaml .Values.etcd.resources | nindent 10 }}
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities:
-            drop:
-            - ALL
+          {{- include "pinnace.overlay" (list (dict "timeoutSeconds" 15) $workload.readinessProbe) | nindent 10 }}
+        {{- include "pinnace.containerFields" $workload | nindent 8 }}
         volumeMounts:
         - name: data
           mountPath: /var/lib/etcd

@@ -8,8 +8,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: pinnace:admission
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 rules:
 - apiGroups: [""]
   resources: [namespaces]
@@ -34,8 +33,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: pinnace:admission
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole

@@ -7,7 +7,7 @@
 {{- if or $setsCABundle (eq .Values.mode "takeover") }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:apiservices") }}
+{{ include "pinnace.metadata" (list $ "pinnace:apiservices") }}
 rules:
 {{- if $setsCABundle }}
 - apiGroups: [apiregistration.k8s.io]
@@ -25,5 +25,5 @@ rules:
   verbs: [get]
 {{- end }}
 ---
-{{ include "pinnace.binding" (dict "release" .Release "kind" "ClusterRole" "name" "pinnace:apiservices") }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "ClusterRole" "name" "pinnace:apiservices") }}
 {{- end }}

@@ -9,7 +9,7 @@
 # The certificate roles of standalone mode. Only pinnace:trust-viewer is bound: roots and CRLs are public.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:trust-viewer") }}
+{{ include "pinnace.metadata" (list $ "pinnace:trust-viewer") }}
 rules:
 - apiGroups: [{{ $certificates }}]
   resources: [clustertrustbundles]
@@ -23,7 +23,7 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-{{ include "pinnace.metadata" (list "pinnace:trust-viewer") }}
+{{ include "pinnace.metadata" (list $ "pinnace:trust-viewer") }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -35,7 +35,7 @@ subjects:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:certificate-requester") }}
+{{ include "pinnace.metadata" (list $ "pinnace:certificate-requester") }}
 rules:
 - apiGroups: [{{ $certificates }}]
   resources: [certificatesigningrequests]
@@ -46,7 +46,7 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:certificate-approver") }}
+{{ include "pinnace.metadata" (list $ "pinnace:certificate-approver") }}
 rules:
 - apiGroups: [{{ $certificates }}]
   resources: [certificatesigningrequests]
@@ -63,7 +63,7 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:certificate-signer") }}
+{{ include "pinnace.metadata" (list $ "pinnace:certificate-signer") }}
 rules:
 - apiGroups: [{{ $certificates }}]
   resources: [certificatesigningrequests]
@@ -77,7 +77,7 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:certificate-revoker") }}
+{{ include "pinnace.metadata" (list $ "pinnace:certificate-revoker") }}
 rules:
 - apiGroups: [{{ $pki }}]
   resources: [certificaterevocations]
@@ -92,7 +92,7 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:acme-credential-issuer") }}
+{{ include "pinnace.metadata" (list $ "pinnace:acme-credential-issuer") }}
 rules:
 - apiGroups: [{{ $pki }}]
   resources: [acmecredentials]

@@ -6,7 +6,7 @@
 {{- if .Values.daemonSetNamespaces }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-{{ include "pinnace.metadata" (list "pinnace:projection" .Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ "pinnace:projection" .Release.Namespace) }}
 rules:
 - apiGroups: [""]
   resources: [secrets]
@@ -20,11 +20,11 @@ rules:
   resourceNames: [pinnace-daemonsets]
   verbs: [get, update]
 ---
-{{ include "pinnace.binding" (dict "release" .Release "kind" "Role" "name" "pinnace:projection" "namespace" .Release.Namespace) }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "Role" "name" "pinnace:projection" "namespace" .Release.Namespace) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:daemonsets") }}
+{{ include "pinnace.metadata" (list $ "pinnace:daemonsets") }}
 rules:
 - apiGroups: [apps]
   resources: [daemonsets]
@@ -34,6 +34,6 @@ rules:
   verbs: [create, patch]
 {{- range .Values.daemonSetNamespaces }}
 ---
-{{ include "pinnace.binding" (dict "release" $.Release "kind" "ClusterRole" "name" "pinnace:daemonsets" "namespace" .) }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "ClusterRole" "name" "pinnace:daemonsets" "namespace" .) }}
 {{- end }}
 {{- end }}

@@ -8,8 +8,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: pinnace:auth-delegator
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -24,8 +23,7 @@ kind: RoleBinding
 metadata:
   name: pinnace:authentication-reader
   namespace: kube-system
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

@@ -25,7 +25,7 @@
 {{- if $signers }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:native-signers") }}
+{{ include "pinnace.metadata" (list $ "pinnace:native-signers") }}
 rules:
 - apiGroups: [certificates.k8s.io]
   resources: [certificatesigningrequests]
@@ -55,5 +55,5 @@ rules:
   verbs: [approve]
 {{- end }}
 ---
-{{ include "pinnace.binding" (dict "release" .Release "kind" "ClusterRole" "name" "pinnace:native-signers") }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "ClusterRole" "name" "pinnace:native-signers") }}
 {{- end }}

@@ -6,7 +6,7 @@
 {{- with (.Values.signersConfig).podSigners }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-{{ include "pinnace.metadata" (list "pinnace:pod-signers") }}
+{{ include "pinnace.metadata" (list $ "pinnace:pod-signers") }}
 rules:
 - apiGroups: [certificates.k8s.io]
   resources: [podcertificaterequests]
@@ -29,5 +29,5 @@ rules:
   {{- end }}
   verbs: [create, patch]
 ---
-{{ include "pinnace.binding" (dict "release" $.Release "kind" "ClusterRole" "name" "pinnace:pod-signers") }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "ClusterRole" "name" "pinnace:pod-signers") }}
 {{- end }}

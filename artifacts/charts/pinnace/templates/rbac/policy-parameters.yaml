@@ -29,8 +29,8 @@
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}
-{{ include "pinnace.metadata" (list "pinnace:policy-parameters" $namespace | compact) }}
+{{ include "pinnace.metadata" (list $ "pinnace:policy-parameters" $namespace | compact) }}
 rules: {{- toYaml $list | nindent 0 }}
 ---
-{{ include "pinnace.binding" (dict "release" $.Release "kind" $kind "name" "pinnace:policy-parameters" "namespace" $namespace) }}
+{{ include "pinnace.binding" (dict "root" $ "kind" $kind "name" "pinnace:policy-parameters" "namespace" $namespace) }}
 {{- end }}

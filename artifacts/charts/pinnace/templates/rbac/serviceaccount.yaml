@@ -9,7 +9,9 @@ kind: ServiceAccount
 metadata:
   name: pinnace
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace" (.Values.serviceAccount).labels) | nindent 4 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- end }}

@@ -9,8 +9,7 @@ kind: Role
 metadata:
   name: pinnace:serving-secret
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 rules:
 - apiGroups: [""]
   resources: [secrets]
@@ -22,8 +21,7 @@ kind: RoleBinding
 metadata:
   name: pinnace:serving-secret
   namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

@@ -7,7 +7,7 @@
 {{- $secrets := include "pinnace.caSecrets" . | fromJsonArray }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-{{ include "pinnace.metadata" (list "pinnace:signers" .Release.Namespace) }}
+{{ include "pinnace.metadata" (list $ "pinnace:signers" .Release.Namespace) }}
 rules:
 {{- /* An empty resourceNames would match every Secret. */}}
 {{- with $secrets }}
@@ -24,15 +24,15 @@ rules:
   resourceNames: [pinnace-certificates]
   verbs: [get, update]
 ---
-{{ include "pinnace.binding" (dict "release" .Release "kind" "Role" "name" "pinnace:signers" "namespace" .Release.Namespace) }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "Role" "name" "pinnace:signers" "namespace" .Release.Namespace) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-{{ include "pinnace.metadata" (list "pinnace:csr-events" "default") }}
+{{ include "pinnace.metadata" (list $ "pinnace:csr-events" "default") }}
 rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
 ---
-{{ include "pinnace.binding" (dict "release" .Release "kind" "Role" "name" "pinnace:csr-events" "namespace" "default") }}
+{{ include "pinnace.binding" (dict "root" $ "kind" "Role" "name" "pinnace:csr-events" "namespace" "default") }}
 {{- end }}

@@ -8,8 +8,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: pinnace:aggregate-to-view
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [apps.{{ .Values.apiGroupSuffix }}]
@@ -20,8 +19,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: pinnace:aggregate-to-edit
-  labels:
-    app.kubernetes.io/name: pinnace
+  labels: {{- include "pinnace.labels" (list $ "pinnace") | nindent 4 }}
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [apps.{{ .Values.apiGroupSuffix }}]
