@@ -92,11 +92,7 @@ func updateOnDelete(sh *shell) {
 }
 
 func drainNode(sh *shell) {
-	// Choose a worker node with at most one etcd member. Otherwise etcd's PodDisruptionBudget would block the drain.
-	node := "$CLUSTER-worker"
-	if strings.Count(sh.run(`kubectl get pods -n pinnace-system -o name --field-selector=spec.nodeName=`+node), "pinnace-etcd") > 1 {
-		node += "2"
-	}
+	const node = "$CLUSTER-worker"
 	sh.preserves(`kubectl get`+agentPods+uids, func() {
 		sh.run(`kubectl drain --ignore-daemonsets ` + node)
 		signRenamed(sh)

@@ -99,3 +99,32 @@ func loseTwoVolumes(sh *shell) {
 		doctor(sh)
 	})
 }
+
+// replaceEtcdCertificates starts from certificates that were overwritten under the running pods, which the previous chart allows.
+func replaceEtcdCertificates(sh *shell) {
+	sh.preserves(storedWrites, func() {
+		sh.run(`artifacts/components/etcd/certificates.sh | kubectl apply -f -`)
+		doctorReports(sh, "these pods still trust only the old one")
+		before := sh.run(secretChecksum(etcdSecrets))
+		// The next step needs the small quota.
+		sh.run(sh.docs(etcdPage, "Replace the certificates", 1) + ` --set=etcd.quotaBytes=33554432`)
+		if sh.run(secretChecksum(etcdSecrets)) == before {
+			sh.Error("the certificates are unchanged")
+		}
+	})
+	doctor(sh)
+}
+
+// fillEtcd checks that deleting objects is enough to free a full database.
+func fillEtcd(sh *shell) {
+	const create = `printf '{"apiVersion": "apps.pinnace.dev/v1", "kind": "ControllerRevision", "revision": 1, "data": {"a": "%0900000d"},
+		"metadata": {"generateName": "large-", "labels": {"large": "true"}}}' 0 | kubectl create --validate=false -f -`
+	sh.preserves(storedWrites, func() {
+		for range 2 {
+			sh.retry(create)
+			sh.expectError(`for _ in {1..50}; do `+create+`; done`, "database space exceeded")
+			sh.retry(`kubectl delete controllerrevisions.apps.pinnace.dev -l large`)
+		}
+	})
+	sh.retry(`pinnace certificate request after-full --dns=web.example.test --approve`)
+}

@@ -58,8 +58,8 @@ func TestSingleFailures(t *testing.T) {
 	c := startBusyCluster(t)
 	c.objects.kubectl(t, "", "create", "namespace", "agents")
 	c.objects.kubectl(t, "", "create", "clusterrolebinding", "ann", "--clusterrole=cluster-admin", "--user=ann")
-	// The random GOAWAY would hide a client that stays on a failed replica.
-	c.helm(t, "install", "pinnace", chart, "--create-namespace", "--set=daemonSetNamespaces={agents},extraArgs={--goaway-chance=0}",
+	// The random GOAWAY would hide a client that stays on a failed replica. The log shows which replica leads.
+	c.helm(t, "install", "pinnace", chart, "--create-namespace", "--set=daemonSetNamespaces={agents},extraArgs={--goaway-chance=0,--v=2}",
 		"--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=")
 	// Unlike system:masters, this user needs access reviews.
 	user, err := c.cluster.User("ann")

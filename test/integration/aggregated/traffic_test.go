@@ -63,7 +63,7 @@ func (load *traffic) attempt(ctx context.Context, name string) {
 	load.mu.Lock()
 	load.attempts = append(load.attempts, a)
 	load.mu.Unlock()
-	body := []byte(`{"apiVersion": "apps.pinnace.dev/v1", "kind": "ControllerRevision", "revision": 1, "data": {"a": "b"}}`)
+	body := []byte(`{"apiVersion": "apps.pinnace.dev/v1", "kind": "ControllerRevision", "metadata": {"name": "` + name + `"}, "revision": 1, "data": {"a": "b"}}`)
 	err := load.client.Patch(types.ApplyPatchType).AbsPath(load.collection, name).Param("fieldManager", "test").Body(body).MaxRetries(0).Do(ctx).Error()
 	written := err == nil
 	if written {

@@ -6,8 +6,11 @@ package pki
 import (
 	"net/http"
 	"strings"
+	"syscall"
 	"testing"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -59,4 +62,31 @@ func TestServerExitsIfEtcdGoesBack(t *testing.T) {
 		}
 	}
 	require.Until(t, "the user loses access", func() bool { return apierrors.IsForbidden(asCarol()) })
+}
+
+// The first replica's writes bring etcd past the lost revisions, so the second never sees a low one.
+func TestEveryReplicaExitsIfEtcdGoesBack(t *testing.T) {
+	t.Parallel()
+	etcd := ts.StartEtcd(t)
+	link := startLink(t, strings.TrimPrefix(etcd.Endpoints()[0], "http://"))
+	first := startRestorableServer(t, "--etcd-servers=http://"+link.Addr().String())
+	second := startRestorableServer(t, "--etcd-servers=http://"+link.Addr().String())
+	restored := strings.TrimPrefix(snapshotOf(t, etcd, false)(), "--etcd-servers=http://")
+	require.NoError(t, second.process.Command.Process.Signal(syscall.SIGSTOP))
+	for range 200 {
+		require.NoError(t, errorOf(etcd.Put(t.Context(), "lost", "")))
+	}
+	first.mustRevoke(t, first.issue(t, loginSigner, "ada")) // it has then seen these revisions
+	link.redirect(t, restored)
+	require.Until(t, "the first replica exits", func() bool { return len(first.process.Exited) > 0 })
+
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{restored}, Logger: zap.NewNop()})
+	require.NoError(t, err)
+	defer client.Close()
+	for range 200 {
+		require.NoError(t, errorOf(client.Put(t.Context(), "later", "")))
+	}
+	require.NoError(t, second.process.Command.Process.Signal(syscall.SIGCONT))
+	require.Until(t, "the second replica exits", func() bool { return len(second.process.Exited) > 0 })
+	wantMessages(t, second.process.Stderr.String(), wentBack)
 }

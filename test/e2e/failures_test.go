@@ -1,0 +1,104 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+const (
+	sleeper      = ` daemonsets.apps.pinnace.dev/sleeper -n demo `
+	allPodsReady = `kubectl wait -n pinnace-system --for=condition=Ready pods --all; ` + etcdReady
+	// The tag is not on the nodes, and the policy keeps them from asking a registry.
+	wrongImage = `image.tag=missing,image.pullPolicy=Never`
+	wrongFlag  = `extraArgs={--no-such-flag}`
+)
+
+func failureSteps() []step {
+	return []step{
+		{"cluster", createReadmeCluster},
+		{"install", installSpread},
+		{"drain", func(sh *shell) { forEachWorker(sh, drainWorker) }},
+		{"kill", func(sh *shell) { forEachWorker(sh, killWorker) }},
+		{"failed-upgrade", func(sh *shell) { rollBackFailedUpgrades(sh, "pinnace-system", wantWorking) }},
+		{"lost-node", replaceLostNode},
+	}
+}
+
+func installSpread(sh *shell) {
+	_, use := quickStart(sh)
+	sh.run(use)
+	sh.expect(`pinnace doctor | sed -n /placement/p`, "")
+}
+
+func forEachWorker(sh *shell, fail func(sh *shell, node string)) {
+	for _, node := range []string{"$CLUSTER-worker", "$CLUSTER-worker2"} {
+		fail(sh, node)
+		sh.retry(allPodsReady)
+	}
+}
+
+// wantWorking has a certificate signed, a DaemonSet's change projected and a namespace deleted.
+func wantWorking(sh *shell) {
+	sh.retry(`pinnace certificate request "web-$RANDOM" --dns=web.example.test --approve`)
+	sh.retry(`value=$RANDOM; kubectl label --overwrite` + sleeper + `check=$value
+		kubectl wait daemonsets.apps/sleeper -n demo --for="jsonpath={.metadata.labels.check}=$value"`)
+	sh.run(`kubectl create namespace unrelated; kubectl delete namespace unrelated`)
+}
+
+// moveReplicaTo lets a replica start on the node, if none runs there.
+func moveReplicaTo(sh *shell, node string) {
+	onNode := `kubectl get -o name` + serverPods + `--field-selector=spec.nodeName=` + node
+	if sh.run(onNode) != "" {
+		return
+	}
+	others := ` --selector="kubernetes.io/hostname!=` + node + `"`
+	sh.run(`kubectl cordon` + others + `; kubectl delete -n pinnace-system "$(kubectl get -o name` + serverPods + `| tail -1)"`)
+	sh.retry(onNode + ` | grep .; ` + allPodsReady)
+	sh.run(`kubectl uncordon` + others)
+}
+
+func drainWorker(sh *shell, node string) {
+	moveReplicaTo(sh, node)
+	outage := underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
+		sh.run(`kubectl drain --ignore-daemonsets --timeout=3m ` + node)
+		wantWorking(sh)
+	})
+	if outage > 1 {
+		sh.Errorf("%d consecutive writes failed", outage)
+	}
+	sh.run(`kubectl uncordon ` + node)
+}
+
+func killWorker(sh *shell, node string) {
+	moveReplicaTo(sh, node)
+	underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
+		sh.run(`docker kill ` + node)
+		sh.retry(`kubectl wait --for=condition=Ready=Unknown node ` + node)
+		wantWorking(sh)
+	})
+	sh.run(`docker start ` + node)
+}
+
+func replaceLostNode(sh *shell) {
+	const node = "$CLUSTER-worker2"
+	member := sh.run(`kubectl get pods -n pinnace-system -l app.kubernetes.io/name=pinnace-etcd -o 'jsonpath={..metadata.name}' --field-selector=spec.nodeName=` + node)
+	sh.preserves(storedWrites, func() {
+		sh.run(`docker kill ` + node)
+		doctorReports(sh, "kubectl delete node")
+		sh.run(`NODE=` + node + `; ` + sh.docs(etcdPage, "A node that is gone", 1))
+		sh.run(`MEMBER=` + member + `; ` + sh.docs(etcdPage, "One lost volume", 1))
+		sh.retry(etcdReady)
+	})
+	sh.Log(sh.retry(`pinnace doctor | grep "holds etcd's quorum"`))
+}
+
+// rollBackFailedUpgrades checks that "helm rollback" alone brings back every pod.
+func rollBackFailedUpgrades(sh *shell, namespace string, check func(*shell)) {
+	release := ` pinnace -n ` + namespace + ` `
+	waiting := `kubectl get pods -o 'jsonpath={..state.waiting.reason} {..containerStatuses[*].state.terminated.reason}' -n ` + namespace
+	for _, values := range []string{wrongImage, wrongFlag} {
+		sh.run(`helm upgrade` + release + chartPath + ` --reset-then-reuse-values --set='` + values + `'`)
+		sh.retry(waiting + ` | grep -E 'Err|BackOff'`)
+		sh.run(`helm rollback` + release + `--wait`)
+		sh.eventually(waiting, "")
+		check(sh)
+	}
+}
