@@ -5,6 +5,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"maps"
 	"path"
@@ -89,12 +90,16 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 	isKept := func(key string) bool { return resourceOf(key) != "" && !custom.contains(key) }
 	sameDatabase := isSameDatabase(dir, sourceDir)
 	archived, unpublished, archivedKeys := map[string]*mvccpb.KeyValue{}, map[string]bool{}, map[string]bool{}
+	reach := map[string]int{}
 	if err := dbfile.Read(dir, isKept, func(kv *mvccpb.KeyValue) {
 		if resourceOf(string(kv.Key)) == trustBundles {
 			unpublished[string(kv.Key)] = cas.publishesCurrentCA(kv, sameDatabase)
 		}
 		archivedKeys[string(encryptedValue.Find(kv.Value))] = true
 		archived[string(kv.Key)] = &mvccpb.KeyValue{CreateRevision: kv.CreateRevision, ModRevision: kv.ModRevision, Version: kv.Version}
+		if resourceOf(string(kv.Key)) == revocations {
+			reach[string(kv.Key)] = reachOf(kv.Value)
+		}
 	}); err != nil {
 		return false, err
 	}
@@ -113,7 +118,7 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 			if !cas.publishesCurrentCA(kv, sameDatabase) || kv.ModRevision == previous.GetModRevision() {
 				return
 			}
-		case kv.ModRevision <= previous.GetModRevision():
+		case cmp.Or(compareReach(kv.Value, reach[key]), cmp.Compare(kv.ModRevision, previous.GetModRevision())) <= 0:
 			return
 		// The replaced data is from an unrelated server. Keep its revocations, because it may have used the same CA files. Skip
 		// its IssuedCertificates, and anything encrypted with its encryption keys.
