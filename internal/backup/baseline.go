@@ -4,116 +4,71 @@
 package backup
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
+// These keys have the same prefix as rollback.HoldKey.
 const (
-	// baselineKey holds the baseline of a database. It has the same prefix as rollback.HoldKey.
+	// baselineKey exists if v0.6.0 has made the last restore, and has thereby replaced the database's markers with the archive's.
 	baselineKey = "rollback.pinnace.dev/baseline"
-	// maxBaselineBytes is below etcd's limit for a request.
-	maxBaselineBytes = 1 << 20
-	// maxHistory limits the ancestors that a database knows. A backup of an earlier one cannot be ordered.
-	maxHistory = 32
+	// markersSinceKey replaces baselineKey in the next restore. It holds side.markersSince.
+	markersSinceKey = "rollback.pinnace.dev/markers-since"
 )
 
-// Position says where a database stood when it was backed up.
-type Position struct {
-	Lineage string `json:"lineage,omitempty"`
-	// Revision and Time are zero if they are unknown.
-	Revision int64     `json:"revision,omitempty"`
-	Time     time.Time `json:"time,omitzero"`
+// markersSince takes the values of those keys in a database at the given time.
+func markersSince(base, since []byte, at time.Time) time.Time {
+	if base != nil {
+		return at
+	}
+	return parseTime(since)
 }
 
-// baseline describes a backup. A database that has lost its data keeps the baseline of the latest backup that it was
-// restored from, because it knows nothing of what happened between that backup and the loss.
+// parseTime returns the zero time unless the value is a rollback.Timestamp.
+func parseTime(value []byte) time.Time {
+	t, _ := time.Parse(time.RFC3339, string(value))
+	return t
+}
+
+// baseline is how v0.6.0 describes the backup from which a database was restored after a loss of its data.
 type baseline struct {
-	// Lineage identifies a database from one loss of its data to the next. It is empty until the first loss. It also changes
-	// when a restore finds that the database is a copy.
-	Lineage string `json:"lineage,omitempty"`
-	// History has the position of the backup, then that of the backup which its database was restored from, and so on.
-	History []Position `json:"history,omitempty"`
+	// Lineage identifies a database from one loss of its data to the next. Copies share it, so it proves no order.
+	Lineage string `json:"lineage"`
+	// History is only passed on, for restores with v0.6.0.
+	History json.RawMessage `json:"history"`
 	// Versions describes the backup's ACME objects, by the digest of their keys.
-	Versions map[string]objectVersion `json:"versions,omitempty"`
+	Versions map[string]baselineVersion `json:"versions"`
 	// Hold is the value of the last hold that the baseline accounts for.
-	Hold string `json:"hold,omitempty"`
+	Hold string `json:"hold"`
 }
 
-// parseBaseline returns the zero value if there is none, or if it is damaged.
-func parseBaseline(value []byte) (b baseline) {
-	if json.Unmarshal(value, &b) != nil {
-		return baseline{}
+// baselineVersion has digests. For an encrypted object, UID is empty, and Content covers the whole value.
+type baselineVersion struct {
+	UID     string `json:"u"`
+	Content string `json:"c"`
+}
+
+// parseBaseline ignores a baseline that is damaged or precedes the last hold. That hold then names the lineage.
+func parseBaseline(value []byte, lastHold string) (b baseline) {
+	if json.Unmarshal(value, &b) != nil || b.Hold != lastHold {
+		return baseline{Lineage: lastHold}
 	}
 	return b
 }
 
-// after returns the baseline of a database whose last hold has the given value. If an earlier release or a snapshot of etcd has
-// caused that hold, nothing says how far the database went back, and the hold names its lineage.
-func (b baseline) after(lastHold string) baseline {
-	if lastHold == b.Hold {
-		return b
-	}
-	return baseline{Lineage: lastHold, Hold: lastHold}
-}
-
-// ofBackup describes a backup of the database that has this baseline.
-func (b baseline) ofBackup(revision int64, created time.Time, objects map[string][]byte) baseline {
-	history := append([]Position{{Lineage: b.Lineage, Revision: revision, Time: created}}, b.History...)
-	return baseline{Lineage: b.Lineage, History: history[:min(len(history), maxHistory)], Versions: versionsOf(objects)}
-}
-
-// encode leaves the backup unknown if its description is too large.
-func (b baseline) encode() ([]byte, error) {
-	value, err := json.Marshal(b)
-	if len(value) > maxBaselineBytes {
-		return json.Marshal(baseline{Lineage: b.Lineage, Hold: b.Hold})
-	}
-	return value, err
-}
-
-// compare orders two backups of one lineage. The result is uncertain unless revisions and times agree, because a clock
-// can be wrong, and a new etcd repeats revisions.
-func (p Position) compare(other Position) (order int, certain bool) {
-	byRevision, byTime := cmp.Compare(p.Revision, other.Revision), p.Time.Compare(other.Time)
-	if p.Time.IsZero() || other.Time.IsZero() {
-		byTime = 0
-	}
-	return cmp.Or(byRevision, byTime), p.Revision != 0 && other.Revision != 0 && byRevision*byTime >= 0
-}
-
-// objectVersion is zero for an object that does not exist.
-type objectVersion struct {
-	// UID is empty if the object is encrypted.
-	UID     string `json:"u,omitempty"`
-	Content string `json:"c"`
-}
-
-// versionOf ignores an object's annotations, so that lifting a suspension does not count as a change.
-func versionOf(value []byte) objectVersion {
-	if value == nil {
-		return objectVersion{}
-	}
-	var object struct {
-		Metadata     struct{ UID string }
-		Spec, Status json.RawMessage
-	}
-	if json.Unmarshal(value, &object) != nil {
-		return objectVersion{Content: digest(string(value))}
-	}
-	return objectVersion{UID: digest(object.Metadata.UID), Content: digest(string(object.Spec) + string(object.Status))}
-}
-
-func versionsOf(objects map[string][]byte) map[string]objectVersion {
-	versions := map[string]objectVersion{}
-	for key, value := range objects {
-		if !isMarker(key) {
-			versions[digest(key)] = versionOf(value)
+// deletions returns markers for the archived objects that the database has had since its baseline, and no longer has.
+func (b baseline) deletions(archived, stored map[string][]byte) (markers []rollback.Marker) {
+	for key, value := range archived {
+		had, found := b.Versions[digest(key)]
+		if found && stored[key] == nil && (had.UID == digest(parseGrant(value).Metadata.UID) || had.Content == digest(string(value))) {
+			markers = append(markers, rollback.Marker{Object: key, From: rollback.VersionOf(value)})
 		}
 	}
-	return versions
+	return markers
 }
 
 func digest(text string) string {

@@ -62,7 +62,6 @@ func (d testDatabase) want(want tree) {
 	for _, kv := range stored.Kvs {
 		got[strings.TrimPrefix(string(kv.Key), d.key(""))] = string(kv.Value)
 	}
-	delete(got, strings.TrimPrefix(d.stateKey(baselineKey), d.key("")))
 	if diff := cmp.Diff(want, got); diff != "" {
 		d.t.Errorf("keys (-want +got):\n%.2000s", diff)
 	}

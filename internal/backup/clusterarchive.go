@@ -14,6 +14,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // The archive of an aggregated installation has these entries, in order: the manifest, secrets/<name>, objects/<number>.jsonl,
@@ -34,10 +35,12 @@ type ClusterManifest struct {
 	EtcdPrefix  string `json:"etcdPrefix"`
 	// Revision is the etcd revision of all objects in the archive.
 	Revision int64 `json:"revision"`
-	// Lineage changes when the database loses its data. It is empty until then, and in an archive of v0.5.0 or earlier.
+	// Lineage changes when a hold begins. It is empty until then, and in an archive of v0.5.0 or earlier.
 	Lineage string `json:"lineage,omitempty"`
-	// Ancestors are the backups from which the database descends, latest first.
-	Ancestors []Position `json:"ancestors,omitempty"`
+	// Ancestors are the backups from which the database descends. Only v0.6.0 reads them.
+	Ancestors json.RawMessage `json:"ancestors,omitempty"`
+	// MarkersSince is the time up to which ACME markers may have been lost. It is nil in an archive of v0.6.0 or earlier.
+	MarkersSince *time.Time `json:"markersSince,omitempty"`
 	// KeyRanges are the key prefixes that the archive covers completely, relative to EtcdPrefix.
 	KeyRanges []string `json:"keyRanges"`
 }
@@ -53,8 +56,6 @@ func (m Manifest) wantedFormat() int {
 type object struct {
 	Key   []byte `json:"key"`
 	Value []byte `json:"value"`
-	// modified is the revision of the last write, which is not archived.
-	modified int64
 }
 
 func inRanges(ranges []string, key []byte) bool {
@@ -141,7 +142,11 @@ func (a *archiveReader) readCluster(ctx context.Context, handleObject func(objec
 			if bytes.Compare(o.Key, lastKey) <= 0 || !inRanges(a.manifest.Cluster.KeyRanges, o.Key) {
 				return Contents{}, damagedArchiveError(fmt.Errorf("unexpected key %q", o.Key))
 			}
-			lastKey, contents.Objects, contents.DatabaseBytes = o.Key, contents.Objects+1, contents.DatabaseBytes+int64(len(o.Value))
+			lastKey = o.Key
+			contents.DatabaseBytes += int64(len(o.Value))
+			if !isMarkerOrDispute(string(o.Key)) {
+				contents.Objects++
+			}
 			if err := handleObject(o); err != nil {
 				return Contents{}, err
 			}

@@ -27,11 +27,14 @@ import (
 const (
 	// restoreKey holds the ID of the running restore. No replica starts while it exists, and only that restore may write.
 	restoreKey = "restore"
-	// incompleteKey exists from the first write of a restore until a restore finishes.
+	// incompleteKey exists from the first write of a restore until a restore finishes. It holds inPlace, or else the restore's ID.
 	incompleteKey = "incomplete"
 	// databaseIDKey holds a random ID, which changes when the database is lost or restored.
 	databaseIDKey = "database-id"
 )
+
+// inPlace says that the database was complete before the restore began.
+const inPlace = "in-place"
 
 const (
 	restorePoll      = 500 * time.Millisecond
@@ -116,7 +119,7 @@ func (d Database) scan(ctx context.Context, ranges []string, revision int64) ite
 					yield(object{}, fmt.Errorf("reading etcd: %w", err))
 					return
 				}
-				stored := object{Key: kv.Key[len(d.key("")):], Value: kv.Value, modified: kv.ModRevision}
+				stored := object{Key: kv.Key[len(d.key("")):], Value: kv.Value}
 				if kv.Lease == 0 && !yield(stored, nil) {
 					return
 				}
@@ -153,18 +156,6 @@ func (d Database) settledRevision(ctx context.Context) (int64, error) {
 		return 0, fmt.Errorf("reading etcd: %w", err)
 	case response.Count > 0:
 		return 0, errRestoring
-	}
-	return response.Header.Revision, nil
-}
-
-// revisionBeforeRestore returns the current revision, without the writes of a restore that has begun.
-func (d Database) revisionBeforeRestore(ctx context.Context) (int64, error) {
-	response, err := d.KV.Get(ctx, d.stateKey(restoreKey))
-	switch {
-	case err != nil:
-		return 0, fmt.Errorf("reading etcd: %w", err)
-	case len(response.Kvs) > 0:
-		return response.Kvs[0].CreateRevision - 1, nil
 	}
 	return response.Header.Revision, nil
 }

@@ -4,12 +4,13 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"path"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -38,10 +39,45 @@ func inNewEtcd(t *testing.T) testDatabase {
 	return testDatabase{Database{KV: embedded.KV(), Prefix: "/db", GroupSuffix: "pinnace.dev", Groups: registry.Groups()}, t}
 }
 
+// create stores credentials that cannot be read, as if they were encrypted.
+func (d testDatabase) create(names ...string) testDatabase {
+	d.t.Helper()
+	for _, name := range names {
+		d.put(tree{credentialKey + name: name, markerKey(name, "", name): rollback.Timestamp(time.Now())})
+	}
+	return d
+}
+
 func (d testDatabase) withdraw(name string) {
+	d.t.Helper()
+	d.withdrawUnmarked(name)
+	d.put(tree{markerKey(name, name, ""): rollback.Timestamp(time.Now())})
+}
+
+func (d testDatabase) withdrawUnmarked(name string) {
 	d.t.Helper()
 	_, err := d.KV.Delete(d.t.Context(), d.key(credentialKey+name))
 	require.NoError(d.t, err)
+}
+
+func (d testDatabase) hold() string {
+	d.t.Helper()
+	hold, err := d.readState(d.t.Context(), rollback.HoldKey)
+	require.NoError(d.t, err)
+	return string(hold)
+}
+
+func (d testDatabase) wantDisputed(want ...string) {
+	d.t.Helper()
+	disputes, err := rollback.ReadDisputes(d.t.Context(), d.KV, d.key(pkiv1alpha1.GroupName))
+	require.NoError(d.t, err)
+	var got []string
+	for _, dispute := range disputes {
+		got = append(got, dispute.Name())
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		d.t.Errorf("disputes (-want +got):\n%s", diff)
+	}
 }
 
 func (d testDatabase) wantCredentials(want ...string) {
@@ -97,7 +133,7 @@ func TestHoldsAtTheSameRevisionDiffer(t *testing.T) {
 // A database has seen all that its ancestors had seen when they were backed up, however often it has moved since.
 func TestClusterRestoreOfAnAncestor(t *testing.T) {
 	t.Parallel()
-	d := inNewEtcd(t).put(tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "b": "b"})
+	d := inNewEtcd(t).put(tree{sourceKey + "same": "1"}).create("a", "b")
 	oldest := d.archive()
 	d.withdraw("a")
 	for range 3 {
@@ -105,31 +141,31 @@ func TestClusterRestoreOfAnAncestor(t *testing.T) {
 		d = inNewEtcd(t)
 		d.restore(archive, ClusterRestore{})
 	}
-	_, holdBefore, err := d.readBaseline(t.Context())
-	require.NoError(t, err)
+	holdBefore := d.hold()
 	d.restore(oldest, ClusterRestore{})
 	d.wantCredentials("b")
-	if _, hold, err := d.readBaseline(t.Context()); hold != holdBefore || err != nil {
-		t.Errorf("got the hold %q and the error %v, want the hold %q to stay", hold, err, holdBefore)
+	if hold := d.hold(); hold != holdBefore {
+		t.Errorf("got the hold %q, want %q to stay", hold, holdBefore)
 	}
 }
 
 func TestClusterRestoresInEitherOrder(t *testing.T) {
 	t.Parallel()
-	lost := inNewEtcd(t).put(tree{sourceKey + "same": "1", credentialKey + "a": "a", credentialKey + "c": "c"})
+	lost := inNewEtcd(t).put(tree{sourceKey + "same": "1"}).create("a", "c")
 	archives := [][]byte{lost.archive()}
 	lost.withdraw("a")
-	archives = append(archives, lost.put(tree{credentialKey + "b": "b"}).archive())
+	archives = append(archives, lost.create("b").archive())
 	for first := range archives {
 		t.Run(fmt.Sprint("archive ", first, " first"), func(t *testing.T) {
 			d := inNewEtcd(t)
 			d.restore(archives[first], ClusterRestore{})
 			d.withdraw("c")
-			own := d.put(tree{credentialKey + "d": "d", credentialKey + "e": "e"}).archive()
+			own := d.create("d", "e").archive()
 			d.withdraw("e")
 			for _, archive := range [][]byte{archives[1-first], own, archives[first]} {
 				d.restore(archive, ClusterRestore{})
 				d.wantCredentials("b", "d")
+				d.wantDisputed()
 			}
 		})
 	}
@@ -139,36 +175,83 @@ func TestClusterRestoresInEitherOrder(t *testing.T) {
 func TestClusterRestoreOverACopy(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		markers     bool
-		laterWrites int
-		want        []string
+		withdraw       func(testDatabase, string)
+		restoredByV060 bool
+		want, disputed []string
 	}{
-		"untouched":              {true, 0, []string{"b", "c"}},
-		"with a higher revision": {true, 10, []string{"b", "c"}},
-		"from v0.6.0":            {false, 0, []string{"a", "b", "c"}},
-		"from v0.6.0, and used":  {false, 10, []string{"a", "b", "c"}},
+		"with markers":        {withdraw: testDatabase.withdraw, want: []string{"b", "c"}},
+		"withdrawn by v0.6.0": {withdraw: testDatabase.withdrawUnmarked, want: []string{"a", "b", "c"}, disputed: []string{"a"}},
+		"restored by v0.6.0":  {withdraw: testDatabase.withdraw, restoredByV060: true, want: []string{"b", "c"}, disputed: []string{"b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			create := func(d testDatabase, names ...string) testDatabase {
-				for _, name := range names {
-					d.put(tree{credentialKey + name: name})
-					if test.markers {
-						d.put(tree{rollback.MarkerKey(credentialKey+name, name): rollback.MarkerValue})
-					}
-				}
-				return d
-			}
-			original, copied := create(inNewEtcd(t), "a", "c"), create(inNewEtcd(t), "a", "c")
-			original.withdraw("a")
-			archive := create(original, "b").archive()
-			for range test.laterWrites {
+			original, copied := inNewEtcd(t).create("a", "c"), inNewEtcd(t).create("a", "c")
+			test.withdraw(original, "a")
+			archive := original.create("b").archive()
+			for range 10 {
 				copied.put(tree{sourceKey + "other": "1"})
 			}
-			warnings := strings.Join(copied.restore(archive, ClusterRestore{}).Warnings, "\n")
-			copied.wantCredentials(test.want...)
-			if disputed := strings.Contains(warnings, "before you resume: a, b"); disputed == test.markers || !strings.Contains(warnings, "suspended") {
-				t.Errorf("got the warnings %q, want a hold, and names only without markers", warnings)
+			if test.restoredByV060 {
+				copied.put(tree{"backup.pinnace.dev/" + baselineKey: "{}"})
+				// The doubt must outlast another restore.
+				copied.restore(inNewEtcd(t).create("a", "c").archive(), ClusterRestore{})
 			}
+			copied.restore(archive, ClusterRestore{})
+			copied.wantCredentials(test.want...)
+			copied.wantDisputed(test.disputed...)
+			if copied.hold() == "" {
+				t.Error("no hold has begun")
+			}
+			moved := inNewEtcd(t)
+			moved.restore(copied.archive(), ClusterRestore{})
+			moved.wantDisputed(test.disputed...)
 		})
+	}
+}
+
+func TestRepeatedClusterRestoreFindsDisputes(t *testing.T) {
+	t.Parallel()
+	d := inNewEtcd(t).put(tree{sourceKey + "same": "1", credentialKey + "a": "a"})
+	archive := d.archive()
+	d.withdrawUnmarked("a")
+	require.NoError(t, d.BeginRestore(t.Context(), "first"))
+	if _, err := d.Restore(t.Context(), bytes.NewReader(nil), ClusterRestore{ID: "first", SameDatabase: true}, nil); err == nil {
+		t.Fatal("the restore was not interrupted")
+	}
+	d.restore(archive, ClusterRestore{})
+	d.wantDisputed("a")
+}
+
+func TestClusterRestoreKeepsTheHoldOfItsArchive(t *testing.T) {
+	t.Parallel()
+	copied, held := inNewEtcd(t).create("a"), inNewEtcd(t)
+	held.restore(copied.archive(), ClusterRestore{})
+	copied.restore(held.archive(), ClusterRestore{})
+	if copied.hold() == "" {
+		t.Error("no hold has begun")
+	}
+}
+
+func TestClusterRestoreKeepsTheWiderRevocation(t *testing.T) {
+	t.Parallel()
+	revoked := func(reason string) tree {
+		return tree{revocationKey + "01": fmt.Sprintf(`{"kind": "CertificateRevocation", "metadata": {"name": "01"}, "spec": {"reason": %q}}`, reason)}
+	}
+	d := inNewEtcd(t)
+	wider, narrower := d.put(revoked("keyCompromise")).archive(), d.put(revoked("superseded")).archive()
+	for _, archive := range [][]byte{wider, narrower} {
+		d.restore(archive, ClusterRestore{})
+		d.want(revoked("keyCompromise"))
+	}
+}
+
+func TestMarkersAreNotCountedAsObjects(t *testing.T) {
+	t.Parallel()
+	dispute := rollback.Dispute{Object: credentialKey + "a", ID: "1"}
+	archive := inNewEtcd(t).create("a").put(tree{dispute.Key(): "1"}).archive()
+	contents, err := Verify(t.Context(), bytes.NewReader(archive), nil)
+	require.NoError(t, err)
+	changes := inNewEtcd(t).restore(archive, ClusterRestore{})
+	if contents.Objects != 1 || changes.Written != 1 {
+		t.Errorf("got %d archived and %d written objects, want 1 and 1", contents.Objects, changes.Written)
 	}
 }

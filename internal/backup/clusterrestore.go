@@ -18,6 +18,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
@@ -67,7 +68,15 @@ func (d Database) Compare(ctx context.Context, archive io.Reader, r ClusterResto
 
 // Restore writes the archive's objects. The caller must have verified the archive, called BeginRestore and stopped the replicas.
 func (d Database) Restore(ctx context.Context, archive io.Reader, r ClusterRestore, progress Progress) (Changes, error) {
-	if err := d.commit(ctx, r.ID, clientv3.OpPut(d.stateKey(incompleteKey), r.ID)); err != nil {
+	complete, err := d.wasComplete(ctx, r)
+	if err != nil {
+		return Changes{}, err
+	}
+	state := r.ID
+	if complete {
+		state = inPlace
+	}
+	if err := d.commit(ctx, r.ID, clientv3.OpPut(d.stateKey(incompleteKey), state)); err != nil {
 		return Changes{}, err
 	}
 	m, reported := &keyMerger{database: d, restore: r}, time.Now()
@@ -79,6 +88,12 @@ func (d Database) Restore(ctx context.Context, archive io.Reader, r ClusterResto
 		return d.commit(ctx, r.ID, ops...)
 	}
 	return m.run(ctx, archive)
+}
+
+// wasComplete also looks at an interrupted restore, whose repetition must find the same disputes.
+func (d Database) wasComplete(ctx context.Context, r ClusterRestore) (bool, error) {
+	state, err := d.readState(ctx, incompleteKey)
+	return r.SameDatabase || string(state) == inPlace, err
 }
 
 // keyMerger walks through the sorted keys of an archive and of a database together.
@@ -105,10 +120,6 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 	if err != nil {
 		return Changes{}, err
 	}
-	revision, err := m.database.revisionBeforeRestore(ctx)
-	if err != nil {
-		return Changes{}, err
-	}
 	// All writes are to keys that the scan has passed, so it does not see them.
 	next, stop := iter.Pull2(m.database.scan(ctx, ranges, 0))
 	defer stop()
@@ -116,9 +127,6 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 	// mergeUpTo handles the stored keys that precede key, and returns the value stored at key. A nil key handles all remaining ones.
 	mergeUpTo := func(key []byte) (value []byte, _ error) {
 		for ; more && scanErr == nil && (key == nil || bytes.Compare(stored.Key, key) <= 0); stored, scanErr, more = next() {
-			if rollback.IsACMEGrant(string(stored.Key)) {
-				m.grants.modified[string(stored.Key)] = stored.modified
-			}
 			if bytes.Equal(stored.Key, key) {
 				value = stored.Value
 			} else if err := m.merge(stored.Key, nil, stored.Value); err != nil {
@@ -128,7 +136,8 @@ func (m *keyMerger) run(ctx context.Context, archive io.Reader) (Changes, error)
 		return value, scanErr
 	}
 	m.newer = map[string]int{}
-	m.grants = grantStates{revision: revision, archived: map[string][]byte{}, stored: map[string][]byte{}, modified: map[string]int64{}}
+	m.grants.archived.entries = map[string][]byte{}
+	m.grants.stored.entries = map[string][]byte{}
 	var skipped int
 	_, err = a.readCluster(ctx, func(archived object) error {
 		if !inRanges(ranges, archived.Key) {
@@ -202,10 +211,10 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 	key := m.database.key(string(relativeKey))
 	isGrant := isACMEState(key)
 	if isGrant && archived != nil {
-		m.grants.archived[string(relativeKey)] = archived
+		m.grants.archived.entries[string(relativeKey)] = archived
 	}
 	if isGrant && stored != nil {
-		m.grants.stored[string(relativeKey)] = stored
+		m.grants.stored.entries[string(relativeKey)] = stored
 	}
 	if bytes.Equal(archived, stored) {
 		m.SameDatabase = true // the value includes the object's UID
@@ -224,7 +233,7 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 			m.newer[resource]++
 			return nil
 		}
-		if stored != nil && isObject(kv) {
+		if stored != nil && isObject(kv) && compareReach(stored, reachOf(archived)) >= 0 {
 			return nil
 		}
 	case stored != nil:
@@ -243,15 +252,18 @@ func (m *keyMerger) merge(relativeKey, archived, stored []byte) error {
 
 // writeGrants merges the ACME objects that the walk has collected.
 func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
-	d, s := m.database, m.grants
-	var err error
-	if s.base, s.lastHold, err = d.readBaseline(ctx); err != nil {
+	d, s, now := m.database, m.grants, time.Now()
+	var baseErr, err error
+	s.base, s.stored.markersSince, baseErr = d.readBaseline(ctx, now)
+	s.complete, err = d.wasComplete(ctx, m.restore)
+	if err := cmp.Or(baseErr, err); err != nil {
 		return err
 	}
-	s.complete = m.restore.SameDatabase
-	source := baseline{Lineage: manifest.Cluster.Lineage, History: manifest.Cluster.Ancestors}
-	s.backup = source.ofBackup(manifest.Cluster.Revision, manifest.CreatedAt, s.archived)
-	merged := mergeGrants(s, time.Now())
+	s.archived.backedUp = manifest.CreatedAt
+	s.archived.markersSince = ptr.Deref(manifest.Cluster.MarkersSince, manifest.CreatedAt)
+	// The archive does not have its hold, which may still suspend credentials that are active in a copy.
+	s.needsHold = manifest.Cluster.Lineage != "" && manifest.Cluster.Lineage != s.base.Lineage && len(s.archived.entries) > 0
+	merged := mergeGrants(s, now)
 	m.Notes = append(m.Notes, merged.Notes...)
 	m.Warnings = append(m.Warnings, merged.Warnings...)
 	if merged.hold != "" {
@@ -260,26 +272,32 @@ func (m *keyMerger) writeGrants(ctx context.Context, manifest Manifest) error {
 			return err
 		}
 	}
-	// The order puts each marker after its object, so that an interruption does not look like a withdrawal.
-	for _, key := range sets.List(sets.KeySet(s.stored).Union(sets.KeySet(merged.objects))) {
-		if bytes.Equal(merged.objects[key], s.stored[key]) {
-			continue
-		}
-		if err := m.write(d.key(key), merged.objects[key]); err != nil {
-			return err
+	// An interruption must leave no object without its dispute, and no marker without its object. Markers sort last.
+	keys := sets.List(sets.KeySet(s.stored.entries).Union(sets.KeySet(merged.entries)))
+	for _, disputes := range []bool{true, false} {
+		for _, key := range keys {
+			if isDispute(key) != disputes || bytes.Equal(merged.entries[key], s.stored.entries[key]) {
+				continue
+			}
+			if err := m.write(d.key(key), merged.entries[key]); err != nil {
+				return err
+			}
 		}
 	}
-	base, err := merged.base.encode()
-	if err := cmp.Or(err, m.flush()); err != nil {
+	if err := m.flush(); err != nil || merged.markersSince.IsZero() {
 		return err
 	}
-	return m.commit([]clientv3.Op{clientv3.OpPut(d.stateKey(baselineKey), string(base))})
+	return m.commit([]clientv3.Op{
+		clientv3.OpPut(d.stateKey(markersSinceKey), rollback.Timestamp(merged.markersSince)), clientv3.OpDelete(d.stateKey(baselineKey)),
+	})
 }
 
-func (d Database) readBaseline(ctx context.Context) (_ baseline, lastHold string, _ error) {
+// readBaseline also returns side.markersSince.
+func (d Database) readBaseline(ctx context.Context, now time.Time) (baseline, time.Time, error) {
 	base, baseErr := d.readState(ctx, baselineKey)
+	since, sinceErr := d.readState(ctx, markersSinceKey)
 	hold, holdErr := d.readState(ctx, rollback.HoldKey) // an aggregated server never deletes it
-	return parseBaseline(base), string(hold), cmp.Or(baseErr, holdErr)
+	return parseBaseline(base, string(hold)), markersSince(base, since, now), cmp.Or(baseErr, sinceErr, holdErr)
 }
 
 // write adds a put, or a deletion if value is nil, to the next transaction.
@@ -290,11 +308,11 @@ func (m *keyMerger) write(key string, value []byte) error {
 			return err
 		}
 	}
-	op := clientv3.OpDelete(key)
+	op := clientv3.OpPut(key, string(value))
 	if value == nil {
+		op = clientv3.OpDelete(key)
 		m.Deleted++
-	} else {
-		op = clientv3.OpPut(key, string(value))
+	} else if !isMarkerOrDispute(key) {
 		m.Written++
 	}
 	m.ops, m.opsBytes, m.Bytes = append(m.ops, op), m.opsBytes+size, m.Bytes+int64(size)

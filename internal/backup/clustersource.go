@@ -61,11 +61,11 @@ func (s ClusterSource) prepare(ctx context.Context, now time.Time) (_ Manifest, 
 		if cluster.Revision, err = d.settledRevision(ctx); err != nil {
 			return Manifest{}, nil, err
 		}
-		base, lastHold, err := d.readBaseline(ctx)
+		base, since, err := d.readBaseline(ctx, manifest.CreatedAt)
 		if err != nil {
 			return Manifest{}, nil, err
 		}
-		base = base.after(lastHold)
+		cluster.MarkersSince = &since
 		cluster.Lineage = base.Lineage
 		cluster.Ancestors = base.History
 	}

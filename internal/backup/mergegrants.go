@@ -4,10 +4,10 @@
 package backup
 
 import (
-	"crypto/rand"
+	"bytes"
 	"encoding/json"
+	"maps"
 	"path"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -16,155 +16,162 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
-// grantStates are the two sides of a restore. The maps have the ACME credentials and accounts, and their markers, by etcd key.
+// isACMEState reports whether mergeGrants decides a key.
+func isACMEState(key string) bool { return rollback.IsACMEGrant(key) || isMarkerOrDispute(key) }
+
+func isMarkerOrDispute(key string) bool {
+	_, isMarker := rollback.ParseMarker(key)
+	return isMarker || isDispute(key)
+}
+
+func isDispute(key string) bool {
+	_, found := rollback.ParseDispute(key)
+	return found
+}
+
+// side is an archive, or the database that it replaces.
+type side struct {
+	// entries has the keys for which isACMEState is true.
+	entries map[string][]byte
+	// markersSince is the time up to which markers may have been lost.
+	markersSince time.Time
+	// backedUp is zero for the database, and if it is unknown.
+	backedUp time.Time
+}
+
+// grantStates are the two sides of a restore.
 type grantStates struct {
-	archived, stored map[string][]byte
-	// revision is that of the replaced database, and modified has that of each of its objects. 0 means unknown.
-	revision int64
-	modified map[string]int64
-	// backup describes the archive, and base is the baseline of the replaced database.
-	backup, base baseline
-	// lastHold is the value of the replaced database's last hold, even if that has ended.
-	lastHold string
+	archived, stored side
+	// base is the baseline of the replaced database.
+	base baseline
 	// complete is false if the replaced database is missing, damaged or unrelated to the archive.
 	complete bool
-	// needsHold is true if something other than ACME needs a hold.
+	// needsHold is true if a hold must begin even though no ACME object changes.
 	needsHold bool
 }
 
 // mergedGrants is the state after a restore.
 type mergedGrants struct {
-	objects map[string][]byte
-	base    baseline
-	// hold is the value of the hold that must begin before the objects are written, or empty.
+	side
+	// hold is the value of the hold that must begin before the entries are written, or empty.
 	hold string
 	CarriedOver
 }
 
-// laterSide says which side of a restore has seen all that the other has.
-type laterSide int
-
-const (
-	// neitherKnown means that each side may have changes that the other lacks.
-	neitherKnown laterSide = iota
-	databaseIsLater
-	// archiveIsLater means that the archive is later than the baseline. The database may have changed since that too.
-	archiveIsLater
-)
-
-// mergeGrants decides the ACME credentials and accounts after a restore, in both modes. The later state of an object
-// wins, and so does a withdrawal on either side. In doubt, the object is kept, and a hold suspends it.
+// mergeGrants decides the ACME credentials and accounts after a restore, in both modes. A deletion on either side wins, and so does
+// a version that markers prove to be later. In doubt, the object is kept, and a dispute suspends it.
 func mergeGrants(s grantStates, now time.Time) mergedGrants {
-	later, base := s.laterSide()
-	archived, stored := sidesOf(s.archived), sidesOf(s.stored)
-	var isCopy bool
-	if later == databaseIsLater && s.missesBackup(base, archived, stored) {
-		later = neitherKnown
-		isCopy = s.backup.Lineage == base.Lineage
+	entries, timestamp := map[string][]byte{}, []byte(rollback.Timestamp(now))
+	for _, deletion := range s.base.deletions(s.archived.entries, s.stored.entries) {
+		entries[deletion.Key()] = timestamp
 	}
-	if isCopy {
-		base.Lineage = rand.Text() // otherwise the original's next backup could pass for an earlier one
-	}
-	merged := mergedGrants{objects: map[string][]byte{}, base: base}
-	var returned, omitted, disputed []string
-	for _, key := range sets.List(sets.KeySet(s.archived).Union(sets.KeySet(s.stored))) {
-		if isMarker(key) {
-			merged.objects[key] = []byte(rollback.MarkerValue)
+	maps.Copy(entries, s.archived.entries)
+	maps.Copy(entries, s.stored.entries)
+	histories, hold := historiesOf(entries), rollback.NewHold(now)
+	_, id := rollback.ParseHold(hold)
+	var omitted, disputed []string
+	for _, key := range sets.List(sets.KeySet(entries)) {
+		if !rollback.IsACMEGrant(key) {
 			continue
 		}
-		value, certain := mergeByMarkers(archived[key], stored[key])
-		if !certain {
-			value, certain = mergeGrant(s.archived[key], s.stored[key], base.Versions[digest(key)], later)
-		}
-		if !certain {
+		value, certain := s.mergeGrant(key, histories[key])
+		entries[key] = value
+		if value == nil {
+			delete(entries, key)
+			omitted = append(omitted, path.Base(key))
+		} else if !certain && !parseGrant(value).hasEnded() {
+			entries[rollback.Dispute{Object: key, ID: id}.Key()] = timestamp
 			disputed = append(disputed, path.Base(key))
 		}
-		if value == nil {
-			omitted = append(omitted, path.Base(key))
-			continue
-		}
-		merged.objects[key] = value
-		if versionOf(value) != versionOf(s.stored[key]) {
-			returned = append(returned, path.Base(key))
-		}
 	}
 
-	if !s.complete || later == archiveIsLater || isCopy {
-		merged.base = s.backup
-		merged.base.Lineage = base.Lineage
-		merged.base.Hold = base.Hold
+	merged := mergedGrants{side: side{entries: entries, markersSince: s.stored.markersSince}}
+	if s.archived.markersSince.After(merged.markersSince) {
+		merged.markersSince = s.archived.markersSince
 	}
-	if s.needsHold || len(returned) > 0 || len(disputed) > 0 {
-		merged.hold = rollback.NewHold(now)
-		merged.base.Hold = merged.hold
+	if s.needsHold || s.stored.lacksAnyOf(entries) {
+		merged.hold = hold
 	}
 	if len(omitted) > 0 {
 		merged.Notes = []string{"These ACME credentials and accounts were withdrawn, and stay so: " + grantreport.JoinNames(omitted)}
 	}
-	if len(disputed) > 0 && (s.complete || len(s.stored) > 0) {
-		merged.Warnings = []string{"the backup and the replaced database disagree about these ACME credentials and accounts, " +
-			"and either may be right. They are kept, so check them before you resume: " + grantreport.JoinNames(disputed)}
-	}
-	if isCopy && len(returned) > 0 {
-		merged.Warnings = append(merged.Warnings, "the replaced database lacks changes that the backup has, as a copy would. "+
-			"These ACME credentials and accounts come from the backup: "+grantreport.JoinNames(returned))
+	if len(disputed) > 0 {
+		merged.Warnings = []string{"the backup and the replaced database disagree about these ACME credentials and accounts, and either may be right. " +
+			`They stay suspended until you withdraw them, or name their credential in "pinnace acme resume": ` + grantreport.JoinNames(disputed)}
 	}
 	return merged
 }
 
-// laterSide also returns the part of the database's baseline that still applies.
-func (s grantStates) laterSide() (laterSide, baseline) {
-	if !s.complete {
-		return neitherKnown, baseline{Lineage: rand.Text(), Hold: s.lastHold}
-	}
-	base := s.base.after(s.lastHold)
-	if s.backup.Lineage == base.Lineage {
-		return databaseIsLater, base
-	}
-	// Revisions and times order only the backups of one lineage.
-	ancestor := slices.IndexFunc(base.History, func(p Position) bool { return p.Lineage == s.backup.Lineage })
-	if ancestor < 0 || len(s.backup.History) == 0 {
-		return neitherKnown, base
-	}
-	switch order, certain := s.backup.History[0].compare(base.History[ancestor]); {
-	case certain && order <= 0:
-		return databaseIsLater, base
-	case certain && ancestor == 0: // the baseline describes the objects of only that backup
-		return archiveIsLater, base
-	default:
-		return neitherKnown, base
-	}
-}
-
-// mergeGrant decides one object. A side's value is nil if it lacks the object.
-func mergeGrant(archived, stored []byte, base objectVersion, later laterSide) (value []byte, certain bool) {
-	inArchive, inDatabase, inBase := versionOf(archived), versionOf(stored), base != objectVersion{}
+// mergeGrant decides one object. The value is nil if it was deleted.
+func (s grantStates) mergeGrant(key string, h history) (value []byte, certain bool) {
+	archived, stored := h.unlessDeleted(s.archived.entries[key]), h.unlessDeleted(s.stored.entries[key])
 	switch {
-	case later == databaseIsLater, inArchive == inDatabase:
+	case bytes.Equal(archived, stored):
 		return stored, true
-	case inBase && stored == nil && inArchive.UID == base.UID: // the database has withdrawn it
-		return nil, true
-	case inBase && inArchive == base: // only the database has changed it
-		return stored, true
-	case later == archiveIsLater && inDatabase == base: // only the archive has changed it
-		return archived, true
-	case later == archiveIsLater && archived == nil && inBase && inDatabase.UID == base.UID: // the archive has withdrawn it
-		return nil, true
-	case later == archiveIsLater && archived == nil: // created since the baseline
-		return stored, true
-	case isDeactivated(archived):
-		return archived, true
-	case isDeactivated(stored):
-		return stored, true
+	case archived == nil:
+		return stored, s.archived.neverHad(stored, h.creation(stored), s.stored)
+	case stored == nil && !s.complete: // lost data does not disagree, and the hold covers what it knew
+		return archived, s.stored.entries[h.creation(archived)] == nil
 	case stored == nil:
-		return archived, false
-	default:
+		return archived, s.stored.neverHad(archived, h.creation(archived), s.archived)
+	case h.isLater(stored, archived):
+		return stored, true
+	case h.isLater(archived, stored):
+		return archived, true
+	case !rollback.VersionOf(archived).SameUID(rollback.VersionOf(stored)):
 		return stored, false
+	case parseGrant(archived).hasEnded():
+		return archived, true
+	default:
+		return stored, parseGrant(archived).content() == parseGrant(stored).content()
 	}
 }
 
-// isDeactivated is false for an encrypted account.
-func isDeactivated(value []byte) bool {
-	var account struct{ Spec struct{ Deactivated bool } }
-	return json.Unmarshal(value, &account) == nil && account.Spec.Deactivated
+// neverHad reports whether s cannot have deleted an object that only the other side has. creation is from history.creation.
+func (s side) neverHad(value []byte, creation string, other side) bool {
+	if s.entries[creation] != nil {
+		return false
+	}
+	created := parseTime(other.entries[creation])
+	if created.After(s.markersSince) {
+		return true
+	}
+	if created.IsZero() {
+		created = parseGrant(value).Metadata.CreationTimestamp
+	}
+	return !s.backedUp.IsZero() && created.After(s.backedUp)
+}
+
+// lacksAnyOf ignores markers. A new dispute counts, because v0.6.0 enforces only the hold.
+func (s side) lacksAnyOf(entries map[string][]byte) bool {
+	for key, value := range entries {
+		if (rollback.IsACMEGrant(key) || isDispute(key)) && !bytes.Equal(value, s.entries[key]) {
+			return true
+		}
+	}
+	return false
+}
+
+// grantFields is what a restore reads of a credential or an account.
+type grantFields struct {
+	Metadata struct {
+		UID                                  string
+		CreationTimestamp, DeletionTimestamp time.Time
+	}
+	Spec, Status json.RawMessage
+}
+
+func parseGrant(value []byte) (g grantFields) {
+	_ = json.Unmarshal(value, &g) // fails for an encrypted object
+	return g
+}
+
+// content omits annotations, so that two sides that have each lifted a suspension still agree.
+func (g grantFields) content() string { return string(g.Spec) + string(g.Status) }
+
+// hasEnded reports whether an account can never work again.
+func (g grantFields) hasEnded() bool {
+	var spec struct{ Deactivated bool }
+	_ = json.Unmarshal(g.Spec, &spec) // an encrypted object has none
+	return spec.Deactivated || !g.Metadata.DeletionTimestamp.IsZero()
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// stagedKey holds the baseline that describes the backup from which a data directory was built. The restore can be
+// stagedKey holds the time of the backup from which a data directory was built. The restore can be
 // applied later, by another process.
 const stagedKey = "rollback.pinnace.dev/staged-backup"
 
@@ -36,15 +36,14 @@ func MarkRolledBack(ctx context.Context, dataDir string) (int64, error) {
 	return revision, (&trustMerger{restored: dataDir}).withdrawCredentials("")
 }
 
-// renumberBackup bumps the revision of a database that was just restored, and notes where its backup stood. created is
+// renumberBackup bumps the revision of a database that was just restored, and notes the time of its backup. created is
 // zero if it is unknown.
 func renumberBackup(ctx context.Context, dir string, created time.Time) (int64, error) {
-	archivedRevision, _ := dbfile.LastRevision(dir) // 0 means unknown, and Renumber reports a damaged file
 	revision, err := etcd.Renumber(ctx, dir)
 	if err != nil {
 		return 0, err
 	}
-	return revision, describeBackup(dir, archivedRevision, created)
+	return revision, describeBackup(dir, created)
 }
 
 // storedGrants holds the tokens and ACME objects of a database, and the keys in which restores keep their state.
@@ -53,43 +52,32 @@ type storedGrants map[string]*mvccpb.KeyValue
 func readGrants(dir string, custom customPrefixes) (storedGrants, error) {
 	isRelevant := func(key string) bool {
 		isGrant := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || isACMEState(key)
-		isState := slices.Contains([]string{rollback.HoldKey, rollback.EndedHoldKey, baselineKey, stagedKey}, key)
+		isState := slices.Contains([]string{rollback.HoldKey, rollback.EndedHoldKey, baselineKey, markersSinceKey, stagedKey}, key)
 		return isState || (isGrant && !custom.contains(key))
 	}
 	grants := storedGrants{}
 	return grants, dbfile.Read(dir, isRelevant, func(kv *mvccpb.KeyValue) { grants[string(kv.Key)] = kv })
 }
 
-func (g storedGrants) acme() map[string][]byte {
-	objects := map[string][]byte{}
+// side takes the zero time for the replaced database.
+func (g storedGrants) side(backedUp, now time.Time) side {
+	s := side{entries: map[string][]byte{}, backedUp: backedUp}
+	s.markersSince = markersSince(g[baselineKey].GetValue(), g[markersSinceKey].GetValue(), cmp.Or(backedUp, now))
 	for key, kv := range g {
 		if isACMEState(key) {
-			objects[key] = kv.Value
+			s.entries[key] = kv.Value
 		}
 	}
-	return objects
-}
-
-func (g storedGrants) modified() map[string]int64 {
-	revisions := map[string]int64{}
-	for key, kv := range g {
-		revisions[key] = kv.ModRevision
-	}
-	return revisions
+	return s
 }
 
 func (g storedGrants) lastHold() string {
 	return string(cmp.Or(g[rollback.HoldKey], g[rollback.EndedHoldKey]).GetValue())
 }
 
-// describeBackup writes stagedKey. The revision and the time of the backup are zero if they are unknown.
-func describeBackup(dir string, revision int64, created time.Time) error {
+// describeBackup writes stagedKey. The time is zero if it is unknown.
+func describeBackup(dir string, created time.Time) error {
 	grants, err := readGrants(dir, readCustomPrefixes(dir))
-	if err != nil {
-		return err
-	}
-	base := parseBaseline(grants[baselineKey].GetValue()).after(grants.lastHold())
-	value, err := base.ofBackup(revision, created, grants.acme()).encode()
 	if err != nil {
 		return err
 	}
@@ -97,7 +85,7 @@ func describeBackup(dir string, revision int64, created time.Time) error {
 	if err != nil {
 		return err
 	}
-	writer.Put(stagedKey, value, grants[stagedKey])
+	writer.Put(stagedKey, []byte(rollback.Timestamp(created)), grants[stagedKey])
 	return writer.Close()
 }
 
@@ -108,33 +96,32 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	dir := filepath.Join(m.restored, datadir.EtcdDir)
 	custom := readCustomPrefixes(dir)
 	var replaced storedGrants
-	var revision int64
 	restored, err := readGrants(dir, custom)
 	if err == nil && current != "" {
-		replacedDir := filepath.Join(current, datadir.EtcdDir)
-		revision, _ = dbfile.LastRevision(replacedDir) // readGrants reports a damaged file
-		replaced, err = readGrants(replacedDir, custom)
+		replaced, err = readGrants(filepath.Join(current, datadir.EtcdDir), custom)
 	}
 	if err != nil {
 		return err
 	}
+	now := time.Now()
+	// A copy from before the archive's hold lacks the same revocations.
+	holdContinues := replaced[rollback.HoldKey] != nil || (restored[rollback.HoldKey] != nil && restored.lastHold() != replaced.lastHold())
 	merged := mergeGrants(grantStates{
-		archived: restored.acme(), backup: parseBaseline(restored[stagedKey].GetValue()),
-		stored: replaced.acme(), base: parseBaseline(replaced[baselineKey].GetValue()),
-		revision: revision, modified: replaced.modified(),
-		lastHold:  replaced.lastHold(),
+		archived:  restored.side(parseTime(restored[stagedKey].GetValue()), now),
+		stored:    replaced.side(time.Time{}, now),
+		base:      parseBaseline(replaced[baselineKey].GetValue(), replaced.lastHold()),
 		complete:  current != "",
-		needsHold: current == "" || m.revivesRenewals || replaced[rollback.HoldKey] != nil,
-	}, time.Now())
+		needsHold: current == "" || m.revivesRenewals || holdContinues,
+	}, now)
 	m.Notes = append(m.Notes, merged.Notes...)
 	m.Warnings = append(m.Warnings, merged.Warnings...)
 
 	// want has the keys that remain of those in restored, and the keys that are added.
-	want := merged.objects
+	want := merged.entries
 	want[stagedKey] = restored[stagedKey].GetValue() // a pending restore may be applied again after a crash
 	want[rollback.EndedHoldKey] = replaced[rollback.EndedHoldKey].GetValue()
-	if want[baselineKey], err = merged.base.encode(); err != nil {
-		return err
+	if !merged.markersSince.IsZero() {
+		want[markersSinceKey] = []byte(rollback.Timestamp(merged.markersSince))
 	}
 	if merged.hold != "" {
 		want[rollback.HoldKey] = []byte(merged.hold)

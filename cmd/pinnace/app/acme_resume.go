@@ -38,7 +38,8 @@ that a thief may have created.
 Naming a credential takes it over: after a trial request, you become its creator.
 
 --all keeps every creator, and lifts one cause: a restore, or else the revocation
-of your own logins. It names the credentials that stay suspended.`,
+of your own logins. It names the credentials that stay suspended. A credential
+that a restore has left Disputed must be named.`,
 		Example: "  pinnace acme resume x7k2m9qv4dbc\n\n  pinnace acme resume --all",
 		Args: func(_ *cobra.Command, args []string) error {
 			if all == (len(args) > 0) || slices.Contains(args, "") {
@@ -146,7 +147,7 @@ func (r *resumeResult) resumeAll(ctx context.Context, c *clientCommand, client *
 	if err := r.lift(ctx, c, pki, credentials, grantstate.CreatorRevoked, isOwnRevoked); err != nil || ownRevoked {
 		return err
 	}
-	return errors.New("nothing was resumed, because --all lifts only a restore or the revocation of your own logins")
+	return errors.New("nothing was resumed, because --all lifts only a restore or the revocation of your own logins: name the other credentials")
 }
 
 func suspendedCredentials(ctx context.Context, pki pkiclient.Interface) ([]pkiv1alpha1.ACMECredential, error) {
@@ -199,6 +200,9 @@ func (r *resumeResult) setSuspended(c *clientCommand, grants []grantreport.Grant
 	r.Suspended = grants
 	for _, grant := range grants {
 		c.report("Warning: %s %s stays %s", grant.Kind, grant.Name, grantreport.DescribeState(grant.GrantStatus))
+		if hasCause(grant.GrantStatus, grantstate.Disputed) { // only the message names the accounts
+			c.report("  %s", grant.Message)
+		}
 	}
 	if len(grants) > 0 {
 		c.report(`"pinnace doctor" explains each cause. To take over a credential that you trust, run "pinnace acme resume ID".`)

@@ -38,7 +38,7 @@ func (s *Server) credentialOf(ctx context.Context, account *pkiv1alpha1.ACMEAcco
 }
 
 func (s *Server) checkCredential(ctx context.Context, credential *pkiv1alpha1.ACMECredential) error {
-	view, err := s.State.Current(ctx)
+	view, err := s.State.CurrentWithDisputes(ctx)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (s *Server) setStates(ctx context.Context, credentials []pkiv1alpha1.ACMECr
 	if len(credentials) == 0 {
 		return
 	}
-	if view, err := s.State.Current(ctx); err == nil {
+	if view, err := s.State.CurrentWithDisputes(ctx); err == nil {
 		for i, g := range s.allFactsOf(ctx, credentials) {
 			credentials[i].Status.Grant = view.StateOf(g)
 		}

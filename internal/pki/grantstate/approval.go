@@ -38,6 +38,8 @@ type approval struct {
 	// HoldID names the hold that was in effect or has been lifted. Hold is its etcd revision, for a hold without an ID.
 	HoldID string `json:"holdID,omitempty"`
 	Hold   int64  `json:"hold,omitempty"`
+	// Disputes has the IDs of the disputes that existed. Lifting a cause adds none.
+	Disputes []string `json:"disputes,omitempty"`
 	// Time only tells one approval from the next. Lifting a cause keeps it, and so keeps the creator.
 	Time time.Time `json:"time"`
 }
@@ -90,7 +92,7 @@ func (p Admission) Admit(ctx context.Context, a admission.Attributes, _ admissio
 		return p.lift(ctx, a, old, grant.Object, lifted)
 	}
 
-	view, err := p.Current(ctx)
+	view, err := p.CurrentWithDisputes(ctx)
 	if err != nil {
 		return apierrors.NewServiceUnavailable(err.Error())
 	}
@@ -109,11 +111,11 @@ func (p Admission) Admit(ctx context.Context, a admission.Attributes, _ admissio
 }
 
 func (p Admission) approve(ctx context.Context, grant Grant, users []string) error {
-	view, err := p.Current(ctx)
+	view, err := p.CurrentWithDisputes(ctx)
 	if err != nil {
 		return apierrors.NewServiceUnavailable(err.Error())
 	}
-	a := approval{Users: users, HoldID: view.hold.ID, Hold: view.hold.Revision, Time: time.Now().UTC()}
+	a := approval{Users: users, HoldID: view.hold.ID, Hold: view.hold.Revision, Disputes: view.disputeIDs(grant), Time: time.Now().UTC()}
 	if a.Revocations, err = revocationsBefore(ctx, p.Revocations.LoginsOf(users, nil)); err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ type Inventory struct {
 }
 
 func (i *Inventory) list(ctx context.Context) (view View, all []Grant, err error) {
-	if view, err = i.Current(ctx); err != nil {
+	if view, err = i.CurrentWithDisputes(ctx); err != nil {
 		return view, nil, err
 	}
 	for _, list := range i.Listers {

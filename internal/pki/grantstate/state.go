@@ -38,6 +38,7 @@ const (
 	CreatorRevoked       = "CreatorRevoked"
 	RevocationUnreadable = "RevocationUnreadable"
 	Restored             = "Restored"
+	Disputed             = "Disputed"
 	SignerMissing        = "SignerMissing"
 	NotPermitted         = "NotPermitted"
 	GrantsLogins         = "GrantsLogins"
@@ -130,6 +131,9 @@ func (v View) suspensions(g Grant, a *approval) (causes []cause) {
 	}
 	if v.predatesRestore(g, a) {
 		add(Restored, "is suspended: "+DescribeHold(v.hold))
+	}
+	if disputes := v.describeDisputes(g, a); disputes != "" {
+		add(Disputed, "is suspended: "+disputes)
 	}
 	if g.MissingSigner != "" {
 		add(SignerMissing, "is suspended: "+DescribeMissingSigner(g.MissingSigner))

@@ -31,6 +31,8 @@ type Server struct {
 	Revocations Revocations
 	Hold        rollback.Hold
 	Clock       clock.PassiveClock
+	// ReadDisputes may be nil.
+	ReadDisputes func(context.Context) (Disputes, error)
 
 	refusals refusals
 }
@@ -38,7 +40,8 @@ type Server struct {
 // View is a Server whose hold has been read.
 type View struct {
 	*Server
-	hold rollback.Restore
+	hold     rollback.Restore
+	disputes Disputes
 }
 
 // Current returns a view that has every revocation and hold from before the call.
@@ -48,10 +51,10 @@ func (s *Server) Current(ctx context.Context) (View, error) {
 		return View{}, err
 	}
 	hold, err := s.Hold.Current(ctx)
-	return View{s, hold}, err
+	return View{Server: s, hold: hold}, err
 }
 
-// Cached returns a view without reading etcd. It lacks the hold, so use it only for a grant that also passes Current.
+// Cached returns a view without reading etcd. It lacks the hold and the disputes, so use it only for a grant that also passes Current.
 func (s *Server) Cached() View { return View{Server: s} }
 
 // revokedCreators returns the names of the revocations that have ended a login of the grant's creator since its approval.

@@ -14,6 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
 )
 
@@ -32,7 +33,11 @@ func (s *Services) newACME() (*acme.Server, error) {
 		// This is outside the group's keys, so that backups omit it.
 		config.SharedEtcd, config.NoncePrefix = c.Etcd.KV, etcdkeys.Prefix(c.EtcdPrefix, "acme-nonces."+c.Group)
 	}
-	return acme.New(config), nil
+	server := acme.New(config)
+	s.grants.ReadDisputes = func(ctx context.Context) (grantstate.Disputes, error) {
+		return server.ReadDisputes(ctx, etcdkeys.Prefix(c.EtcdPrefix, c.Group))
+	}
+	return server, nil
 }
 
 // extendACME must run after the endpoint of CertificateIssuances has its guards.

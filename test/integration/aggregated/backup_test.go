@@ -24,6 +24,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 	"github.com/pinnace-io/pinnace/internal/aggregated/recovery"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -265,6 +266,10 @@ func TestBackupAndRestore(t *testing.T) {
 	if want := "bob stays Suspended (NotPermitted)"; !strings.Contains(output.String(), want) {
 		t.Errorf("the output lacks %q: %s", want, &output)
 	}
+	dispute := rollback.Dispute{Object: "/registry/pki.pinnace.dev/acmecredentials/bob", ID: "1"}
+	_, err = r.cluster.Etcd().Put(ctx, dispute.Key(), rollback.Timestamp(time.Now()))
+	require.NoError(t, err)
+	awaitText(t, r.Config, ofBob, "status.grant.reason", "Disputed")
 	agent.native().expect("agent:1", 1)
 	agent.setImage("agent:2")
 	awaitText(t, r.Config, agent.native().path(), "spec.template.spec.containers.0.image", "agent:2")

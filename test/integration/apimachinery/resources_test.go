@@ -352,14 +352,14 @@ func TestResourceStorage(t *testing.T) {
 	require.NoError(t, err)
 	var got []string
 	for _, kv := range all.Kvs {
-		if object, _, isMarker := rollback.ParseMarker(string(kv.Key)); isMarker {
-			kv.Key = []byte(rollback.MarkerKey(object, "UID"))
+		if marker, isMarker := rollback.ParseMarker(string(kv.Key)); isMarker {
+			kv.Key = []byte(rollback.Marker{Object: marker.Object, From: marker.From, To: "VERSION"}.Key())
 		}
 		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // replicas share their CAs under this prefix
 			got = append(got, string(kv.Key))
 		}
 	}
-	keys = append(keys, "/registry/pki.pinnace.dev/acmemarkers/acmeaccounts:x:UID")
+	keys = append(keys, "/registry/pki.pinnace.dev/acmemarkers/acmeaccounts:x::VERSION")
 	for _, name := range systemnamespaces.Names() {
 		keys = append(keys, "/registry/namespaces/"+name)
 	}

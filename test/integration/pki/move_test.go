@@ -5,7 +5,6 @@ package pki
 
 import (
 	"net/http"
-	"os/exec"
 	"path"
 	"strings"
 	"syscall"
@@ -160,9 +159,7 @@ func TestRestoreOverAnEarlierCopy(t *testing.T) {
 			kept := first
 			earliest := s.backUp(t)
 			withdrawn, credential := s.newAccount(t, l, webCredential())
-			require.NoError(t, s.process.Stop(t, syscall.SIGTERM))
-			copied := &restorableServer{dir: t.TempDir(), args: s.args}
-			require.NoError(t, exec.CommandContext(t.Context(), "cp", "-a", s.dir+"/.", copied.dir).Run())
+			copied := s.stopAndCopy(t)
 			s.start(t)
 			s.succeeds(t, "acme withdraw "+credential.name)
 			created, _ := s.newAccount(t, l, webCredential())

@@ -4,6 +4,7 @@
 package upgrade
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
@@ -44,14 +45,16 @@ func recordLineage(t *testing.T) {
 	pack(t, lineageFixture(*recordRelease), r.dir)
 }
 
-// Only the released baseline says which backups are later than the database. Only the ID of the hold says which one was lifted.
+// Only the released baseline proves the withdrawal in this database. It cannot rule out that a backup is from a copy, so other
+// differences are disputed. Only the ID of the hold says which one was lifted.
 func TestReleasedLineage(t *testing.T) {
 	const held = "Suspended (Restored)"
+	const disputed = "Suspended (Disputed)"
 	eachRelease(t, releasesWithLineages, func(t *testing.T, release string) {
-		for name, test := range map[string]struct{ archive, resumed, withdrawnLate, createdLate string }{
+		for name, test := range map[string]struct{ archive, resumed, withdrawnEarly, withdrawnLate, createdLate string }{
 			"no restore":           {resumed: active, withdrawnLate: held},
-			"an earlier backup":    {archive: "earlier.tar.gz", resumed: held, withdrawnLate: held},
-			"a later backup":       {archive: "later.tar.gz", resumed: held, createdLate: held},
+			"an earlier backup":    {archive: "earlier.tar.gz", resumed: held, withdrawnEarly: disputed, withdrawnLate: held},
+			"a later backup":       {archive: "later.tar.gz", resumed: held, withdrawnLate: disputed, createdLate: disputed},
 			"the lineage's backup": {archive: "own.tar.gz", resumed: held, withdrawnLate: held},
 		} {
 			t.Run(name, func(t *testing.T) {
@@ -60,10 +63,23 @@ func TestReleasedLineage(t *testing.T) {
 					r.run(t, "restore", test.archive, "--data-dir=data", "--overwrite")
 				}
 				r.extendExpiration(t, "acmecredentials")
-				startGrantServer(t, r).wantStates(t, map[string]string{
+				s := startGrantServer(t, r)
+				want := map[string]string{
 					"acme-resumed": test.resumed, "acme-withdrawn-late": test.withdrawnLate, "acme-created-late": test.createdLate,
-					"acme-withdrawn-early": "", "acme-withdrawn-here": "",
-				})
+					"acme-withdrawn-early": test.withdrawnEarly, "acme-withdrawn-here": "",
+				}
+				duringHold, afterHold := maps.Clone(want), maps.Clone(want)
+				for grant, state := range want {
+					switch state {
+					case disputed:
+						duringHold[grant] = held // only the first reason is compared
+					case held:
+						afterHold[grant] = active
+					}
+				}
+				s.wantStates(t, duringHold)
+				s.run(t, "certificate", "resume-renewals")
+				s.wantStates(t, afterHold)
 			})
 		}
 	})
