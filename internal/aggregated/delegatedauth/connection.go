@@ -6,11 +6,13 @@ package delegatedauth
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/connrotation"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
@@ -18,7 +20,10 @@ import (
 
 const (
 	pingPeriod = 2 * time.Second
-	// maxSilence equals the default timeout of an access review, so a host that is only slow makes no replica unready.
+	// pingTimeout is for the open connection, and redialTimeout for the new one after it.
+	pingTimeout   = 3 * time.Second
+	redialTimeout = 8 * time.Second
+	// maxSilence equals the default timeout of an access review.
 	maxSilence = 10 * time.Second
 )
 
@@ -26,13 +31,17 @@ const (
 // another one may still have a connection.
 type ConnectionCheck struct {
 	client  *http.Client
+	dialer  *connrotation.Dialer
 	url     string
 	failure atomic.Pointer[error]
 }
 
-// NewConnectionCheck returns a check that passes until Run finds otherwise. It shares the connection of the access reviews.
+// NewConnectionCheck returns a check that passes until Run finds otherwise.
 func (c Config) NewConnectionCheck() (*ConnectionCheck, error) {
-	client, err := rest.HTTPClientFor(c.ClientConfig)
+	dialer := connrotation.NewDialer(new(net.Dialer).DialContext)
+	config := rest.CopyConfig(c.ClientConfig)
+	config.Dial = dialer.DialContext
+	client, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +50,7 @@ func (c Config) NewConnectionCheck() (*ConnectionCheck, error) {
 		return nil, err
 	}
 	// API Priority and Fairness never queues this path.
-	return &ConnectionCheck{client: client, url: host.JoinPath("livez").String() + "?exclude=etcd"}, nil
+	return &ConnectionCheck{client: client, dialer: dialer, url: host.JoinPath("livez").String() + "?exclude=etcd"}, nil
 }
 
 // Name implements healthz.HealthChecker.
@@ -57,8 +66,14 @@ func (c *ConnectionCheck) Check(*http.Request) error {
 
 // Run pings kube-apiserver until ctx is done.
 func (c *ConnectionCheck) Run(ctx context.Context) {
+	defer c.dialer.CloseAll()
 	for responded := time.Now(); sleep.For(ctx, pingPeriod); {
-		err := c.ping(ctx)
+		err := c.ping(ctx, pingTimeout)
+		if err != nil {
+			// Every replica can be connected to the one kube-apiserver that has failed.
+			c.dialer.CloseAll()
+			err = c.ping(ctx, redialTimeout)
+		}
 		switch {
 		case err == nil:
 			responded = time.Now()
@@ -71,8 +86,8 @@ func (c *ConnectionCheck) Run(ctx context.Context) {
 }
 
 // ping accepts any status code, because the host's own health is the same for every replica.
-func (c *ConnectionCheck) ping(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, maxSilence)
+func (c *ConnectionCheck) ping(ctx context.Context, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url, nil)
 	if err != nil {

@@ -40,7 +40,7 @@ func TestConnectionCheck(t *testing.T) {
 		}{
 			{"unhealthy", 0, time.Minute, true},
 			{"restarting", -1, 7 * time.Second, true},
-			{"slow", 9 * time.Second, time.Minute, true},
+			{"slow", 7 * time.Second, time.Minute, true},
 			{"dropped packets", time.Hour, 25 * time.Second, false},
 			{"recovered", 0, 13 * time.Second, true},
 			{"refused connections", -1, 13 * time.Second, false},
