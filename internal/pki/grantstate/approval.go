@@ -92,7 +92,7 @@ func (p Admission) Admit(ctx context.Context, a admission.Attributes, _ admissio
 		return p.lift(ctx, a, old, grant.Object, lifted)
 	}
 
-	view, err := p.CurrentWithDisputes(ctx)
+	view, err := p.currentFor(ctx, grant)
 	if err != nil {
 		return apierrors.NewServiceUnavailable(err.Error())
 	}
@@ -111,7 +111,7 @@ func (p Admission) Admit(ctx context.Context, a admission.Attributes, _ admissio
 }
 
 func (p Admission) approve(ctx context.Context, grant Grant, users []string) error {
-	view, err := p.CurrentWithDisputes(ctx)
+	view, err := p.currentFor(ctx, grant)
 	if err != nil {
 		return apierrors.NewServiceUnavailable(err.Error())
 	}

@@ -26,6 +26,13 @@ func (s *Server) CurrentWithDisputes(ctx context.Context) (View, error) {
 	return view, err
 }
 
+func (s *Server) currentFor(ctx context.Context, g Grant) (View, error) {
+	if g.Kind == ACMECredential {
+		return s.CurrentWithDisputes(ctx)
+	}
+	return s.Current(ctx)
+}
+
 func (v View) disputesOf(g Grant) []rollback.Dispute {
 	if g.Kind != ACMECredential {
 		return nil

@@ -76,30 +76,39 @@ func (s markingStorage) marked(ctx context.Context, key string, write func() err
 	return writeErr
 }
 
-func (s markingStorage) version(ctx context.Context, object string) (Version, error) {
+// storedVersion is the zero value for an absent object.
+type storedVersion struct {
+	Version
+	createRevision int64
+}
+
+func (s markingStorage) version(ctx context.Context, object string) (storedVersion, error) {
 	ctx, cancel := context.WithTimeout(ctx, markerTimeout)
 	defer cancel()
 	response, err := s.kv.Get(ctx, object)
 	if err != nil || len(response.Kvs) == 0 {
-		return "", err
+		return storedVersion{}, err
 	}
-	return VersionOf(response.Kvs[0].Value), nil
+	return storedVersion{VersionOf(response.Kvs[0].Value), response.Kvs[0].CreateRevision}, nil
 }
 
-func (s markingStorage) mark(ctx context.Context, object string, before Version) error {
+func (s markingStorage) mark(ctx context.Context, object string, before storedVersion) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), markerTimeout)
 	defer cancel()
 	after, err := s.version(ctx, object)
 	if err != nil || after == before {
 		return err
 	}
-	if before != "" && after != "" {
+	if before.Version != "" && after.createRevision != before.createRevision {
+		after = storedVersion{} // an object that was created in between is not a later version of the deleted one
+	}
+	if before.Version != "" && after.Version != "" {
 		existing, countErr := s.kv.Get(ctx, keyPrefix(markerDir, object), clientv3.WithPrefix(), clientv3.WithCountOnly())
 		if countErr != nil || existing.Count >= maxMarkers {
 			return countErr
 		}
 	}
-	key := Marker{Object: object, From: before, To: after}.Key()
+	key := Marker{Object: object, From: before.Version, To: after.Version}.Key()
 	// After a crash, a restore reads only conditional writes from the write-ahead log.
 	isNew := clientv3.Compare(clientv3.ModRevision(key), "=", 0)
 	_, err = s.kv.Txn(ctx).If(isNew).Then(clientv3.OpPut(key, Timestamp(time.Now()))).Commit()
