@@ -43,20 +43,24 @@ func wantWorking(sh *shell) {
 	sh.run(`kubectl create namespace unrelated; kubectl delete namespace unrelated`)
 }
 
-// moveReplicaTo lets a replica start on the node, if none runs there.
-func moveReplicaTo(sh *shell, node string) {
+// moveConnectionTo gives a node the replica to which kube-apiserver is connected, by making it the only one for a while.
+func moveConnectionTo(sh *shell, node string) {
 	onNode := `kubectl get -o name` + serverPods + `--field-selector=spec.nodeName=` + node
-	if sh.run(onNode) != "" {
-		return
-	}
 	others := ` --selector="kubernetes.io/hostname!=` + node + `"`
-	sh.run(`kubectl cordon` + others + `; kubectl delete -n pinnace-system "$(kubectl get -o name` + serverPods + `| tail -1)"`)
-	sh.retry(onNode + ` | grep .; ` + allPodsReady)
+	sh.run(`kubectl cordon` + others)
+	if sh.run(onNode) == "" {
+		sh.run(`kubectl delete -n pinnace-system "$(kubectl get -o name` + serverPods + `| tail -1)"`)
+		sh.retry(onNode + ` | grep .; ` + allPodsReady)
+	}
+	sh.run(`kubectl cordon ` + node + `; kubectl delete` + serverPods + `--field-selector="spec.nodeName!=` + node + `"`)
+	sh.retry(`kubectl get` + sleeper)
 	sh.run(`kubectl uncordon` + others)
+	sh.retry(allPodsReady)
+	sh.run(`kubectl uncordon ` + node)
 }
 
 func drainWorker(sh *shell, node string) {
-	moveReplicaTo(sh, node)
+	moveConnectionTo(sh, node)
 	outage := underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
 		sh.run(`kubectl drain --ignore-daemonsets --timeout=3m ` + node)
 		wantWorking(sh)
@@ -68,7 +72,7 @@ func drainWorker(sh *shell, node string) {
 }
 
 func killWorker(sh *shell, node string) {
-	moveReplicaTo(sh, node)
+	moveConnectionTo(sh, node)
 	underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
 		sh.run(`docker kill ` + node)
 		sh.retry(`kubectl wait --for=condition=Ready=Unknown node ` + node)

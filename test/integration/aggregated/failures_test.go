@@ -107,9 +107,12 @@ func (c *busyCluster) testFailure(t *testing.T, f failure, user *rest.Config) in
 	}
 	result := load.interruptionSince(began)
 	t.Logf("recovered after %s, with %d errors: %v", result.took, len(result.errors), result.errors[:min(len(result.errors), 3)])
-	// In the other rows, a request that is in flight can meet a GOAWAY or an election.
-	if f.target == 0 && f.part == etcdFollower && len(result.errors) > 0 {
-		t.Error("no request may fail")
+	tolerated := 1 // the request that is in flight can meet a GOAWAY or a change of etcd's leader
+	if f.part == etcdFollower {
+		tolerated = 0
+	}
+	if f.target == 0 && len(result.errors) > tolerated {
+		t.Errorf("%d requests failed, want at most %d", len(result.errors), tolerated)
 	}
 	return result
 }
@@ -135,7 +138,15 @@ func (c *busyCluster) listWithoutWaiting(t *testing.T, user *rest.Config, collec
 	t.Helper()
 	for _, path := range collections {
 		for range c.etcd.EtcdMembers {
-			mustSend(t, user, call{path: path + "?limit=1&timeout=9s"})
+			// A check of the APIService that began on the failed replica can still mark it as unavailable.
+			var list reply
+			require.Until(t, "an available APIService", func() bool {
+				list = send(t, user, call{path: path + "?limit=1&timeout=9s"})
+				return list.code != http.StatusServiceUnavailable
+			})
+			if list.code != http.StatusOK {
+				t.Errorf("GET %s: %d: %s", path, list.code, list.raw)
+			}
 		}
 	}
 }

@@ -166,6 +166,12 @@ func TestReleases(t *testing.T) {
 		c.refuses(t, "", "helm upgrade --reuse-values"+release, `"agents" does not exist or is being deleted: create it, or remove it from daemonSetNamespaces`)
 		c.refuses(t, "", "helm upgrade"+release+" --set=policyParameters[0].resource=configmaps,policyParameters[0].namespace=absent", "remove it from policyParameters")
 		c.run(t, "helm upgrade"+release+" --set=daemonSetNamespaces={deleted}")
+		c.run(t, "helm uninstall pinnace -n=deleted")
+	})
+	t.Run("downgrade", func(t *testing.T) {
+		c.run(t, "helm install pinnace -n=downgrade --create-namespace "+chart)
+		c.run(t, "helm upgrade pinnace -n=downgrade --set=etcd.generateCertificates=false "+releasedChart)
+		c.run(t, "kubectl get secrets -n=downgrade pinnace-etcd-server pinnace-etcd-client")
 	})
 	t.Run("a second rendering", func(t *testing.T) {
 		secrets := func() string { return string(renderChart(t, "--namespace=default", "-s=templates/etcd/secrets.yaml")) }
