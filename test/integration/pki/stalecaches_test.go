@@ -64,7 +64,7 @@ func TestServerExitsIfEtcdGoesBack(t *testing.T) {
 	require.Until(t, "the user loses access", func() bool { return apierrors.IsForbidden(asCarol()) })
 }
 
-// The first replica's writes bring etcd past the lost revisions, so the second never sees a low one.
+// Later writes bring etcd past the lost revisions, so the second never sees a low one.
 func TestEveryReplicaExitsIfEtcdGoesBack(t *testing.T) {
 	t.Parallel()
 	etcd := ts.StartEtcd(t)
@@ -83,7 +83,7 @@ func TestEveryReplicaExitsIfEtcdGoesBack(t *testing.T) {
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{restored}, Logger: zap.NewNop()})
 	require.NoError(t, err)
 	defer client.Close()
-	for range 200 {
+	for range 500 {
 		require.NoError(t, errorOf(client.Put(t.Context(), "later", "")))
 	}
 	require.NoError(t, second.process.Command.Process.Signal(syscall.SIGCONT))
