@@ -266,6 +266,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	// Tests of controllers skip fsync, as in controller-runtime. The zero value stays the production server.
 	o.Test.Etcd.NoFsync = e.temporary && (e.Kinds != nil || e.installs())
 	o.Test.NoEmptyLists = true
+	o.Test.Etcd.ImmediateProgress = true
 	if e.Kinds != nil {
 		if e.Program != "" || e.Cluster != nil {
 			return nil, nil, errors.New("cannot use Kinds with Cluster or Program")
@@ -286,7 +287,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 		program := launcher.Program{
 			Path:        e.Program,
 			Args:        append([]string{mode}, args...),
-			Env:         []string{testsettings.NoEmptyListsEnv + "=true"},
+			Env:         []string{testsettings.SubprocessEnv + "=true"},
 			StopTimeout: orDefault(e.StopTimeout, DefaultStopTimeout),
 		}
 		return program.Start, o.Cluster, nil

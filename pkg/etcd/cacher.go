@@ -18,14 +18,18 @@ import (
 
 // withCacher adds a watch cache to a decorator. It is modeled on genericregistry.StorageWithCacher, which cannot be used because
 // it does not wrap an existing storage.
-func withCacher(backend Backend, uncached generic.StorageDecorator) generic.StorageDecorator {
+func withCacher(backend Backend, uncached generic.StorageDecorator, immediateProgress bool) generic.StorageDecorator {
 	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		raw, destroyRaw, err := args.Open(uncached)
 		if err != nil {
 			return nil, nil, err
 		}
+		watched := watchprogress.StreamPerWatch(raw)
+		if immediateProgress {
+			watched = watchprogress.Immediate(watched)
+		}
 		watchCache, err := cacher.NewCacherFromConfig(cacher.Config{
-			Storage:             watchprogress.StreamPerWatch(raw),
+			Storage:             watched,
 			Versioner:           storage.APIObjectVersioner{},
 			GroupResource:       args.Config.GroupResource,
 			EventsHistoryWindow: args.Config.EventsHistoryWindow,

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -16,13 +17,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/apis/example"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/storage"
 	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
 	"k8s.io/apiserver/pkg/storage/feature"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/watchprogress"
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -221,5 +226,49 @@ func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Int
 		if diff := cmp.Diff(wantEvent(), gotEvent()); diff != "" {
 			t.Errorf("step %d: event (-want +got):\n%s", step, diff)
 		}
+	}
+}
+
+type countedProgress struct {
+	storage.Interface
+	requests *atomic.Int64
+}
+
+// RequestWatchProgress counts the requests of readers. Those of the cache's timer have no user.
+func (s countedProgress) RequestWatchProgress(ctx context.Context) error {
+	if _, ok := request.UserFrom(ctx); ok {
+		s.requests.Add(1)
+	}
+	return s.Interface.RequestWatchProgress(ctx)
+}
+
+func TestImmediateProgress(t *testing.T) {
+	resetFeatures(t)
+	e := start(t)
+	ctx := request.WithUser(t.Context(), &user.DefaultInfo{})
+	for immediate, want := range map[bool]int64{false: 0, true: 1} {
+		var requests atomic.Int64
+		counted := storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+			raw, destroy, err := args.Open(e.Uncached())
+			return countedProgress{raw, &requests}, destroy, err
+		})
+		s := pods(t, withCacher(e, counted, immediate), "pods", true)
+		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: strconv.FormatBool(immediate)}}
+		require.NoError(t, s.Create(ctx, podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
+		require.Eventually(t, func() error { // the cache and its watch start in the background
+			_, err := e.client.Put(ctx, "/other", "one more")
+			require.NoError(t, err)
+			var list example.PodList
+			if err := s.GetList(ctx, podsPrefix, storage.ListOptions{Recursive: true, Predicate: everything(0, "")}, &list); err != nil {
+				return err
+			}
+			if !slices.ContainsFunc(list.Items, func(p example.Pod) bool { return p.Name == pod.Name }) {
+				t.Errorf("immediate=%t: the list lacks the new pod", immediate)
+			}
+			if got := requests.Swap(0); got != want {
+				return fmt.Errorf("immediate=%t: the list requested progress %d times, want %d", immediate, got, want)
+			}
+			return nil
+		})
 	}
 }

@@ -296,7 +296,7 @@ func (x *External) memberStatus(ctx context.Context) (*clientv3.StatusResponse, 
 }
 
 // Decorator implements Backend.
-func (x *External) Decorator() generic.StorageDecorator { return withCacher(x, x.Uncached()) }
+func (x *External) Decorator() generic.StorageDecorator { return withCacher(x, x.Uncached(), false) }
 
 // Uncached implements Backend with the etcd3 storage of k8s.io/apiserver.
 func (x *External) Uncached() generic.StorageDecorator {

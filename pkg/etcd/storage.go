@@ -22,7 +22,7 @@ import (
 
 // Decorator implements Backend.
 func (e *Embedded) Decorator() generic.StorageDecorator {
-	return withCacher(e, storageargs.Decorator(storageFactory{e, &e.interned}.open))
+	return withCacher(e, storageargs.Decorator(storageFactory{e, &e.interned}.open), e.config.Test.ImmediateProgress)
 }
 
 // Uncached implements Backend.

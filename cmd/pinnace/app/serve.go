@@ -121,7 +121,10 @@ func (c serverCommand) command() *cobra.Command {
 		if help || wantsAllFlags(cmd) {
 			return cmd.Help()
 		}
-		o.Test.NoEmptyLists = os.Getenv(testsettings.NoEmptyListsEnv) != ""
+		if os.Getenv(testsettings.SubprocessEnv) != "" {
+			o.Test.NoEmptyLists = true
+			o.Test.Etcd.ImmediateProgress = true
+		}
 		completed, completeErr := o.Complete()
 		if completeErr == nil {
 			completeErr = validate(cmd.Context(), completed)

@@ -102,6 +102,7 @@ func (f *testClusterFlags) serverOptions(cmd *cobra.Command, o Options) (none op
 	}
 	defaults.ServeTestKinds(o.TestKinds)
 	defaults.TestKinds().SetClusterNodes(f.nodes)
+	defaults.Test.Etcd.ImmediateProgress = true
 	defaults.AllowPrivileged = true
 	defaults.SecureServing.BindPort = 0
 	var sets cliflag.NamedFlagSets

@@ -105,6 +105,7 @@ func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) 
 	database, err := etcdrole.Attach(ctx, distinct(transport.ServerList), stop)
 	if database.DataDir != "" {
 		s.options.DataDir, s.options.Test.Etcd = database.DataDir, database.Settings
+		s.options.Test.Etcd.ImmediateProgress = true
 		transport.ServerList = nil
 	}
 	if database.DataDir != "" || err != nil {

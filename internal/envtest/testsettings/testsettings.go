@@ -16,8 +16,9 @@ type Server struct {
 	NoEmptyLists bool
 }
 
-// NoEmptyListsEnv sets NoEmptyLists in a subprocess. It is no flag, because a test may run the binary of an earlier release.
-const NoEmptyListsEnv = "PINNACE_ENVTEST_NO_EMPTY_LISTS"
+// SubprocessEnv sets NoEmptyLists and ImmediateProgress in a subprocess. It is no flag, because a test may run the binary of an
+// earlier release.
+const SubprocessEnv = "PINNACE_ENVTEST_SUBPROCESS"
 
 // Authorizer is an authorization mode of kube-apiserver.
 type Authorizer string
@@ -32,6 +33,8 @@ const (
 type Etcd struct {
 	// NoFsync leaves writes in the kernel's cache. They survive the end of the process, but not a crash of the machine.
 	NoFsync bool
+	// ImmediateProgress shortens consistent reads, at the cost of one more request to etcd for each. See ADR 0018.
+	ImmediateProgress bool `json:"-"`
 	// MaxRequestBytes and MaxTxnOps replace etcd's defaults, unless they are 0.
 	MaxRequestBytes, MaxTxnOps uint
 	// Listener, if set, serves etcd's gRPC API without authentication.

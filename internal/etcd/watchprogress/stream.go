@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package watchprogress keeps etcd's progress notifications from reaching the wrong watch of a watch cache.
+// Package watchprogress controls when a watch cache gets etcd's progress notifications, and on which watch.
 package watchprogress
 
 import (
@@ -31,8 +31,9 @@ type streamPerWatch struct {
 // streamKey is a gRPC metadata key. clientv3 opens one stream for each distinct set of metadata.
 const streamKey = "pinnace-watch"
 
+// withStream replaces other metadata, so that a progress request reaches the watch from any context.
 func withStream(ctx context.Context, watch int64) context.Context {
-	return metadata.AppendToOutgoingContext(ctx, streamKey, strconv.FormatInt(watch, 10))
+	return metadata.NewOutgoingContext(ctx, metadata.Pairs(streamKey, strconv.FormatInt(watch, 10)))
 }
 
 func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
