@@ -256,6 +256,7 @@ func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.
 		Authorizer:   func() authorizer.Authorizer { return m.Generic.Authorization.Authorizer }, // callers may replace the authorizer
 		Replicated:   !m.options.Embedded(),
 		SignersFile:  m.options.SignersConfigFile,
+		ApproveNodes: m.options.TestKinds() != nil,
 		CAs:          m.pki.Authorities(),
 		Signing:      signing.Options{Dir: filepath.Join(m.options.DataDir, signerCADir), ClientCAs: m.trustedCAs, Clock: m.Clock},
 	}

@@ -38,6 +38,8 @@ type StandaloneConfig struct {
 	// SignersFile is the path of a SignersConfiguration, or empty for the built-in one.
 	SignersFile string
 	Signing     signing.Options
+	// ApproveNodes adds kube-controller-manager's approval rules to the built-in configuration.
+	ApproveNodes bool
 	// CAs and Authorities are required if a controller is enabled.
 	CAs         LocalCAs
 	Authorities AuthoritiesConfig
@@ -56,6 +58,7 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 		signers: &signerLoader{
 			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
 			programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners, starting: c.Authorities.AtStartup != nil,
+			approveNodes: c.ApproveNodes,
 		},
 		informer:     privateInformer(c.Informers),
 		groupVersion: native, csrClient: csrClient, core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled,
@@ -68,6 +71,19 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 		controller.Propagation, controller.OwnStaleness = replicaPropagation, keyring.MaxStaleness
 	}
 	return csr, csr.addAuthorities(c.Authorities, csrClient, controller)
+}
+
+func builtInSigners(approveNodes bool) *apissigners.Configuration {
+	config := apissigners.Standalone()
+	for i, signer := range config.Signers {
+		if approveNodes && signer.SignerName == certificatesv1.KubeAPIServerClientKubeletSignerName {
+			config.Signers[i].Approval = []apissigners.Approval{
+				{Name: "renewals", Subresource: apissigners.SelfNodeClient},
+				{Name: "new-nodes", Subresource: apissigners.NodeClient},
+			}
+		}
+	}
+	return config
 }
 
 func validateStandalone(config *apissigners.Configuration) field.ErrorList {
