@@ -10,11 +10,11 @@ import (
 
 // Assumption is something that a test cluster took for granted because it runs no containers.
 type Assumption struct {
-	// Kind is HelmTest, HelmHook, Job, Webhook, APIService, Reference or SharedVolume.
+	// Kind is HelmTest, HelmHook, Job, Webhook, APIService, Reference, SharedVolume or NoPods.
 	Kind string
 	// Subject names the object or webhook, such as "Job default/migrate".
 	Subject string
-	// Detail is optional, and says where the subject is used.
+	// Detail is optional, and says where the subject is used, or why it has no pods.
 	Detail string
 }
 

@@ -24,6 +24,7 @@ const (
 	APIService   Kind = "APIService"
 	Reference    Kind = "Reference"
 	SharedVolume Kind = "SharedVolume"
+	NoPods       Kind = "NoPods"
 )
 
 // maxPerKind bounds the memory of a cluster that runs Jobs for a long time.
@@ -34,7 +35,7 @@ type Assumption struct {
 	Kind Kind
 	// Subject names the object or webhook, such as "Pod default/web-test".
 	Subject string
-	// Detail is optional, and says where the subject is used.
+	// Detail is optional, and says where the subject is used, or why it has no pods.
 	Detail string
 }
 
@@ -49,6 +50,18 @@ type Log struct {
 func (l *Log) Add(a Assumption) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.add(a)
+}
+
+// Replace is like Add, but also updates the detail.
+func (l *Log) Replace(a Assumption) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.details[a.Kind], a.Subject)
+	l.add(a)
+}
+
+func (l *Log) add(a Assumption) {
 	if l.details == nil {
 		l.details = map[Kind]map[string]string{}
 	}

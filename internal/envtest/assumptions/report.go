@@ -22,6 +22,7 @@ func headings() []heading {
 		{APIService, "These APIServices were available, but served nothing:"},
 		{Reference, "These objects are missing; with --strict-references, pods wait for them:"},
 		{SharedVolume, "These ReadWriteOnce claims kept several pods on one node; elsewhere, a second node cannot attach them:"},
+		{NoPods, "These workloads started no pod, and count as working:"},
 	}
 }
 

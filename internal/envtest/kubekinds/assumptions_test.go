@@ -40,6 +40,15 @@ func TestAssumptions(t *testing.T) {
 	c.must("PATCH", core+"secrets/later", "stringData: {a: b}")
 	expect()
 
+	c.must("POST", apps+"daemonsets", strings.Replace(workload("agent", ""), container, container+", nodeSelector: {a: b}", 1))
+	noPods := envtest.Assumption{Kind: "NoPods", Subject: "DaemonSet default/agent", Detail: "no node matches its nodeSelector a=b"}
+	expect(noPods)
+	c.must("PATCH", "/api/v1/nodes/node-1", "metadata: {labels: {a: b}}")
+	expect()
+	c.must("PATCH", apps+"daemonsets/agent", "spec: {template: {spec: {nodeName: node-2}}}")
+	expect(noPods)
+	c.must("DELETE", apps+"daemonsets/agent", "")
+
 	c.each(map[string]func(client){"hooks": testHelmHooks, "Service": testServiceBackends, "shared volume": func(c client) {
 		c.must("POST", core+"persistentvolumeclaims", "{metadata: {name: data}, "+claimSpec+"}")
 		c.must("POST", apps+"deployments", replicated("db", 2, mounting("persistentVolumeClaim: {claimName: data}")+", affinity: {podAffinity: {}}"))
@@ -52,6 +61,7 @@ func TestAssumptions(t *testing.T) {
 		{Kind: "HelmHook", Subject: "Pod default/pre-install"},
 		{Kind: "HelmTest", Subject: "Job default/test"},
 		{Kind: "HelmTest", Subject: "Pod default/test"},
+		noPods,
 		{Kind: "SharedVolume", Subject: "PersistentVolumeClaim default/data", Detail: "for Deployment default/db"},
 		{Kind: "Webhook", Subject: "limitranges.example.com", Detail: service},
 		{Kind: "Webhook", Subject: "podtemplates.example.com", Detail: service},

@@ -29,6 +29,7 @@ func TestCluster(t *testing.T) {
 		"namespace deletion": testNamespaceDeletion, "broken pods": testBrokenPods, "no pods": testRefusedPods,
 		"anti-affinity": testAntiAffinity, "image": testImageChange, "node failure": testNodeFailure, "Service": testLoadBalancer,
 		"volume": testVolume, "finished Jobs": testFinishedJobs, "CronJob": testCronJob, "Helm": testHelmHooks, "webhook": testServiceWebhook,
+		"stopped pods": testStoppedPods, "node CSR": testNodeCSR,
 	})
 }
 

@@ -20,6 +20,10 @@ func withSubPath(expression, variables string) string {
 		volumes: [{name: v, emptyDir: {}}]`, variables, expression)
 }
 
+func withPort(more string) string {
+	return "containers: [{name: probed, image: i, ports: [{name: web, containerPort: 80}], " + more + "}]"
+}
+
 func TestKubelet(t *testing.T) {
 	t.Parallel()
 	start(t, newCluster(3)).each(map[string]func(client){
@@ -64,6 +68,14 @@ func testPodSpecs(c client) {
 		{mounting("persistentVolumeClaim: {claimName: block}"), pending, "has volumeMode Block, but is specified in volumeMounts"},
 		{container + ", setHostnameAsFQDN: true, subdomain: " + strings.Repeat("a", 50), pending, "failed to construct FQDN"},
 		{container + ", activeDeadlineSeconds: 1", failed, `"reason":"DeadlineExceeded"`},
+		{withPort("readinessProbe: {httpGet: {port: web}}"), "Running", `"ready":true`},
+		{withPort("livenessProbe: {httpGet: {port: http}}"), "Running", `"ready":true`},
+		{withPort("readinessProbe: {httpGet: {port: http}}"), "Running", "unready status: [probed]; Readiness probe errored"},
+		{withPort("startupProbe: {tcpSocket: {port: http}}"), "Running", "Startup probe errored"},
+		{withPort("lifecycle: {postStart: {httpGet: {port: http}}}"), pending, "PostStartHookError"},
+		{container + ", initContainers: [{name: s, image: i, restartPolicy: Always, startupProbe: {tcpSocket: {port: http}}}]",
+			pending, "Startup probe errored"},
+		{container + `, nodeSelector: {node-role.kubernetes.io/control-plane: ""}`, "Running", `"nodeName":"node-1"`},
 		{port, "Running", ""},
 		{port, failed, `"reason":"NodePorts"`},
 		{withCPUs(500) + ", nodeName: node-1", failed, `"reason":"OutOfcpu"`},

@@ -14,7 +14,7 @@ func TestSimulatedNodes(t *testing.T) {
 	t.Parallel()
 	start(t, &envtest.Environment{Kinds: allkinds.Kinds{SimulatedNodes: 2}}).each(map[string]func(client){
 		"Deployment": testDeployment, "StatefulSet": testStatefulSet, "Job": testJobs, "DaemonSet": testDaemonSet,
-		"Pod": testPod, "namespace deletion": testNamespaceDeletion,
+		"Pod": testPod, "namespace deletion": testNamespaceDeletion, "stopped pods": testStoppedPods, "node CSR": testNodeCSR,
 	})
 }
 
@@ -78,4 +78,22 @@ func testPod(c client) {
 	c.await("GET", core+"pods/p", "", "InvalidAnnotation")
 	c.must("PATCH", core+"pods/p", inState("null"))
 	c.await("GET", core+"pods/p", "", `"phase":"Running"`)
+}
+
+func testStoppedPods(c client) {
+	const template = "metadata: {finalizers: [example.com/a], labels: {app: stopped}, annotations: {" + allkinds.PodStateAnnotation +
+		": Ready}, generateName: stopped}, spec: {restartPolicy: Never, " + container + "}"
+	const pods = core + "pods?labelSelector=app=stopped"
+	for _, test := range []struct{ path, body, want string }{
+		{core + "pods", "{" + template + "}", "Succeeded"},
+		{batch + "jobs", "{metadata: {name: stopped}, spec: {backoffLimit: 0, template: {" + template + "}}}", "Failed"},
+	} {
+		c.must("POST", test.path, test.body)
+		c.await("GET", pods, "", running)
+		pod := core + "pods/" + c.must("GET", pods, "").Text("items.0.metadata.name")
+		c.must("DELETE", pod, "")
+		c.await("GET", pod, "", `"deletionGracePeriodSeconds":0`)
+		c.want("GET", pod, "", `"phase":"`+test.want)
+		c.must("PATCH", pod, "metadata: {finalizers: null}")
+	}
 }

@@ -38,6 +38,9 @@ const FlagSection = "kube-apiserver"
 // NodeCountFile is in the data directory of a test cluster, and holds the number of nodes that its last run asked for.
 const NodeCountFile = "node-count"
 
+// StateAnnotation selects the state of a simulated pod.
+const StateAnnotation = "simulation.pinnace.dev/pod-state"
+
 // Options holds the settings of the kinds for one server.
 type Options interface {
 	AddFlags(*pflag.FlagSet)

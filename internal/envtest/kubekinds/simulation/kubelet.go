@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -71,6 +72,9 @@ func newKubelet(ctx context.Context, p parts) (controller, error) {
 	if p.Enabled("job-controller") && p.Enabled("scheduler") {
 		p.Assumed.BeforeList(k.awaitJobs)
 	}
+	if err := reportPodless(ctx, p); err != nil {
+		return nil, err
+	}
 	r, podErr := newReconciler(pods.Informer(), k.sync)
 	k.queue = r.queue
 	nodeErr := onChange(nodes.Informer(), func(node string) {
@@ -105,7 +109,7 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 	case !isReady(node):
 		return utilerrors.Reduce(nodeutil.MarkPodsNotReady(ctx, k.Client, k.events, []*corev1.Pod{pod}, node.Name))
 	case deleted:
-		return k.remove(ctx, pod)
+		return k.remove(ctx, pod, stoppedState(pod))
 	case podutil.IsPodTerminal(pod):
 		return nil
 	}
@@ -147,7 +151,7 @@ func (k *kubelet) syncWithoutNode(ctx context.Context, pod *corev1.Pod) error {
 			return err
 		}
 	}
-	return k.remove(ctx, pod)
+	return k.remove(ctx, pod, Failed)
 }
 
 func isScheduled(pod *corev1.Pod) bool {
@@ -156,11 +160,11 @@ func isScheduled(pod *corev1.Pod) bool {
 }
 
 // remove takes two passes, because the Job controller waits for a terminal phase.
-func (k *kubelet) remove(ctx context.Context, pod *corev1.Pod) error {
+func (k *kubelet) remove(ctx context.Context, pod *corev1.Pod, state string) error {
 	if podutil.IsPodTerminal(pod) {
 		return forceDelete(ctx, k.Client, pod)
 	}
-	return updateStatus(ctx, k.Client, pod, podStatus(Failed, pod, func() string { return "" }))
+	return updateStatus(ctx, k.Client, pod, podStatus(state, pod, func() string { return "" }))
 }
 
 func (k *kubelet) run(ctx context.Context, pod *corev1.Pod, node *corev1.Node) error {
@@ -177,6 +181,11 @@ func (k *kubelet) run(ctx context.Context, pod *corev1.Pod, node *corev1.Node) e
 			return err
 		}
 	}
+	probes := brokenProbes(pod)
+	unready := state == Ready && slices.ContainsFunc(probes, brokenProbe.preventsReadiness)
+	if unready {
+		state = NotReady
+	}
 	hostIP := addressOf(node)
 	status := podStatus(state, pod, func() string {
 		if pod.Spec.HostNetwork && hostIP != "" {
@@ -186,6 +195,14 @@ func (k *kubelet) run(ctx context.Context, pod *corev1.Pod, node *corev1.Node) e
 	})
 	if hostIP != "" {
 		status.HostIP, status.HostIPs = hostIP, []corev1.HostIP{{IP: hostIP}}
+	}
+	if unready {
+		showProbes(status, probes)
+	}
+	if pod.Status.Phase == corev1.PodPending && status.Phase == corev1.PodRunning {
+		for _, p := range probes {
+			k.events.Event(pod, corev1.EventTypeWarning, unhealthy, p.message)
+		}
 	}
 	return updateStatus(ctx, k.Client, pod, status)
 }

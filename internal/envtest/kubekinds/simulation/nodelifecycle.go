@@ -23,6 +23,9 @@ import (
 // initialAnnotation marks the nodes that provideNodes may remove again.
 const initialAnnotation = "simulation.pinnace.dev/initial"
 
+// controlPlaneLabel is on one node, as in kind, because some charts select it.
+const controlPlaneLabel = "node-role.kubernetes.io/control-plane"
+
 // nodeLifecycle completes new Nodes as a kubelet would, and taints them by their conditions. Kubernetes' own controller
 // would need a heartbeat from each node.
 type nodeLifecycle struct {
@@ -64,6 +67,9 @@ func (c Cluster) provideNodes(ctx context.Context, provided int) error {
 			continue
 		}
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{initialAnnotation: "true"}}}
+		if i == 0 {
+			node.Labels = map[string]string{controlPlaneLabel: ""}
+		}
 		l.completeStatus(&node.Status, name)
 		writes.Go(func() error {
 			created, err := l.client.Create(ctx, node, metav1.CreateOptions{})

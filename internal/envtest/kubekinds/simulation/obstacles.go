@@ -55,7 +55,7 @@ func (k *kubelet) findObstacle(ctx context.Context, pod *corev1.Pod, node *corev
 	if found, err := k.checkVolumes(ctx, pod); found != nil || err != nil {
 		return found, err
 	}
-	if found := cmp.Or(checkHostname(pod), checkImages(pod), checkContainers(pod)); found != nil {
+	if found := cmp.Or(checkHostname(pod), checkImages(pod), checkContainers(pod), checkStartup(pod)); found != nil {
 		return found, nil
 	}
 	return k.checkReferences(ctx, pod)
@@ -102,12 +102,16 @@ func (o obstacle) waitingStatus(pod *corev1.Pod) *corev1.PodStatus {
 	for _, container := range pod.Spec.Containers {
 		names = append(names, container.Name)
 	}
+	showUnready(status, names)
+	return status
+}
+
+func showUnready(status *corev1.PodStatus, containers []string) {
 	for _, name := range []corev1.PodConditionType{corev1.ContainersReady, corev1.PodReady} {
 		_, condition := podutil.GetPodCondition(status, name)
 		condition.Reason = "ContainersNotReady"
-		condition.Message = fmt.Sprint("containers with unready status: ", names)
+		condition.Message = fmt.Sprint("containers with unready status: ", containers)
 	}
-	return status
 }
 
 func (o obstacle) isShownBy(pod *corev1.Pod) bool {

@@ -15,10 +15,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
 // StateAnnotation selects the state of a pod. On a Node, it selects the state in which pods without it start.
-const StateAnnotation = "simulation.pinnace.dev/pod-state"
+const StateAnnotation = testkinds.StateAnnotation
 
 // The values of StateAnnotation.
 const (
@@ -43,8 +45,10 @@ func (s *simulator) syncPod(ctx context.Context, pod *corev1.Pod, node *corev1.N
 	switch deleted := pod.DeletionTimestamp != nil; {
 	case deleted && podutil.IsPodTerminal(pod), !deleted && lostNode:
 		return forceDelete(ctx, s.client, pod)
+	case deleted && node == nil:
+		state = Failed
 	case deleted:
-		state = Failed // as after SIGTERM; the Job controller waits for a terminal phase
+		state = stoppedState(pod) // the Job controller waits for a terminal phase
 	case node == nil, !isReady(node), podutil.IsPodTerminal(pod):
 		return nil
 	case pod.Status.Phase == corev1.PodPending && pod.Status.PodIP == "":
@@ -64,6 +68,14 @@ func defaultState(pod *corev1.Pod) string {
 		return Succeeded
 	}
 	return Ready
+}
+
+// stoppedState is the state after SIGTERM. A server exits with 0, but a Job's pod has not finished its work.
+func stoppedState(pod *corev1.Pod) string {
+	if pod.Status.Phase == corev1.PodRunning && !completes(pod) {
+		return Succeeded
+	}
+	return Failed
 }
 
 func (s *simulator) statusIn(state string, pod *corev1.Pod) *corev1.PodStatus {

@@ -72,7 +72,7 @@ func (c Cluster) unstartedPods(ctx context.Context) (pods []*corev1.Pod, _ error
 		add("StatefulSet", s.ObjectMeta, s.Spec.Template.Spec, *s.Spec.Replicas > 0 && !rolledOut)
 	}
 	for _, d := range daemonSets.Items {
-		rolledOut := d.Status.ObservedGeneration == d.Generation &&
+		rolledOut := d.Status.ObservedGeneration == d.Generation && d.Status.DesiredNumberScheduled > 0 &&
 			min(d.Status.UpdatedNumberScheduled, d.Status.NumberReady) >= d.Status.DesiredNumberScheduled
 		add("DaemonSet", d.ObjectMeta, d.Spec.Template.Spec, !rolledOut)
 	}
