@@ -29,6 +29,8 @@ type testClusterFlags struct {
 	verbose           bool
 	failOnAssumptions bool
 	serverFlags       []string
+	// last holds the settings of the previous run in dataDir.
+	last testcluster.Settings
 }
 
 func newTestCluster(o Options) *cobra.Command {
@@ -39,8 +41,8 @@ func newTestCluster(o Options) *cobra.Command {
 Pods that can be scheduled become ready, but no container runs. Jobs, Helm tests
 and webhooks are assumed to work, and are listed on stderr at the end.
 
-The command gets KUBECONFIG, and its signals and exit code pass through. If it
-fails, a summary explains what was not ready or not deleted. Without a command,
+The command gets KUBECONFIG, and its signals and exit code pass through. When it
+ends, a summary explains what is not ready or has no pods. Without a command,
 print the path of the kubeconfig, and serve on loopback until interrupted.`,
 		Example: `  pinnace test-cluster -- helm install web ./chart --wait
 
@@ -60,8 +62,8 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of reporting that at the end.")
 	flags.Bool("skip-service-webhooks", false, "Skip all admission webhooks that name a Service, even if it has no ready pod.")
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		if f.dataDir != "" && !flags.Changed("nodes") {
-			f.nodes = cmp.Or(testcluster.Directory{Path: f.dataDir}.Nodes(), f.nodes)
+		if err := f.inherit(cmd); err != nil {
+			return fmt.Errorf("--data-dir: %w", err)
 		}
 		serverOptions, err := f.serverOptions(cmd, o)
 		if err != nil {
@@ -83,6 +85,24 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	return command
 }
 
+// inherit reads what an existing cluster keeps.
+func (f *testClusterFlags) inherit(cmd *cobra.Command) (err error) {
+	if f.dataDir == "" {
+		return nil
+	}
+	dir := testcluster.Directory{Path: f.dataDir}
+	if !cmd.Flags().Changed("nodes") {
+		f.nodes = cmp.Or(dir.Nodes(), f.nodes)
+	}
+	f.last, err = dir.Settings()
+	return err
+}
+
+func (f *testClusterFlags) serverArgs(cmd *cobra.Command) []string {
+	args := append(changedServerFlags(cmd), withDashes(f.serverFlags)...)
+	return append(args, f.last.Kept(args)...)
+}
+
 func (f *testClusterFlags) serverOptions(cmd *cobra.Command, o Options) (none options.CompletedOptions, _ error) {
 	if o.TestKinds == nil {
 		return none, errors.New("this program was built without Pods and Nodes; set TestKinds in its app.Options")
@@ -90,7 +110,7 @@ func (f *testClusterFlags) serverOptions(cmd *cobra.Command, o Options) (none op
 	if f.nodes < 1 {
 		return none, errors.New("--nodes must be at least 1")
 	}
-	args := append(changedServerFlags(cmd), withDashes(f.serverFlags)...)
+	args := f.serverArgs(cmd)
 	for _, arg := range args {
 		if name, _, _ := strings.Cut(arg, "="); slices.Contains([]string{"--bind-address", "--data-dir", "--etcd-servers"}, name) {
 			return none, fmt.Errorf("--server-flag cannot set %s: a test cluster listens on loopback, and has its own data", name)
@@ -131,6 +151,10 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	}
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 	configureProcess(cmd.Context())
+	settings := testcluster.SettingsOf(f.serverArgs(cmd))
+	for _, change := range f.last.Changes(settings) { // before the start, which a change can prevent
+		cmd.PrintErrln("warning:", printable(change))
+	}
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
 		// Only a failed wait needs the log. Other errors name their cause.
@@ -140,6 +164,14 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 			cmd.PrintErrln("The last error in the log:", printable(last))
 		}
 		return err
+	}
+	if !dir.Temporary {
+		if change := cluster.VersionChange(cmd.Context()); change != "" && f.last == nil {
+			cmd.PrintErrln("warning:", printable(change))
+		}
+		if err := dir.SaveSettings(settings); err != nil {
+			return errors.Join(err, cluster.Stop(cmd.Context()))
+		}
 	}
 	if len(args) == 0 {
 		err = serveUntilInterrupted(cmd, cluster)
@@ -193,10 +225,10 @@ func runInCluster(cmd *cobra.Command, args []string, cluster *testcluster.Cluste
 		return err
 	}
 	started, failure := runChild(cmd, args, cluster.Environment(os.Environ()))
-	if failure == nil || !started {
+	if !started {
 		return failure
 	}
-	lines, err := cluster.Summary(cmd.Context())
+	lines, err := cluster.Summary(cmd.Context(), failure != nil)
 	if err != nil {
 		cmd.PrintErrln("warning: cannot complete the summary:", printable(err.Error()))
 	}

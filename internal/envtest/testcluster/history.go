@@ -13,12 +13,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	watchtools "k8s.io/client-go/tools/watch"
 
@@ -39,9 +36,7 @@ type history struct {
 
 // RecordHistory watches the cluster until ctx is done, so that Summary can explain the workloads that no longer exist.
 func (c *Cluster) RecordHistory(ctx context.Context) error {
-	config := rest.CopyConfig(c.loopback)
-	config.ContentType = runtime.ContentTypeProtobuf
-	client, err := kubernetes.NewForConfig(config)
+	client, err := c.newClient()
 	if err != nil {
 		return err
 	}
@@ -75,7 +70,7 @@ func (h *history) observe(event watch.Event) {
 		if owner := metav1.GetControllerOf(object); owner != nil && len(h.creators) < maxRemembered {
 			h.creators.Insert(owner.UID)
 		}
-		if isReady(object) || object.Status.Phase == corev1.PodSucceeded {
+		if works(object) {
 			delete(h.causes, object.UID)
 		} else if cause := statedCause(object); cause != "" && object.DeletionTimestamp == nil {
 			h.remember(object.UID, finding{object: assumptions.WorkloadOf(object), cause: cause})
@@ -98,7 +93,7 @@ func (h *history) explain(s snapshot, listed []finding) []finding {
 	defer h.mu.Unlock()
 	causes := maps.Clone(h.causes)
 	for _, pod := range s.pods.Items {
-		if podCause(&pod) == "" { // the watch can lag
+		if works(&pod) { // the watch can lag
 			delete(causes, pod.UID)
 		}
 	}

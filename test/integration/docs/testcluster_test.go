@@ -61,6 +61,33 @@ func TestTestClusterSummary(t *testing.T) {
 	})
 }
 
+func TestTestClusterSummaryAfterSuccess(t *testing.T) {
+	const badImage = `a pod would fail with InvalidImageName: couldn't parse image name "app:": invalid reference format`
+	runWithTestClusters(t, consoleStep{
+		command: `pinnace test-cluster --nodes=1 sh -ec '
+			kubectl create -f test/integration/docs/testdata/unready.yaml
+			kubectl create deployment idle --image=a --replicas=0
+			kubectl create cronjob yearly --image=app: --schedule=@yearly
+			kubectl wait pod/gated pod/probed --for=condition=Initialized --timeout=2m' >/dev/null; echo $?`,
+		output: `Not ready in the test cluster:
+  Pod default/gated: Running
+    ReadinessGatesNotReady: the condition "example.com/a" is not True
+  Pod default/lost: Pending
+    node typo does not exist
+  Pod default/probed: Running
+    ContainersNotReady: containers with unready status: [c]; Readiness probe errored and resulted in unknown state: port "http" not found
+Without pods in the test cluster:
+  Deployment default/idle: it has 0 replicas
+  CronJob default/yearly: it has not been due yet
+Assumed, because the test cluster runs no containers:
+  These workloads started no pod, and count as working:
+    CronJob default/yearly (it has not been due yet; ` + badImage + `)
+    DaemonSet default/agent (no node matches its nodeSelector gpu=a; ` + badImage + `)
+0
+`,
+	})
+}
+
 func TestTestClusterSummaryAfterCleanup(t *testing.T) {
 	chart := filepath.Join(t.TempDir(), "web")
 	runWithTestClusters(t, consoleStep{
@@ -113,10 +140,17 @@ func TestTestClusterPrintsNoUnrelatedLogs(t *testing.T) {
 }
 
 func TestTestClusterKeepsItsDirectory(t *testing.T) {
-	dir := " --data-dir=" + t.TempDir()
+	path := t.TempDir()
+	dir := " --data-dir=" + path
 	runWithTestClusters(t, consoleStep{
-		command: "pinnace test-cluster --nodes=1" + dir + " true; pinnace test-cluster" + dir + " kubectl get nodes -o name",
-		output:  "node/node-1\n",
+		command: "pinnace test-cluster --nodes=1 --emulated-version=1.35 --server-flag=service-node-port-range=80-90" + dir + " true; " +
+			"pinnace test-cluster" + dir + ` sh -c 'kubectl get nodes -o name; kubectl get --raw /version | grep -o "v1[.0-9]*"'`,
+		output: "warning: the cluster last ran with --service-node-port-range=80-90, and now runs without --service-node-port-range\n" +
+			"node/node-1\nv1.35.0\n",
+	}, consoleStep{
+		// The directories of v0.6.0 lack this file.
+		command: "rm " + path + "/server-flags.json; pinnace test-cluster" + dir + " true",
+		output:  "warning: the cluster was created as Kubernetes v1.35.0, and now runs as v1.37; --emulated-version selects the version\n",
 	}, consoleStep{
 		command: "pinnace standalone --secure-port=0" + dir + " 2>&1 | grep -o 'belongs to a test cluster'",
 		output:  "belongs to a test cluster\n",
