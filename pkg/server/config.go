@@ -282,10 +282,11 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
-	parameters := policyparams.NewInitializer(c.Informers, dynamicClient, config.DrainedNotify())
+	parameters := policyparams.NewInitializer(c.Informers, client, dynamicClient, config.DrainedNotify())
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
 		config.EffectiveVersion, parameters, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
 	if err == nil {
+		config.AdmissionControl = parameters.WithPrefetch(config.AdmissionControl)
 		err = c.guardAdmission()
 	}
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
@@ -22,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 )
 
@@ -34,23 +36,27 @@ type policyPlugin interface {
 // Initializer makes the policy plugins read their parameters on demand. It must run after the initializer of k8s.io/apiserver.
 type Initializer struct {
 	informers informers.SharedInformerFactory
+	client    kubernetes.Interface
 	watches   *watches
+	plugins   []factory
 }
 
-// NewInitializer returns an Initializer whose plugins read policies from the factory, and parameters with the client. Its watches
-// end when stop is closed.
-func NewInitializer(factory informers.SharedInformerFactory, client dynamic.Interface, stop <-chan struct{}) Initializer {
-	return Initializer{informers: factory, watches: newWatches(client, stop)}
+// NewInitializer returns an Initializer whose plugins read policies from the factory, and parameters with the dynamic client. Its
+// watches end when stop is closed.
+func NewInitializer(factory informers.SharedInformerFactory, client kubernetes.Interface, dynamicClient dynamic.Interface, stop <-chan struct{}) *Initializer {
+	return &Initializer{informers: factory, client: client, watches: newWatches(dynamicClient, client.Discovery(), stop)}
 }
 
 // Initialize implements admission.PluginInitializer.
-func (i Initializer) Initialize(plugin admission.Interface) {
+func (i *Initializer) Initialize(plugin admission.Interface) {
 	policies, ok := plugin.(policyPlugin)
 	if !ok {
 		return
 	}
 	_, mutating := plugin.(admission.MutationInterface)
-	policies.SetExternalKubeInformerFactory(factory{SharedInformerFactory: i.informers, watches: i.watches, mutating: mutating})
+	view := factory{SharedInformerFactory: i.informers, watches: i.watches, mutating: mutating, used: &atomic.Bool{}}
+	i.plugins = append(i.plugins, view)
+	policies.SetExternalKubeInformerFactory(view)
 }
 
 // factory is one plugin's view of the server's informer factory. The plugins call ForResource and Start only for parameters.
@@ -58,9 +64,12 @@ type factory struct {
 	informers.SharedInformerFactory
 	watches  *watches
 	mutating bool
+	// used is true once the plugin has had a policy with parameters.
+	used *atomic.Bool
 }
 
 func (f factory) ForResource(resource schema.GroupVersionResource) (informers.GenericInformer, error) {
+	f.used.Store(true)
 	return parameters{factory: f, reference: reference{resource: resource}}, nil
 }
 

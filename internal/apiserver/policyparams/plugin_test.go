@@ -45,6 +45,7 @@ var (
 // fixture has a host with the ConfigMap team/limits, and the policy "bounded", whose binding refers to that name.
 type fixture struct {
 	host    *dynamicfake.FakeDynamicClient
+	client  *fake.Clientset
 	factory factory
 	// listError makes lists fail.
 	listError atomic.Pointer[apierrors.StatusError]
@@ -67,7 +68,8 @@ func newFixture(t *testing.T) *fixture {
 		err := f.listError.Load()
 		return err != nil, nil, err
 	})
-	cached := informers.NewSharedInformerFactory(fake.NewClientset(), 0)
+	f.client = fake.NewClientset()
+	cached := informers.NewSharedInformerFactory(f.client, 0)
 	for policy, ref := range map[string]*admissionregistrationv1.ParamRef{"bounded": byName, "other": {Name: "other"}} {
 		name := metav1.ObjectMeta{Name: policy}
 		v1 := cached.Admissionregistration().V1()
@@ -78,7 +80,7 @@ func newFixture(t *testing.T) *fixture {
 			ObjectMeta: name, Spec: admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec{PolicyName: policy, ParamRef: ref},
 		}))
 	}
-	f.factory = factory{SharedInformerFactory: cached, watches: newWatches(f.host, t.Context().Done())}
+	f.factory = factory{SharedInformerFactory: cached, watches: newWatches(f.host, f.client.Discovery(), t.Context().Done()), used: &atomic.Bool{}}
 	return f
 }
 
@@ -198,10 +200,11 @@ func TestEndedWatchIsNotTrusted(t *testing.T) {
 	})
 }
 
-func TestUnservedKindIsNotAMissingParameter(t *testing.T) {
+func TestUnservedVersionIsNotAMissingParameter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
 		f.listError.Store(apierrors.NewNotFound(configMaps.GroupResource(), ""))
+		f.client.Resources = []*metav1.APIResourceList{{GroupVersion: "v2", APIResources: []metav1.APIResource{{Name: "configmaps"}}}}
 		allow := &admissionregistrationv1.ParamRef{Name: "limits", ParameterNotFoundAction: new(admissionregistrationv1.AllowAction)}
 		if got, err := f.collect(t, allow); err == nil || !strings.Contains(err.Error(), "does not serve configmaps in version v1") {
 			t.Errorf("got %v, %v; want an error that names the resource", got, err)

@@ -10,31 +10,51 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 )
 
-// policiesUsing returns the quoted names of the plugin's policies that a binding connects to the referenced parameters.
-func (f factory) policiesUsing(r reference) []string {
-	names := sets.New[string]()
-	add := func(policy string, kind *admissionregistrationv1.ParamKind, ref *admissionregistrationv1.ParamRef) {
-		if kind != nil && ref != nil && kind.APIVersion == r.resource.GroupVersion().String() && r.resultsFrom(ref) {
-			names.Insert(strconv.Quote(policy))
+type boundPolicy struct {
+	policy  generic.PolicyAccessor
+	binding generic.BindingAccessor
+}
+
+// boundPolicies returns the plugin's bindings that have parameters.
+func (f factory) boundPolicies() (bound []boundPolicy) {
+	add := func(policy generic.PolicyAccessor, binding generic.BindingAccessor) {
+		if policy.GetParamKind() != nil && binding.GetParamRef() != nil {
+			bound = append(bound, boundPolicy{policy, binding})
 		}
 	}
 	// Listing from a cache does not fail.
 	cached := f.Admissionregistration().V1()
 	if f.mutating {
+		policies := cached.MutatingAdmissionPolicies().Lister()
 		bindings, _ := cached.MutatingAdmissionPolicyBindings().Lister().List(labels.Everything())
 		for _, binding := range bindings {
-			if policy, err := cached.MutatingAdmissionPolicies().Lister().Get(binding.Spec.PolicyName); err == nil {
-				add(policy.Name, policy.Spec.ParamKind, binding.Spec.ParamRef)
+			if policy, err := policies.Get(binding.Spec.PolicyName); err == nil {
+				add(mutating.NewMutatingAdmissionPolicyAccessor(policy), mutating.NewMutatingAdmissionPolicyBindingAccessor(binding))
 			}
 		}
-		return sets.List(names)
+		return bound
 	}
+	policies := cached.ValidatingAdmissionPolicies().Lister()
 	bindings, _ := cached.ValidatingAdmissionPolicyBindings().Lister().List(labels.Everything())
 	for _, binding := range bindings {
-		if policy, err := cached.ValidatingAdmissionPolicies().Lister().Get(binding.Spec.PolicyName); err == nil {
-			add(policy.Name, policy.Spec.ParamKind, binding.Spec.ParamRef)
+		if policy, err := policies.Get(binding.Spec.PolicyName); err == nil {
+			add(validating.NewValidatingAdmissionPolicyAccessor(policy), validating.NewValidatingAdmissionPolicyBindingAccessor(binding))
+		}
+	}
+	return bound
+}
+
+// policiesUsing returns the quoted names of the plugin's policies that a binding connects to the referenced parameters.
+func (f factory) policiesUsing(r reference) []string {
+	names := sets.New[string]()
+	for _, b := range f.boundPolicies() {
+		if b.policy.GetParamKind().APIVersion == r.resource.GroupVersion().String() && r.resultsFrom(b.binding.GetParamRef()) {
+			names.Insert(strconv.Quote(b.policy.GetName()))
 		}
 	}
 	return sets.List(names)

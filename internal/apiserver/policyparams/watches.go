@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/cache"
@@ -42,14 +43,15 @@ type reference struct {
 // watches holds a watch for each reference that requests have used recently.
 type watches struct {
 	client dynamic.Interface
+	kinds  *kinds
 	stop   <-chan struct{}
 
 	lock    sync.Mutex
 	running map[reference]*watchedObjects
 }
 
-func newWatches(client dynamic.Interface, stop <-chan struct{}) *watches {
-	return &watches{client: client, stop: stop, running: map[reference]*watchedObjects{}}
+func newWatches(client dynamic.Interface, served discovery.DiscoveryInterface, stop <-chan struct{}) *watches {
+	return &watches{client: client, kinds: newKinds(served), stop: stop, running: map[reference]*watchedObjects{}}
 }
 
 // watchedObjects is the store of one watch.
@@ -94,12 +96,7 @@ func (o *watchedObjects) awaitList() error {
 // read returns the referenced objects, which callers must not modify.
 func (w *watches) read(r reference) ([]runtime.Object, error) {
 	objects := w.use(r)
-	err := objects.awaitList()
-	if apierrors.IsNotFound(err) {
-		// The objects may still exist in another version. A binding could allow a request for which the error is NotFound.
-		return nil, fmt.Errorf("the cluster does not serve %s in version %s", r.resource.GroupResource(), r.resource.Version)
-	}
-	if err != nil {
+	if err := objects.awaitList(); err != nil {
 		return nil, err
 	}
 	var found []runtime.Object
@@ -166,6 +163,10 @@ func (w *watches) run(ctx context.Context, r reference, objects *watchedObjects)
 		// The reflector also returns nil if it is stopped before the list, which must not look like an empty one.
 		objects.finishList(context.Canceled)
 		return
+	}
+	// Deleting a CRD deletes its objects. As in kube-apiserver, the binding then decides what a missing parameter means.
+	if apierrors.IsNotFound(err) {
+		err = w.kinds.confirmRemoved(r.resource)
 	}
 	objects.finishList(err)
 	sleep.For(ctx, retryDelay)
