@@ -273,22 +273,27 @@ func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespa
 		}
 		return nil
 	}
+	keyNamespace, _ := c.options.Cluster.ServiceName()
+	config := projection.Config{
+		GroupVersion: served,
+		Namespaces:   namespaces,
+		Loopback:     c.controllerClientConfig(),
+		Host:         host,
+		KeyNamespace: keyNamespace,
+	}
+	if err := projection.DeferWritesAtShutdown(c.Generic, config); err != nil {
+		return err
+	}
 	if len(namespaces) == 0 {
-		cleanup, err := projection.NewCleanup(c.controllerClientConfig(), served)
+		projection.InstallDisabled(c.Generic)
+		cleanup, err := projection.NewCleanup(config.Loopback, served)
 		if err != nil {
 			return err
 		}
 		c.tasks = append(c.tasks, cleanup)
 		return nil
 	}
-	keyNamespace, _ := c.options.Cluster.ServiceName()
-	projector, err := projection.New(ctx, projection.Config{
-		GroupVersion: served,
-		Namespaces:   namespaces,
-		Loopback:     c.controllerClientConfig(),
-		Host:         host,
-		KeyNamespace: keyNamespace,
-	})
+	projector, err := projection.New(ctx, config)
 	if err != nil {
 		return fmt.Errorf("--daemonset-namespaces: %w", err)
 	}

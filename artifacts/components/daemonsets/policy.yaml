@@ -34,13 +34,20 @@ spec:
   variables:
   - name: source
     expression: oldObject.metadata.?annotations['projection.pinnace.dev/source'].orValue('its source')
-  # The old and the new spec, without the annotation of "kubectl rollout restart".
+  # The keys that are from the source. A copy that v0.6.0 wrote does not list them, so all that it has count.
+  - name: copied
+    expression: >-
+      oldObject.metadata.?annotations['projection.pinnace.dev/copied-keys'].optMap(keys, keys.split(',')).orValue(
+      oldObject.spec.template.?metadata.labels.orValue({}).map(k, 'pod-label:' + k) +
+      oldObject.spec.template.?metadata.annotations.orValue({}).map(k, 'pod-annotation:' + k))
+  # The old and the new spec, without the labels and annotations that others may set in the pod template.
   - name: specs
     expression: >-
       [oldObject, object].map(o, [
-      dyn(o.spec.?minReadySeconds.orValue(0)), dyn(o.spec.revisionHistoryLimit), dyn(o.spec.updateStrategy),
-      dyn(o.spec.template.spec), dyn(o.spec.template.?metadata.labels.orValue({})),
-      dyn(o.spec.template.?metadata.annotations.orValue({}).transformMap(k, v, k != 'kubectl.kubernetes.io/restartedAt', v))])
+      dyn(o.spec.?minReadySeconds.orValue(0)), dyn(o.spec.revisionHistoryLimit), dyn(o.spec.updateStrategy), dyn(o.spec.template.spec),
+      dyn(o.spec.template.?metadata.labels.orValue({}).transformMap(k, v, ('pod-label:' + k) in variables.copied, v)),
+      dyn(o.spec.template.?metadata.annotations.orValue({}).transformMap(k, v,
+      ('pod-annotation:' + k) in variables.copied && k != 'kubectl.kubernetes.io/restartedAt', v))])
   validations:
   - expression: object == null || variables.specs[0] == variables.specs[1]
     reason: Forbidden

@@ -96,7 +96,7 @@ func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.At
 	// Status is not copied to the native DaemonSet, so a /status write needs permission only if it changes signed metadata.
 	before, errBefore := c.key.digest(old)
 	after, errAfter := c.key.digest(source)
-	if err := errors.Join(errBefore, errAfter); err != nil || before == after {
+	if err := errors.Join(errBefore, errAfter); err != nil || (before == after && c.key.sameAnnotations(source, old)) {
 		return nil, err
 	}
 	return required, nil

@@ -56,10 +56,6 @@ func syncDisabled(ctx context.Context, sources *sourceClient, source *appsv1.Dae
 		return sources.release(ctx, source)
 	}
 	desired := source.DeepCopy()
-	setOutcome(desired, namespaceNotEnabled())
-	// A source that was never projected may get its observed generation from another controller.
-	if slices.Contains(source.Finalizers, finalizer) {
-		clearObservedGeneration(desired)
-	}
+	setNotEnabled(desired)
 	return sources.update(ctx, source, desired)
 }

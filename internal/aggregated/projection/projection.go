@@ -46,6 +46,7 @@ const (
 	sourceAnnotation           = prefix + "source"
 	sourceGenerationAnnotation = prefix + "source-generation"
 	revisionAnnotation         = prefix + "revision"
+	copiedKeysAnnotation       = prefix + "copied-keys"
 
 	daemonSets = "daemonsets"
 

@@ -6,6 +6,8 @@ package projection
 import (
 	"crypto/hmac"
 	"encoding/json"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,7 +17,7 @@ import (
 )
 
 // maxRecordSize bounds the size of the record annotation, including its key.
-const maxRecordSize = 512
+const maxRecordSize = 544
 
 // shortHashLength is the length of the hashes other than revisions. They are truncated so that a record fits in maxRecordSize.
 const shortHashLength = 22
@@ -45,6 +47,9 @@ type record struct {
 	// Namespace is the ID of the namespace in which the source was created or adopted, or last had a copy. No copy is created in
 	// another one. The records of v0.5.0 and earlier lack it.
 	Namespace string `json:"namespace,omitempty"`
+	// Annotations is the hash of the source's annotations. It is not in the digest, so that v0.6.0 can verify the record. That
+	// release lacks it, and let users without the native permission change annotations, so they are not copied while it is empty.
+	Annotations string `json:"annotations,omitempty"`
 
 	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy cannot be read later from the
 	// orphan or foregroundDeletion finalizer: the source has no dependents, so the garbage collector removes those finalizers
@@ -68,7 +73,33 @@ func (k signingKey) templateID(source *appsv1.DaemonSet) (string, error) {
 	return k.mac("template", string(encoded))[:shortHashLength], err
 }
 
-// revision returns a keyed hash of the content that is copied to the native DaemonSet. It cannot be predicted without the key.
+// annotationsID also covers tracking keys, so that a change to their list invalidates no record.
+func (k signingKey) annotationsID(annotations map[string]string) string {
+	parts := []string{"annotations"}
+	for _, key := range slices.Sorted(maps.Keys(annotations)) {
+		if !isServerKey(key) {
+			parts = append(parts, key, annotations[key])
+		}
+	}
+	return k.mac(parts...)[:shortHashLength]
+}
+
+func (k signingKey) sameAnnotations(a, b *appsv1.DaemonSet) bool {
+	return k.annotationsID(a.Annotations) == k.annotationsID(b.Annotations)
+}
+
+// copyRevision extends the revision by the annotations that are copied. An upgrade does not change it, and so writes no copy:
+// mutating admission could make any write restart the pods.
+func (k signingKey) copyRevision(source *appsv1.DaemonSet, r record) (string, error) {
+	revision, err := k.revision(source)
+	annotations := extraAnnotations(source)
+	if err != nil || r.Annotations == "" || len(annotations) == 0 {
+		return revision, err
+	}
+	return k.mac("copy revision", revision, k.annotationsID(annotations)), nil
+}
+
+// revision returns a keyed hash of the source's spec, labels, change cause and owners. It cannot be predicted without the key.
 func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 	// Round-trip the spec through protobuf, as storage does, to remove differences such as nil versus empty. Then hash the JSON,
 	// which unlike protobuf stays the same when Kubernetes adds an optional field.
@@ -136,5 +167,8 @@ func (k signingKey) verify(source *appsv1.DaemonSet) (r record, valid bool) {
 		return record{}, false
 	}
 	err = json.Unmarshal([]byte(payload), &r)
-	return r, err == nil
+	if err != nil || (r.Annotations != "" && r.Annotations != k.annotationsID(source.Annotations)) {
+		return record{}, false
+	}
+	return r, true
 }

@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/yaml"
 
@@ -98,7 +99,7 @@ func TestLargestRecordFits(t *testing.T) {
 	source := signedSource(t, record{Applied: testKey.mac(), Pending: testKey.mac(), CopyUID: uuid.NewUUID(),
 		SourceGeneration: math.MaxInt64, Template: testKey.mac()[:shortHashLength], Namespace: testKey.namespaceID(nil),
 		CopySpec: testKey.mac()[:shortHashLength], Restored: testKey.revisionID(strings.Repeat("x", maxRecordSize)),
-		CopyGeneration: math.MaxInt64, Adopting: true, Deletion: metav1.DeletePropagationForeground})
+		Annotations: testKey.annotationsID(nil), CopyGeneration: math.MaxInt64, Adopting: true, Deletion: metav1.DeletePropagationForeground})
 	if size := len(recordAnnotation) + len(source.Annotations[recordAnnotation]); size > maxRecordSize {
 		t.Errorf("the record has %d bytes, want at most %d", size, maxRecordSize)
 	}
@@ -113,5 +114,33 @@ func TestOwnersChangeRevision(t *testing.T) {
 	source.OwnerReferences = []metav1.OwnerReference{{Name: "former"}}
 	if restored, err := testKey.revision(source); err != nil || restored == current {
 		t.Errorf("revision = %s, %v; want one other than %s", restored, err, current)
+	}
+}
+
+func TestAnnotationsAreCopiedOnlyOnceSigned(t *testing.T) {
+	source := signedSource(t, record{})
+	source.Annotations["owner"] = "unchecked"
+	released, err := testKey.revision(source)
+	require.NoError(t, err)
+	store := signingStorage{Projector: &Projector{key: testKey, namespaces: sets.New(source.Namespace)}}
+	write := func(patch, want string) {
+		t.Helper()
+		old := source.DeepCopy()
+		require.NoError(t, yaml.Unmarshal([]byte(patch), source))
+		require.NoError(t, store.prepareWrite(t.Context(), source, old))
+		r, valid := testKey.verify(source)
+		revision, err := testKey.copyRevision(source, r)
+		require.NoError(t, err)
+		got := desiredCopy(source, nil, r, "agent", revision).Annotations["owner"]
+		if rewritten := revision != released; !valid || got != want || rewritten != (want != "") {
+			t.Errorf("after %s: valid = %t, rewritten = %t, owner = %q; want the owner %q", patch, valid, rewritten, got, want)
+		}
+	}
+	write("status: {numberReady: 1}", "")
+	write("metadata: {annotations: {owner: checked}}", "checked")
+
+	source.Annotations["owner"] = "unchecked"
+	if _, valid := testKey.verify(source); valid {
+		t.Error("the record is valid after an unchecked change of an annotation")
 	}
 }

@@ -51,7 +51,10 @@ func testReleasedRecord(t *testing.T, release string, hasNamespaceID bool) {
 	if want := key.namespaceID(&namespace); hasNamespaceID && r.Namespace != want {
 		t.Errorf("namespace ID = %q, want %q", r.Namespace, want)
 	}
-	if revision, err := key.revision(&source); err != nil || revision != native.Annotations[revisionAnnotation] {
+	if id, err := key.copySpecID(&source, &native); err != nil || (r.CopySpec != "" && id != r.CopySpec) {
+		t.Errorf("hash of the copy's spec = %q, %v; want %q", id, err, r.CopySpec)
+	}
+	if revision, err := key.copyRevision(&source, r); err != nil || revision != native.Annotations[revisionAnnotation] {
 		t.Errorf("revision = %q, %v; want the native copy's revision", revision, err)
 	}
 }

@@ -8,35 +8,52 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 )
 
-// restartedAtAnnotation is set in the pod template by "kubectl rollout restart", which works only on the copy. Its author had the
-// native permission, and it changes nothing in the pods, so it is the one edit of a copy that is not reverted.
+// Tools restart a DaemonSet by adding an annotation to its pod template, and admission can add labels in the same request. They
+// know only the copy, and have the native permission, so these additions are not reverted.
+
+// restartedAtAnnotation is set by "kubectl rollout restart". It may be changed on the copy even if the source has it.
 const restartedAtAnnotation = "kubectl.kubernetes.io/restartedAt"
 
+// splitAdditions returns a copy's spec without the labels and annotations that others have added to its template, and those.
+func splitAdditions(source, native *appsv1.DaemonSet) (spec appsv1.DaemonSetSpec, added metav1.ObjectMeta) {
+	list := copiedKeys(native).Insert(templateEntries(source)...).Delete(podAnnotationEntry + restartedAtAnnotation)
+	spec = native.Spec
+	spec.Template.Labels, added.Labels = split(spec.Template.Labels, podLabelEntry, list)
+	spec.Template.Annotations, added.Annotations = split(spec.Template.Annotations, podAnnotationEntry, list)
+	return spec, added
+}
+
 // copySpecID returns a hash of a copy's spec that a restart does not change.
-func (k signingKey) copySpecID(native *appsv1.DaemonSet) (string, error) {
-	spec := native.Spec.DeepCopy()
-	delete(spec.Template.Annotations, restartedAtAnnotation)
-	encoded, err := json.Marshal(spec)
+func (k signingKey) copySpecID(source, native *appsv1.DaemonSet) (string, error) {
+	spec, _ := splitAdditions(source, native)
+	encoded, err := json.Marshal(&spec)
 	return k.mac("copy spec", string(encoded))[:shortHashLength], err
 }
 
 // isOnlyRestarted reports whether a copy's generation has changed since the last sync, but nothing else that needs a write.
-func (k signingKey) isOnlyRestarted(native *appsv1.DaemonSet, r record) bool {
+func (k signingKey) isOnlyRestarted(source, native *appsv1.DaemonSet, r record) bool {
 	if native.UID != r.CopyUID || native.Generation == r.CopyGeneration {
 		return false
 	}
-	id, err := k.copySpecID(native)
+	id, err := k.copySpecID(source, native)
 	return err == nil && id == r.CopySpec
 }
 
-// keepRestart carries the time of a restart into a write of the copy. Otherwise a revert, an adoption or a rollback would produce
-// a template that no running pod has. A time in the source takes precedence once its template, whose ID is given, changes.
-func keepRestart(desired, native *appsv1.DaemonSet, r record, template string) {
-	restartedAt, restarted := native.Spec.Template.Annotations[restartedAtAnnotation]
-	_, sourceHasOwn := desired.Spec.Template.Annotations[restartedAtAnnotation]
-	if restarted && (!sourceHasOwn || r.Template == template) {
-		metav1.SetMetaDataAnnotation(&desired.Spec.Template.ObjectMeta, restartedAtAnnotation, restartedAt)
+// keepRestart carries the additions into a write of the copy, which would otherwise restart the pods again. A new template drops
+// them, because a webhook may have marked the old one as already mutated. Only the time of a restart stays even then, so that an
+// adoption or a rollback produces the template of the running pods.
+func keepRestart(desired, source, native *appsv1.DaemonSet, sameTemplate bool) {
+	_, added := splitAdditions(source, native)
+	template := &desired.Spec.Template.ObjectMeta
+	restartedAt, restarted := added.Annotations[restartedAtAnnotation]
+	switch {
+	case sameTemplate:
+		template.Labels = labels.Merge(template.Labels, added.Labels)
+		template.Annotations = labels.Merge(template.Annotations, added.Annotations)
+	case restarted && !metav1.HasAnnotation(*template, restartedAtAnnotation):
+		metav1.SetMetaDataAnnotation(template, restartedAtAnnotation, restartedAt)
 	}
 }

@@ -47,6 +47,8 @@ const (
 	reasonSourceMissing = "SourceMissing"
 )
 
+const pendingMessage = "Waiting for Pinnace to write the native DaemonSet."
+
 type outcome struct {
 	reason, message string
 	// stalled is true if a person must act.
@@ -67,8 +69,19 @@ func copyFailed(err error) outcome {
 
 // needsAdoption returns a condition whose message ends with the kubectl command that requests adoption.
 func (p *Projector) needsAdoption(source *appsv1.DaemonSet, reason, explanation string) outcome {
-	return outcome{reason: reason, stalled: true, message: fmt.Sprintf("%s: kubectl annotate -n %s %s %s=true",
-		explanation, source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)}
+	return outcome{reason: reason, stalled: true, message: explanation + ": " + p.adoptCommand(source)}
+}
+
+func (p *Projector) adoptCommand(source *appsv1.DaemonSet) string {
+	return fmt.Sprintf("kubectl annotate -n %s %s %s=true", source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)
+}
+
+func (p *Projector) synced(source *appsv1.DaemonSet, r record) outcome {
+	message := "The native DaemonSet of the same name is up to date."
+	if r.Annotations == "" && len(extraAnnotations(source)) > 0 {
+		message += " Annotations that an earlier release stored are copied with the next change, or when you run: " + p.adoptCommand(source)
+	}
+	return outcome{reason: reasonSynced, message: message}
 }
 
 // awaitsAdoption reports whether a Projected condition, which may be nil, has a problem that no change of the spec resolves.
@@ -105,8 +118,7 @@ func setOutcome(source *appsv1.DaemonSet, o outcome) bool {
 // setPending withdraws the verdict on an earlier version of a source. It must be stored by the write that changes the source,
 // because kstatus takes an object without an observed generation and without a Ready condition as finished.
 func setPending(status *appsv1.DaemonSetStatus) {
-	setCondition(status, conditionReady, false,
-		outcome{reason: reasonPending, message: "Waiting for Pinnace to write the native DaemonSet."})
+	setCondition(status, conditionReady, false, outcome{reason: reasonPending, message: pendingMessage})
 	removeCondition(status, conditionStalled)
 }
 

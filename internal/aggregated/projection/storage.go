@@ -99,7 +99,7 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	adopting := requestsAdoption(source, old)
 	if !s.namespaces.Has(source.Namespace) {
 		if !deleting && (source.Generation != old.Generation || adopting) {
-			setOutcome(source, namespaceNotEnabled())
+			setNotEnabled(source)
 			warnNotProjected(ctx, namespaceNotEnabled().message)
 		}
 		return nil
@@ -109,22 +109,24 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	if err := errors.Join(errBefore, errAfter); err != nil {
 		return err
 	}
-	if !deleting && (before != after || adopting || findCondition(&source.Status, conditionReady) == nil) {
+	changed := before != after || !s.key.sameAnnotations(source, old)
+	if !deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil) {
 		setPending(&source.Status)
 	}
 	// Stalled is absent for a moment after each change, but Projected keeps the last problem.
-	if problem := findCondition(&old.Status, conditionProjected); !deleting && !adopting && before != after && awaitsAdoption(problem) {
+	if problem := findCondition(&old.Status, conditionProjected); !deleting && !adopting && changed && awaitsAdoption(problem) {
 		warnNotProjected(ctx, problem.Message)
 	}
-	return s.updateRecord(ctx, source, old)
+	return s.updateRecord(ctx, source, old, changed)
 }
 
 func warnNotProjected(ctx context.Context, cause string) {
 	warning.AddWarning(ctx, "", "not projected: "+cause)
 }
 
-// updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty.
-func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
+// updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty. changed
+// is true if the revision or the annotations differ, which takes the native permission even through /status.
+func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.DaemonSet, changed bool) (err error) {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old) && !deleting
 	exported := source.Annotations[recordAnnotation]
@@ -152,6 +154,9 @@ func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.Da
 		// Save the propagation policy of the first DELETE. Later, ignore a change to Background, because the garbage collector's
 		// removal of the orphan or foregroundDeletion finalizer looks like such a change.
 		r.Deletion = propagationPolicy(source)
+	}
+	if adopting || changed {
+		r.Annotations = s.key.annotationsID(source.Annotations)
 	}
 	if adopting || old.UID == "" {
 		namespace, err := s.getNamespace(ctx, source.Namespace)

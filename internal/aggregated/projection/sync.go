@@ -98,7 +98,7 @@ func (c *controller) checkOwnership(source, native *appsv1.DaemonSet, r record) 
 
 // project updates or creates the native copy, and mirrors its status to the source. The native argument is nil if no copy exists.
 func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonSet, r record) error {
-	revision, err := c.key.revision(source)
+	revision, err := c.key.copyRevision(source, r)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 		return err
 	}
 	owned := native != nil && r.owns(source, native)
-	if owned && c.key.isOnlyRestarted(native, r) {
+	if owned && c.key.isOnlyRestarted(source, native, r) {
 		r.CopyGeneration = native.Generation
 	}
 	applied := r.Applied == revision && r.Pending == ""
@@ -124,9 +124,13 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 				return err
 			}
 		}
-		next := desiredCopy(source, native, c.sources.qualifiedName(source.Name), revision)
+		next := desiredCopy(source, native, r, c.sources.qualifiedName(source.Name), revision)
+		// A revert leaves a claim, because its tool may be about to delete the source.
+		if !owned || !applied {
+			removeClaims(next)
+		}
 		if native != nil {
-			keepRestart(next, native, r, template)
+			keepRestart(next, source, native, r.Template == template)
 		}
 		if owned {
 			keepHostChanges(next, source, native, r, template)
@@ -146,7 +150,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 		native = written
 	}
 
-	copySpec, err := c.key.copySpecID(native)
+	copySpec, err := c.key.copySpecID(source, native)
 	if err != nil {
 		return err
 	}
@@ -154,13 +158,12 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	mirrorStatus(desired, native, true)
 	r = record{
 		Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation, SourceGeneration: source.Generation, Template: template,
-		CopySpec: copySpec, Restored: r.Restored, Namespace: r.Namespace,
+		CopySpec: copySpec, Restored: r.Restored, Namespace: r.Namespace, Annotations: r.Annotations,
 	}
 	if err := c.key.sign(desired, r); err != nil {
 		return err
 	}
-	synced := outcome{reason: reasonSynced, message: "The native DaemonSet of the same name is up to date."}
-	if err := c.report(ctx, source, desired, synced); err != nil {
+	if err := c.report(ctx, source, desired, c.synced(source, r)); err != nil {
 		return err
 	}
 	c.confirmedCopies.Store(cache.MetaObjectToName(source), native.UID)

@@ -23,7 +23,7 @@ import (
 func TestOwnershipAfterInterruptedSync(t *testing.T) {
 	source := signedSource(t, record{})
 	native := func(revision string) *appsv1.DaemonSet {
-		ds := desiredCopy(source, nil, "agent", revision)
+		ds := desiredCopy(source, nil, record{}, "agent", revision)
 		ds.UID, ds.Generation = "copy", 2
 		return ds
 	}
@@ -63,14 +63,14 @@ func TestDeletionWithOtherFinalizer(t *testing.T) {
 		"orphaned later": {[][]string{{hold}, {hold, metav1.FinalizerOrphanDependents}, nil}, true},
 	} {
 		source := signedSource(t, record{Applied: "a"})
-		native := desiredCopy(source, nil, "agent", "a")
+		native := desiredCopy(source, nil, record{}, "agent", "a")
 		native.UID = "copy"
 		c := &controller{Projector: &Projector{key: testKey, host: fake.NewClientset(native)}}
 		store, now := signingStorage{Projector: c.Projector}, metav1.Now()
 		for _, others := range test.writes {
 			old := source.DeepCopy()
 			source.DeletionTimestamp, source.Finalizers = &now, append([]string{finalizer}, others...)
-			require.NoError(t, store.updateRecord(t.Context(), source, old))
+			require.NoError(t, store.updateRecord(t.Context(), source, old, false))
 		}
 		if _, err := c.deleteCopy(t.Context(), source); err != nil {
 			t.Fatal(err)
@@ -138,7 +138,8 @@ func TestAdoptionKeepsPruneProtection(t *testing.T) {
 		"meta.helm.sh/release-name":         false,
 	} {
 		native := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{key: "x"}}}
-		if _, kept := desiredCopy(signedSource(t, record{}), native, "agent", "a").Annotations[key]; kept != want {
+		removeClaims(native)
+		if _, kept := native.Annotations[key]; kept != want {
 			t.Errorf("%s: kept = %t, want %t", key, kept, want)
 		}
 	}

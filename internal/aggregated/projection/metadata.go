@@ -1,0 +1,94 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
+)
+
+// changeCauseAnnotation is the only annotation that v0.6.0 and earlier signed and copied. "kubectl rollout history" shows it.
+const changeCauseAnnotation = "kubernetes.io/change-cause"
+
+// A copy lists the keys that it has from its source, as in "label:team,pod-label:app". Any other key was added by someone else.
+// The admission policy for copies reads this list too.
+const (
+	labelEntry         = "label:"
+	annotationEntry    = "annotation:"
+	podLabelEntry      = "pod-label:"
+	podAnnotationEntry = "pod-annotation:"
+)
+
+func copiedKeys(native *appsv1.DaemonSet) sets.Set[string] {
+	return sets.New(strings.Split(native.Annotations[copiedKeysAnnotation], ",")...)
+}
+
+func entries(kind string, values map[string]string) (list []string) {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		list = append(list, kind+key)
+	}
+	return list
+}
+
+func templateEntries(source *appsv1.DaemonSet) []string {
+	template := source.Spec.Template
+	return slices.Concat(entries(podLabelEntry, template.Labels), entries(podAnnotationEntry, template.Annotations))
+}
+
+// split separates the values that have an entry in the list from the others.
+func split(values map[string]string, kind string, list sets.Set[string]) (listed, others map[string]string) {
+	listed, others = map[string]string{}, map[string]string{}
+	for key, value := range values {
+		if list.Has(kind + key) {
+			listed[key] = value
+		} else {
+			others[key] = value
+		}
+	}
+	return listed, others
+}
+
+// isServerKey reports whether Pinnace or the host maintains a key for each object separately.
+func isServerKey(key string) bool {
+	return strings.HasPrefix(key, prefix) || key == appsv1.DeprecatedTemplateGeneration
+}
+
+// inherited returns those of a source's labels or annotations that its copy gets.
+func inherited(values map[string]string) map[string]string {
+	values = maps.Clone(values)
+	maps.DeleteFunc(values, func(key, _ string) bool { return isServerKey(key) || isTrackingKey(key) })
+	return values
+}
+
+// extraAnnotations returns the inherited annotations that only record.Annotations covers.
+func extraAnnotations(source *appsv1.DaemonSet) map[string]string {
+	annotations := inherited(source.Annotations)
+	delete(annotations, changeCauseAnnotation)
+	return annotations
+}
+
+// copyMetadata replaces the labels and annotations that desired has from an earlier version of the source, and keeps the others.
+func copyMetadata(desired, source *appsv1.DaemonSet, r record) {
+	list := copiedKeys(desired)
+	_, otherLabels := split(desired.Labels, labelEntry, list)
+	if desired.Annotations[copiedKeysAnnotation] == "" {
+		// The labels of an adopted DaemonSet, or of a copy by v0.6.0, count as those of an earlier version.
+		maps.DeleteFunc(otherLabels, func(key, _ string) bool { return !isTrackingKey(key) })
+	}
+	ownLabels := inherited(source.Labels)
+	ownAnnotations, otherAnnotations := split(desired.Annotations, annotationEntry, list)
+	if r.Annotations != "" {
+		ownAnnotations = extraAnnotations(source)
+	}
+	desired.Labels = labels.Merge(otherLabels, ownLabels)
+	desired.Annotations = labels.Merge(otherAnnotations, ownAnnotations)
+	copyAnnotation(desired, source, changeCauseAnnotation)
+	desired.Annotations[copiedKeysAnnotation] = strings.Join(
+		slices.Concat(entries(labelEntry, ownLabels), entries(annotationEntry, ownAnnotations), templateEntries(source)), ",")
+}

@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// isTrackingKey reports whether deployment tools use this label or annotation key to find the objects that they should prune.
+func isTrackingKey(key string) bool {
+	switch key {
+	case "app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "kubernetes.io/cluster-service", corev1.LastAppliedConfigAnnotation:
+		return true
+	}
+	domain, _, qualified := strings.Cut(key, "/")
+	return qualified && slices.ContainsFunc([]string{
+		"addonmanager.kubernetes.io", "applyset.kubernetes.io", "argoproj.io", "config.k8s.io", "configmanagement.gke.io",
+		"configsync.gke.io", "fluxcd.io", "helm.sh", "k14s.io", "kluctl.io", "kubecfg.ksonnet.io", "objectset.rio.cattle.io",
+		"qbec.io", "skaffold.dev", "spinnaker.io", "tanka.dev",
+	}, func(tool string) bool { return domain == tool || strings.HasSuffix(domain, "."+tool) })
+}
+
+// preventsPruning reports whether the annotation can tell a deployment tool to keep an object. Some tools, such as
+// Helm, prune by their own inventory, so removing the tracking keys does not stop them.
+func preventsPruning(key string) bool {
+	return slices.Contains([]string{
+		"argocd.argoproj.io/sync-options", "helm.sh/resource-policy", "kapp.k14s.io/delete-strategy",
+		"kluctl.io/skip-delete", "kustomize.toolkit.fluxcd.io/prune",
+	}, key)
+}
+
+// isClaim reports whether a key on a native DaemonSet says that a deployment tool manages it.
+func isClaim(key string) bool { return isTrackingKey(key) && !preventsPruning(key) }
+
+// removeClaims keeps the tool that once applied a native DaemonSet from pruning it.
+func removeClaims(native *appsv1.DaemonSet) {
+	for _, values := range []map[string]string{native.Labels, native.Annotations} {
+		maps.DeleteFunc(values, func(key, _ string) bool { return isClaim(key) })
+	}
+}
+
+// isClaimed reports whether a deployment tool has applied an apps/v1 manifest to a copy, as in a rollback to a release from before
+// the source. The tool deletes the source next, and expects its DaemonSet to stay.
+func isClaimed(native *appsv1.DaemonSet) bool {
+	for field, values := range map[string]map[string]string{"labels": native.Labels, "annotations": native.Annotations} {
+		for key := range values {
+			if isClaim(key) && isFromClient(native, field, key) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isFromClient reports whether a client other than Pinnace set a label or annotation. What mutating admission adds has no field
+// manager. In doubt, the result is true, so that the pods stay.
+func isFromClient(native *appsv1.DaemonSet, field, key string) bool {
+	return len(native.ManagedFields) == 0 || slices.ContainsFunc(native.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		if entry.Manager == Name || entry.FieldsV1 == nil {
+			return false
+		}
+		var managed struct {
+			Metadata map[string]map[string]any `json:"f:metadata"`
+		}
+		err := json.Unmarshal(entry.FieldsV1.GetRawBytes(), &managed)
+		return err != nil || managed.Metadata["f:"+field]["f:"+key] != nil
+	})
+}

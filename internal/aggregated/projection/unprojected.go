@@ -1,0 +1,71 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apiserver/pkg/admission"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+)
+
+// Outside the enabled namespaces, a user's own controller may run a DaemonSet. Pinnace says that it is stalled, so that no
+// deployment tool reports a success, but only until such a controller writes the status.
+
+// setNotEnabled sets the conditions of a source whose namespace is not enabled.
+func setNotEnabled(source *appsv1.DaemonSet) {
+	if hasOtherController(&source.Status) {
+		withdrawVerdict(&source.Status)
+		return
+	}
+	setOutcome(source, namespaceNotEnabled())
+	clearObservedGeneration(source)
+}
+
+func hasOtherController(status *appsv1.DaemonSetStatus) bool {
+	projected := findCondition(status, conditionProjected)
+	if projected != nil && projected.Reason != reasonNamespaceNotEnabled {
+		return false // the status is from the time when the namespace was enabled
+	}
+	return status.ObservedGeneration != 0 || slices.ContainsFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool {
+		// A controller that has replaced the whole list would do so again after each of Pinnace's writes.
+		return !isOwnVerdict(c) && (c.Type == conditionReady || c.Type == conditionStalled || projected == nil)
+	})
+}
+
+// isOwnVerdict also checks the status, because a patch can change it and leave the reason.
+func isOwnVerdict(c appsv1.DaemonSetCondition) bool {
+	negative := (c.Type == conditionReady && c.Status == corev1.ConditionFalse) || (c.Type == conditionStalled && c.Status == corev1.ConditionTrue)
+	return negative && (c.Reason == reasonNamespaceNotEnabled || c.Message == pendingMessage)
+}
+
+func withdrawVerdict(status *appsv1.DaemonSetStatus) {
+	status.Conditions = slices.DeleteFunc(status.Conditions, isOwnVerdict)
+}
+
+// InstallDisabled adds mutating admission to a server without projection. That server follows no status, so the other
+// controller's own write must remove the conditions that an earlier configuration has left.
+func InstallDisabled(config *genericapiserver.Config) {
+	if config.AdmissionControl != nil {
+		config.AdmissionControl = admission.NewChainHandler(verdictWithdrawal{}, config.AdmissionControl)
+	}
+}
+
+type verdictWithdrawal struct{}
+
+// Handles implements admission.Interface.
+func (verdictWithdrawal) Handles(operation admission.Operation) bool {
+	return operation == admission.Update
+}
+
+// Admit implements admission.MutationInterface.
+func (verdictWithdrawal) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	if source, ok := a.GetObject().(*appsv1.DaemonSet); ok && a.GetSubresource() == "status" && hasOtherController(&source.Status) {
+		withdrawVerdict(&source.Status)
+	}
+	return nil
+}
