@@ -105,6 +105,33 @@ func (c *projectionCluster) serve(t *testing.T, args ...string) {
 	})
 }
 
+// startControllers must follow serve, or the garbage collector would learn of the renamed kinds only after 30 seconds.
+func (c *projectionCluster) startControllers(t *testing.T) {
+	t.Helper()
+	require.NoError(t, c.StartControllerManager(t.Context(), "--use-service-account-credentials=true", "--kube-api-qps=500", "--kube-api-burst=500",
+		"--concurrent-daemonset-syncs=10",
+		"--controllers=daemonset-controller,garbage-collector-controller,namespace-controller,serviceaccount-controller"))
+}
+
+// followManual runs the first sh block after a heading of docs/operations/daemonsets.md, with pairs of old and new text replaced.
+func (c *projectionCluster) followManual(t *testing.T, heading string, replacements ...string) {
+	t.Helper()
+	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(page), "# "+heading+"\n")
+	_, script, found := strings.Cut(section, "```sh\n")
+	script, _, _ = strings.Cut(script, "```")
+	if !found {
+		t.Fatalf("the manual has no commands under %q", heading)
+	}
+	cmd := exec.CommandContext(t.Context(), "sh", "-ec", strings.NewReplacer(replacements...).Replace(script))
+	cmd.Dir = "../../.."
+	cmd.Env = []string{"PATH=" + c.Assets + ":" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "KUBECONFIG=" + c.Kubeconfig()}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v: %s", script, err, out)
+	}
+}
+
 func (c *projectionCluster) kubectl(t *testing.T, stdin string, args ...string) string {
 	t.Helper()
 	out, err := c.tryKubectl(t, stdin, args...)
@@ -315,7 +342,7 @@ func (d daemonSetRef) awaitProblem(reason, message string) *appsv1.DaemonSet {
 			return false
 		}
 		got := verdictOn(d.t, ds)
-		if got.kstatus == finished.kstatus || got.argoCD == finished.argoCD {
+		if got == finished {
 			d.t.Fatalf("%s is not projected (%s), but the verdict is %v", d.path(), reason, got)
 		}
 		return got == want

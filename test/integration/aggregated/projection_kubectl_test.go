@@ -121,8 +121,6 @@ func testCopyPolicy(t *testing.T, source daemonSetRef) {
 		"set image ds/guarded agent=agent:3",
 		`patch ds/guarded -p {"spec":{"minReadySeconds":1}}`,
 		`patch ds/guarded -p {"spec":{"updateStrategy":{"rollingUpdate":{"maxUnavailable":2}}}}`,
-		`patch ds/guarded -p {"spec":{"template":{"metadata":{"labels":{"a":"b"}}}}}`,
-		`patch ds/guarded -p {"spec":{"template":{"metadata":{"annotations":{"a":"b"}}}}}`,
 	} {
 		const want = "Change daemonsets.apps.pinnace.dev/guarded instead"
 		if out, err := c.tryKubectl(t, "", strings.Fields(command+" -n=demo")...); err == nil || !strings.Contains(out, want) {

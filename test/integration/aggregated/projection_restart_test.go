@@ -36,6 +36,8 @@ func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]stri
 	}
 	c.source(t, "resurrected").remove()
 
+	c.source(t, "taken-over").in("unlisted").create("")
+
 	disowned := c.source(t, "disowned")
 	disowned.create(disowned.ownedByNamespace())
 	disowned.awaitRollout()
@@ -68,6 +70,7 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 		projectionPrefix, untouched.get().Annotations[projectionPrefix+"record"]))})
 	mustSend(t, unprivileged, c.source(t, "edited").patchCall("", "{spec: {template: {spec: {hostPID: true}}}}"))
 
+	c.source(t, "taken-over").in("unlisted").expectStatusKept(readyByOther)
 	c.testPrivilegedWithoutProjection(t)
 	c.deleteNamespace(t, terminating.namespace)
 	untouched.awaitProblem("NamespaceNotEnabled", "")

@@ -30,11 +30,7 @@ func TestProjection(t *testing.T) {
 	}
 	phase("enabled", func(t *testing.T) {
 		c.serve(t, enableProjection)
-		if err := c.StartControllerManager(t.Context(), "--use-service-account-credentials=true", "--kube-api-qps=500", "--kube-api-burst=500",
-			"--concurrent-daemonset-syncs=10",
-			"--controllers=daemonset-controller,garbage-collector-controller,namespace-controller,serviceaccount-controller"); err != nil {
-			t.Fatal(err)
-		}
+		c.startControllers(t)
 		c.runAll(t, map[string]func(*testing.T, daemonSetRef){
 			"rollout":            testProjectedRollout,
 			"metadata":           testProjectedMetadata,
@@ -68,6 +64,13 @@ func TestProjection(t *testing.T) {
 			"mutated-guarded":    testCopyPolicyWithMutation,
 			"privileged":         testPrivilegedSource,
 			"recreated":          testRecreatedNamespace,
+			"annotated":          testRequiredAnnotation,
+			"additions":          testAdditionsToCopy,
+			"mutated-later":      testRestartAfterNewMutation,
+			"applyset":           testReturnToNative,
+			"parameters":         testDeletedParameterKind,
+			"claims":             testClaimedCopy,
+			"other-controller":   testOtherController,
 			"prepare":            func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
 		})
 	})
@@ -81,6 +84,7 @@ func TestProjection(t *testing.T) {
 		c.deleteNamespace(t, "deleted-uninstalled")
 		c.awaitGone(t, "/api/v1/namespaces/deleted-enabled")
 	})
+	phase("rolling update", c.testEnablingRollout)
 	phase("strict validation", func(t *testing.T) {
 		log, err := os.ReadFile(c.auditLog)
 		require.NoError(t, err)
@@ -125,8 +129,9 @@ func testProjectedMetadata(t *testing.T, source daemonSetRef) {
 	}
 	delete(native.Annotations, projectionPrefix+"revision")
 	if diff := cmp.Diff(map[string]string{
-		"kubernetes.io/change-cause": "first", appsv1.DeprecatedTemplateGeneration: "1",
-		projectionPrefix + "source": "daemonsets.apps.pinnace.dev/metadata", projectionPrefix + "source-generation": "1",
+		"kubernetes.io/change-cause": "first", appsv1.DeprecatedTemplateGeneration: "1", "note": "x",
+		projectionPrefix + "copied-keys": "label:team,annotation:note,pod-label:app",
+		projectionPrefix + "source":      "daemonsets.apps.pinnace.dev/metadata", projectionPrefix + "source-generation": "1",
 	}, native.Annotations); diff != "" {
 		t.Errorf("annotations (-want +got):\n%s", diff)
 	}
@@ -325,6 +330,7 @@ func testProjectionPermissions(t *testing.T, source daemonSetRef) {
 			source.patchCall("/status", "{metadata: {finalizers: null}}"),
 			source.patchCall("/status", "{metadata: {labels: {a: b}}}"),
 			source.patchCall("/status", "{metadata: {annotations: {kubernetes.io/change-cause: x}}}"),
+			source.patchCall("/status", "{metadata: {annotations: {note: x}}}"),
 		},
 		"delete": {
 			{method: http.MethodDelete, path: source.path()},

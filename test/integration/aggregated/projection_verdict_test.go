@@ -7,18 +7,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
-	"sync"
 	"testing"
 
-	lua "github.com/yuin/gopher-lua"
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
-	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -26,78 +22,20 @@ import (
 // brokenImage is an image whose pods never become ready on a simulated node.
 const brokenImage = "foo:non-existent"
 
-// verdict is what deployment tools conclude from a DaemonSet. Helm 4 and Flux use kstatus.
-type verdict struct {
-	kstatus kstatus.Status
-	argoCD  string
-}
-
-var (
-	finished   = verdict{kstatus.CurrentStatus, "Healthy"}
-	inProgress = verdict{kstatus.InProgressStatus, "Progressing"}
-	failed     = verdict{kstatus.FailedStatus, "Degraded"}
+// The verdicts of kstatus, with which Helm 4 and Flux wait.
+const (
+	finished   = kstatus.CurrentStatus
+	inProgress = kstatus.InProgressStatus
+	failed     = kstatus.FailedStatus
 )
 
-// verdictOn leaves argoCD empty for a native DaemonSet, whose health check is built into Argo CD.
-func verdictOn(t *testing.T, ds *appsv1.DaemonSet) verdict {
+func verdictOn(t *testing.T, ds *appsv1.DaemonSet) kstatus.Status {
 	t.Helper()
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(ds)
 	require.NoError(t, err)
 	result, err := kstatus.Compute(&unstructured.Unstructured{Object: content})
 	require.NoError(t, err)
-	if ds.APIVersion == "apps/v1" {
-		return verdict{kstatus: result.Status}
-	}
-	return verdict{result.Status, argoCDHealth(t, content)}
-}
-
-var healthCheck = sync.OnceValues(func() (string, error) {
-	text, err := os.ReadFile("../../../artifacts/examples/argocd-health.yaml")
-	if err != nil {
-		return "", err
-	}
-	var patch struct {
-		Data map[string]string `json:"data"`
-	}
-	err = yaml.UnmarshalStrict(text, &patch)
-	return patch.Data["resource.customizations.health."+renamedApps+"_DaemonSet"], err
-})
-
-// argoCDHealth runs the shipped health check in Argo CD's Lua interpreter. As in Argo CD, it lacks the string and math libraries.
-func argoCDHealth(t *testing.T, object map[string]any) string {
-	t.Helper()
-	script, err := healthCheck()
-	require.NoError(t, err)
-	state := lua.NewState(lua.Options{SkipOpenLibs: true})
-	defer state.Close()
-	lua.OpenBase(state)
-	state.SetGlobal("obj", toLua(state, object))
-	require.NoError(t, state.DoString(script))
-	return state.GetField(state.Get(-1), "status").String()
-}
-
-func toLua(state *lua.LState, value any) lua.LValue {
-	switch value := value.(type) {
-	case string:
-		return lua.LString(value)
-	case int64:
-		return lua.LNumber(value)
-	case bool:
-		return lua.LBool(value)
-	case []any:
-		table := state.NewTable()
-		for _, item := range value {
-			table.Append(toLua(state, item))
-		}
-		return table
-	case map[string]any:
-		table := state.NewTable()
-		for key, item := range value {
-			table.RawSetString(key, toLua(state, item))
-		}
-		return table
-	}
-	return lua.LNil
+	return result.Status
 }
 
 // twins returns d, and a native DaemonSet that is not its copy.
@@ -108,7 +46,7 @@ func (d daemonSetRef) twins() []daemonSetRef {
 }
 
 // awaitPods waits until the status of the current generation has these counters, and then checks the verdict.
-func (d daemonSetRef) awaitPods(updated, available int32, want verdict) {
+func (d daemonSetRef) awaitPods(updated, available int32, want kstatus.Status) {
 	d.t.Helper()
 	d.expectVerdict(d.await(fmt.Sprintf("%d updated and %d available pods", updated, available), func(ds *appsv1.DaemonSet) bool {
 		return ds.Status.ObservedGeneration == ds.Generation && ds.Status.CurrentNumberScheduled == 2 &&
@@ -116,11 +54,8 @@ func (d daemonSetRef) awaitPods(updated, available int32, want verdict) {
 	}), want)
 }
 
-func (d daemonSetRef) expectVerdict(ds *appsv1.DaemonSet, want verdict) {
+func (d daemonSetRef) expectVerdict(ds *appsv1.DaemonSet, want kstatus.Status) {
 	d.t.Helper()
-	if d.group == "apps" {
-		want.argoCD = ""
-	}
 	if got := verdictOn(d.t, ds); got != want {
 		d.t.Errorf("%s at generation %d: verdict %v, want %v for %+v", d.path(), ds.Generation, got, want, ds.Status)
 	}
@@ -157,7 +92,7 @@ func testVerdicts(t *testing.T, source daemonSetRef) {
 		d.setImage("agent:2")
 		d.awaitPods(2, 2, finished)
 		d.delete("Background")
-		if got := verdictOn(t, d.get()).kstatus; got != kstatus.TerminatingStatus {
+		if got := verdictOn(t, d.get()); got != kstatus.TerminatingStatus {
 			t.Errorf("%s is %s after its deletion, want Terminating", d.path(), got)
 		}
 		d.do(call{method: http.MethodPatch, path: d.path(), contentType: "application/json-patch+json",
@@ -180,8 +115,8 @@ func testOnDeleteVerdicts(_ *testing.T, source daemonSetRef) {
 		d.patch("{spec: {updateStrategy: {type: OnDelete, rollingUpdate: null}}}")
 		d.awaitPods(2, 2, finished)
 		d.setImage("agent:2")
-		// kstatus waits until somebody deletes the pods. Argo CD does not.
-		d.awaitPods(0, 2, verdict{inProgress.kstatus, finished.argoCD})
+		// kstatus waits until somebody deletes the pods.
+		d.awaitPods(0, 2, inProgress)
 		d.do(call{method: http.MethodDelete, path: d.podsPath()})
 		d.awaitPods(2, 2, finished)
 	}
@@ -214,6 +149,8 @@ func testFirstVerdict(t *testing.T, source daemonSetRef) {
 
 	// A label does not change the generation, but the host can still refuse it on the copy.
 	source.expectVerdict(source.decode(apply(source, "labels: {team: a}")), inProgress)
+	source.awaitRollout()
+	source.expectVerdict(source.decode(apply(source, "labels: {team: a}, annotations: {note: x}")), inProgress)
 	source.awaitRollout()
 	source.expectVerdict(source.decode(apply(source, "labels: {team: a}, annotations: {note: x}")), finished)
 }

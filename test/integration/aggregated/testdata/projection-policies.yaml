@@ -92,3 +92,46 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: mutated-once}
 spec: {policyName: mutated-once}
+---
+# Requires an annotation on a copy.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: annotated}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [annotated], operations: [CREATE, UPDATE]}
+  validations:
+  - {expression: 'object.metadata.?annotations.owner.hasValue()', message: name an owner}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: annotated}
+spec: {policyName: annotated, validationActions: [Deny]}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: limits.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {plural: limits, kind: Limit}
+  versions:
+  - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+---
+# Rejects a DaemonSet while a parameter exists.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: parameters}
+spec:
+  paramKind: {apiVersion: example.com/v1, kind: Limit}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps, apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], resourceNames: [parameters], operations: [CREATE]}
+  validations:
+  - {expression: 'false', message: a limit exists}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: parameters}
+spec: {policyName: parameters, validationActions: [Deny], paramRef: {selector: {}, parameterNotFoundAction: Allow}}
