@@ -173,7 +173,9 @@ spec:
         secret:
           secretName: pinnace-etcd-server
   volumeClaimTemplates:
-  - metadata:
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata:
       name: data
     spec:
       accessModes:

@@ -97,8 +97,11 @@ imagePullPolicy: {{ . }}
 {{- end }}
 {{- end }}
 
+{{/* Without apiVersion and kind, which kube-apiserver adds, Argo CD finds a difference after server-side apply. */}}
 {{- define "pinnace.volumeClaim" -}}
-- metadata:
+- apiVersion: v1
+  kind: PersistentVolumeClaim
+  metadata:
     name: data
   spec:
     accessModes:
