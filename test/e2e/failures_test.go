@@ -15,6 +15,7 @@ func failureSteps() []step {
 	return []step{
 		{"cluster", createReadmeCluster},
 		{"install", installSpread},
+		{"new-namespace", enableNamespace},
 		{"drain", func(sh *shell) { forEachWorker(sh, drainWorker) }},
 		{"kill", func(sh *shell) { forEachWorker(sh, killWorker) }},
 		{"failed-upgrade", func(sh *shell) { rollBackFailedUpgrades(sh, "pinnace-system", wantWorking) }},
@@ -26,6 +27,13 @@ func installSpread(sh *shell) {
 	_, use := quickStart(sh)
 	sh.run(use)
 	sh.expect(`pinnace doctor | sed -n /placement/p`, "")
+}
+
+func enableNamespace(sh *shell) {
+	sh.run(`kubectl create namespace added; ` + sh.docs(helmPage, "Upgrade", 1) + ` --set='daemonSetNamespaces={demo,added}'`)
+	sh.run(sh.docs("operations/daemonsets.md", "Enable projection", 1))
+	sh.run(`sed 's/namespace: demo/namespace: added/' artifacts/examples/renamed-daemonset.yaml | kubectl apply -f -
+		kubectl wait daemonsets.apps.pinnace.dev/sleeper -n added --for=condition=Ready --timeout=2m`)
 }
 
 func forEachWorker(sh *shell, fail func(sh *shell, node string)) {
