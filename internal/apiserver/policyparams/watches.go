@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilcache "k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/discovery"
@@ -32,6 +33,8 @@ const (
 	retryDelay = 2 * time.Second
 	// idleTimeout ends a watch that no request has used, for example because its policy was deleted.
 	idleTimeout = 10 * time.Minute
+	// undeletedLifetime is how long the last objects of a watch are assumed to exist. The watch may have missed their deletion.
+	undeletedLifetime = 10 * time.Minute
 )
 
 // reference selects the parameters of one binding for one request. It has a name or a label selector.
@@ -45,13 +48,15 @@ type watches struct {
 	client dynamic.Interface
 	kinds  *kinds
 	stop   <-chan struct{}
+	// undeleted has the references whose last watch broke off while it had objects.
+	undeleted *utilcache.Expiring
 
 	lock    sync.Mutex
 	running map[reference]*watchedObjects
 }
 
 func newWatches(client dynamic.Interface, served discovery.DiscoveryInterface, stop <-chan struct{}) *watches {
-	return &watches{client: client, kinds: newKinds(served), stop: stop, running: map[reference]*watchedObjects{}}
+	return &watches{client: client, kinds: newKinds(served), stop: stop, undeleted: utilcache.NewExpiring(), running: map[reference]*watchedObjects{}}
 }
 
 // watchedObjects is the store of one watch.
@@ -159,6 +164,7 @@ func (w *watches) run(ctx context.Context, r reference, objects *watchedObjects)
 	}, w.client)
 	reflector := cache.NewNamedReflector(r.resource.GroupResource().String(), source, &unstructured.Unstructured{}, objects, 0)
 	err := reflector.ListAndWatchWithContext(ctx)
+	w.rememberObjects(ctx, r, objects)
 	if err == nil {
 		// The reflector also returns nil if it is stopped before the list, which must not look like an empty one.
 		objects.finishList(context.Canceled)
@@ -166,10 +172,32 @@ func (w *watches) run(ctx context.Context, r reference, objects *watchedObjects)
 	}
 	// Deleting a CRD deletes its objects. As in kube-apiserver, the binding then decides what a missing parameter means.
 	if apierrors.IsNotFound(err) {
-		err = w.kinds.confirmRemoved(r.resource)
+		err = w.confirmRemoved(r)
 	}
 	objects.finishList(err)
 	sleep.For(ctx, retryDelay)
+}
+
+// rememberObjects records whether a watch that has just ended had objects. One that never listed tells nothing new.
+func (w *watches) rememberObjects(ctx context.Context, r reference, objects *watchedObjects) {
+	select {
+	case <-objects.listed:
+		if ctx.Err() == nil && len(objects.ListKeys()) > 0 {
+			w.undeleted.Set(r, nil, undeletedLifetime)
+		} else {
+			w.undeleted.Delete(r)
+		}
+	default:
+	}
+}
+
+// confirmRemoved returns an error if the objects of an unserved resource may still exist. That error is never NotFound, for which
+// a binding could allow the request.
+func (w *watches) confirmRemoved(r reference) error {
+	if _, undeleted := w.undeleted.Get(r); undeleted || w.kinds.mayExist(r.resource.GroupResource()) {
+		return fmt.Errorf("the cluster does not serve %s in version %s", r.resource.GroupResource(), r.resource.Version)
+	}
+	return nil
 }
 
 // withGoType converts an object of a built-in kind to the form that its informer would give to CEL.
