@@ -34,12 +34,12 @@ spec:
   variables:
   - name: source
     expression: oldObject.metadata.?annotations['projection.pinnace.dev/source'].orValue('its source')
-  # The keys that are from the source. A copy that v0.6.0 wrote does not list them, so all that it has count.
+  # The keys that are from the source. A copy that v0.6.0 wrote does not list them, so all its pod labels count.
+  # Its pod annotations do not, because a tool must be able to change the one that it added for an earlier restart.
   - name: copied
     expression: >-
       oldObject.metadata.?annotations['projection.pinnace.dev/copied-keys'].optMap(keys, keys.split(',')).orValue(
-      oldObject.spec.template.?metadata.labels.orValue({}).map(k, 'pod-label:' + k) +
-      oldObject.spec.template.?metadata.annotations.orValue({}).map(k, 'pod-annotation:' + k))
+      oldObject.spec.template.?metadata.labels.orValue({}).map(k, 'pod-label:' + k))
   # The old and the new spec, without the labels and annotations that others may set in the pod template.
   - name: specs
     expression: >-

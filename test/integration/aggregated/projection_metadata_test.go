@@ -72,6 +72,12 @@ func testAdditionsToCopy(t *testing.T, source daemonSetRef) {
 	source.patch(template(metadata("own: null")))
 	expect("own", "", "")
 	expect("added", "second", "")
+
+	// A copy that v0.6.0 wrote does not list its keys.
+	native.patch("{metadata: {annotations: {" + projectionPrefix + "copied-keys: null}}}")
+	for _, value := range []string{"third", "fourth"} {
+		native.patch(template("{metadata: {annotations: {added: " + value + "}}}"))
+	}
 }
 
 // mutate adds a policy that sets a field of d, which exists already, on each update.
