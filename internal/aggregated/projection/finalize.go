@@ -5,7 +5,9 @@ package projection
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -42,9 +44,17 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		return false, err
 	case native == nil || !r.owns(source, native):
 		return true, nil
-	case r.Deletion == metav1.DeletePropagationOrphan, isClaimed(native):
+	}
+	orphan, claimed := r.Deletion == metav1.DeletePropagationOrphan, claims(native)
+	switch {
+	case orphan, len(claimed) > 0:
 		detach(native)
 		_, err := c.writeNative(ctx, native)
+		if err == nil && !orphan {
+			c.warn(appsv1.SchemeGroupVersion, native, reasonDetached, fmt.Sprintf(
+				"%s was deleted, but this DaemonSet keeps running, because a deployment tool appears to manage it. It has the tracking keys: %.512s",
+				c.sources.qualifiedName(source.Name), strings.Join(claimed, ", ")))
+		}
 		return err == nil, err
 	case native.DeletionTimestamp != nil:
 		return false, nil

@@ -29,6 +29,11 @@ func copiedKeys(native *appsv1.DaemonSet) sets.Set[string] {
 	return sets.New(strings.Split(native.Annotations[copiedKeysAnnotation], ",")...)
 }
 
+// listsCopiedKeys is false for a DaemonSet that is not a copy, or that v0.6.0 wrote.
+func listsCopiedKeys(native *appsv1.DaemonSet) bool {
+	return native.Annotations[copiedKeysAnnotation] != ""
+}
+
 func entries(kind string, values map[string]string) (list []string) {
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		list = append(list, kind+key)
@@ -77,12 +82,14 @@ func extraAnnotations(source *appsv1.DaemonSet) map[string]string {
 func copyMetadata(desired, source *appsv1.DaemonSet, r record) {
 	list := copiedKeys(desired)
 	_, otherLabels := split(desired.Labels, labelEntry, list)
-	if desired.Annotations[copiedKeysAnnotation] == "" {
+	ownAnnotations, otherAnnotations := split(desired.Annotations, annotationEntry, list)
+	if !listsCopiedKeys(desired) {
 		// The labels of an adopted DaemonSet, or of a copy by v0.6.0, count as those of an earlier version.
-		maps.DeleteFunc(otherLabels, func(key, _ string) bool { return !isTrackingKey(key) })
+		maps.DeleteFunc(otherLabels, func(key, _ string) bool { return !isTrackingKey(key) || isNewTrackingKey(key) })
+		// These would count as claims once the copy has a list.
+		maps.DeleteFunc(otherAnnotations, func(key, _ string) bool { return isNewTrackingKey(key) })
 	}
 	ownLabels := inherited(source.Labels)
-	ownAnnotations, otherAnnotations := split(desired.Annotations, annotationEntry, list)
 	if r.Annotations != "" {
 		ownAnnotations = extraAnnotations(source)
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 
 	appsv1 "k8s.io/api/apps/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 )
@@ -42,18 +43,32 @@ func (k signingKey) isOnlyRestarted(source, native *appsv1.DaemonSet, r record) 
 	return err == nil && id == r.CopySpec
 }
 
-// keepRestart carries the additions into a write of the copy, which would otherwise restart the pods again. A new template drops
-// them, because a webhook may have marked the old one as already mutated. Only the time of a restart stays even then, so that an
-// adoption or a rollback produces the template of the running pods.
+// sameTemplate reports whether native was written from the source's current template, whose ID is given.
+func (r record) sameTemplate(source, native *appsv1.DaemonSet, id string) bool {
+	if r.Template != "" {
+		return r.Template == id
+	}
+	// An adoption or a restore has no recorded template. Only the list of copied keys tells an addition from a key that the source
+	// has lost.
+	_, added := splitAdditions(source, native)
+	template := source.Spec.Template
+	template.Labels = labels.Merge(added.Labels, template.Labels)
+	template.Annotations = labels.Merge(added.Annotations, template.Annotations)
+	return listsCopiedKeys(native) && apiequality.Semantic.DeepEqual(template, native.Spec.Template)
+}
+
+// keepRestart carries the additions into a write of the copy, which would otherwise restart the pods again. A new template or
+// another pod spec drops them, because a webhook may have marked the old one as already mutated. Only the time of a restart stays
+// even then, so that an adoption or a rollback produces the template of the running pods.
 func keepRestart(desired, source, native *appsv1.DaemonSet, sameTemplate bool) {
 	_, added := splitAdditions(source, native)
 	template := &desired.Spec.Template.ObjectMeta
 	restartedAt, restarted := added.Annotations[restartedAtAnnotation]
 	switch {
-	case sameTemplate:
+	case sameTemplate && apiequality.Semantic.DeepEqual(desired.Spec.Template.Spec, native.Spec.Template.Spec):
 		template.Labels = labels.Merge(template.Labels, added.Labels)
 		template.Annotations = labels.Merge(template.Annotations, added.Annotations)
-	case restarted && !metav1.HasAnnotation(*template, restartedAtAnnotation):
+	case restarted && (sameTemplate || !metav1.HasAnnotation(*template, restartedAtAnnotation)):
 		metav1.SetMetaDataAnnotation(template, restartedAtAnnotation, restartedAt)
 	}
 }

@@ -40,7 +40,7 @@ func DeferWritesAtShutdown(config *genericapiserver.Config, c Config) error {
 	build := config.BuildHandlerChainFunc
 	config.BuildHandlerChainFunc = func(next http.Handler, config *genericapiserver.Config) http.Handler {
 		shutdown := config.ShutdownInitiatedNotify()
-		seconds := max(1, int(config.ShutdownDelayDuration.Seconds())/clientRetries)
+		seconds := retryAfter(config.ShutdownDelayDuration)
 		return build(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			select {
 			case <-shutdown:
@@ -56,6 +56,9 @@ func DeferWritesAtShutdown(config *genericapiserver.Config, c Config) error {
 	}
 	return nil
 }
+
+// retryAfter returns the seconds between retries with which a client outlasts the delay.
+func retryAfter(delay time.Duration) int { return int(delay.Seconds())/clientRetries + 1 }
 
 func (c Config) isUnsignedWrite(r *http.Request) bool {
 	info, found := request.RequestInfoFrom(r.Context())

@@ -43,6 +43,7 @@ const (
 
 // These reasons are used in Events on the native copy.
 const (
+	reasonDetached      = "Detached"
 	reasonReverted      = "Reverted"
 	reasonSourceMissing = "SourceMissing"
 )
@@ -76,10 +77,12 @@ func (p *Projector) adoptCommand(source *appsv1.DaemonSet) string {
 	return fmt.Sprintf("kubectl annotate -n %s %s %s=true", source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)
 }
 
-func (p *Projector) synced(source *appsv1.DaemonSet, r record) outcome {
+func (p *Projector) synced(source, native *appsv1.DaemonSet, r record) outcome {
 	message := "The native DaemonSet of the same name is up to date."
-	if r.Annotations == "" && len(extraAnnotations(source)) > 0 {
-		message += " Annotations that an earlier release stored are copied with the next change, or when you run: " + p.adoptCommand(source)
+	// A replica of v0.6.0 erases r.Annotations, so the copy can also have annotations that the source has lost.
+	copied, _ := split(native.Annotations, annotationEntry, copiedKeys(native))
+	if r.Annotations == "" && (len(extraAnnotations(source)) > 0 || len(copied) > 0) {
+		message += " Annotations that an earlier release stored are copied or removed with the next change, or when you run: " + p.adoptCommand(source)
 	}
 	return outcome{reason: reasonSynced, message: message}
 }

@@ -130,7 +130,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 			removeClaims(next)
 		}
 		if native != nil {
-			keepRestart(next, source, native, r.Template == template)
+			keepRestart(next, source, native, r.sameTemplate(source, native, template))
 		}
 		if owned {
 			keepHostChanges(next, source, native, r, template)
@@ -163,7 +163,7 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	if err := c.key.sign(desired, r); err != nil {
 		return err
 	}
-	if err := c.report(ctx, source, desired, c.synced(source, r)); err != nil {
+	if err := c.report(ctx, source, desired, c.synced(source, native, r)); err != nil {
 		return err
 	}
 	c.confirmedCopies.Store(cache.MetaObjectToName(source), native.UID)

@@ -20,12 +20,19 @@ func isTrackingKey(key string) bool {
 	case "app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "kubernetes.io/cluster-service", corev1.LastAppliedConfigAnnotation:
 		return true
 	}
+	return isNewTrackingKey(key) || inDomain(key,
+		"addonmanager.kubernetes.io", "applyset.kubernetes.io", "argoproj.io", "configmanagement.gke.io", "fluxcd.io",
+		"helm.sh", "k14s.io", "kluctl.io", "objectset.rio.cattle.io", "skaffold.dev", "tanka.dev")
+}
+
+// isNewTrackingKey reports whether v0.6.0 did not know a tracking key, and so left it on the DaemonSets that it adopted.
+func isNewTrackingKey(key string) bool {
+	return inDomain(key, "config.k8s.io", "configsync.gke.io", "kubecfg.ksonnet.io", "qbec.io", "spinnaker.io")
+}
+
+func inDomain(key string, tools ...string) bool {
 	domain, _, qualified := strings.Cut(key, "/")
-	return qualified && slices.ContainsFunc([]string{
-		"addonmanager.kubernetes.io", "applyset.kubernetes.io", "argoproj.io", "config.k8s.io", "configmanagement.gke.io",
-		"configsync.gke.io", "fluxcd.io", "helm.sh", "k14s.io", "kluctl.io", "kubecfg.ksonnet.io", "objectset.rio.cattle.io",
-		"qbec.io", "skaffold.dev", "spinnaker.io", "tanka.dev",
-	}, func(tool string) bool { return domain == tool || strings.HasSuffix(domain, "."+tool) })
+	return qualified && slices.ContainsFunc(tools, func(tool string) bool { return domain == tool || strings.HasSuffix(domain, "."+tool) })
 }
 
 // preventsPruning reports whether the annotation can tell a deployment tool to keep an object. Some tools, such as
@@ -38,26 +45,36 @@ func preventsPruning(key string) bool {
 }
 
 // isClaim reports whether a key on a native DaemonSet says that a deployment tool manages it.
-func isClaim(key string) bool { return isTrackingKey(key) && !preventsPruning(key) }
+func isClaim(native *appsv1.DaemonSet, key string) bool {
+	switch {
+	case inDomain(key, "argoproj.io"): // its other keys are links and settings that people add
+		return key == "argocd.argoproj.io/tracking-id" || key == "argocd.argoproj.io/instance"
+	case isNewTrackingKey(key):
+		return listsCopiedKeys(native)
+	default:
+		return isTrackingKey(key) && !preventsPruning(key)
+	}
+}
 
 // removeClaims keeps the tool that once applied a native DaemonSet from pruning it.
 func removeClaims(native *appsv1.DaemonSet) {
 	for _, values := range []map[string]string{native.Labels, native.Annotations} {
-		maps.DeleteFunc(values, func(key, _ string) bool { return isClaim(key) })
+		maps.DeleteFunc(values, func(key, _ string) bool { return isTrackingKey(key) && !preventsPruning(key) })
 	}
 }
 
-// isClaimed reports whether a deployment tool has applied an apps/v1 manifest to a copy, as in a rollback to a release from before
-// the source. The tool deletes the source next, and expects its DaemonSet to stay.
-func isClaimed(native *appsv1.DaemonSet) bool {
+// claims returns the keys that show that a deployment tool has applied an apps/v1 manifest to a copy, as in a rollback to a release
+// from before the source. The tool deletes the source next, and expects its DaemonSet to stay.
+func claims(native *appsv1.DaemonSet) (keys []string) {
 	for field, values := range map[string]map[string]string{"labels": native.Labels, "annotations": native.Annotations} {
 		for key := range values {
-			if isClaim(key) && isFromClient(native, field, key) {
-				return true
+			if isClaim(native, key) && isFromClient(native, field, key) {
+				keys = append(keys, key)
 			}
 		}
 	}
-	return false
+	slices.Sort(keys)
+	return keys
 }
 
 // isFromClient reports whether a client other than Pinnace set a label or annotation. What mutating admission adds has no field

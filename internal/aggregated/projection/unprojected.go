@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apiserver/pkg/admission"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 )
@@ -30,6 +31,9 @@ func hasOtherController(status *appsv1.DaemonSetStatus) bool {
 	projected := findCondition(status, conditionProjected)
 	if projected != nil && projected.Reason != reasonNamespaceNotEnabled {
 		return false // the status is from the time when the namespace was enabled
+	}
+	if len(status.Conditions) == 0 {
+		return !apiequality.Semantic.DeepEqual(status, &appsv1.DaemonSetStatus{}) // Pinnace writes no counters without conditions
 	}
 	return status.ObservedGeneration != 0 || slices.ContainsFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool {
 		// A controller that has replaced the whole list would do so again after each of Pinnace's writes.
