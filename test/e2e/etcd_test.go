@@ -108,6 +108,8 @@ func replaceEtcdCertificates(sh *shell) {
 		before := sh.run(secretChecksum(etcdSecrets))
 		// The next step needs the small quota.
 		sh.run(sh.docs(etcdPage, "Replace the certificates", 1) + ` --set=etcd.quotaBytes=33554432`)
+		sh.run(sh.docs(etcdPage, "Replace the certificates", 2))
+		sh.expectError(`helm rollback pinnace -n pinnace-system`, "has no")
 		if sh.run(secretChecksum(etcdSecrets)) == before {
 			sh.Error("the certificates are unchanged")
 		}

@@ -58,6 +58,8 @@ func TestChartPlatformValues(t *testing.T) {
 		}
 	}
 	expectRejected(t, "the chart's selectors use it", `--set=etcd.podLabels.app\.kubernetes\.io/name=other`)
+	expectRejected(t, "/networkPolicy/egress/0", "--set=networkPolicy.egress[0].port=443")
+	expectRejected(t, "/commonLabels/team", "--set=commonLabels.team=two words")
 	expectRejected(t, "set only one of", "--set=podDisruptionBudget.minAvailable=1,podDisruptionBudget.maxUnavailable=1")
 	expectRejected(t, "standalone.etcdQuotaBytes", "--set=mode=standalone,etcd.quotaBytes=3221225472")
 }
