@@ -17,9 +17,9 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
@@ -73,7 +73,7 @@ func withIssuer(ctx context.Context, s *server, path issuancePath) (*server, err
 	if err != nil {
 		return nil, errors.Join(err, s.close(context.WithoutCancel(ctx)))
 	}
-	csrs := csrIssuer{config, protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)}
+	csrs := newCSRIssuer(config, certificatesv1.GroupName)
 	s.issuer = csrs
 	if path == directly {
 		s.issuer = directIssuer{csrs}
@@ -83,8 +83,19 @@ func withIssuer(ctx context.Context, s *server, path issuancePath) (*server, err
 
 // csrIssuer obtains a certificate by creating a CSR and watching that CSR. Like the kubelet, it uses protobuf.
 type csrIssuer struct {
-	config *rest.Config
-	codec  *protobuf.Serializer
+	config  *rest.Config
+	codec   *protobuf.Serializer
+	version schema.GroupVersion
+}
+
+func newCSRIssuer(config *rest.Config, group string) csrIssuer {
+	kinds, version := runtime.NewScheme(), schema.GroupVersion{Group: group, Version: "v1"}
+	kinds.AddKnownTypes(version, &certificatesv1.CertificateSigningRequest{})
+	return csrIssuer{config, protobuf.NewSerializer(kinds, kinds), version}
+}
+
+func (i csrIssuer) path() string {
+	return "/apis/" + i.version.String() + "/certificatesigningrequests"
 }
 
 func (i csrIssuer) connect(ctx context.Context) (*client, error) {
@@ -97,7 +108,7 @@ func (i csrIssuer) connect(ctx context.Context) (*client, error) {
 
 func (i csrIssuer) encode(a nodeRequest) (request, error) {
 	body, err := runtime.Encode(i.codec, &certificatesv1.CertificateSigningRequest{
-		TypeMeta:   metav1.TypeMeta{APIVersion: certificatesv1.SchemeGroupVersion.String(), Kind: "CertificateSigningRequest"},
+		TypeMeta:   metav1.TypeMeta{APIVersion: i.version.String(), Kind: "CertificateSigningRequest"},
 		ObjectMeta: metav1.ObjectMeta{Name: a.name},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: certificatesv1.KubeAPIServerClientKubeletSignerName,
@@ -105,7 +116,7 @@ func (i csrIssuer) encode(a nodeRequest) (request, error) {
 			Request:    a.request,
 		},
 	})
-	return request{method: http.MethodPost, path: existingCSRs().path, contentType: protobufType, accept: protobufType, body: body}, err
+	return request{method: http.MethodPost, path: i.path(), contentType: protobufType, accept: protobufType, body: body}, err
 }
 
 func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byte, error) {

@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"debug/buildinfo"
 	"errors"
 	"fmt"
 	"os"
@@ -68,6 +69,20 @@ func describeMachine(ctx context.Context) (string, error) {
 	kibibytes, parseErr := strconv.ParseFloat(strings.TrimSuffix(total, " kB"), 64)
 	text := fmt.Sprintf("%d CPUs (%s), %.0f GiB of memory and Linux %s", runtime.NumCPU(), processor, kibibytes/(1<<20), kernel)
 	return text, errors.Join(kernelErr, processorErr, totalErr, parseErr)
+}
+
+// describeBuild returns a sentence that says whether a binary was built with profile-guided optimization.
+func describeBuild(binary string) (string, error) {
+	info, err := buildinfo.ReadFile(binary)
+	if err != nil {
+		return "", err
+	}
+	for _, setting := range info.Settings {
+		if setting.Key == "-pgo" && setting.Value != "off" {
+			return "`" + binary + "` was built with profile-guided optimization.", nil
+		}
+	}
+	return "`" + binary + "` was built without profile-guided optimization.", nil
 }
 
 // details returns the Markdown list for a full report.

@@ -78,14 +78,11 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	// These are the stand-ins of "pinnace envtest".
-	setup := exec.CommandContext(ctx, program, "setup-envtest", "--controllers=", "--bin-dir="+dir, "--kubectl-path="+filepath.Join(assets, "kubectl"))
-	setup.Stderr = os.Stderr
-	standIns, err := setup.Output()
+	standIns, err := writeStandIns(ctx, dir, assets)
 	if err != nil {
-		return fmt.Errorf("%s setup-envtest: %w", program, err)
+		return err
 	}
-	environments := []testEnvironment{{"kube-apiserver + etcd", assets}, {"`pinnace envtest`", strings.TrimSpace(string(standIns))}, {"`pkg/envtest`", ""}}
+	environments := []testEnvironment{{"kube-apiserver + etcd", assets}, {"`pinnace envtest`", standIns}, {"`pkg/envtest`", ""}}
 
 	rows := [][]string{{"", environments[0].name, environments[1].name, "ratio", environments[2].name, "ratio"}, nil}
 	const startup = "Start to first custom resource (ms)"
@@ -106,6 +103,17 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 	}
 	conditions.rounds = *rounds
 	return conditions.publish(command, markdown(rows), *document)
+}
+
+// writeStandIns returns a directory with the stand-ins of "pinnace envtest".
+func writeStandIns(ctx context.Context, dir, assets string) (string, error) {
+	setup := exec.CommandContext(ctx, program, "setup-envtest", "--controllers=", "--bin-dir="+dir, "--kubectl-path="+filepath.Join(assets, "kubectl"))
+	setup.Stderr = os.Stderr
+	standIns, err := setup.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s setup-envtest: %w", program, err)
+	}
+	return strings.TrimSpace(string(standIns)), nil
 }
 
 // sampleEnvironments measures the environments in rotating order. The result is indexed by figure, environment and round.

@@ -83,7 +83,7 @@ func (r hostRun) measure(ctx context.Context, state *hostState, dir string) (err
 	r.log(state, "starting the host and installing the manifests")
 	host := newHostCluster(r.assets, dir)
 	defer func() { err = errors.Join(err, host.stop(context.WithoutCancel(ctx))) }()
-	if err := host.start(ctx); err != nil {
+	if err := host.startWith(ctx, "--kustomize="+hostOverlay, "--filename="+hostPolicies); err != nil {
 		return err
 	}
 	ca, err := host.bootstrap(ctx, r.binary)

@@ -42,8 +42,8 @@ func newHostCluster(assets, dir string) *hostCluster {
 	}
 }
 
-// start starts the processes and applies the manifests. The caller must call stop, even after an error.
-func (h *hostCluster) start(ctx context.Context) error {
+// startWith starts the processes and applies the manifests that kubectl's flags name. The caller must call stop, even after an error.
+func (h *hostCluster) startWith(ctx context.Context, sources ...string) error {
 	for _, c := range []*kube.Cluster{h.etcd, h.cluster} {
 		if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 			return err
@@ -59,7 +59,7 @@ func (h *hostCluster) start(ctx context.Context) error {
 	if h.admin, err = newClient(admin); err != nil {
 		return err
 	}
-	for _, source := range []string{"--kustomize=" + hostOverlay, "--filename=" + hostPolicies} {
+	for _, source := range sources {
 		if err := h.apply(ctx, source); err != nil {
 			return err
 		}

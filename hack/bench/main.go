@@ -59,6 +59,7 @@ func main() {
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"acme":          measureACME,
+		"aggregated":    measureAggregated,
 		"allocs":        verifyAllocs,
 		"crd":           compareWithCRD,
 		"device":        measureDevice,
@@ -75,6 +76,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"records":       measureRecords,
 		"revocation":    measureRevocation,
 		"summary":       summarize,
+		"waits":         measureWaits,
 	}
 }
 

@@ -140,3 +140,10 @@ func (out *result) writeSamples(w io.Writer, contenders []contender, workloads [
 	_, err := io.WriteString(w, text.String())
 	return err
 }
+
+func metOrMissed(met bool) string {
+	if met {
+		return "met"
+	}
+	return "**missed**"
+}

@@ -93,7 +93,7 @@ func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (s
 }
 
 func (out *result) summaryRatios(names summaryNames) string {
-	table := [][]string{{"API requests", "Ratio to " + names.baseline}, nil}
+	table := [][]string{{"Standalone", "Ratio to " + names.baseline}, nil}
 	add := func(label string, f figure, workloads ...string) {
 		var ratios []float64
 		for _, name := range workloads {

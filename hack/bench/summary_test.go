@@ -53,7 +53,7 @@ func TestSummaryRatios(t *testing.T) {
 	for i, row := range summaryRows() {
 		out.samples[row.point] = map[string][]float64{"theirs": {100}, "ours": {float64(10 + i)}}
 	}
-	const want = `| API requests                              | Ratio to theirs |
+	const want = `| Standalone                                | Ratio to theirs |
 |-------------------------------------------|----------------:|
 | CPU time per single-object request        |    0.10 to 0.17 |
 | CPU time to list 1,000 DaemonSets as JSON |            0.18 |

@@ -1,0 +1,23 @@
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The user of "bench aggregated" has the same permissions for the native kinds and for Pinnace's.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: bench
+rules:
+- apiGroups: [apps, apps.pinnace.dev]
+  resources: [daemonsets, daemonsets/status]
+  verbs: [create, delete, get, list, patch, update]
+- apiGroups: [certificates.k8s.io, certificates.pinnace.dev]
+  resources: [certificatesigningrequests, certificatesigningrequests/nodeclient]
+  verbs: [create, list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: bench
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bench}
+subjects:
+- {apiGroup: rbac.authorization.k8s.io, kind: User, name: bench}
