@@ -200,7 +200,8 @@ bench-tool: build
 bench bench-issuance bench-memory: PGO = hack/release.pgo
 
 .PHONY: bench
-bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 18 minutes)
+bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 22 minutes; needs Helm)
+	bin/bench aggregated --write=docs/reference/performance.md --readme=README.md
 	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 
 .PHONY: bench-issuance
@@ -236,9 +237,10 @@ bench-failures: ## Time the recovery from each failure of test-failures, and upd
 	$(MAKE) test-failures TEST_FLAGS=-recovery-page=$(CURDIR)/docs/reference/performance.md
 
 .PHONY: bench-envtest
-bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (12 minutes)
-	go -C hack/bench build -ldflags='-s -w' -o ../../bin/envtestsuite ./envtestsuite
+bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (14 minutes)
+	go -C hack/bench build -ldflags='-s -w' -o ../../bin/ ./envtestsuite ./envtestwaits
 	bin/bench envtest --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench waits --write=docs/reference/performance.md
 
 .PHONY: bench-test-cluster
 bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs, and update that page (6 minutes)
