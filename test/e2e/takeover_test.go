@@ -87,7 +87,8 @@ func checkMoved(sh *shell) {
 	signNative(sh, "kubectl")
 	sh.run(`kubectl get podcertificaterequests`)
 
-	report := sh.retry(`pinnace doctor | tee doctor.txt; tail -1 doctor.txt | grep -x 'no problems'`)
+	// Both warnings are about the cluster's only node.
+	report := sh.retry(`pinnace doctor | tee doctor.txt; tail -1 doctor.txt | grep -x 'no problems, 2 warnings'`)
 	if !strings.Contains(report, `no native CSR waits for "`+deviceSigner+`", "pinnace.dev/client", "pinnace.dev/peer" and 1 more`) {
 		sh.Fatalf("want nativeRequests for all signers, got:\n%s", report)
 	}
