@@ -97,7 +97,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, scaffold, simulation, etcd]
+        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, scaffold, simulation, etcd, failures, argocd]
     steps:
     - uses: actions/checkout@v5
       with:
