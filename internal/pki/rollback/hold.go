@@ -60,7 +60,7 @@ const zeroNanoseconds = ".000000000"
 // NewHold returns the value of HoldKey for a hold that begins now. The whole value must be an RFC 3339 time, because
 // v0.5.0 parses it as one to enforce the hold.
 func NewHold(now time.Time) string {
-	id := strconv.FormatUint(rand.Uint64(), 10)
+	id := fmt.Sprintf("%020d", rand.Uint64()) // a fixed length lets a dry run predict the size of the disputes
 	return strings.TrimSuffix(Timestamp(now), "Z") + zeroNanoseconds + id + "Z"
 }
 
