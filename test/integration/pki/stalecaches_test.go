@@ -88,5 +88,8 @@ func TestEveryReplicaExitsIfEtcdGoesBack(t *testing.T) {
 	}
 	require.NoError(t, second.process.Command.Process.Signal(syscall.SIGCONT))
 	require.Until(t, "the second replica exits", func() bool { return len(second.process.Exited) > 0 })
+	if err := <-second.process.Exited; err == nil {
+		t.Error("the exit status is 0, so a service manager would not restart the server")
+	}
 	wantMessages(t, second.process.Stderr.String(), wentBack)
 }
