@@ -149,6 +149,7 @@ type External struct {
 
 	cancel    context.CancelFunc // stops awaitCluster and the gate
 	waiting   sync.WaitGroup
+	gating    sync.WaitGroup
 	closeOnce sync.Once
 	closed    chan struct{} // closed when shutdown completes
 }
@@ -182,7 +183,7 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 	x.cancel = cancel
 	if x.gate != nil {
 		x.transport.EgressLookup = func(egressselector.NetworkContext) (utilnet.DialFunc, error) { return x.gate.Dial, nil }
-		x.waiting.Go(func() { x.gate.Run(background) })
+		x.gating.Go(func() { x.gate.Run(background) })
 	}
 	x.waiting.Go(func() { x.awaitCluster(background) })
 	return x, nil
@@ -335,6 +336,7 @@ func (x *External) shutdown() {
 	defer close(x.closed)
 	x.cancel()
 	x.waiting.Wait()
+	x.gating.Wait()
 	x.closeAll()
 	close(x.errc)
 }
