@@ -125,16 +125,17 @@ func (m *Monitor) stop(ctx context.Context) error {
 	return ErrWentBack
 }
 
-// report stores the hold and wentBackKey, unless another replica has done so. A second report would restart that replica again.
+// report always stores the hold, because an earlier report can be from a server without grants. It leaves that report, because a
+// second one would restart its server again.
 func (m *Monitor) report(ctx context.Context) error {
-	now, err := m.observe(ctx)
-	if err != nil || now.wentBackAt > m.opened.wentBackAt {
-		return err
-	}
 	if m.hold != nil {
 		if err := m.hold.DetectRestore(ctx, time.Now(), true); err != nil {
 			return err
 		}
+	}
+	now, err := m.observe(ctx)
+	if err != nil || now.wentBackAt > m.opened.wentBackAt {
+		return err
 	}
 	at := max(time.Now().UnixNano(), m.opened.wentBackAt+1)
 	if _, err := m.kv.Put(ctx, m.key, strconv.FormatInt(at, 10)); !errors.Is(err, rpctypes.ErrNoSpace) {
