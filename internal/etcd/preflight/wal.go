@@ -4,6 +4,7 @@
 package preflight
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -233,10 +234,9 @@ func nonZeroFrom(file *os.File, offset int64) (int64, error) {
 			} // otherwise SEEK_DATA is unsupported: read everything
 		}
 		n, err := file.ReadAt(buffer, offset)
-		for k, b := range buffer[:n] {
-			if b != 0 {
-				return offset + int64(k), nil
-			}
+		// bytes.Count is vectorized, and a segment can end with 64 MB of zeros.
+		if chunk := buffer[:n]; bytes.Count(chunk, []byte{0}) < n {
+			return offset + int64(n-len(bytes.TrimLeft(chunk, "\x00"))), nil
 		}
 		if errors.Is(err, io.EOF) {
 			return -1, nil
