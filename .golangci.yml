@@ -22,7 +22,7 @@ formatters:
 
 linters:
   default: none
-  # Please keep this in alphabetical order.
+  # Please keep this in alphabetical order. govet would repeat "make verify-vet".
   enable:
     - bodyclose
     - copyloopvar
@@ -33,7 +33,6 @@ linters:
     - gochecknoglobals
     - gochecknoinits
     - goheader
-    - govet
     - importas
     - ineffassign
     - misspell

@@ -12,7 +12,8 @@
 source "$(dirname "$0")/lib.sh"
 
 # The test packages are large and mostly wait, so optimizing them costs more time than it saves.
-kube_go test -c -vet=off -gcflags='k8s.io/kubernetes/test/...=-N -l' -ldflags="-s -w" -o "$PWD/bin/conformance.test" ./conformance
+kube_go test -c -vet=off -tags=selinux,grpcnotrace,conformance \
+  -gcflags='k8s.io/kubernetes/test/...=-N -l' -ldflags="-s -w" -o "$PWD/bin/conformance.test" ./conformance
 if [[ ${1:-} == test-cluster ]]; then
   run go run ./test/conformance/testcluster -kubectl="${KUBEBUILDER_ASSETS:-$PWD/bin/kube}/kubectl" "${@:2}"
 else
