@@ -64,7 +64,10 @@ func customResourcesFixture(release string) string {
 func eachRelease(t *testing.T, releases since, test func(t *testing.T, release string)) {
 	t.Helper()
 	for _, release := range releases.commits(t) {
-		t.Run(release, func(t *testing.T) { test(t, release) })
+		t.Run(release, func(t *testing.T) {
+t.Parallel()
+test(t, release)
+})
 	}
 }
 
