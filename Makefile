@@ -141,11 +141,11 @@ kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need in
 	hack/kube/build.sh
 
 .PHONY: parity
-parity: kube-binaries ## Compare responses with kube-apiserver's; differences go to bin/parity
+parity: build kube-binaries ## Compare responses with kube-apiserver's; differences go to bin/parity
 	go run ./hack/parity --mode=$(MODE) $(PARITY_FLAGS)
 
 .PHONY: parity-fuzz
-parity-fuzz: kube-binaries ## Compare responses to random pod templates for FUZZ_TIME
+parity-fuzz: build kube-binaries ## Compare responses to random pod templates for FUZZ_TIME
 	go run ./hack/parity --fuzz=$(FUZZ_TIME) $(PARITY_FLAGS)
 
 .PHONY: parity-record
@@ -321,9 +321,13 @@ verify-darwin: ## Compile all code and tests for macOS
 verify-vulnerabilities: ## Check the binaries' reachable code against the Go vulnerability database (VULN_DB)
 	hack/verify-vulnerabilities.sh $(if $(VULN_DB),-db=$(VULN_DB))
 
-.PHONY: verify-compat update-compat update-frozen
-verify-compat: ## Check the Go API, flags and stored data against the last release
-	hack/verify-compat.sh
+.PHONY: verify-compat verify-api test-released update-compat update-frozen
+verify-compat: verify-api test-released ## Check the Go API, flags and stored data against the last release
+verify-api:
+	hack/verify-api.sh
+# "make test-all" includes these tests.
+test-released:
+	go test -vet=off -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
 # Not part of "update": the baselines change only after a release.
 update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
 	hack/update-compat.sh

@@ -37,8 +37,9 @@ go_test() {
   # The detector slows a server's startup severalfold. With too many at once, they would miss their deadlines.
   [[ $name == race ]] && jobs=$((cpus + 1)) parallel=$cpus
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
+  # The informational logs of servers would hide a failure's message. The results file has them.
   "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \
-    -vet=off -timeout=45m -p="$jobs" -parallel="$parallel" "$@" || status=1
+    -vet=off -timeout=45m -p="$jobs" -parallel="$parallel" "$@" | grep --line-buffered -avE '^I[0-9]{4} [0-9:.]+ ' || status=1
 }
 
 # except prints the packages that match the patterns before "--" and none of those after it, in order.
@@ -51,7 +52,7 @@ except() {
 # concurrent_packages prints the packages whose code or unit tests start goroutines. In the others, the race detector would
 # mainly multiply the time of sequential loops.
 concurrent_packages() {
-  local starts='^[[:space:]]*go [[:alpha:]_(]|\.(Go|AfterFunc|StartWith(Context|Channel)|ParallelizeUntil)\(|AddPostStartHook'
+  local starts='^[[:space:]]*go [[:alpha:]_(]|\.(Go|AfterFunc|StartWith(Context|Channel)|ParallelizeUntil)\(|\.AddPostStartHook'
   find_files -name '*.go' ! -path './test/*_test.go' | xargs -0 grep -lE "$starts" | sed 's|/[^/]*$||' | sort -u |
     grep -Fx -f <(go list ./... | sed "s|^$(go list -m)|.|")
 }
@@ -82,12 +83,12 @@ test_all() {
   set -- ${plain[@]+"${plain[@]}"}
   test_covered "$@"
   # Packages start in the order given. The slow ones go first, so that the others run while they wait.
-  rest=(./test/integration/docs ./test/... ./internal/testing/parity ./... -- "${covered[@]}")
+  rest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./test/... ./internal/testing/parity ./... -- "${covered[@]}")
   if $race; then
     concurrent=$(concurrent_packages)
     # Those that the coverage gate applies to run a second time: with -race, counting statements needs slow atomic operations.
     # shellcheck disable=SC2206 # import paths have no spaces
-    concurrent=("${race_suites[@]}" $concurrent)
+    concurrent=("${race_suites[@]}" ./internal/envtest/kubekinds ./pkg/{etcd,server,envtest,doctor} $concurrent)
     go_test race -race "${concurrent[@]}" "$@"
     rest+=("${concurrent[@]}")
   fi

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Records the baselines for hack/verify-compat.sh from the released commit, never from the working tree. After a release,
+# Records the baselines for "make verify-compat" from the released commit, never from the working tree. After a release,
 # add it to hack/releases.txt and run "make update-compat". Requires the git history and "make kube-binaries".
 
 source "$(dirname "$0")/lib.sh"

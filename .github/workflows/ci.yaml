@@ -37,6 +37,7 @@ jobs:
         path: |
           bin/ci
           bin/parity
+          bin/parity-renamed
           bin/robustness
           bin/test/results
 

@@ -10,7 +10,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"slices"
@@ -93,7 +92,7 @@ func run(ctx context.Context, f flags) (err error) {
 		return nil
 	}
 	r := &parity.Run{Corpus: corpus, Scenarios: scenarios, Workers: f.workers, Recordings: filepath.Join(testdata, "recorded"), Progress: progress}
-	if err := start(ctx, f, r); err != nil {
+	if err := start(f, r); err != nil {
 		return err
 	}
 	defer func() {
@@ -141,7 +140,7 @@ func selectScenarios(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, e
 }
 
 // start configures the servers for the run. Each server starts on first use.
-func start(ctx context.Context, f flags, r *parity.Run) error {
+func start(f flags, r *parity.Run) error {
 	assets, err := kube.Assets()
 	if err != nil {
 		return err
@@ -154,11 +153,8 @@ func start(ctx context.Context, f flags, r *parity.Run) error {
 		return nil
 	}
 	program := filepath.Join("bin", "pinnace")
-	log("building %s", program)
-	build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", program, "./cmd/pinnace")
-	build.Stdout, build.Stderr = os.Stdout, os.Stderr
-	if err := build.Run(); err != nil {
-		return fmt.Errorf("building pinnace: %w", err)
+	if _, err := os.Stat(program); err != nil {
+		return fmt.Errorf(`%w; run "make build"`, err)
 	}
 	if f.mode != "" {
 		r.Ours = &servers.Aggregated{Assets: assets, Program: program, Renamed: f.mode == renamed, Log: log}
