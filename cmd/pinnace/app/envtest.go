@@ -4,27 +4,17 @@
 package app
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	utilversion "k8s.io/apimachinery/pkg/util/version"
-	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
-	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
-	"github.com/pinnace-io/pinnace/pkg/server/options"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 func newSetupEnvtest(o Options) *cobra.Command {
@@ -92,28 +82,6 @@ func useFirst(root *cobra.Command, args []string) []string {
 	return slices.Concat(args[:start], args[at:at+1], args[start:at], args[at+1:])
 }
 
-// addStandInFlags defines the flags that the envtest and setup-envtest commands share.
-func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
-	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in KUBEBUILDER_ASSETS, or else in PATH.")
-	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to pinnace/kubeconfigs in the user's cache directory.")
-	if o.Name == "" || o.TestKinds != nil {
-		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
-		flags.String("emulated-version", "", emulatedVersionUsage)
-	}
-}
-
-const emulatedVersionUsage = "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35."
-
-// changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
-func changedServerFlags(cmd *cobra.Command) (flags []string) {
-	for _, name := range []string{"controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "skip-service-webhooks"} {
-		if cmd.Flags().Changed(name) {
-			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
-		}
-	}
-	return flags
-}
-
 const cachedResultsNote = `note: if a suite starts its server in TestMain, "go test" can report a cached result of another server. ` +
 	`To prevent that, use "pinnace envtest", evaluate the output of --print=env, or set GOFLAGS=-count=1.`
 
@@ -177,200 +145,4 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 		return err
 	}
 	return command
-}
-
-// requestedRelease returns the version and platform that controller-runtime's setup-envtest would install.
-func requestedRelease(cmd *cobra.Command, args []string) (release, system, arch string) {
-	var selector string
-	if len(args) > 0 && cmd.ArgsLenAtDash() != 0 {
-		selector = args[0]
-	}
-	system, _ = cmd.Flags().GetString("os") // only "use" has these flags
-	arch, _ = cmd.Flags().GetString("arch")
-	return standin.ConcreteVersion(selector, version.Get().Kubernetes), cmp.Or(system, runtime.GOOS), cmp.Or(arch, runtime.GOARCH)
-}
-
-// servedRelease returns the requested release if the server has the API of its minor version, and otherwise the one that it has.
-func servedRelease(requested string, serverFlags []string) string {
-	served := strings.TrimPrefix(version.Get().Kubernetes, "v")
-	if emulated := emulatedVersion(serverFlags); emulated != "" {
-		served = emulated + ".0"
-	}
-	if minor := served[:strings.LastIndex(served, ".")+1]; strings.HasPrefix(requested, minor) {
-		return requested
-	}
-	return served
-}
-
-// emulatedVersion returns the major and minor version that the flags select, or "".
-func emulatedVersion(serverFlags []string) (emulated string) {
-	for _, flag := range serverFlags {
-		value, found := strings.CutPrefix(flag, "--emulated-version=")
-		if parsed, err := utilversion.ParseGeneric(strings.TrimPrefix(value, "kube=")); found && err == nil {
-			emulated = fmt.Sprintf("%d.%d", parsed.Major(), parsed.Minor())
-		}
-	}
-	return emulated
-}
-
-// versionWarning returns a line that says that the server lacks the API of a version selector, or "" if it has that API.
-func versionWarning(cmd *cobra.Command, selector string, serverFlags []string) (string, error) {
-	actual := cmp.Or(emulatedVersion(serverFlags), version.Get().Kubernetes)
-	matches, err := standin.MatchesVersion(selector, actual)
-	if err != nil || matches || strings.HasPrefix(selector, actual+".") { // an emulated version has no patch number
-		return "", err
-	}
-	warning := fmt.Sprintf("warning: Kubernetes %s was requested, but the tests will run on the API of %s", selector, actual)
-	if !servesMinorVersion(selector, serverFlags) && cmd.Flags().Lookup("emulated-version") != nil {
-		warning += "; --emulated-version selects one of the three previous versions"
-	}
-	return warning + "\n", nil
-}
-
-// servesMinorVersion ignores the patch number of a version selector.
-func servesMinorVersion(selector string, serverFlags []string) bool {
-	requested := standin.ConcreteVersion(selector, version.Get().Kubernetes)
-	return servedRelease(requested, serverFlags) == requested
-}
-
-// envtestServerFlags checks the positional arguments, and returns the flags for the server.
-func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []string, _ error) {
-	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
-		args, flags = args[:dash], args[dash:]
-	}
-	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
-	if cmd.Name() == "use" && len(args) > 0 {
-		warning, err := versionWarning(cmd, args[0], flags)
-		if err != nil {
-			return nil, err
-		}
-		cmd.PrintErr(warning)
-		args = args[1:]
-	}
-	if len(args) > 0 {
-		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
-	}
-	return flags, nil
-}
-
-// checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs
-// in the directory of its package.
-func checkServerFlags(o Options, args []string) (checked []string, err error) {
-	defaults, err := customDefaults(options.NewStandalone, o)
-	if err != nil {
-		return nil, err
-	}
-	server := standin.NewAPIServer(defaults)
-	sets := server.Flags()
-	all := pflag.NewFlagSet("", pflag.ContinueOnError)
-	for _, flags := range sets.FlagSets {
-		all.AddFlagSet(flags)
-	}
-	err = all.ParseAll(args, func(flag *pflag.Flag, value string) (err error) {
-		if slices.Contains([]string{"bind-address", "cert-dir", "data-dir", "etcd-servers", "secure-port"}, flag.Name) {
-			return fmt.Errorf("--%s cannot be set, because envtest chooses it", flag.Name)
-		}
-		if flag.Value.Type() == "string" && pathFlag.MatchString(flag.Name) && value != "" && value != "-" {
-			if value, err = expandHome(value); err == nil {
-				value, err = filepath.Abs(value)
-			}
-		}
-		checked = append(checked, "--"+flag.Name+"="+value)
-		return err
-	})
-	if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown {
-		return nil, fmt.Errorf(`%w; a server flag must be one of "standalone --help", or a supported one of kube-apiserver`, err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if all.NArg() > 0 {
-		return nil, fmt.Errorf("unexpected arguments: %q", all.Args())
-	}
-	_, err = parseFlags(sets, checked)
-	return checked, errors.Join(err, server.Check())
-}
-
-func completeAssets(assets *standin.Assets, o Options) (err error) {
-	if assets.BaseDir == "" {
-		if assets.BaseDir, err = defaultBaseDir(o); err != nil {
-			return fmt.Errorf("%w; set --bin-dir", err)
-		}
-	}
-	return findPrograms(assets)
-}
-
-func defaultBaseDir(o Options) (string, error) {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return "", err
-	}
-	return filepath.Abs(filepath.Join(cache, cmp.Or(o.Name, "pinnace")))
-}
-
-func findPrograms(assets *standin.Assets) (err error) {
-	if assets.Executable, err = os.Executable(); err != nil {
-		return err
-	}
-	if dir := os.Getenv("KUBEBUILDER_ASSETS"); dir != "" && assets.Kubectl == "" {
-		if kubectl, err := exec.LookPath(filepath.Join(dir, "kubectl")); err == nil && !standin.IsStandIn(kubectl) {
-			assets.Kubectl = kubectl
-		}
-	}
-	kubectl, err := exec.LookPath(cmp.Or(assets.Kubectl, "kubectl"))
-	switch {
-	case err == nil:
-		assets.Kubectl, err = filepath.Abs(kubectl)
-		return err
-	case assets.Kubectl != "":
-		return fmt.Errorf("--kubectl-path: %w", err)
-	}
-	return nil
-}
-
-// newEnvtestStandIn returns the command that the scripts of setup-envtest run.
-func newEnvtestStandIn(o Options) *cobra.Command {
-	return &cobra.Command{
-		Use:    standin.Command + " etcd|kube-apiserver PARENT-PID [FLAGS]",
-		Hidden: true,
-		Short:  "Act as the etcd or kube-apiserver of an envtest suite",
-		Long: `Act as the etcd or kube-apiserver of an envtest suite, until the parent process
-exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
-		Example:            `  "$(pinnace setup-envtest)/kube-apiserver" --version`,
-		DisableFlagParsing: true,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) < 2 || !slices.Contains([]string{standin.RoleEtcd, standin.RoleAPIServer, etcdrole.DatabaseRole}, args[0]) {
-				return cmd.Help()
-			}
-			parent, err := strconv.Atoi(args[1])
-			if err != nil {
-				return usageError{fmt.Errorf("invalid process ID: %w", err)}
-			}
-			// The templates of envtest's deprecated DefaultKubeAPIServerFlags produce an empty argument.
-			role, args := args[0], slices.DeleteFunc(args[2:], func(arg string) bool { return arg == "" })
-			if slices.Contains(args, "--version") {
-				info := version.Get()
-				cmd.Println(map[string]string{standin.RoleEtcd: "etcd Version: " + strings.TrimPrefix(info.Etcd, "v"), standin.RoleAPIServer: "Kubernetes " + info.Kubernetes}[role])
-				return nil
-			}
-			ctx := etcdrole.WithParent(cmd.Context(), parent)
-			configureProcess(ctx) // the output is a pipe that closes with the test, and must not end the process before it has cleaned up
-			switch role {
-			case standin.RoleEtcd:
-				return etcdrole.Run(ctx, args)
-			case etcdrole.DatabaseRole:
-				return standin.RunDatabase(ctx, args)
-			}
-			defaults, err := customDefaults(options.NewStandalone, o)
-			if err != nil {
-				return err
-			}
-			server := standin.NewAPIServer(defaults)
-			_, err = parseFlags(server.Flags(), args)
-			return server.Run(ctx, err, cmd.ErrOrStderr(), func() error {
-				rest.SetDefaultWarningHandler(rest.NoWarnings{})
-				return applyLogs(defaults.Logs, cmd.ErrOrStderr())
-			})
-		},
-	}
 }

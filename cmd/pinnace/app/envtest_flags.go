@@ -1,0 +1,97 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/standin"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// addStandInFlags defines the flags that the envtest and setup-envtest commands share.
+func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
+	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in KUBEBUILDER_ASSETS, or else in PATH.")
+	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to pinnace/kubeconfigs in the user's cache directory.")
+	if o.Name == "" || o.TestKinds != nil {
+		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
+		flags.String("emulated-version", "", emulatedVersionUsage)
+	}
+}
+
+const emulatedVersionUsage = "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35."
+
+// changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
+func changedServerFlags(cmd *cobra.Command) (flags []string) {
+	for _, name := range []string{"controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "skip-service-webhooks"} {
+		if cmd.Flags().Changed(name) {
+			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
+		}
+	}
+	return flags
+}
+
+// envtestServerFlags checks the positional arguments, and returns the flags for the server.
+func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []string, _ error) {
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
+		args, flags = args[:dash], args[dash:]
+	}
+	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
+	if cmd.Name() == "use" && len(args) > 0 {
+		warning, err := versionWarning(cmd, args[0], flags)
+		if err != nil {
+			return nil, err
+		}
+		cmd.PrintErr(warning)
+		args = args[1:]
+	}
+	if len(args) > 0 {
+		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
+	}
+	return flags, nil
+}
+
+// checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs
+// in the directory of its package.
+func checkServerFlags(o Options, args []string) (checked []string, err error) {
+	defaults, err := customDefaults(options.NewStandalone, o)
+	if err != nil {
+		return nil, err
+	}
+	server := standin.NewAPIServer(defaults)
+	sets := server.Flags()
+	all := pflag.NewFlagSet("", pflag.ContinueOnError)
+	for _, flags := range sets.FlagSets {
+		all.AddFlagSet(flags)
+	}
+	err = all.ParseAll(args, func(flag *pflag.Flag, value string) (err error) {
+		if slices.Contains([]string{"bind-address", "cert-dir", "data-dir", "etcd-servers", "secure-port"}, flag.Name) {
+			return fmt.Errorf("--%s cannot be set, because envtest chooses it", flag.Name)
+		}
+		if flag.Value.Type() == "string" && pathFlag.MatchString(flag.Name) && value != "" && value != "-" {
+			if value, err = expandHome(value); err == nil {
+				value, err = filepath.Abs(value)
+			}
+		}
+		checked = append(checked, "--"+flag.Name+"="+value)
+		return err
+	})
+	if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown {
+		return nil, fmt.Errorf(`%w; a server flag must be one of "standalone --help", or a supported one of kube-apiserver`, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if all.NArg() > 0 {
+		return nil, fmt.Errorf("unexpected arguments: %q", all.Args())
+	}
+	_, err = parseFlags(sets, checked)
+	return checked, errors.Join(err, server.Check())
+}
