@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-func TestRenumber(t *testing.T) {
+func TestBumpRevision(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	dir := t.TempDir()

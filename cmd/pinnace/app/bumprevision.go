@@ -10,7 +10,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server"
 )
 
-func newRenumber() *cobra.Command {
+func newBumpRevision() *cobra.Command {
 	var dataDir string
 	command := &cobra.Command{
 		Use:     "bump-revision",
