@@ -192,9 +192,6 @@ func (m aggregatedMode) configure(ctx context.Context, client kubernetes.Interfa
 	if err := m.addSigners(ctx, auth); err != nil {
 		return err
 	}
-	if err := m.reportLeftovers(client); err != nil {
-		return err
-	}
 	openapi.ClaimOnlyOwnKinds(config, m.Served)
 
 	m.proxied = true

@@ -160,7 +160,6 @@ func (c *busyCluster) testRecreatedNamespace(t *testing.T) {
 	message := projectedCondition(source.awaitProblem("OutlivedNamespace", "has been deleted")).Message
 	unwanted.awaitProblem("OutlivedNamespace", "")
 	source.native().expectAbsent()
-	c.awaitLog(t, "outlived their namespace", "controllerrevisions.apps.pinnace.dev", `namespace="recreated"`)
 	c.awaitCommand(t, "doctor", 0, "warning", "leftovers", "recreated/history", "abandoned/stored", "recreated/agent")
 	abandoned.remove()
 
