@@ -11,7 +11,6 @@ package policyparams
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -113,7 +112,7 @@ func (p parameters) Get(name string) (runtime.Object, error) {
 	return found[0], nil
 }
 
-// read names the policies in its error, which the plugins also log if the failurePolicy is Ignore.
+// read names the resource in its error, which the plugins log. Their refusal adds the policy and the binding.
 func (p parameters) read() ([]runtime.Object, error) {
 	found, err := p.factory.watches.read(p.reference)
 	if err == nil {
@@ -123,5 +122,5 @@ func (p parameters) read() ([]runtime.Object, error) {
 		err = fmt.Errorf("%w; the extension API server needs permission to get, list and watch them, "+
 			"and its doctor command shows how to grant that", refusal)
 	}
-	return nil, fmt.Errorf("reading the parameters of policy %s: %w", strings.Join(p.factory.policiesUsing(p.reference), ", "), err)
+	return nil, fmt.Errorf("reading the parameters of a policy from %s: %w", p.reference.resource.GroupResource(), err)
 }

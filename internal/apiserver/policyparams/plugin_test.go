@@ -170,7 +170,7 @@ func TestMissingPermission(t *testing.T) {
 		f.listError.Store(apierrors.NewForbidden(configMaps.GroupResource(), "limits", errors.New("cannot list")))
 		for range 3 {
 			_, err := f.collect(t, byName)
-			const want = `reading the parameters of policy "bounded": `
+			const want = "reading the parameters of a policy from configmaps: "
 			if !apierrors.IsForbidden(err) || !strings.HasPrefix(err.Error(), want) || !strings.Contains(err.Error(), "get, list and watch") {
 				t.Fatalf("got %v, want a Forbidden error that starts with %q and names the verbs", err, want)
 			}

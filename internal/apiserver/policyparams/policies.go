@@ -4,12 +4,7 @@
 package policyparams
 
 import (
-	"strconv"
-
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/validating"
@@ -47,24 +42,4 @@ func (f factory) boundPolicies() (bound []boundPolicy) {
 		}
 	}
 	return bound
-}
-
-// policiesUsing returns the quoted names of the plugin's policies that a binding connects to the referenced parameters.
-func (f factory) policiesUsing(r reference) []string {
-	names := sets.New[string]()
-	for _, b := range f.boundPolicies() {
-		if b.policy.GetParamKind().APIVersion == r.resource.GroupVersion().String() && r.resultsFrom(b.binding.GetParamRef()) {
-			names.Insert(strconv.Quote(b.policy.GetName()))
-		}
-	}
-	return sets.List(names)
-}
-
-// resultsFrom reports whether a request can resolve a binding's paramRef to r.
-func (r reference) resultsFrom(ref *admissionregistrationv1.ParamRef) bool {
-	if ref.Namespace != "" && ref.Namespace != r.namespace {
-		return false
-	}
-	selector, err := metav1.LabelSelectorAsSelector(ref.Selector)
-	return err == nil && ref.Name == r.name && selector.String() == r.selector
 }

@@ -127,7 +127,7 @@ func (c *busyCluster) testUnreadableParameter(t *testing.T) {
 	}
 	source.native().do(call{method: http.MethodPost, path: source.native().collection() + "?dryRun=All", body: source.native().manifest("")})
 	source.do(call{path: source.collection()})
-	c.awaitLog(t, "required-labels", "cannot list resource", "requiredlabels")
+	c.awaitLog(t, "cannot list resource", "requiredlabels")
 	c.awaitCommand(t, "doctor", 1, "problem", "required-labels", "requiredlabels")
 	c.awaitReadyPods(t, 2)
 
