@@ -208,6 +208,7 @@ func TestDocsLinkedTestsExist(t *testing.T) {
 }
 
 func TestEveryInternalFolderHasAFeature(t *testing.T) {
+	skipStyleIfShort(t)
 	t.Parallel()
 	table, _, _ := strings.Cut(readFiles(t, `^architecture\.md$`)[layersPage], "\n### ")
 	linked := localLinks(layersPage, table)

@@ -98,6 +98,7 @@ func TestEveryPackageHasALayer(t *testing.T) {
 }
 
 func TestPackageNames(t *testing.T) {
+	skipStyleIfShort(t)
 	t.Parallel()
 	for _, p := range listPackages(t) {
 		if !p.ours() {
@@ -222,6 +223,7 @@ func TestComponent(t *testing.T) {
 }
 
 func TestCheckName(t *testing.T) {
+	skipStyleIfShort(t)
 	t.Parallel()
 	for path, good := range map[string]bool{
 		"pkg/registry/table": true, "pkg/utility": true, "pkg/util": false, "pkg/util/sets": false,

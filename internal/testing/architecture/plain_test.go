@@ -14,6 +14,14 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
+// skipStyleIfShort leaves a check of style to "make test-all". Users run "make test" to learn whether the code works.
+func skipStyleIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("not applicable: -short does not check style")
+	}
+}
+
 // folded describes what a node folds into one line, or returns "".
 func folded(node ast.Node) string {
 	switch n := node.(type) {
@@ -64,6 +72,7 @@ func hidesEffect(init ast.Stmt, condition ast.Expr) bool {
 }
 
 func TestCodeIsPlain(t *testing.T) {
+	skipStyleIfShort(t)
 	t.Parallel()
 	for name, source := range readFiles(t, `\.go$`) {
 		positions := token.NewFileSet()
@@ -81,6 +90,7 @@ func TestCodeIsPlain(t *testing.T) {
 }
 
 func TestFolded(t *testing.T) {
+	skipStyleIfShort(t)
 	t.Parallel()
 	for statement, want := range map[string]bool{
 		"if err := f(); err != nil {}":     false,
