@@ -57,8 +57,11 @@ linters:
       statements: 60
 
     goheader:
+      values:
+        regexp:
+          created: ^(202[6-9]|20[3-9][0-9]|2[1-9][0-9][0-9])
       template: |-
-        SPDX-FileCopyrightText: 2026 The Pinnace Authors
+        SPDX-FileCopyrightText: {{ created }} The Pinnace Authors
         SPDX-License-Identifier: Apache-2.0
 
     importas:

@@ -6,23 +6,12 @@
 
 source "$(dirname "$0")/lib.sh"
 
-header=hack/boilerplate/boilerplate.go.txt
-lines=$(wc -l <"$header")
-bad=0
-while IFS= read -r -d '' file; do
-  # The examples must match the output of registry-gen init, which has no license header.
-  [[ $file == ./examples/* ]] && grep -q '^// Code generated .* DO NOT EDIT\.$' "$file" && continue
-  if ! cmp -s <(cat "$header" && echo) <(head -n "$((lines + 1))" "$file"); then
-    echo "missing header: $file" >&2
-    bad=1
-  fi
-done < <(find_files -name '*.go')
-((bad == 0)) || stale "Some Go files do not start with the header in $header." 'make update-boilerplate'
+missing=$(find_files -name '*.go' -o -name '*.sh' -o -name Makefile -o -name Dockerfile -o -path './.ci/*' -o -name '*.yml' -o -name '*.yaml' |
+  xargs -0 awk -f hack/boilerplate/missing.awk)
+[[ -n $missing ]] || exit 0
 
-while IFS= read -r -d '' file; do
-  if ! head -n 5 "$file" | grep -q '^# SPDX-License-Identifier: Apache-2.0$'; then
-    echo "missing license header: $file" >&2
-    bad=1
-  fi
-done < <(find_files -name '*.sh' -o -name Makefile -o -name Dockerfile -o -path './.ci/*' -o -name '*.yml' -o -name '*.yaml')
-((bad == 0)) || stale 'Some files have no license header.' 'copy the two SPDX lines from hack/lib.sh'
+while IFS= read -r file; do echo "missing license header: $file" >&2; done <<<"$missing"
+if grep -q '\.go$' <<<"$missing"; then
+  stale 'Some Go files do not start with the header in hack/boilerplate/boilerplate.go.txt.' 'make update-boilerplate'
+fi
+stale 'Some files have no license header.' 'copy the two SPDX lines from hack/lib.sh'
