@@ -16,6 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
+"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 const (
@@ -34,6 +35,8 @@ func start(t *testing.T, e *envtest.Environment) client {
 	t.Helper()
 	require.Long(t)
 	e.StartTimeout, e.StopTimeout = require.Timeout, require.Timeout
+	// A DataDir turns fsync on. While linkers keep the disk busy, that can exceed etcd's request timeout.
+	e.Options = func(o *options.Options) { o.Test.Etcd.NoFsync = true }
 	if e.Kinds == nil {
 		e.Kinds = allkinds.Kinds{}
 	}
