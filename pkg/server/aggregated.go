@@ -172,7 +172,7 @@ func (m aggregatedMode) coreClientConfig() *rest.Config {
 	return config
 }
 
-func (m aggregatedMode) configure(ctx context.Context, client kubernetes.Interface) error {
+func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) error {
 	o, config := m.options, m.Generic
 	auth := delegatedauth.Config{
 		ClientConfig:      m.cluster,
