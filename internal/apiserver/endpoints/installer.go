@@ -32,8 +32,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
@@ -131,12 +131,9 @@ func cacheableObjects(apis []API) (objects []runtime.Object) {
 			if !a.ServedAsStored || !resource.Stored() || !storage.HasWatchCache(resource) {
 				continue
 			}
-			switch object := resource.New(); object.(type) {
-			case *pkiv1alpha1.EnrollmentToken, *pkiv1alpha1.ACMECredential: // each list computes their status.grant
-			default:
-				if reflect.TypeOf(object).Elem().Name() == resource.Kind {
-					objects = append(objects, object)
-				}
+			object := resource.New()
+			if !storagetraits.Of(object).NoListCache && reflect.TypeOf(object).Elem().Name() == resource.Kind {
+				objects = append(objects, object)
 			}
 		}
 	}

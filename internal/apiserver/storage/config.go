@@ -20,7 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
@@ -37,7 +37,7 @@ type Config struct {
 	// QuotaBytes is the quota for ordinary writes to embedded etcd. The quota of etcd itself is higher, because it adds a
 	// reserve.
 	QuotaBytes int64
-	// Cached creates storage with a watch cache. Uncached creates storage without one, for Events and IssuedCertificates.
+	// Cached creates storage with a watch cache. Uncached creates storage without one; see HasWatchCache.
 	Cached, Uncached generic.StorageDecorator
 }
 
@@ -116,8 +116,7 @@ func (c Config) ForTestKinds(config *genericapiserver.Config, decorator generic.
 	}}
 }
 
-// withoutCache returns the resources that get no watch cache. IssuedCertificates and objects with a TTL are too numerous to keep
-// in memory. CertificateRevocations are cached separately, because a watch cache stops working if one object is unreadable.
+// withoutCache returns the resources that get no watch cache.
 func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
@@ -128,13 +127,9 @@ func (c Config) withoutCache() map[schema.GroupResource]bool {
 	return resources
 }
 
-// HasWatchCache reports whether a stored resource is kept in memory.
+// HasWatchCache reports whether a stored resource is kept in memory. Objects with a TTL are too numerous for that.
 func HasWatchCache(r resource.Resource) bool {
-	switch r.New().(type) {
-	case *pkiv1alpha1.IssuedCertificate, *pkiv1alpha1.CertificateRevocation:
-		return false
-	}
-	return !r.Transient
+	return !r.Transient && !storagetraits.Of(r.New()).NoWatchCache
 }
 
 // shareStorage makes Kubernetes resources that have the same Go type use the same etcd keys. An example is Events in the core and

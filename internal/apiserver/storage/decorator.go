@@ -4,7 +4,6 @@
 package storage
 
 import (
-	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -12,7 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
 
@@ -30,15 +29,15 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 		return generic.RESTOptions{}, err
 	}
 	options.Decorator = g.cached
-	if _, isCSR := example.(*certificatesv1.CertificateSigningRequest); isCSR {
-		// Thousands of clients may each wait for their own CSR, while a few signers must keep up with all of them.
+	traits := storagetraits.Of(example)
+	if traits.IndexWatchesByName {
 		options.Decorator = withNameTrigger(g.cached)
 	}
 	if g.withoutCache[resource] {
 		options.Decorator = g.uncached
 	}
-	if _, isRecord := example.(*pkiv1alpha1.IssuedCertificate); isRecord {
-		options.CountMetricPollPeriod = 0 // their index reports the number, without blocking etcd
+	if traits.NoCountPolling {
+		options.CountMetricPollPeriod = 0
 	}
 	return options, nil
 }

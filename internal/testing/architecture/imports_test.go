@@ -6,10 +6,14 @@ package architecture
 import (
 	"encoding/json"
 	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"io"
 	"io/fs"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -80,6 +84,39 @@ func TestImportsPointDown(t *testing.T) {
 		for _, imported := range p.Imports {
 			if wrong := rows.checkImport(p.ImportPath, imported); wrong != "" {
 				t.Error(wrong)
+			}
+		}
+	}
+}
+
+// A comparison with the name of a kind or a resource needs no import.
+func TestGenericCodeNamesNoKind(t *testing.T) {
+	t.Parallel()
+	sources := readFiles(t, `\.go$`)
+	declaration := regexp.MustCompile(`Kind: +("\w+"),\s+Plural: +("\w+")`)
+	names := map[string]bool{}
+	for file, source := range sources {
+		if isWithin(file, "pkg/apis") && filepath.Base(file) == "zz_generated.install.go" {
+			for _, match := range declaration.FindAllStringSubmatch(source, -1) {
+				names[match[1]], names[match[2]] = true, true
+			}
+		}
+	}
+	if len(names) == 0 {
+		t.Fatal("no declared kinds were found")
+	}
+	delete(names, `"namespaces"`) // also a part of every namespaced URL
+	for file, source := range sources {
+		if !isGeneric(file) || strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		parsed, err := parser.ParseFile(token.NewFileSet(), file, source, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for node := range ast.Preorder(parsed) {
+			if literal, ok := node.(*ast.BasicLit); ok && names[literal.Value] {
+				t.Errorf("%s names %s, %s", file, literal.Value, useTraits)
 			}
 		}
 	}
@@ -178,6 +215,14 @@ func TestCheckImport(t *testing.T) {
 		"test kinds": {
 			"cmd/pinnace/app", "internal/envtest/kubekinds",
 			"cmd/pinnace/app imports internal/envtest/kubekinds, which custom servers and users of pkg/envtest must not link",
+		},
+		"a kind in generic storage": {
+			"internal/apiserver/storage/capacity", "!k8s.io/api/core/v1",
+			"internal/apiserver/storage/capacity imports k8s.io/api/core/v1, " + useTraits,
+		},
+		"a kind in generic endpoints": {
+			"internal/apiserver/endpoints", "pkg/apis/pki/v1alpha1",
+			"internal/apiserver/endpoints imports pkg/apis/pki/v1alpha1, " + useTraits,
 		},
 		"a client in infrastructure": {
 			"pkg/etcd", "!k8s.io/client-go/kubernetes",

@@ -16,6 +16,7 @@ const (
 	modulePath = "github.com/pinnace-io/pinnace"
 	kubernetes = "k8s.io/kubernetes"
 	layersPage = "docs/development/architecture.md"
+	useTraits  = "but must serve all kinds alike; use storagetraits.Declare beside the kind's declaration"
 )
 
 // layers maps each directory in the architecture page's package table to its row. Row 0 is the top.
@@ -77,6 +78,9 @@ func (l layers) checkImport(from, to string) string {
 	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "pkg/pki") || isWithin(source, "pkg/etcd")) {
 		return fmt.Sprintf("%s imports %s, but must not use a Kubernetes client", source, to)
 	}
+	if isGeneric(source) && hasKinds(to) {
+		return fmt.Sprintf("%s imports %s, %s", source, strings.TrimPrefix(to, modulePath+"/"), useTraits)
+	}
 	target, ours := strings.CutPrefix(to, modulePath+"/")
 	if !ours || isTestSupport(source) {
 		return ""
@@ -95,6 +99,25 @@ func (l layers) checkImport(from, to string) string {
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
 	}
 	return ""
+}
+
+// isGeneric reports whether a path belongs to the storage and endpoint code that all kinds share.
+func isGeneric(path string) bool {
+	return slices.ContainsFunc([]string{
+		"internal/apiserver/storage", "internal/apiserver/endpoints", "internal/etcd", "internal/kube/storagetraits",
+		"pkg/etcd", "pkg/server/listcache", "pkg/server/sharedwatch",
+	}, func(dir string) bool { return isWithin(path, dir) })
+}
+
+// hasKinds reports whether an imported package defines or declares kinds that can be stored.
+func hasKinds(path string) bool {
+	path = strings.TrimPrefix(path, modulePath+"/")
+	if path == "pkg/apis/resource" || path == "pkg/apis/scheme" || isWithin(path, "k8s.io/api/apidiscovery") {
+		return false
+	}
+	return slices.ContainsFunc([]string{
+		"pkg/apis", "internal/crd/optionalapis", "k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis",
+	}, func(dir string) bool { return isWithin(path, dir) })
 }
 
 func linksTestKinds(path string) bool {

@@ -5,6 +5,8 @@ package certificates
 
 import (
 	certificatesv1 "k8s.io/api/certificates/v1"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 )
 
 // CertificateSigningRequest requests an X.509 certificate from a signer. Its spec is immutable, and the server fills
@@ -23,6 +25,9 @@ import (
 // +pinnace:subresource=approval,resetFields=spec;status.certificate,table=false
 type CertificateSigningRequest = certificatesv1.CertificateSigningRequest
 
+// Thousands of clients may each wait for their own CSR, while a few signers must keep up with all of them.
+var _ = storagetraits.Declare[*CertificateSigningRequest](storagetraits.Traits{IndexWatchesByName: true})
+
 // ClusterTrustBundle holds X.509 trust anchors, optionally those of one signer.
 //
 // kube-apiserver 1.37 stores it as v1beta1, so that 1.36 can read it after a downgrade.
@@ -35,3 +40,5 @@ type CertificateSigningRequest = certificatesv1.CertificateSigningRequest
 // +pinnace:decodedVersion=v1beta1
 // +pinnace:storedAs=v1beta1
 type ClusterTrustBundle = certificatesv1.ClusterTrustBundle
+
+var _ = storagetraits.Declare[*ClusterTrustBundle](storagetraits.Traits{Essential: storagetraits.ByServer})

@@ -5,6 +5,9 @@ package coordination
 
 import (
 	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
 )
 
 // Lease is a lock that one process holds at a time and renews periodically. Another process can acquire it after it
@@ -15,3 +18,11 @@ import (
 // +pinnace:decodedVersion=v1beta1
 // +pinnace:columns
 type Lease = coordinationv1.Lease
+
+var _ = storagetraits.Declare[*Lease](storagetraits.Traits{
+	Essential:   storagetraits.ByServer,
+	Maintenance: func(w storagetraits.Write) bool { return heapsize.Of(w.Object) <= maxLeaseBytes },
+})
+
+// maxLeaseBytes is the maximum size of a Lease that gets maintenance priority. Leader election needs much less.
+const maxLeaseBytes = 4 << 10

@@ -5,6 +5,8 @@ package core
 
 import (
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 )
 
 // Namespace is a scope for object names. Deletion has two phases, which the hooks in the markers below implement. First, a
@@ -29,6 +31,8 @@ import (
 // +pinnace:subresource=status,resetFields=spec
 // +pinnace:subresource=finalize,resetFields=status,get=false,table=false
 type Namespace = corev1.Namespace
+
+var _ = storagetraits.Declare[*Namespace](storagetraits.Traits{Essential: storagetraits.ByServer})
 
 // Event reports something that happened to an object. It expires after --event-ttl, one hour by default. The
 // events.k8s.io group serves the same objects with different field names.

@@ -3,7 +3,11 @@
 
 package pki
 
-import "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+import (
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
+	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
 
 // IssuedCertificate records a certificate that was issued for a CSR.
 //
@@ -17,6 +21,12 @@ import "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 // +pinnace:garbageCollection=Unsupported
 // +pinnace:columns
 type IssuedCertificate = v1alpha1.IssuedCertificate
+
+var _ = storagetraits.Declare[*IssuedCertificate](storagetraits.Traits{
+	NoWatchCache:   true, // they are too numerous to keep in memory
+	NoCountPolling: true, // their index reports the number, without blocking etcd
+	Essential:      func(w storagetraits.Write) bool { return w.Subresource == "status" },
+})
 
 // CertificateRevocation revokes a certificate. Only its metadata can be updated. The patch verb is served because kubectl create
 // inspects the OpenAPI patch operation to find out whether the server supports field validation.
@@ -32,6 +42,11 @@ type IssuedCertificate = v1alpha1.IssuedCertificate
 // +pinnace:printColumn=Revoked-By,path=status.revokedBy
 type CertificateRevocation = v1alpha1.CertificateRevocation
 
+var _ = storagetraits.Declare[*CertificateRevocation](storagetraits.Traits{
+	NoWatchCache: true, // they are cached separately, because a watch cache stops working if one object is unreadable
+	Essential:    func(w storagetraits.Write) bool { return w.Old == nil },
+})
+
 // CertificateAuthority represents one of the server's CAs.
 //
 // +pinnace:resource=certificateauthorities
@@ -42,6 +57,9 @@ type CertificateRevocation = v1alpha1.CertificateRevocation
 // +pinnace:garbageCollection=Unsupported
 // +pinnace:columns
 type CertificateAuthority = v1alpha1.CertificateAuthority
+
+// A full database must not stop a rotation.
+var _ = storagetraits.Declare[*CertificateAuthority](storagetraits.Traits{Essential: func(storagetraits.Write) bool { return true }})
 
 // CertificateIssuance returns a certificate in its response.
 //
@@ -59,6 +77,9 @@ type CertificateIssuance = v1alpha1.CertificateIssuance
 // +pinnace:columns
 type EnrollmentToken = v1alpha1.EnrollmentToken
 
+// Each list computes status.grant.
+var _ = storagetraits.Declare[*EnrollmentToken](storagetraits.Traits{NoListCache: true})
+
 // ACMECredential lets an ACME client create an account.
 //
 // +pinnace:resource=acmecredentials
@@ -71,6 +92,9 @@ type EnrollmentToken = v1alpha1.EnrollmentToken
 // +pinnace:printColumn=Reason,path=status.grant.reason
 type ACMECredential = v1alpha1.ACMECredential
 
+// Each list computes status.grant.
+var _ = storagetraits.Declare[*ACMECredential](storagetraits.Traits{NoListCache: true})
+
 // ACMEAccount is the account of an ACME client.
 //
 // +pinnace:resource=acmeaccounts
@@ -82,6 +106,16 @@ type ACMECredential = v1alpha1.ACMECredential
 // +pinnace:printColumn=Credential,path=spec.credentialName
 // +pinnace:printColumn=Deactivated,path=spec.deactivated
 type ACMEAccount = v1alpha1.ACMEAccount
+
+var _ = storagetraits.Declare[*ACMEAccount](storagetraits.Traits{Essential: onlyDeactivates})
+
+// onlyDeactivates allows some growth for the entry in managedFields. An account can be deactivated only once.
+func onlyDeactivates(w storagetraits.Write) bool {
+	const maxGrowth = 4 << 10
+	account := w.Object.(*ACMEAccount)
+	old, isUpdate := w.Old.(*ACMEAccount)
+	return isUpdate && account.Spec.Deactivated && !old.Spec.Deactivated && heapsize.Of(account) <= heapsize.Of(old)+maxGrowth
+}
 
 // ACMEOrder is an account's request for one certificate.
 //

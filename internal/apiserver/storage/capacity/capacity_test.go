@@ -39,6 +39,9 @@ func TestPriority(t *testing.T) {
 	}
 	server := user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}}
 	namesake := user.DefaultInfo{Name: user.APIServerUser, Groups: []string{"ops"}}
+	account := func(deactivated bool, size int) runtime.Object {
+		return &pkiv1alpha1.ACMEAccount{Spec: pkiv1alpha1.ACMEAccountSpec{Deactivated: deactivated, CredentialName: strings.Repeat("a", size)}}
+	}
 	record, revocation := &pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.CertificateRevocation{}
 	for name, tt := range map[string]struct {
 		user              user.DefaultInfo
@@ -61,6 +64,10 @@ func TestPriority(t *testing.T) {
 		"revocation":                     {obj: revocation, want: essential},
 		"metadata of a revocation":       {obj: revocation, old: revocation, want: ordinary},
 		"CA":                             {obj: &pkiv1alpha1.CertificateAuthority{}, want: essential},
+		"deactivation":                   {obj: account(true, 100), old: account(false, 1), want: essential},
+		"deactivation with growth":       {obj: account(true, 9000), old: account(false, 1), want: ordinary},
+		"second deactivation":            {obj: account(true, 1), old: account(true, 1), want: ordinary},
+		"a new deactivated account":      {obj: account(true, 1), want: ordinary},
 		"an Event of the server":         {user: server, obj: &corev1.Event{}, want: ordinary},
 		"the server keeps the same size": {user: server, obj: secret("", 1), old: secret("123", 1), want: maintenance},
 	} {
