@@ -30,7 +30,7 @@ const (
 )
 
 // projectionCluster is a cluster with the real DaemonSet controller and two simulated nodes. Pinnace runs in aggregated mode with
-// only the permissions from the manifests and docs/operations/daemonsets.md.
+// only the permissions from the manifests.
 type projectionCluster struct {
 	*kube.Cluster
 	admin             *rest.Config
@@ -71,13 +71,13 @@ rules:
 	}
 	// The namespace demo allows privileged pods, and has the shipped policy for copies.
 	mustSend(t, c.admin, call{method: http.MethodPost, path: "/api/v1/namespaces", body: "{metadata: {name: demo}}"})
-	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
+	manifest, err := os.ReadFile("../../../artifacts/components/daemonsets/rbac.yaml")
 	require.NoError(t, err)
-	_, rbac, _ := strings.Cut(string(page), "```yaml")
-	rbac, _, _ = strings.Cut(strings.ReplaceAll(rbac, "\n   ", "\n"), "```")
-	binding := strings.Split(rbac, "---")[1]
-	for _, name := range []string{"demo", "recreated", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
-		rbac += "---" + strings.Replace(binding, "agents", name, 1)
+	rbac := string(manifest)
+	documents := strings.Split(rbac, "---")
+	binding := documents[len(documents)-1]
+	for _, name := range []string{"agents", "recreated", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+		rbac += "---" + strings.Replace(binding, "demo", name, 1)
 	}
 	args := []string{"create", "--validate=false", "-f", "-", "-f", "testdata/projection-policies.yaml"}
 	for _, file := range []string{"aggregated/rbac/serviceaccount", "aggregated/rbac/admission", "aggregated/rbac/delegation",
