@@ -6,7 +6,7 @@ package e2e
 import "strings"
 
 const (
-	serviceTLSPage  = "tutorials/service-tls.md"
+	serviceTLSPage  = "reference/pod-certificates.md"
 	servicesSigner  = "example.com/services"
 	workloadsSigner = "example.com/workloads"
 )

@@ -5,7 +5,7 @@ package e2e
 
 const (
 	kindPage       = "tutorials/kind.md"
-	mtlsPage       = "tutorials/mtls.md"
+	mtlsPage       = "reference/pod-certificates.md"
 	helmPage       = "operations/helm.md"
 	aggregatedPage = "operations/aggregated.md"
 )
@@ -85,11 +85,11 @@ func scenarios() []scenario {
 			{"uninstall", uninstallChart},
 		}},
 		{"clients", []step{
-			{"cluster", documented(serviceTLSPage, "Create a cluster", 2)},
+			{"cluster", documented(serviceTLSPage, "Create a cluster for the Services", 2)},
 			{"default-install", documented(helmPage, "Renamed groups", 1)},
 			{"request", requestWithDefaults},
 			{"acme", orderWithCertbot},
-			{"install", documented(serviceTLSPage, "Install Pinnace", 1)},
+			{"install", documented(serviceTLSPage, "Install Pinnace with two signers", 1)},
 			{"kubectl", requestForService},
 			{"service-tls", verifyService("Verify the server", "web.demo.svc")},
 			{"pod-dns-names", verifyService("Use a pod certificate", "api.demo.svc")},

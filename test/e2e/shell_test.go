@@ -168,7 +168,7 @@ func (sh *shell) preserves(script string, action func()) {
 	}
 }
 
-// docs returns the nth "sh" code block under a second-level heading of a documentation page. The first block is number 1.
+// docs returns the nth "sh" code block under a second- or third-level heading of a documentation page. The first block is number 1.
 func (sh *shell) docs(page, heading string, n int) string {
 	sh.Helper()
 	return sh.block(filepath.Join(sh.root, "docs", page), heading, n)
@@ -179,7 +179,11 @@ func (sh *shell) block(file, heading string, n int) string {
 	sh.Helper()
 	text, err := os.ReadFile(file)
 	sh.check(err)
-	_, section, _ := strings.Cut(string(text), "\n## "+heading+"\n")
+	_, section, found := strings.Cut(string(text), "\n## "+heading+"\n")
+	if !found {
+		_, section, _ = strings.Cut(string(text), "\n### "+heading+"\n")
+		section, _, _ = strings.Cut(section, "\n### ")
+	}
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := regexp.MustCompile("(?s)\n```sh\n(.*?)\n```").FindAllStringSubmatch(section, -1)
 	if len(blocks) < n {

@@ -31,7 +31,7 @@ func TestCaddyPage(t *testing.T) {
 		text = strings.NewReplacer("caddy.pid", pidFile, "$ caddy start", "$ XDG_CONFIG_HOME=$PWD caddy start").Replace(text)
 		return withFreePorts(t, text, "8443", "9080", "9443")
 	}
-	page{path: "docs/tutorials/caddy.md", tools: []string{"caddy", "curl"}, usesCLI: true, edit: edit}.run(t)
+	page{path: "docs/operations/acme.md", tools: []string{"caddy", "curl"}, usesCLI: true, edit: edit}.run(t)
 }
 
 // sitesScript gives one host two credentials, and changes the names of the first. It then renews all its certificates, and

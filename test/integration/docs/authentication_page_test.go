@@ -19,12 +19,18 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
+const (
+	authenticationPage = "docs/reference/authentication.md"
+	methodsHeading     = "Examples of the methods"
+	kubeletHeading     = "Kubelet TLS bootstrapping"
+)
+
 func TestAuthenticationPage(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	var token string
 	dir := page{
-		path: "docs/reference/authentication.md", tools: []string{"curl", "openssl"}, usesCLI: true,
+		path: authenticationPage, from: methodsHeading, until: kubeletHeading, tools: []string{"curl", "openssl"}, usesCLI: true,
 		before: func(dir string) {
 			provider := issuer.Start(t)
 			token = provider.Token(t, map[string]any{"aud": "pinnace", "email": "carol@example.com", "email_verified": true, "hd": "example.com", "groups": []string{"developers"}})

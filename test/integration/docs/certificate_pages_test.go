@@ -23,7 +23,7 @@ func TestTLSClientsPage(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	page{
-		path: "docs/operations/tls-clients.md", tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
+		path: nginxPage, from: tlsClientsHeading, tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
 		edit: func(text string) string {
 			// Override nginx's temporary directories, because only root can create the default ones.
 			const dirs = "client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;"
@@ -48,5 +48,5 @@ func withFreePorts(t *testing.T, text string, ports ...string) string {
 func TestNewUserPage(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
-	checkUserKubeconfig(t, page{path: "docs/tutorials/new-user.md", usesCLI: true}.run(t), "ada")
+	checkUserKubeconfig(t, page{path: authenticationPage, until: methodsHeading, usesCLI: true}.run(t), "ada")
 }

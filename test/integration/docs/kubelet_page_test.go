@@ -22,5 +22,5 @@ func TestKubeletPage(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(assets, "kubelet")); err != nil {
 		t.Skipf(`run "make kube-binaries" without KUBEBUILDER_ASSETS: %v`, err)
 	}
-	page{path: "docs/tutorials/kubelet.md", tools: []string{"openssl"}, programs: assets, usesCLI: true}.run(t)
+	page{path: authenticationPage, from: kubeletHeading, tools: []string{"openssl"}, programs: assets, usesCLI: true}.run(t)
 }

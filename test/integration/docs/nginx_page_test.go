@@ -17,6 +17,11 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
+const (
+	nginxPage         = "docs/tutorials/nginx.md"
+	tlsClientsHeading = "Roots and CRLs in nginx, Node.js and Java"
+)
+
 // fakeSystemctl runs nginx and the unit's ExecStart line in its own directory, without a kubeconfig. It shortens the CRL interval.
 const fakeSystemctl = `
 cd "$(dirname "$0")"
@@ -71,7 +76,7 @@ func TestNginxPage(t *testing.T) {
 			"listen 443", "listen "+address, "curl --", "curl --connect-to ::"+address+" --",
 		).Replace(text)
 	}
-	page{path: "docs/tutorials/nginx.md", tools: []string{"curl", "nginx"}, usesCLI: true, edit: edit}.run(t)
+	page{path: nginxPage, until: tlsClientsHeading, tools: []string{"curl", "nginx"}, usesCLI: true, edit: edit}.run(t)
 
 	t.Run("unit", func(t *testing.T) {
 		require.Programs(t, "systemd-analyze")

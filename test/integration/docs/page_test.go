@@ -22,6 +22,8 @@ import (
 type page struct {
 	// path is relative to the root of the module.
 	path string
+	// from and until are second-level headings. They select one example of a page that starts several servers. Both may be empty.
+	from, until string
 	// tools are the programs that the page's commands need besides bash and kubectl.
 	tools []string
 	// The programs field names a directory to add to PATH.
@@ -49,6 +51,14 @@ func (p page) run(t *testing.T) string {
 	}
 	steps, err := parseConsole(string(text))
 	require.NoError(t, err)
+	if p.from != "" {
+		first := headingLine(t, string(text), p.from)
+		steps = slices.DeleteFunc(steps, func(step consoleStep) bool { return step.line < first })
+	}
+	if p.until != "" {
+		last := headingLine(t, string(text), p.until)
+		steps = slices.DeleteFunc(steps, func(step consoleStep) bool { return step.line > last })
+	}
 	serving := slices.IndexFunc(steps, func(step consoleStep) bool { return strings.HasPrefix(step.command, start+dataDir) })
 	if serving < 0 {
 		t.Fatalf("%s doesn't start a server", p.path)
@@ -86,6 +96,15 @@ func (p page) run(t *testing.T) string {
 	}
 	session(steps[serving+1:])
 	return dir
+}
+
+func headingLine(t *testing.T, text, heading string) int {
+	t.Helper()
+	index := slices.Index(strings.Split(text, "\n"), "## "+heading)
+	if index < 0 {
+		t.Fatalf("the page has no heading %q", heading)
+	}
+	return index + 1
 }
 
 // cliSetup returns shell commands that put the pinnace binary first in PATH, and keep its files below HOME.
