@@ -12,5 +12,5 @@ import (
 func TestOfflineRootPage(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
-	page{path: "docs/operations/intermediates.md", tools: []string{"openssl", "softhsm2-util", "pkcs11-tool"}, usesCLI: true}.run(t)
+	page{path: "docs/operations/intermediates.md", tools: []string{"openssl", "softhsm2-util", "pkcs11-tool", "flock"}, usesCLI: true}.run(t)
 }
