@@ -12,7 +12,7 @@ import (
 )
 
 func TestEveryAlertIsDocumentedAndTested(t *testing.T) {
-	files := readFiles(t, `^(rules(_test)?\.yaml|monitoring\.md|troubleshooting\.md)$`)
+	files := readFiles(t, `^(rules(_test)?\.yaml|monitoring\.md)$`)
 	alertsIn := func(file, pattern string) []string {
 		var names []string
 		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(files[file], -1) {
@@ -25,10 +25,9 @@ func TestEveryAlertIsDocumentedAndTested(t *testing.T) {
 	if len(want) == 0 {
 		t.Fatal("rules.yaml has no alerts")
 	}
-	const rowWithTwoCells = "(?m)^\\| `(Pinnace\\w+)` \\| [^|]+ \\| [^|]+ \\|$"
+	const rowWithThreeCells = "(?m)^\\| `(Pinnace\\w+)` \\|(?: [^|]+ \\|){3}$"
 	for file, pattern := range map[string]string{
-		"docs/operations/monitoring.md":        rowWithTwoCells, // the cells are the alert's severity and condition
-		"docs/operations/troubleshooting.md":   rowWithTwoCells, // the cells are the alert's cause and remedy
+		"docs/operations/monitoring.md":        rowWithThreeCells, // the cells are the alert's severity, condition and remedy
 		"artifacts/monitoring/rules_test.yaml": `alertname(?:="|: )(\w+)`,
 	} {
 		if diff := cmp.Diff(want, alertsIn(file, pattern)); diff != "" {
