@@ -17,7 +17,7 @@ FAIL_ON_SKIP ?= false
 PARITY_FLAGS ?=
 # Server mode for "make parity": empty for standalone, or "takeover" or "renamed" for aggregated.
 MODE ?=
-# Scenario for "make e2e", and flags such as -keep; see docs/development/e2e.md.
+# Scenario for "make e2e", and flags such as -keep; see docs/development/testing.md#end-to-end-tests.
 SCENARIO ?=
 E2E_FLAGS ?=
 # Set to --build-only for "make test-skew" to stop once it has built the last release.

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Helm values for docs/tutorials/mtls.md.
+# Helm values for docs/reference/pod-certificates.md#example-mutual-tls-between-pods.
 daemonSetNamespaces: [demo]
 signersConfig:
   authorities:

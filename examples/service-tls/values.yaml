@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Helm values for docs/tutorials/service-tls.md.
+# Helm values for docs/reference/pod-certificates.md#example-tls-for-a-service.
 signersConfig:
   authorities:
   - name: services

@@ -6,5 +6,5 @@
 // the checking. Package trust compares revocation, rotation and restore with a model.
 //
 // This is a separate module, so that Pinnace does not depend on the Porcupine linearizability checker. Run it with "make
-// robustness". See docs/development/robustness.md.
+// robustness". See docs/development/testing.md#robustness-tests.
 package robustness

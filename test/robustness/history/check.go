@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// Property is a guarantee of the server. docs/development/robustness.md defines each one.
+// Property is a guarantee of the server. docs/development/testing.md#robustness-tests defines each one.
 type Property string
 
 // The properties that Check verifies.
