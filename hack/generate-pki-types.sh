@@ -12,6 +12,9 @@ header=--go-header-file=hack/boilerplate/boilerplate.go.txt
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
+# Each generator allocates little enough to finish without garbage collection, which would take a third of its time.
+export GOGC=off GOMEMLIMIT=1500MiB
+
 go tool deepcopy-gen "$header" --output-file=zz_generated.deepcopy.go "$types"
 go tool register-gen "$header" --output-file=zz_generated.register.go "$types"
 # Only the model names are kept. registry-gen generates the definitions.

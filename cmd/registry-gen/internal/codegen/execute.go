@@ -134,9 +134,15 @@ func (g *Generator) locate(tool, message string) error {
 	return fmt.Errorf("%s: %s", tool, message)
 }
 
+// GCPercent is the default GOGC of the generators. Loaded types stay in use until the end, so frequent collections free little,
+// and take a third of the CPU time.
+const GCPercent = 400
+
 func (g *Generator) goCommand(args ...string) ([]byte, error) {
 	cmd := exec.Command("go", args...)
 	cmd.Dir = g.Root
+	// The last value of a variable applies, so the user's GOGC takes precedence.
+	cmd.Env = append([]string{fmt.Sprint("GOGC=", GCPercent)}, cmd.Environ()...)
 	out, err := cmd.Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
 		return nil, errors.New(strings.TrimSpace(string(failed.Stderr)))

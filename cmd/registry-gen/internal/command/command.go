@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -44,6 +45,9 @@ var (
 // Main runs the command for the module of the working directory and returns its exit code: 0 for success, 1 for errors and stale
 // files, 2 for an invalid command line.
 func Main(args []string, stdout, stderr io.Writer) int {
+	if os.Getenv("GOGC") == "" {
+		defer debug.SetGCPercent(debug.SetGCPercent(codegen.GCPercent))
+	}
 	return command{stdout: stdout, stderr: stderr, types: hub.Load}.main(args)
 }
 
