@@ -15,15 +15,15 @@ go_test=(
   go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' "$@"
 )
 
-run go build -ldflags='-s -w' -o bin/sample-apiserver k8s.io/sample-apiserver
+# Unlike go build, go run keeps the executable in Go's cache.
+run go run -exec=install k8s.io/sample-apiserver bin/sample-apiserver
 run "${go_test[@]}" . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
   sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,envtest,metrics/filters}
 
 # Three specs of this suite listen on one port, and do not wait for the previous listener to close. The second and the
-# third therefore each get a process of their own.
-webhook=("${go_test[@]}" sigs.k8s.io/controller-runtime/pkg/webhook -ginkgo.fail-on-empty)
+# third therefore each get a process of their own. With -exec, the three processes need only one link.
 second='for multi-webhook'
 third='without a manager'
-run "${webhook[@]}" -ginkgo.skip="$second|$third"
-run "${webhook[@]}" -ginkgo.focus="$second"
-run "${webhook[@]}" -ginkgo.focus="$third"
+suite='"$@" -ginkgo.fail-on-empty'
+processes="$suite -ginkgo.skip=\"$second|$third\" && $suite -ginkgo.focus=\"$second\" && $suite -ginkgo.focus=\"$third\""
+run "${go_test[@]}" -exec="sh -c '$processes' sh" sigs.k8s.io/controller-runtime/pkg/webhook

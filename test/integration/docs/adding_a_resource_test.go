@@ -56,7 +56,7 @@ func TestAddingAResource(t *testing.T) {
 		t.Fatalf("the page must generate the resource, use it, remove it and generate again: %+v", steps)
 	}
 	generate(t, dir, steps[0])
-	inModule(t, dir, "go build -ldflags=-w -o pinnace ./cmd/pinnace")
+	inModule(t, dir, "go build -ldflags='-s -w' -o pinnace ./cmd/pinnace")
 
 	data := t.TempDir()
 	p := ts.StartBinary(t, filepath.Join(dir, "pinnace"), data)

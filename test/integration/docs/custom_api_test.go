@@ -36,12 +36,12 @@ func TestCustomAPITutorial(t *testing.T) {
 
 	dir, bin := t.TempDir(), t.TempDir()
 	// registry-gen finds the checkout through the source paths in its binary, which the -trimpath of "make test" would remove.
-	setup[1] = `GOFLAGS="$GOFLAGS -trimpath=false" ` + setup[1]
+	setup[1] = `GOFLAGS="$GOFLAGS -trimpath=false -ldflags=-s" ` + setup[1]
 	for _, command := range setup[1:] {
 		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
 	}
 	// Build the binary, because with "go run" the server would be a child process that the test cannot control.
-	inModule(t, dir, "go build -ldflags=-w -o server .")
+	inModule(t, dir, "go build -ldflags='-s -w' -o server .")
 	ts.StartBinary(t, filepath.Join(dir, "server"), filepath.Join(dir, "data"))
 	for i, output := range runSession(t, dir, steps) {
 		checkStep(t, tutorial, steps[i], output)
