@@ -283,7 +283,7 @@ func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespa
 	}
 	if len(namespaces) == 0 {
 		projection.InstallDisabled(c.Generic)
-		cleanup, err := projection.NewCleanup(config.Loopback, served)
+		cleanup, err := projection.NewCleanup(c.Generic, config.Loopback, served)
 		if err != nil {
 			return err
 		}

@@ -6,24 +6,39 @@ package projection
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/registry/generic"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
 // cleanupDelay is how long the cleanup controller waits before a sync. During a rolling update, this lets a replica with
 // projection enabled act first, and limits how often the two replicas overwrite each other's Projected condition.
 const cleanupDelay = 5 * time.Second
 
+// rewatchDelay is the pause after the cleanup controller's watch has ended.
+const rewatchDelay = time.Second
+
 // NewCleanup returns the controller that runs when projection is disabled. When a formerly projected DaemonSet is deleted, the
 // controller removes its finalizer, which would otherwise block namespace deletion. The controller changes nothing else and needs
-// no permissions in the host cluster.
-func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
+// no permissions in the host cluster. Run it only after a server has been created from config.
+func NewCleanup(config *genericapiserver.Config, loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
 	sources, err := newSourceClient(loopback, gv)
 	if err != nil {
 		return nil, err
@@ -32,14 +47,14 @@ func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context
 	if err != nil {
 		return nil, err
 	}
+	watcher := &finalizerWatcher{RESTOptionsGetter: config.RESTOptionsGetter, resource: sources.resource.GroupResource()}
+	config.RESTOptionsGetter = watcher
 	return func(ctx context.Context) {
 		defer utilnet.CloseIdleConnectionsFor(transport) // unused connections delay shutdown
 		q := newQueue("")
-		q.watch(sources.metadata, sources.resource, metav1.NamespaceAll, func(source metav1.Object) {
-			if slices.Contains(source.GetFinalizers(), finalizer) {
-				q.AddAfter(cache.MetaObjectToName(source), cleanupDelay)
-			}
-		})
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		wg.Go(func() { watcher.run(ctx, func(name cache.ObjectName) { q.AddAfter(name, cleanupDelay) }) })
 		q.run(ctx, func(ctx context.Context, name cache.ObjectName) error {
 			source, err := sources.get(ctx, name)
 			if err != nil || source == nil || !slices.Contains(source.Finalizers, finalizer) {
@@ -48,6 +63,64 @@ func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context
 			return syncDisabled(ctx, sources, source)
 		})
 	}, nil
+}
+
+// finalizerWatcher finds the sources that have the finalizer by watching their storage. No selector matches finalizers, so an
+// informer would make each replica copy, encode and decode every change, although most servers have no such source.
+type finalizerWatcher struct {
+	generic.RESTOptionsGetter
+	resource schema.GroupResource
+	// store and prefix are set when the server opens the resource's storage.
+	store  storage.Interface
+	prefix string
+}
+
+// GetRESTOptions implements generic.RESTOptionsGetter.
+func (w *finalizerWatcher) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+	options, err := w.RESTOptionsGetter.GetRESTOptions(resource, example)
+	if err != nil || resource != w.resource {
+		return options, err
+	}
+	decorate := options.Decorator
+	options.Decorator = storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		store, destroy, err := args.Open(decorate)
+		w.store, w.prefix = store, args.ResourcePrefix
+		return store, destroy, err
+	})
+	return options, nil
+}
+
+// run calls found for each existing or changed source that has the finalizer, until ctx is done.
+func (w *finalizerWatcher) run(ctx context.Context, found func(cache.ObjectName)) {
+	if w.store == nil {
+		return
+	}
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		// The storage's own checks report an outage, and a watch cache refuses watches during each startup.
+		if err := w.watch(ctx, found); err != nil {
+			klog.FromContext(ctx).V(2).Info("Failed to watch for formerly projected DaemonSets; will retry", "err", err)
+		}
+	}, rewatchDelay)
+}
+
+func (w *finalizerWatcher) watch(ctx context.Context, found func(cache.ObjectName)) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	// A watch from version 0 starts with the existing objects, so nothing is lost between two watches.
+	events, err := w.store.Watch(ctx, w.prefix, storage.ListOptions{ResourceVersion: "0", Recursive: true, Predicate: storage.Everything})
+	if err != nil {
+		return err
+	}
+	context.AfterFunc(ctx, events.Stop)
+	for event := range events.ResultChan() {
+		if event.Type == watch.Error {
+			return apierrors.FromObject(event.Object)
+		}
+		if source, ok := event.Object.(metav1.Object); ok && slices.Contains(source.GetFinalizers(), finalizer) {
+			found(cache.MetaObjectToName(source))
+		}
+	}
+	return nil
 }
 
 // syncDisabled syncs a source DaemonSet in a namespace where projection is disabled. Its native copy, if any, keeps running.
