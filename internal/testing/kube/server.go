@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/client-go/rest"
 
@@ -30,11 +31,19 @@ type frontProxy struct {
 // makeFrontProxy creates the front proxy's credentials. They have a separate CA, because a front proxy certificate can assert any
 // identity.
 func makeFrontProxy(dir string) (out frontProxy, err error) {
-	bundle, err := pki.Ensure(pki.Config{Dir: dir})
+	// With the client CA's name, kube-apiserver would check each client's signature against both CAs, which distorts benchmarks.
+	now := time.Now()
+	out.ca, err = pki.NewCA(pki.CertificateConfig{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(10, 0, 0)})
 	if err != nil {
 		return out, err
 	}
-	out.ca, out.caFile = bundle.CA, bundle.CAFile
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return out, err
+	}
+	out.caFile = filepath.Join(dir, "ca.crt")
+	if err := os.WriteFile(out.caFile, out.ca.CertPEM, 0o600); err != nil {
+		return out, err
+	}
 	if out.client, err = out.ca.IssueClient(frontProxyName, nil, clientCertLifetime); err != nil {
 		return out, err
 	}
