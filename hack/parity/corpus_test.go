@@ -4,23 +4,23 @@
 package main
 
 import (
-"os"
-"path/filepath"
-"regexp"
-"slices"
-"strings"
-"sync"
-"testing"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
 
-"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp"
 
-"github.com/pinnace-io/pinnace/internal/testing/parity"
-"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/parity"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
-repository = "../../"
-recordings = repository + testdata + "/recorded"
+	repository = "../../"
+	recordings = repository + testdata + "/recorded"
 )
 
 // loadOnce loads the corpus once for all tests, which only read it. Loading takes seconds, because it validates every request.

@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
-"github.com/pinnace-io/pinnace/pkg/server/options"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 const (

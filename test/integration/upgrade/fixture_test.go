@@ -65,9 +65,9 @@ func eachRelease(t *testing.T, releases since, test func(t *testing.T, release s
 	t.Helper()
 	for _, release := range releases.commits(t) {
 		t.Run(release, func(t *testing.T) {
-t.Parallel()
-test(t, release)
-})
+			t.Parallel()
+			test(t, release)
+		})
 	}
 }
 
