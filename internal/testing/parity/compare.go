@@ -182,15 +182,15 @@ func at(list []*Value, i int) *Value {
 }
 
 func compareValues(path string, theirs, ours *Value) []Difference {
-	differ := []Difference{{Path: path, Theirs: theirs.summary(), Ours: ours.summary()}}
+	differ := func() []Difference { return []Difference{{Path: path, Theirs: theirs.summary(), Ours: ours.summary()}} }
 	switch {
 	case theirs == nil || ours == nil || theirs.Kind != ours.Kind:
-		return differ
+		return differ()
 	case theirs.Kind == Scalar:
 		if theirs.Text == ours.Text {
 			return nil
 		}
-		return differ
+		return differ()
 	case theirs.Kind == List:
 		var out []Difference
 		for i := range max(len(theirs.Items), len(ours.Items)) {

@@ -258,6 +258,7 @@ func (p *player) script(namespace, script, input string) (Response, error) {
 	cmd.Dir = p.dir
 	cmd.WaitDelay = time.Second
 	cmd.Env = []string{"KUBECONFIG=" + kubeconfig, "HOME=" + p.dir, "PATH=" + filepath.Dir(p.target.Kubectl) + ":" + os.Getenv("PATH"), "LC_ALL=C"}
+	cmd.Env = append(cmd.Env, "GOGC="+os.Getenv("GOGC"))
 	cmd.Stdin = strings.NewReader(input)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr

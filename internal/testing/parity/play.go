@@ -134,6 +134,7 @@ func (c *Corpus) check(s *Scenario) error {
 	if err != nil {
 		return err
 	}
+	s.exchanges = len(exchanges)
 	seen := map[string]bool{}
 	for _, e := range exchanges {
 		if seen[e.Name] {
@@ -145,11 +146,7 @@ func (c *Corpus) check(s *Scenario) error {
 }
 
 // Count returns the number of exchanges of a scenario.
-func (c *Corpus) Count(s *Scenario) int {
-	// Ignore the error, because Load has already validated the scenario.
-	exchanges, _ := c.dryRun(s)
-	return len(exchanges)
-}
+func (c *Corpus) Count(s *Scenario) int { return s.exchanges }
 
 func (p *player) steps(scope *scope, steps []*Step) error {
 	for _, step := range steps {

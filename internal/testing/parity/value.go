@@ -43,6 +43,9 @@ type Member struct {
 
 // Text returns a JSON string value.
 func Text(s string) *Value {
+	if needsNoEscapes(s) {
+		return &Value{Text: `"` + s + `"`}
+	}
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
@@ -55,9 +58,17 @@ func (v *Value) String() (string, bool) {
 	if v == nil || v.Kind != Scalar || !strings.HasPrefix(v.Text, `"`) {
 		return "", false
 	}
+	if s, closed := strings.CutSuffix(v.Text[1:], `"`); closed && needsNoEscapes(s) {
+		return s, true
+	}
 	var s string
 	err := json.Unmarshal([]byte(v.Text), &s)
 	return s, err == nil
+}
+
+// needsNoEscapes lets most strings bypass encoding/json. Each normalization decodes and encodes all of them.
+func needsNoEscapes(s string) bool {
+	return !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' })
 }
 
 // plain returns a string without its quotes, and any other value as JSON.
@@ -332,7 +343,9 @@ func pointerKeys(pointer string) ([]string, error) {
 	return keys, nil
 }
 
-func escapeKey(key string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(key) }
+func escapeKey(key string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(key, "~", "~0"), "/", "~1")
+}
 
 // Get returns the value at a JSON pointer, or nil if there is none.
 func (v *Value) Get(pointer string) (*Value, error) {

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -191,12 +190,8 @@ func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...s
 		return nil, err
 	}
 	p.onStop(func(context.Context) error { return os.RemoveAll(dir) })
-	port, err := freePort()
-	if err != nil {
-		return nil, err
-	}
 	kubeconfig := filepath.Join(dir, "admin.kubeconfig")
-	cmd := exec.Command(p.Program, append([]string{"standalone", "--data-dir=" + dir, "--bind-address=127.0.0.1", "--secure-port=" + port}, args...)...)
+	cmd := exec.Command(p.Program, append([]string{"standalone", "--data-dir=" + dir, "--bind-address=127.0.0.1", "--secure-port=0"}, args...)...)
 	var output strings.Builder
 	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Start(); err != nil {
@@ -251,15 +246,6 @@ func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-}
-
-func freePort() (string, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	_, port, err := net.SplitHostPort(listener.Addr().String())
-	return port, errors.Join(err, listener.Close())
 }
 
 // RealEtcd returns a Pinnace.Etcd function that runs the etcd binary in assets.
