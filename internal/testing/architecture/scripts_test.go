@@ -68,3 +68,24 @@ func TestBuildShowsProgressAndErrors(t *testing.T) {
 		}
 	}
 }
+
+// go test passes if its pattern selects no test.
+func TestCompatibilityTargetSelectsTestsInEachPackage(t *testing.T) {
+	t.Parallel()
+	_, rest, found := strings.Cut(readFiles(t, `^Makefile$`)["Makefile"], "-run='^TestReleased' ")
+	if !found {
+		t.Fatal("the Makefile does not run the TestReleased tests")
+	}
+	tested := map[string]bool{}
+	for file, text := range readFiles(t, `_test\.go$`) {
+		if strings.Contains(text, "\nfunc TestReleased") {
+			tested["./"+filepath.Dir(file)] = true
+		}
+	}
+	packages, _, _ := strings.Cut(rest, "\n")
+	for dir := range strings.FieldsSeq(packages) {
+		if !tested[dir] {
+			t.Errorf("%s has no TestReleased test", dir)
+		}
+	}
+}
