@@ -142,7 +142,7 @@ kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need in
 
 .PHONY: parity
 parity: build kube-binaries ## Compare responses with kube-apiserver's; differences go to bin/parity
-	go run ./hack/parity --mode=$(MODE) $(PARITY_FLAGS)
+	GOGC=300 go run ./hack/parity --mode=$(MODE) $(PARITY_FLAGS)
 
 .PHONY: parity-fuzz
 parity-fuzz: build kube-binaries ## Compare responses to random pod templates for FUZZ_TIME
@@ -325,9 +325,9 @@ verify-vulnerabilities: ## Check the binaries' reachable code against the Go vul
 verify-compat: verify-api test-released ## Check the Go API, flags and stored data against the last release
 verify-api:
 	hack/verify-api.sh
-# "make test-all" includes these tests.
+# "make test-all" includes these tests. Here, one builds the commands itself, so the results must not be cached.
 test-released:
-	go test -vet=off -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
+	go test -vet=off -count=1 -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
 # Not part of "update": the baselines change only after a release.
 update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
 	hack/update-compat.sh

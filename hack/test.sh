@@ -81,6 +81,8 @@ test_all() {
     if [[ $flag == -skip=* ]]; then skip+="|${flag#*=}"; fi
   done
   set -- ${plain[@]+"${plain[@]}"}
+  # The tests and their tools take less CPU time with fewer collections. testserver.StartProcess restores the default.
+  export GOGC=300
   test_covered "$@"
   # Packages start in the order given. The slow ones go first, so that the others run while they wait.
   rest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./test/... ./internal/testing/parity ./... -- "${covered[@]}")

@@ -17,7 +17,6 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"testing"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -246,10 +245,6 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 		return nil, err
 	}
 	defer func() { _ = log.Close() }()
-	if testing.Testing() {
-		// These programs are not under test, and need less CPU time this way. The benchmarks run them with their defaults.
-		p.cmd.Env = append(os.Environ(), "GOGC=300")
-	}
 	p.cmd.Stdout = log
 	p.cmd.Stderr = log
 	p.cmd.SysProcAttr = DieWithParent()
