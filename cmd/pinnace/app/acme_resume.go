@@ -35,7 +35,7 @@ func newACMEResume(o Options) *cobra.Command {
 permissions to create them. First check "acme list", and withdraw any credential
 that a thief may have created.
 
-Naming a credential takes it over: after a trial request, you become its creator.
+If you name a credential, you become its creator, after a trial request.
 
 --all keeps every creator, and lifts one cause: a restore, or else the revocation
 of your own logins. It names the credentials that stay suspended. A credential
