@@ -112,3 +112,7 @@ require (
 )
 
 replace github.com/pinnace-io/pinnace => ../..
+
+// Only zlint's commands import logrus. In the linter's workspace, this version would replace the one that etcd's packages
+// were compiled with, and the server would be compiled a second time.
+exclude github.com/sirupsen/logrus v1.10.2
