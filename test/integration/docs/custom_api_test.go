@@ -35,8 +35,11 @@ func TestCustomAPITutorial(t *testing.T) {
 	}
 
 	dir, bin := t.TempDir(), t.TempDir()
-	// registry-gen finds the checkout through the source paths in its binary, which the -trimpath of "make test" would remove.
-	setup[1] = `GOFLAGS="$GOFLAGS -trimpath=false -ldflags=-s" ` + setup[1]
+	// registry-gen finds the checkout through the source path of one package, which the -trimpath of "make test" would remove.
+	// Override that for this package only, so that the dependencies are not compiled again. The prefix matches no source file,
+	// and is unique, so that Go's cache cannot supply the package of another checkout.
+	keepPaths := "-gcflags=github.com/pinnace-io/pinnace/cmd/registry-gen/internal/command=-trimpath=" + bin
+	setup[1] = `GOFLAGS="$GOFLAGS -ldflags=-s ` + keepPaths + `" ` + setup[1]
 	for _, command := range setup[1:] {
 		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
 	}
