@@ -22,7 +22,7 @@ formatters:
 
 linters:
   default: none
-  # Please keep this in alphabetical order. govet would repeat "make verify-vet".
+  # Please keep this in alphabetical order.
   enable:
     - bodyclose
     - copyloopvar
@@ -33,6 +33,7 @@ linters:
     - gochecknoglobals
     - gochecknoinits
     - goheader
+    - govet
     - importas
     - ineffassign
     - misspell
@@ -63,6 +64,11 @@ linters:
       template: |-
         SPDX-FileCopyrightText: {{ created }} The Pinnace Authors
         SPDX-License-Identifier: Apache-2.0
+
+    # "make verify-vet" runs the other default analyzers.
+    govet:
+      disable-all: true
+      enable: [inline]
 
     importas:
       alias:
