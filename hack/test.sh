@@ -59,7 +59,7 @@ concurrent_packages() {
 
 build_binary() {
   [[ -z ${PINNACE_TEST_BINARY:-} ]] || return 0
-  # The path is fixed because it is part of the key of cached test results.
+  # With a fixed path, go build does not link an unchanged binary again.
   export PINNACE_TEST_BINARY=$PWD/bin/test/pinnace
   echo "Building bin/test/pinnace"
   hack/go-build.sh "$PINNACE_TEST_BINARY" ./cmd/pinnace -ldflags='-s -w'

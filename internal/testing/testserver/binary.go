@@ -25,7 +25,7 @@ func Binary(t *testing.T) string {
 	t.Helper()
 	SkipIfExternal(t, "the test runs the pinnace binary")
 	if path := os.Getenv(BinaryEnv); path != "" {
-		// This also adds the file's size and time to the key of cached test results. Running a file does not.
+		// For a file in the module, this also adds its size and time to the key of cached test results. Running it does not.
 		_, err := os.Stat(path)
 		require.NoError(t, err)
 		return path

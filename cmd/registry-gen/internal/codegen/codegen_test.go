@@ -25,6 +25,10 @@ func newModule(t *testing.T, name string) string {
 	require.Long(t)
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
+	// Subprocesses compile these sources. Listing them adds their sizes and times to the key of cached test results.
+	for _, sources := range []string{"cmd", "internal", "pkg"} {
+		require.NoError(t, filepath.WalkDir(filepath.Join(root, sources), func(_ string, _ os.DirEntry, err error) error { return err }))
+	}
 	files, err := (&scaffold.Project{Module: "example.com/toys", Pinnace: root}).Files()
 	require.NoError(t, err)
 	archive, err := txtar.ParseFile(filepath.Join("testdata", name+".txtar"))
