@@ -134,7 +134,7 @@ test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and
 
 .PHONY: test-crdparity
 test-crdparity: kube-binaries ## Compare a generated server with a kube-apiserver that has the same CRDs
-	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C test/crdparity test -vet=off -count=1 -timeout=45m . $(TEST_FLAGS)
+	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C test/crdparity test -vet=off -count=1 . $(TEST_FLAGS)
 
 .PHONY: kube-binaries
 kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need into bin/kube
@@ -160,7 +160,7 @@ fuzz: ## Run each fuzz target in FUZZ_IN for FUZZ_EACH, saving failing inputs
 test-examples: kube-binaries ## Test the example modules
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/certificate-issuer test $(TEST_FLAGS) ./...
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/fleet test $(TEST_FLAGS) ./...
-	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/reports test -timeout=45m $(TEST_FLAGS) ./...
+	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/reports test $(TEST_FLAGS) ./...
 	go -C examples/mtls test $(TEST_FLAGS) ./...
 	go -C examples/node-agent test $(TEST_FLAGS) ./...
 
@@ -327,7 +327,7 @@ verify-api:
 	hack/verify-api.sh
 # "make test-all" includes these tests. Here, one builds the commands itself, so the results must not be cached.
 test-released:
-	go test -vet=off -count=1 -timeout=45m -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
+	go test -vet=off -count=1 -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
 # Not part of "update": the baselines change only after a release.
 update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
 	hack/update-compat.sh

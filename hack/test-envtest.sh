@@ -12,7 +12,7 @@ source "$(dirname "$0")/lib.sh"
 # however fast the server is.
 go_test=(
   bin/pinnace envtest --kubectl-path=bin/kube/kubectl --
-  go -C test/envtest test -vet=off -count=1 -timeout=45m -p=4 -cpu=1 -ldflags='-s -w' "$@"
+  go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' "$@"
 )
 
 # Unlike go build, go run keeps the executable in Go's cache.
