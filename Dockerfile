@@ -3,9 +3,15 @@
 
 # Only the CA bundle is copied from this image. The release workflow sets GO_IMAGE to a digest.
 ARG GO_IMAGE=golang:1.26
+# The stage that provides the binary and the licenses: "build" or "prebuilt".
+ARG BINARY=build
 
-# The compiler runs on the builder's platform and cross-compiles: no emulation.
-FROM --platform=$BUILDPLATFORM ${GO_IMAGE} AS build
+# This runs on the builder's platform, and the compiler cross-compiles: no emulation.
+FROM --platform=$BUILDPLATFORM ${GO_IMAGE} AS base
+# The scratch image has no mkdir.
+RUN mkdir -p /out/data /out/tmp && chmod 0700 /out/data && chmod 1777 /out/tmp
+
+FROM base AS build
 WORKDIR /src
 
 # Modules change less often than the code, so they get their own layer.
@@ -18,18 +24,22 @@ ARG TARGETOS TARGETARCH
 ARG VERSION REVISION
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
     export GOOS=$TARGETOS GOARCH=$TARGETARCH && \
-    hack/build-release.sh /out/pinnace && hack/licenses.sh >/out/THIRD_PARTY_LICENSES
-# The scratch image has no mkdir.
-RUN mkdir -p /out/data /out/tmp && chmod 0700 /out/data && chmod 1777 /out/tmp
+    hack/build-release.sh /out/pinnace && hack/licenses.sh >/out/THIRD_PARTY_LICENSES && cp LICENSE /out
+
+# hack/image.sh passes a context that has these files already.
+FROM scratch AS prebuilt
+COPY . /out
+
+FROM ${BINARY} AS binary
 
 # The image has no shell and no packages to patch.
 FROM scratch
 # For webhooks and other servers whose certificates come from public CAs.
-COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
-COPY --from=build --chown=65532:65532 /out/data /data
-COPY --from=build --chown=65532:65532 /out/tmp /tmp
-COPY --from=build /src/LICENSE /out/THIRD_PARTY_LICENSES /licenses/
-COPY --from=build /out/pinnace /pinnace
+COPY --from=base /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
+COPY --from=base --chown=65532:65532 /out/data /data
+COPY --from=base --chown=65532:65532 /out/tmp /tmp
+COPY --from=binary /out/LICENSE /out/THIRD_PARTY_LICENSES /licenses/
+COPY --from=binary /out/pinnace /pinnace
 
 ARG VERSION REVISION
 LABEL org.opencontainers.image.title="Pinnace" \

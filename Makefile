@@ -41,12 +41,16 @@ override GOFLAGS := -gcflags=all=-dwarf=$(DWARF) $(GOFLAGS) -trimpath -tags=$(TA
 # The compiler, linker and vet are faster with less garbage collection. Exporting GOGC would also affect "make run" and the benchmarks.
 override GOFLAGS += $(if $(findstring -toolexec,$(GOFLAGS)),,'-toolexec=env GOGC=400 GOMEMLIMIT=3GiB')
 export GOFLAGS
-# Profile for profile-guided optimization in "make build". It recompiles all dependencies, so only releases and published benchmarks use it.
+# Without cgo, binaries are static, so "make image" can use the same compiled packages. Only the race detector needs cgo.
+export CGO_ENABLED ?= $(if $(filter -race,$(GOFLAGS)),1,0)
+# The other test targets use hack/test.sh, which enables cgo for the packages that it tests with the detector.
+ifneq ($(filter -race,$(TEST_FLAGS)),)
+test-custom-server test-envtest test-certlint test-crdparity test-examples test-failures robustness: CGO_ENABLED = 1
+endif
+# Profile for profile-guided optimization in "make build" and "make image". It recompiles all dependencies, so only releases and published benchmarks use it.
 PGO ?= off
-# Such a build is also static, like a release, whose compiled packages it then shares.
-BUILD_ENV = $(if $(filter-out off,$(PGO)),CGO_ENABLED=0)
 IMAGE ?= pinnace:dev
-# Set GO_IMAGE to pin the image that builds it, as in golang@sha256:<digest>.
+# Set GO_IMAGE to compile it in that image, as for a release: golang:1.26, or golang@sha256:<digest>.
 # Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
 REGISTRY ?=
 # Platforms for "make dist": empty for the host, "all", or a list such as "linux/arm64 darwin/arm64".
@@ -64,17 +68,19 @@ help: ## Print this help
 .PHONY: build
 build: ## Build bin/pinnace
 	@echo "Building bin/pinnace"
-	@stamp=$$(hack/version.sh ldflags) && $(BUILD_ENV) hack/go-build.sh bin/pinnace ./cmd/pinnace -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp"
+	@stamp=$$(hack/version.sh ldflags) && hack/go-build.sh bin/pinnace ./cmd/pinnace -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp"
 
 .PHONY: run
 run: build ## Build and run a standalone server with its data in ./.pinnace (DATA_DIR)
 	bin/pinnace standalone --data-dir=$(DATA_DIR) --allow-privileged $(RUN_FLAGS)
 
 .PHONY: image
-image: ## Build the container image (IMAGE)
-	version=$$(hack/version.sh version) && \
-	  docker build --tag=$(IMAGE) $(if $(GO_IMAGE),--build-arg=GO_IMAGE=$(GO_IMAGE)) \
-	    --build-arg=VERSION=$$version --build-arg=REVISION=$$(hack/version.sh revision) .
+image: ## Build the container image (IMAGE) from the packages that "make build" compiles
+	@stamp=$$(hack/version.sh ldflags) && hack/image.sh $(IMAGE) -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp"
+
+.PHONY: go-env
+go-env: ## Print the settings with which other go commands reuse those packages: eval "$(make -s go-env)"
+	@printf 'export GOFLAGS=%q CGO_ENABLED=%q\n' "$$GOFLAGS" "$$CGO_ENABLED"
 
 .PHONY: dist
 dist: ## Write release archives and checksums to dist/; PLATFORMS=all cross-compiles
