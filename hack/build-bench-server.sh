@@ -13,5 +13,5 @@ cp -R hack/bench/testdata/webapps bin/webapps
 cp examples/fleet/go.mod examples/fleet/go.sum bin/webapps
 cd bin/webapps
 run go mod edit -module=example.com/webapps
-run go tool registry-gen --all ./pkg/apis/...
+run go run github.com/pinnace-io/pinnace/cmd/registry-gen --all ./pkg/apis/...
 run go build -o server .

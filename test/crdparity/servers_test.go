@@ -68,7 +68,7 @@ func buildServer(t *testing.T) string {
 	require.NoError(t, err)
 	t.Log("generating and building the server")
 	goCommand(t, dir, "mod", "edit", "-replace=github.com/pinnace-io/pinnace="+root)
-	goCommand(t, dir, "tool", "registry-gen", "--all", "./pkg/apis/...")
+	goCommand(t, dir, "run", "github.com/pinnace-io/pinnace/cmd/registry-gen", "--all", "./pkg/apis/...")
 	goCommand(t, dir, "build", "-ldflags=-s -w", "-o", "server", ".")
 	return filepath.Join(dir, "server")
 }

@@ -57,14 +57,9 @@ func runScaffold(sh *shell) {
 	}
 }
 
-// buildScaffoldImage finds the modules and most compiled packages in the cache mounts that the root Dockerfile has filled.
 func buildScaffoldImage(sh *shell) {
 	sh.timeout = buildTimeout
-	block := 1
-	if !strings.Contains(sh.run(`docker build --help`), "--build-context") {
-		block = 2
-	}
-	sh.run(scaffoldReadme(sh, "Build the image", block))
+	sh.run(scaffoldReadme(sh, "Build the image", 1))
 }
 
 func deployScaffold(sh *shell) {

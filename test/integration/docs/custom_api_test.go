@@ -19,7 +19,7 @@ func TestCustomAPITutorial(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	ts.SkipIfExternal(t, "the test builds a server")
-	require.Programs(t, "bash", "kubectl")
+	require.Programs(t, "bash", "kubectl", "make")
 	const (
 		tutorial = "docs/tutorials/custom-api.md"
 		serve    = "go run . standalone --data-dir=data"
@@ -28,30 +28,39 @@ func TestCustomAPITutorial(t *testing.T) {
 	require.NoError(t, err)
 	text, err := os.ReadFile(filepath.Join(root, tutorial))
 	require.NoError(t, err)
-	setup := regexp.MustCompile("```sh\n(.*)\n(.*)\n" + regexp.QuoteMeta(serve) + "\n```").FindStringSubmatch(string(text))
+	setup := regexp.MustCompile("```sh\n(.*)\n(.*)\n(.*)\n" + regexp.QuoteMeta(serve) + "\n```").FindStringSubmatch(string(text))
 	steps, err := parseConsole(string(text))
 	if err != nil || setup == nil || len(steps) == 0 || !strings.Contains(steps[0].command, " get ") {
-		t.Fatalf("the fourth command of %s is not kubectl get: %v", tutorial, err)
+		t.Fatalf("the fifth command of %s is not kubectl get: %v", tutorial, err)
 	}
 
 	dir, bin := t.TempDir(), t.TempDir()
-	// registry-gen finds the checkout through the source path of one package, which the -trimpath of "make test" would remove.
-	// Override that for this package only, so that the dependencies are not compiled again. The prefix matches no source file,
-	// and is unique, so that Go's cache cannot supply the package of another checkout.
+	inTerminal := func(command string) string {
+		script := strings.ReplaceAll(setup[1]+"\n"+command, "~/pinnace", "'"+root+"'")
+		return inModule(t, dir, "set -e; export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+script)
+	}
+	// registry-gen finds the checkout through the source path of one package, unless -trimpath has removed it. Test that default
+	// too, without compiling the dependencies again. The prefix matches no source file, and is unique, so that Go's cache cannot
+	// supply the package of another checkout.
 	keepPaths := "-gcflags=github.com/pinnace-io/pinnace/cmd/registry-gen/internal/command=-trimpath=" + bin
-	setup[1] = `GOFLAGS="$GOFLAGS -ldflags=-s ` + keepPaths + `" ` + setup[1]
-	for _, command := range setup[1:] {
-		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
+	inTerminal(`GOFLAGS="$GOFLAGS -ldflags=-s ` + keepPaths + `" ` + setup[2])
+	if help := inTerminal("registry-gen init --help"); !strings.Contains(help, root) {
+		t.Errorf("--pinnace does not default to the checkout:\n%s", help)
+	}
+	inTerminal(setup[3])
+	const compiled = "list -export -f '{{.Export}}' k8s.io/apiserver/pkg/server"
+	if own, shared := inTerminal("go "+compiled), inTerminal("go -C ~/pinnace "+compiled); own != shared {
+		t.Errorf("the module compiles k8s.io/apiserver to %s instead of reusing %s", own, shared)
 	}
 	// Build the binary, because with "go run" the server would be a child process that the test cannot control.
-	inModule(t, dir, "go build -ldflags='-s -w' -o server .")
+	inTerminal("go build -ldflags='-s -w' -o server .")
 	ts.StartBinary(t, filepath.Join(dir, "server"), filepath.Join(dir, "data"))
 	for i, output := range runSession(t, dir, steps) {
 		checkStep(t, tutorial, steps[i], output)
 	}
 
 	// Compile the generated module's tests without linking them, to avoid linking the server a second time.
-	inModule(t, dir, "go list -export -test .")
+	inTerminal("go list -export -test .")
 	if manifests := inModule(t, dir, "kubectl kustomize deploy"); !strings.Contains(manifests, "name: v1alpha1.toys.example.com") {
 		t.Errorf("the manifests have no APIService:\n%s", manifests)
 	}

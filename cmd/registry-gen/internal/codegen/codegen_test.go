@@ -54,7 +54,7 @@ func goCommand(t *testing.T, dir string, args ...string) (string, error) {
 
 // generate runs registry-gen in a subprocess, because the race detector makes loading types ten times slower.
 func generate(t *testing.T, dir string, flags ...string) (string, error) {
-	return goCommand(t, dir, slices.Concat([]string{"tool", "registry-gen", "--all"}, flags, []string{"./pkg/apis/..."})...)
+	return goCommand(t, dir, slices.Concat([]string{"run", "github.com/pinnace-io/pinnace/cmd/registry-gen", "--all"}, flags, []string{"./pkg/apis/..."})...)
 }
 
 func TestGeneratedCodeWorks(t *testing.T) {
