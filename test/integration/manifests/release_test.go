@@ -163,6 +163,7 @@ func TestReleases(t *testing.T) {
 		c.run(t, "kubectl create namespace agents")
 		c.run(t, "helm install"+release+" --create-namespace --set=daemonSetNamespaces={agents,deleted}")
 		c.run(t, "kubectl delete namespace agents --wait=false")
+		c.run(t, "kubectl wait --for=delete --timeout=2m -n=agents rolebinding/pinnace:daemonsets")
 		c.refuses(t, "", "helm upgrade --reuse-values"+release, `"agents" does not exist or is being deleted: create it, or remove it from daemonSetNamespaces`)
 		c.refuses(t, "", "helm upgrade"+release+" --set=policyParameters[0].resource=configmaps,policyParameters[0].namespace=absent", "remove it from policyParameters")
 		c.run(t, "helm upgrade"+release+" --set=daemonSetNamespaces={deleted}")
@@ -178,5 +179,36 @@ func TestReleases(t *testing.T) {
 		_, err := c.try(t, secrets(), "kubectl apply -f=-")
 		require.NoError(t, err)
 		c.refuses(t, secrets(), "kubectl apply -f=-", "field is immutable")
+	})
+}
+
+// A lookup that the installer may not make fails the whole release.
+func TestInstallerNeedsOnlyTheKindsOfTheChart(t *testing.T) {
+	t.Parallel()
+	c := startTestCluster(t, 1)
+	const kinds = " --verb=* --resource=secrets,services,statefulsets,networkpolicies"
+	const aggregatedKinds = kinds + ",configmaps,serviceaccounts,deployments,poddisruptionbudgets,apiservices," +
+		"roles,rolebindings,clusterroles,clusterrolebindings,validatingadmissionpolicies,validatingadmissionpolicybindings"
+	c.run(t, "kubectl create namespace agents")
+	c.run(t, "kubectl create role installer"+kinds)
+	c.run(t, "kubectl create rolebinding installer --role=installer --user=confined")
+	c.run(t, "kubectl create clusterrole installer"+aggregatedKinds)
+	c.run(t, "kubectl create clusterrolebinding installer --clusterrole=installer --user=platform")
+
+	t.Run("standalone", func(t *testing.T) {
+		const release = " pinnace " + chart + " --kube-as-user=confined --set=mode=standalone"
+		c.run(t, "helm install"+release)
+		c.run(t, "helm upgrade"+release)
+		if got := c.run(t, "kubectl get statefulset pinnace -o=jsonpath={.spec.podManagementPolicy}"); got != "Parallel" {
+			t.Errorf("podManagementPolicy is %s, want Parallel", got)
+		}
+		c.run(t, "helm uninstall pinnace")
+	})
+	t.Run("renamed", func(t *testing.T) {
+		const release = " pinnace " + chart + " --kube-as-user=platform --set=daemonSetNamespaces={agents}" +
+			" --set=policyParameters[0].resource=configmaps,policyParameters[0].namespace=kube-public"
+		c.run(t, "helm install"+release)
+		c.run(t, "helm upgrade"+release)
+		c.run(t, "kubectl get rolebinding pinnace:daemonsets -n=agents")
 	})
 }

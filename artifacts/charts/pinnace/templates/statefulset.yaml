@@ -16,14 +16,15 @@ spec:
   serviceName: pinnace
   {{- /*
   With OrderedReady, a rollback never replaces a pod that cannot start. The field is immutable, so only a StatefulSet that is known to be
-  new gets Parallel. Every namespace has a default ServiceAccount, which an installer who is confined to the namespace can read.
+  new gets Parallel. Under "helm template" and Argo CD, "lookup" finds nothing, and the capabilities include no subresource.
+  Unlike a trial lookup, that test needs no permission.
   */}}
   {{- $policy := .Values.standalone.podManagementPolicy }}
   {{- if not $policy }}
   {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "pinnace" }}
   {{- $policy = .spec.podManagementPolicy }}
   {{- else }}
-  {{- if or (lookup "v1" "ServiceAccount" .Release.Namespace "default") (include "pinnace.seesCluster" .) }}{{ $policy = "Parallel" }}{{ end }}
+  {{- if .Capabilities.APIVersions.Has "apps/v1/Scale" }}{{ $policy = "Parallel" }}{{ end }}
   {{- end }}
   {{- end }}
   {{- with $policy }}
