@@ -148,6 +148,9 @@ serviceMonitor:
   scrapeTimeout: ""
   relabelings: []
   metricRelabelings: []
+  # A token in a Secret of this namespace, such as {credentials: {name: metrics-token, key: token}}. It replaces bearerTokenFile,
+  # with which Prometheus sends its own token.
+  authorization: {}
 
 # Labels for every object and pod, except volume claims, whose template is immutable. No selector uses them.
 commonLabels: {}

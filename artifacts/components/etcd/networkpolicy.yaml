@@ -47,3 +47,8 @@ spec:
       protocol: UDP
     - port: 53
       protocol: TCP
+    # A policy applies to the port of the DNS pods, which is 5353 on OpenShift.
+    - port: 5353
+      protocol: UDP
+    - port: 5353
+      protocol: TCP

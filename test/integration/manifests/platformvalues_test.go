@@ -43,11 +43,12 @@ func TestChartPlatformValues(t *testing.T) {
 		{server, "{..note} {..strategy} {..revisionHistoryLimit} {..readinessProbe['failureThreshold','periodSeconds']}", `deployment {"type":"Recreate"} 0 5 2`},
 		{etcd, "{..containers[0].args[-2:]}", "--quota-backend-bytes=3221225472 --log-level=warn"},
 		{backup, "{..resources}", `{"limits":{"memory":"1Gi"}}`},
-		{egress, "{..podSelector..values[*]} {.spec.egress[*].ports[*].port}", "pinnace pinnace-backup 53 53 2379 6443"},
+		{egress, "{..podSelector..values[*]} {.spec.egress[*].ports[*].port}", "pinnace pinnace-backup 53 53 5353 5353 2379 6443"},
+		{"NetworkPolicy/pinnace-system/pinnace-etcd", "{.spec.egress[1]..port} {.spec.egress[1]..protocol}", "53 53 5353 5353 UDP TCP UDP TCP"},
 		{"PodDisruptionBudget/pinnace-system/pinnace", "{..minAvailable}{..maxUnavailable}", "50%"},
 		{"Service/pinnace-system/pinnace", "{..exposed} {.spec.selector.*}", "true pinnace"},
 		{"ServiceAccount/pinnace-system/pinnace", "{..note}", "account"},
-		{"ServiceMonitor/pinnace-system/pinnace", "{..interval}", "1m"},
+		{"ServiceMonitor/pinnace-system/pinnace", "{..interval} {..authorization.credentials['name','key']} [{..bearerTokenFile}]", "1m metrics token []"},
 	} {
 		path := jsonpath.New("").AllowMissingKeys(true)
 		require.NoError(t, path.Parse(test.path))
@@ -59,6 +60,7 @@ func TestChartPlatformValues(t *testing.T) {
 	}
 	expectRejected(t, "the chart's selectors use it", `--set=etcd.podLabels.app\.kubernetes\.io/name=other`)
 	expectRejected(t, "/networkPolicy/egress/0", "--set=networkPolicy.egress[0].port=443")
+	expectRejected(t, "/serviceMonitor/authorization", "--set=serviceMonitor.authorization.type=Bearer")
 	expectRejected(t, "/commonLabels/team", "--set=commonLabels.team=two words")
 	expectRejected(t, "set only one of", "--set=podDisruptionBudget.minAvailable=1,podDisruptionBudget.maxUnavailable=1")
 	expectRejected(t, "standalone.etcdQuotaBytes", "--set=mode=standalone,etcd.quotaBytes=3221225472")

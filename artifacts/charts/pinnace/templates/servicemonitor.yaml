@@ -20,7 +20,11 @@ spec:
     {{- range $field, $value := pick .Values.serviceMonitor "interval" "scrapeTimeout" "relabelings" "metricRelabelings" }}
     {{- if $value }}{{ toYaml (dict $field $value) | nindent 4 }}{{ end }}
     {{- end }}
+    {{- with .Values.serviceMonitor.authorization }}
+    authorization: {{- toYaml . | nindent 6 }}
+    {{- else }}
     bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
+    {{- end }}
     tlsConfig:
       serverName: pinnace.{{ .Release.Namespace }}.svc
       ca:

@@ -18,7 +18,7 @@ updateStrategy: {type: Recreate}
 podDisruptionBudget: {maxUnavailable: 50%}
 service: {labels: {exposed: "true"}}
 serviceAccount: {annotations: {note: account}}
-serviceMonitor: {enabled: true, interval: 1m}
+serviceMonitor: {enabled: true, interval: 1m, authorization: {credentials: {name: metrics, key: token}}}
 networkPolicy: {egress: [{ports: [{port: 6443}]}]}
 policyParameters: [{resource: configmaps}]
 etcd:

@@ -49,4 +49,9 @@ spec:
       protocol: UDP
     - port: 53
       protocol: TCP
+    # A policy applies to the port of the DNS pods, which is 5353 on OpenShift.
+    - port: 5353
+      protocol: UDP
+    - port: 5353
+      protocol: TCP
 {{- end }}
