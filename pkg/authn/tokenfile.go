@@ -30,11 +30,13 @@ var (
 	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
 	// otherSeparator captures a semicolon, a tab or else a bar that comes before the first comma, outside of quotes.
 	otherSeparator = regexp.MustCompile(`^(?:"[^"]*"|[^",;\t])+([;\t])|^[^",|]+(\|)`)
-	roundedNumber  = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`)
-	title          = regexp.MustCompile(`^(\p{Lu}[\pL ._()-]*)?$`)
-	placeholder    = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
-	tokenHeading   = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
-	otherHeading   = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
+	// plausibleName matches a user name or UID. It has a comma only as in "Doe, Ann" or "cn=ann,o=example".
+	plausibleName = regexp.MustCompile(`^([\pL\pM\pN _.@:/\\+='’()|-]|, |,\pL+=)*$`)
+	roundedNumber = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`)
+	title         = regexp.MustCompile(`^(\p{Lu}[\pL ._()-]*)?$`)
+	placeholder   = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
+	tokenHeading  = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
+	otherHeading  = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
 )
 
 // tokenParser reads kube-apiserver's token file format: token,user,uid[,"group,group"].
@@ -108,8 +110,8 @@ func (p *tokenParser) parseLine(line string) error {
 	return nil
 }
 
-// splitFields splits a line at commas, or at the semicolons or tabs that spreadsheets export. A line that can
-// be read both ways is an error, because the wrong way would make a part of it a token.
+// splitFields splits a line at commas, or at the semicolons or tabs that spreadsheets export. A line that is
+// plausible both ways is an error, because the wrong way would make a part of it a token.
 func splitFields(line string) ([]string, error) {
 	byComma, commaErr := splitAt(line, ',')
 	match := otherSeparator.FindStringSubmatch(line)
@@ -118,13 +120,17 @@ func splitFields(line string) ([]string, error) {
 	}
 	separator := match[1] + match[2]
 	count := strings.Count(line, separator)
-	// A token can contain a separator or two. With three, the commas are more likely those of a list of groups.
+	// A token can contain a separator or two. With three, the commas may be those of a list of groups.
 	isPadding := commaErr == nil && !strings.Contains(byComma[0], separator)
 	isInToken := count < 2 || (count == 2 && commaErr == nil)
 	if isPadding || isInToken {
 		return byComma, commaErr
 	}
 	fields, err := splitAt(line, rune(separator[0]))
+	isPlausible := err == nil && fields[1] != "" && plausibleName.MatchString(fields[1]) && plausibleName.MatchString(fields[2])
+	if commaErr == nil && !isPlausible {
+		return byComma, nil
+	}
 	endsInBareList := len(fields) == 3 && strings.Contains(fields[2], ",") && !strings.HasSuffix(line, `"`)
 	if commaErr == nil || endsInBareList || separator == "|" {
 		return nil, fmt.Errorf("ambiguous column separator %q: "+

@@ -29,6 +29,11 @@ func TestTokenFileForms(t *testing.T) {
 		"bars in token":        {"s|3|c;ann;1;ops", "s|3|c", annOps, "line 1: "},
 		"tabs around commas":   {"s3c\t,ann\t,1\t,ops", "s3c", annOps, ""},
 		"separator in token":   {"s;3;c,ann,1", "s;3;c", ann, "line 1: "},
+		"generated password":   {"k;3$x;Q9!;m,ann,1", "k;3$x;Q9!;m", ann, "line 1: "},
+		"adjacent separators":  {"s;;3;c,ann,1", "s;;3;c", ann, "line 1: "},
+		"before quoted groups": {`s;3;c;d,ann,1,"ops"`, "s;3;c;d", annOps, "line 1: "},
+		"bars in each column":  {"1|Zx9fQ2,auth0|5f7c,auth0|5f7c", "1|Zx9fQ2", "auth0|5f7c uid=auth0|5f7c" + authenticated, "line 1: "},
+		"two bars in a name":   {"1|Zx9,saml|corp|ann,1", "1|Zx9", "saml|corp|ann uid=1" + authenticated, "line 1: "},
 		"quoted separators":    {`"s|3|c",ann,1`, "s|3|c", ann, ""},
 		"tabs":                 {"s3c\tann\t1\tops", "s3c", annOps, ""},
 		"empty file":           {"", "s3c", invalid, "no tokens"},
@@ -83,7 +88,7 @@ func TestTokenFileSeparators(t *testing.T) {
 		return authn.CheckTokenFile(path)
 	}
 	for _, separator := range []string{";", "\t", "|"} {
-		for _, start := range []string{"t;builder;ci.builder", "t;ann+ci@example.com;1", "t;o'neil;ü", "t;ci/ann;urn:a", "t;Doe, Ann;1"} {
+		for _, start := range []string{"t;builder;ci.builder", "t;ann+ci@example.com;1", "t;o'neil;ü", "t;ci/ann;urn:a", "t;Doe, Ann;1", "t;cn=ann,o=a;"} {
 			ambiguous := strings.ReplaceAll(start+";dev,ops,qa", ";", separator)
 			if err := check(ambiguous); err == nil || !strings.Contains(err.Error(), strconv.Quote(separator)) {
 				t.Errorf("%q: got %v, want an error that names the separator", ambiguous, err)
