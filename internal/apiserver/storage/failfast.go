@@ -59,10 +59,10 @@ func (s failFastStorage) do(ctx context.Context, message string, request func(co
 	return err
 }
 
-// endedByOutage reports whether a request failed because etcd is down. It also recognizes two indirect symptoms of a lost quorum.
-// etcd may return its own timeout error first, which would become a 500. The watch cache may lose its etcd watch and return 429.
+// endedByOutage reports whether a request failed because etcd, or the member that had the request, is down. etcd's own error would
+// become a 500. The watch cache returns 429 when it loses its etcd watch, but also for other reasons.
 func (s failFastStorage) endedByOutage(ctx context.Context, err error) bool {
-	if (isUnavailable(err) || apierrors.IsTooManyRequests(err)) && s.detector.confirmOutage(ctx) {
+	if isUnavailable(err) || (apierrors.IsTooManyRequests(err) && s.detector.confirmOutage(ctx)) {
 		return true
 	}
 	return errors.Is(context.Cause(ctx), errOutage)
@@ -79,6 +79,9 @@ func (s failFastStorage) cancelOnOutage(pendingCtx context.Context, cancel conte
 
 // isUnavailable reports whether err is a lost connection, or etcd's own report of a timeout or a missing leader.
 func isUnavailable(err error) bool {
+	if storage.IsInternalError(err) { // a KMS plugin uses gRPC too
+		return false
+	}
 	if etcdErr, ok := errors.AsType[rpctypes.EtcdError](err); ok {
 		return etcdErr.Code() == codes.Unavailable
 	}

@@ -111,14 +111,20 @@ func TestSeparateElectionsAreNoOutage(t *testing.T) {
 	})
 }
 
-func TestEtcdTimeoutIs503OnlyDuringAnOutage(t *testing.T) {
+func TestWriteToAFailedMemberIs503(t *testing.T) {
 	t.Parallel()
-	timeout := func(context.Context) error { return rpctypes.ErrTimeout }
-	if err := newFailFast(refused).write(t.Context(), timeout); !apierrors.IsServiceUnavailable(err) {
-		t.Errorf("during an outage: got %v, want 503", err)
+	closed := status.Error(codes.Unavailable, "error reading from server: use of closed network connection")
+	for name, check := range map[string]func(time.Duration) error{"an outage": refused, "other members respond": healthy} {
+		for _, cause := range []error{closed, rpctypes.ErrTimeout, rpctypes.ErrLeaderChanged} {
+			err := newFailFast(check).write(t.Context(), func(context.Context) error { return cause })
+			if !apierrors.IsServiceUnavailable(err) || err.Error() != writeUnavailable {
+				t.Errorf("%s: got %v, want 503", name, err)
+			}
+		}
 	}
-	if err := newFailFast(healthy).write(t.Context(), timeout); !errors.Is(err, rpctypes.ErrTimeout) {
-		t.Errorf("with a healthy etcd: got %v, want etcd's timeout error", err)
+	encryption := storage.NewInternalError(closed)
+	if err := newFailFast(healthy).write(t.Context(), func(context.Context) error { return encryption }); !errors.Is(err, encryption) {
+		t.Errorf("got %v, want the error of the KMS plugin", err)
 	}
 }
 
