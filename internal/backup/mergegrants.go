@@ -142,10 +142,10 @@ func (s side) neverHad(value []byte, creation string, other side) bool {
 	return !s.backedUp.IsZero() && created.After(s.backedUp)
 }
 
-// lacksAnyOf ignores markers. A new dispute counts, because v0.6.0 enforces only the hold.
+// lacksAnyOf ignores markers, and disputes, each of which suspends only its own credential.
 func (s side) lacksAnyOf(entries map[string][]byte) bool {
 	for key, value := range entries {
-		if (rollback.IsACMEGrant(key) || isDispute(key)) && !bytes.Equal(value, s.entries[key]) {
+		if rollback.IsACMEGrant(key) && !bytes.Equal(value, s.entries[key]) {
 			return true
 		}
 	}
