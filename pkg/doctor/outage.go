@@ -20,7 +20,7 @@ func (insp *inspection) refine(ctx context.Context, o outage) outage {
 		return o
 	}
 	if !slices.ContainsFunc(pods, isReady) {
-		if failure := insp.etcdFailure(ctx, pods); failure.what != "" {
+		if failure := insp.unreadyCause(ctx, pods); failure.what != "" {
 			o.what += ", because " + failure.what
 			o.remedy = failure.remedy
 			o.command = ""
@@ -52,8 +52,8 @@ func (insp *inspection) trafficRemedy(pod serverPod) string {
 	return remedy
 }
 
-// etcdFailure explains why etcd keeps the pods unready. It returns the zero value if there is no evidence for that.
-func (insp *inspection) etcdFailure(ctx context.Context, unready []corev1.Pod) cause {
+// unreadyCause explains why the pods are unready. It returns the zero value if there is no evidence.
+func (insp *inspection) unreadyCause(ctx context.Context, unready []corev1.Pod) cause {
 	// The etcd check reports this error.
 	members, _ := insp.etcdPods(ctx)
 	ready := slices.DeleteFunc(activePods(members), func(pod corev1.Pod) bool { return !isReady(pod) })
@@ -73,11 +73,23 @@ func (insp *inspection) etcdFailure(ctx context.Context, unready []corev1.Pod) c
 	if err != nil {
 		return cause{}
 	}
-	if failed := failedChecks(response.Body); !slices.Contains(failed, "etcd") && !slices.Contains(failed, "etcd-readiness") {
-		return cause{}
+	return explainChecks(pod.Name, failedChecks(response.Body))
+}
+
+// explainChecks returns the cause of a replica's failed readiness checks, or the zero value.
+func explainChecks(replica string, failed []string) cause {
+	switch {
+	case slices.Contains(failed, "etcd"), slices.Contains(failed, "etcd-readiness"):
+		return cause{
+			what:   replica + " cannot use its etcd",
+			remedy: "check the etcd in --etcd-servers, the pods' connection to it, and their client certificate",
+		}
+	case slices.Contains(failed, "access-reviews"):
+		return cause{
+			what: "kube-apiserver rejects the credential of " + replica + ", or forbids its access reviews",
+			remedy: "if the cluster's service account key or the ServiceAccount was replaced, delete the pods, or renew the credential in " +
+				"--kubeconfig; otherwise restore the binding to system:auth-delegator",
+		}
 	}
-	return cause{
-		what:   pod.Name + " cannot use its etcd",
-		remedy: "check the etcd in --etcd-servers, the pods' connection to it, and their client certificate",
-	}
+	return cause{}
 }

@@ -65,6 +65,12 @@ func TestOutageCauses(t *testing.T) {
 			want: noPod + ", because pinnace-0 cannot use its etcd → " +
 				"check the etcd in --etcd-servers, the pods' connection to it, and their client certificate",
 		},
+		"rejected token": {
+			pods: []runtime.Object{unready}, readyz: "[+]etcd ok\n[-]access-reviews failed: reason withheld\n",
+			want: noPod + ", because kube-apiserver rejects the credential of pinnace-0, or forbids its access reviews → " +
+				"if the cluster's service account key or the ServiceAccount was replaced, delete the pods, or renew the credential in --kubeconfig; " +
+				"otherwise restore the binding to system:auth-delegator",
+		},
 		"refused discovery": {
 			failure: "bad status 503", pods: []runtime.Object{ready},
 			want: "the server is not ready (bad status 503) → check its storage and its log: kubectl --namespace pinnace-system get pods,events",

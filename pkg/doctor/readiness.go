@@ -111,6 +111,9 @@ func (insp *inspection) externalReadiness(ctx context.Context, s *apiService) ([
 	finding := Finding{Status: Problem, Message: "Pinnace is not ready", Remedy: "check its log"}
 	if failed := failedChecks(response.Body); len(failed) > 0 {
 		finding.Message += ": " + summarizeNames(failed) + " failed"
+		if c := explainChecks("the server", failed); c.what != "" {
+			finding.Remedy += "; " + c.what
+		}
 	}
 	return []Finding{finding}, nil
 }

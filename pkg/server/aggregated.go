@@ -187,8 +187,12 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	if err != nil {
 		return fmt.Errorf("--kubeconfig: %w", err)
 	}
-	config.AddReadyzChecks(connection)
-	m.tasks = append(m.tasks, connection.Run)
+	reviews, err := auth.NewReviewCheck()
+	if err != nil {
+		return fmt.Errorf("--kubeconfig: %w", err)
+	}
+	config.AddReadyzChecks(connection, reviews)
+	m.tasks = append(m.tasks, connection.Run, reviews.Run)
 	if err := m.addSigners(ctx, auth); err != nil {
 		return err
 	}

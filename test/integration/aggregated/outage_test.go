@@ -12,7 +12,9 @@ import (
 	"sync"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/kubernetes"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -50,6 +52,7 @@ func (c *busyCluster) testOutages(t *testing.T) {
 	}{
 		{"All replicas", func(*testing.T) { c.kubelet.capacity.Store(0) }, func(*testing.T) { c.kubelet.capacity.Store(allPods) }},
 		{"Pinnace's etcd, or its quorum", c.breakQuorum, c.restoreQuorum},
+		{"Pinnace's credential, or its permission to review access", c.invalidateTokens, c.replacePods},
 	} {
 		passed := t.Run(outage.unavailable, func(t *testing.T) {
 			row := outageRow(t, outage.unavailable)
@@ -77,6 +80,22 @@ func (c *busyCluster) testOutages(t *testing.T) {
 		}
 	}
 	c.wantServing(t, "recovered")
+}
+
+// invalidateTokens has the effect of a new service account key: a token is valid only for the UID of its ServiceAccount.
+func (c *busyCluster) invalidateTokens(t *testing.T) {
+	accounts := kubernetes.NewForConfigOrDie(c.config).CoreV1().ServiceAccounts(releaseNamespace)
+	account, err := accounts.Get(t.Context(), "pinnace", metav1.GetOptions{})
+	require.NoError(t, err)
+	require.NoError(t, accounts.Delete(t.Context(), account.Name, metav1.DeleteOptions{}))
+	account.ResourceVersion = ""
+	_, err = accounts.Create(t.Context(), account, metav1.CreateOptions{})
+	require.NoError(t, err)
+}
+
+func (c *busyCluster) replacePods(t *testing.T) {
+	require.NoError(t, kubernetes.NewForConfigOrDie(c.config).CoreV1().Pods(releaseNamespace).
+		DeleteCollection(t.Context(), metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=pinnace"}))
 }
 
 func (c *busyCluster) breakQuorum(t *testing.T) {
