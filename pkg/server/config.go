@@ -39,6 +39,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/files/configfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
@@ -167,6 +168,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 			return nil, err
 		}
 	}
+	c.removeServer = privileged.AddServer(o.AllowPrivileged)
 	if c.mode, err = newMode(c); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,8 @@ import (
 	core "k8s.io/kubernetes/pkg/apis/core"
 	upstream "k8s.io/kubernetes/pkg/apis/core/v1"
 	corevalidation "k8s.io/kubernetes/pkg/apis/core/validation"
+
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
 // Template pairs a v1 pod template with its conversion to upstream's internal type.
@@ -68,7 +70,7 @@ func (t *Template) Validate(path *field.Path, options Options) field.ErrorList {
 	}
 	all := options.others
 	all.AllowInvalidLabelValueInSelector = options.AllowInvalidLabelValueInSelector
-	return corevalidation.ValidatePodTemplateSpec(&t.internal, path, all)
+	return privileged.FilterWithoutRequest(corevalidation.ValidatePodTemplateSpec(&t.internal, path, all))
 }
 
 // Warnings returns the warnings for the template at path. On create, the old template is nil. On update, some warnings apply only
