@@ -35,13 +35,18 @@ func (b *Bundle) WriteKubeconfig(path, serverURL string, extraCerts ...[]byte) e
 		return fmt.Errorf("kubeconfig %s: %w", path, err)
 	}
 	before, _ := clientcmd.Write(*config) // an error would repeat below
-	kubeconfig.Admin{
+	selected := config.CurrentContext
+	switched := kubeconfig.Admin{
 		Server:      serverURL,
 		CAs:         bytes.Join(append([][]byte{b.CA.CertPEM}, extraCerts...), []byte("\n")),
 		Certificate: b.Admin.CertPEM,
 		Key:         b.Admin.KeyPEM,
 		Name:        userfile.ClusterName(serverURL, b.CA.CertPEM, ""),
 	}.MergeInto(config)
+	if switched {
+		klog.Background().Error(nil, "Changed the current context of the admin kubeconfig, because it had another address than the server, or no user",
+			"file", path, "previous", selected, "current", config.CurrentContext, "user", config.Contexts[config.CurrentContext].AuthInfo)
+	}
 	content, err := clientcmd.Write(*config)
 	if err != nil {
 		return fmt.Errorf("kubeconfig %s: %w", path, err)

@@ -9,9 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/go-logr/logr/funcr"
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -99,5 +101,38 @@ func TestWriteKubeconfigRepairsAMinifiedFile(t *testing.T) {
 	require.NoError(t, clientcmd.Validate(*config))
 	if got := config.Contexts[config.CurrentContext].Namespace; got != "demo" || len(config.Contexts) != 2 {
 		t.Errorf("got the namespace %q and %d contexts, want demo and 2", got, len(config.Contexts))
+	}
+}
+
+func TestWriteKubeconfigNeverSelectsTheAdministratorSilently(t *testing.T) {
+	defer klog.CaptureState().Restore()
+	var log string
+	klog.SetLogger(funcr.New(func(_, args string) { log += args }, funcr.Options{}))
+	bundle := newFixture(t).ensure(t)
+	for server, stays := range map[string]bool{
+		"https://localhost:1": true, "https://127.0.0.1:1/": true, "https://localhost:2": false, "https://a.example:1": false,
+	} {
+		for _, context := range []string{"ann", "pinnace"} {
+			path := filepath.Join(t.TempDir(), "admin.kubeconfig")
+			write := func() *clientcmdapi.Config {
+				require.NoError(t, bundle.WriteKubeconfig(path, "https://127.0.0.1:1"))
+				config, err := clientcmd.LoadFromFile(path)
+				require.NoError(t, err)
+				return config
+			}
+			log = ""
+			config := write()
+			config.Clusters["mine"] = &clientcmdapi.Cluster{Server: server}
+			config.AuthInfos["ann"] = &clientcmdapi.AuthInfo{Token: "ann"}
+			config.Contexts[context] = &clientcmdapi.Context{Cluster: "mine", AuthInfo: "ann"}
+			config.CurrentContext = context
+			require.NoError(t, clientcmd.WriteToFile(*config, path))
+
+			config = write()
+			user := config.Contexts[config.CurrentContext].AuthInfo
+			if (user == "ann") != stays || strings.Contains(log, "Changed the current context") == stays {
+				t.Errorf("context %s for %s: got the user %s and the log %q", context, server, user, log)
+			}
+		}
 	}
 }

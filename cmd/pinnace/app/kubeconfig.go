@@ -6,6 +6,7 @@ package app
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/url"
 	"path/filepath"
@@ -37,7 +38,7 @@ It contains a private key that grants full access. Do not share it.`,
 			if u, err := url.Parse(server); server != "" && (err != nil || u.Scheme != "https" || u.Hostname() == "") {
 				return usageError{fmt.Errorf("--server must have the form https://host[:port], not %q", server)}
 			}
-			content, err := readAdminKubeconfig(dataDir, server)
+			content, err := readAdminKubeconfig(dataDir, server, cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}
@@ -53,7 +54,7 @@ It contains a private key that grants full access. Do not share it.`,
 
 // readAdminKubeconfig returns the admin kubeconfig in dataDir, without what users have added to it. If the server argument is set,
 // it replaces the server URL.
-func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
+func readAdminKubeconfig(dataDir, server string, stderr io.Writer) ([]byte, error) {
 	path := filepath.Join(dataDir, "admin.kubeconfig")
 	admin, err := kubeconfig.ReadAdmin(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -61,6 +62,10 @@ func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", path, err)
+	}
+	if admin.OnlyOwnCA {
+		_, _ = fmt.Fprintf(stderr, "warning: %s lacks the server's CA, so this kubeconfig trusts pki/ca.crt; "+
+			"if the server has --tls-cert-file, restart it and run this command again\n", path)
 	}
 	if server != "" {
 		admin.Server = server

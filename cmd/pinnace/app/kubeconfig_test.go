@@ -59,3 +59,42 @@ func TestKubeconfigAdmin(t *testing.T) {
 		}
 	}
 }
+
+func TestKubeconfigAdminIgnoresEdits(t *testing.T) {
+	dataDir := filepath.Join(t.TempDir(), "data")
+	address := startStandalone(t, "--data-dir="+dataDir).Host
+	path := filepath.Join(dataDir, "admin.kubeconfig")
+	original, err := clientcmd.LoadFromFile(path)
+	require.NoError(t, err)
+	generated := original.CurrentContext
+	insecure := &clientcmdapi.Cluster{Server: address, InsecureSkipTLSVerify: true}
+	ann := &clientcmdapi.AuthInfo{Token: "token-of-ann"}
+	for name, edit := range map[string]func(*clientcmdapi.Config){
+		"no verification": func(c *clientcmdapi.Config) { c.Clusters["pinnace"] = insecure },
+		"no verification in either cluster": func(c *clientcmdapi.Config) {
+			c.Clusters = map[string]*clientcmdapi.Cluster{"pinnace": insecure, generated: insecure}
+		},
+		"another CA":              func(c *clientcmdapi.Config) { c.Clusters["pinnace"].CertificateAuthorityData = []byte("other") },
+		"another address":         func(c *clientcmdapi.Config) { c.Clusters["pinnace"].Server += "/other" },
+		"another current address": func(c *clientcmdapi.Config) { c.Clusters[generated].Server += "/other" },
+		"a deleted cluster":       func(c *clientcmdapi.Config) { delete(c.Clusters, "pinnace") },
+		"another credential":      func(c *clientcmdapi.Config) { c.AuthInfos["kubernetes-admin"] = ann },
+		"no users":                func(c *clientcmdapi.Config) { c.AuthInfos = nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			edited := original.DeepCopy()
+			edit(edited)
+			require.NoError(t, clientcmd.WriteToFile(*edited, path))
+			var stdout, stderr bytes.Buffer
+			if code := Execute(t.Context(), []string{"kubeconfig", "admin", "--data-dir=" + dataDir}, &stdout, &stderr); code != 0 {
+				t.Fatalf("exit code is %d, want 0: %s", code, &stderr)
+			}
+			config, err := clientcmd.RESTConfigFromKubeConfig(stdout.Bytes())
+			require.NoError(t, err)
+			if config.Insecure {
+				t.Error("the output skips the verification of the server")
+			}
+			checkUser(t, config, "kubernetes-admin")
+		})
+	}
+}

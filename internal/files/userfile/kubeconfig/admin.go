@@ -5,11 +5,10 @@ package kubeconfig
 
 import (
 	"bytes"
-	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
-	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
@@ -28,21 +27,8 @@ type Admin struct {
 	CAs, Certificate, Key []byte
 	// Name is a generated cluster name. Its digest is used unless the file already has one.
 	Name string
-}
-
-// ReadAdmin returns the server's part of a file.
-func ReadAdmin(path string) (Admin, error) {
-	config, err := clientcmd.LoadFromFile(path)
-	if err != nil {
-		return Admin{}, err
-	}
-	cluster, user := ownEntries(config)
-	if cluster == nil || user == nil {
-		return Admin{}, fmt.Errorf("the cluster %q or the user %q is missing; restart the server to add them", fixedName, fixedUser)
-	}
-	admin := Admin{Server: cluster.Server, CAs: cluster.CertificateAuthorityData, Certificate: user.ClientCertificateData, Key: user.ClientKeyData}
-	admin.Name = admin.nameIn(config)
-	return admin, nil
+	// OnlyOwnCA is set by ReadAdmin if the file has lost its CAs, and with them the certificate of any --tls-cert-file.
+	OnlyOwnCA bool
 }
 
 // ownEntries returns the entries with the fixed names or, in a file that was minified, the only ones. Each can be nil.
@@ -60,19 +46,32 @@ func (a Admin) Config() *clientcmdapi.Config {
 	return config
 }
 
-// MergeInto updates the server's clusters and users, and adds its contexts if they are missing.
-func (a Admin) MergeInto(config *clientcmdapi.Config) {
+// MergeInto updates the server's clusters and users, and adds its contexts if they are missing. It reports whether it has replaced
+// the context that was current, or its user.
+func (a Admin) MergeInto(config *clientcmdapi.Config) (switched bool) {
 	previous := a.nameIn(config)
 	name := userfile.ClusterName(a.Server, a.CAs, previous)
 	if previous != "" && previous != name {
 		renameServer(config, previous, name)
 	}
+	selected := config.Contexts[config.CurrentContext].DeepCopy()
 	a.setEntries(config, name, userOf(name))
 	a.setEntries(config, fixedName, fixedUser)
 	// Programs that get this file, such as the command of a test cluster, must not reach another cluster through it.
-	if current := config.Contexts[config.CurrentContext]; current == nil || !isServer(config.Clusters[current.Cluster], a.Server) {
+	if current := config.Contexts[config.CurrentContext]; current == nil || !a.isReachedBy(config.Clusters[current.Cluster]) {
 		config.CurrentContext = name
 	}
+	current := config.Contexts[config.CurrentContext]
+	return selected != nil && (selected.Cluster != current.Cluster || selected.AuthInfo != current.AuthInfo)
+}
+
+// isReachedBy reports whether a cluster has the server's address, in which 127.0.0.1 can be written as localhost.
+func (a Admin) isReachedBy(cluster *clientcmdapi.Cluster) bool {
+	return cluster != nil && canonicalURL(cluster.Server) == canonicalURL(a.Server)
+}
+
+func canonicalURL(server string) string {
+	return strings.Replace(strings.TrimSuffix(server, "/"), "//localhost:", "//127.0.0.1:", 1)
 }
 
 func isServer(cluster *clientcmdapi.Cluster, url string) bool {
@@ -116,7 +115,7 @@ func (a Admin) setEntries(config *clientcmdapi.Config, name, user string) {
 		config.Contexts[name] = clientcmdapi.NewContext()
 	}
 	context := config.Contexts[name]
-	if context.Cluster != name || config.AuthInfos[context.AuthInfo] == nil {
+	if !a.isReachedBy(config.Clusters[context.Cluster]) || config.AuthInfos[context.AuthInfo] == nil {
 		context.Cluster = name
 		context.AuthInfo = user
 	}
