@@ -36,7 +36,7 @@ const (
 type ClusterRestore struct {
 	// ID is the argument of Database.BeginRestore.
 	ID string `json:"id"`
-	// CurrentCAs are the CAs that keep their present keys, and OutdatedCAs are those that get the archive's.
+	// CurrentCAs are the CAs that keep their present objects, and OutdatedCAs are those that get the archive's.
 	CurrentCAs  []string `json:"currentCAs,omitempty"`
 	OutdatedCAs []string `json:"outdatedCAs,omitempty"`
 	// SameDatabase is the value that Compare returned.

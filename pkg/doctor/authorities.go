@@ -43,6 +43,9 @@ func (insp *inspection) checkAuthorities(ctx context.Context, servedAs schema.Gr
 	if _, err := insp.read(ctx, "/apis/"+servedAs.String()+"/certificateauthorities", &list); err != nil {
 		return nil, err
 	}
+	if !insp.standalone {
+		out = lostDatabase(list.Items, servedAs.Group)
+	}
 	now := time.Now().Add(insp.clockOffset)
 	for _, authority := range list.Items {
 		if authority.Status.Message == "" {

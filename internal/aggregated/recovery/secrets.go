@@ -250,7 +250,8 @@ func (p *secretPlan) planCA(authority string, archived archivedCA, w secretWrite
 	}
 	p.rings[authority] = result
 	p.writes = append(p.writes, w)
-	if isCurrent {
+	// If only the Secrets have survived, the archive's objects describe the same keys, and their age tells doctor that the data is back.
+	if isCurrent && (p.sameDatabase || !sameData(w.desired, archived.secret)) {
 		p.current = append(p.current, authority)
 	} else {
 		p.outdated = append(p.outdated, authority)

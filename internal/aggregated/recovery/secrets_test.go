@@ -29,6 +29,20 @@ func newRing(t *testing.T) keyring.Ring {
 	return ring
 }
 
+func TestNewDatabaseGetsTheArchivedObjectsOfUnchangedCAs(t *testing.T) {
+	ring := newRing(t)
+	data, err := casecrets.Encode(ring)
+	require.NoError(t, err)
+	secret := &corev1.Secret{Data: data}
+	for _, sameDatabase := range []bool{true, false} {
+		plan := &secretPlan{sameDatabase: sameDatabase, rings: map[string]keyring.Ring{}}
+		require.NoError(t, plan.planCA("web", archivedCA{secret: secret, ring: ring}, secretWrite{present: secret, desired: secret}))
+		if kept := len(plan.current) > 0; kept != sameDatabase {
+			t.Errorf("same database: %t, but the present objects are kept: %t", sameDatabase, kept)
+		}
+	}
+}
+
 func TestSecretPlan(t *testing.T) {
 	backupTime := time.Now()
 	before, after := metav1.NewTime(backupTime.Add(-time.Hour)), metav1.NewTime(backupTime.Add(time.Hour))
