@@ -30,28 +30,14 @@ func doctorReports(sh *shell, text string) {
 
 // restartControllersWithoutQuorum checks that the host's quota controller starts while Pinnace cannot list its kinds.
 func restartControllersWithoutQuorum(sh *shell) {
-	const (
-		available = `kubectl get apiservices -l app.kubernetes.io/name=pinnace -o 'jsonpath={..conditions[0].status}'`
-		leader    = `kubectl get lease kube-controller-manager -n kube-system -o 'jsonpath={.spec.holderIdentity}'`
-	)
 	// The cordon keeps the two members from coming back.
 	sh.run(`kubectl cordon "$CLUSTER-control-plane"; kubectl delete pods -n pinnace-system pinnace-etcd-1 pinnace-etcd-2`)
-	sh.eventually(available, "False False False")
-	before := sh.run(leader)
-	sh.run(`docker exec "$CLUSTER-control-plane" pkill -x kube-controller`)
-	sh.retry(`leader=$(` + leader + `); [[ -n $leader && $leader != ` + before + ` ]]`)
-
-	sh.run(`kubectl create namespace limited; kubectl create quota limits -n limited --hard=secrets=1`)
-	sh.eventually(`kubectl get quota limits -n limited -o 'jsonpath={.status.used.secrets}'`, "0")
-	sh.run(`kubectl create secret generic first -n limited`)
-	sh.expectError(`kubectl create secret generic second -n limited`, "exceeded quota")
-	sh.run(`kubectl delete secret first -n limited`)
-	sh.retry(`kubectl create secret generic second -n limited`)
+	checkQuotasDuringOutage(sh)
 	doctorReports(sh, "etcd has no quorum")
 
 	sh.run(`kubectl delete namespace limited --wait=false; kubectl uncordon "$CLUSTER-control-plane"`)
 	sh.retry(etcdReady)
-	sh.eventually(available, "True True True")
+	sh.eventually(apiServicesAvailable, "True True True")
 	sh.eventually(`kubectl get namespace limited --ignore-not-found`, "")
 }
 
@@ -100,10 +86,10 @@ func loseTwoVolumes(sh *shell) {
 	})
 }
 
-// replaceEtcdCertificates starts from certificates that were overwritten under the running pods, which the previous chart allows.
+// replaceEtcdCertificates starts from certificates that were replaced under the running pods.
 func replaceEtcdCertificates(sh *shell) {
 	sh.preserves(storedWrites, func() {
-		sh.run(`artifacts/components/etcd/certificates.sh | kubectl apply -f -`)
+		sh.run(`artifacts/components/etcd/certificates.sh | kubectl replace --force -f -`)
 		doctorReports(sh, "these pods still trust only the old one")
 		before := sh.run(secretChecksum(etcdSecrets))
 		// The next step needs the small quota.

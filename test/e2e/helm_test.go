@@ -96,6 +96,9 @@ func emptyEtcd(sh *shell) {
 		sh.retry(`kubectl get events -n demo --field-selector=reason=SourceMissing,involvedObject.name=greeter -o name | grep .`)
 		recreateAgent(sh)
 	})
+	doctorReports(sh, "may be valid again")
+	sh.run(sh.run(`grep -o 'kubectl annotate.*' doctor.txt`))
+	doctor(sh)
 }
 
 func uninstallChart(sh *shell) {

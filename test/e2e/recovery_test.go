@@ -23,15 +23,18 @@ func recoverySteps() []step {
 	return []step{
 		{"cluster", func(sh *shell) { sh.run(`kind create cluster; kind load docker-image pinnace:dev pinnace-mtls:dev`) }},
 		{"install", installWithSchedule},
+		{"network-policy", isolateEtcd},
 		{"revoke", revokeRenamed},
 		{"rotate", rotateCA},
 		{"daemonset", startProjectedPods},
 		{"backup", documented(backupPage, "Back up", 1)},
 		{"scheduled-backup", backUpBySchedule},
 		{"restore-in-place", restoreInPlace},
+		{"lost-volumes", restoreAfterVolumeLoss},
 		{"delete-namespace", restoreAfterNamespaceDeletion},
 		{"update-daemonset", updateRestoredAgent},
 		{"doctor", doctor},
+		{"service-account-key", replaceServiceAccountKey},
 	}
 }
 
@@ -75,6 +78,18 @@ func restoreInPlace(sh *shell) {
 	sh.expectError(verifyWithCRL("late"), "certificate revoked")
 	sh.run(`pinnace certificate list --state=revoked | grep CN=late`)
 	checkRestoredCertificates(sh)
+}
+
+// restoreAfterVolumeLoss starts from what a restore of the cluster's objects leaves: the Secrets, and an empty etcd.
+func restoreAfterVolumeLoss(sh *shell) {
+	stopChart(sh)
+	sh.run(`kubectl delete pvc -n pinnace-system --all`)
+	install, restore, _ := strings.Cut(sh.docs(backupPage, namespaceHeading, 2), "\n")
+	sh.run(install)
+	doctorReports(sh, "certificates that were revoked before then may be valid again")
+	sh.run(restore)
+	checkRestoredCertificates(sh)
+	doctor(sh)
 }
 
 // checkRestoredCertificates does not retry, because a restore reports success only once its effect holds.

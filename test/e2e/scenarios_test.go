@@ -55,6 +55,7 @@ func scenarios() []scenario {
 			{"uninstall", uninstallOverlay("renamed-demo")},
 			{"install", documented(kindPage, "Renamed groups", 2)},
 			{"doctor", doctor},
+			{"network-policy", isolateEtcd},
 		}},
 		{"helm", []step{
 			{"cluster", createReadmeCluster},
