@@ -48,6 +48,11 @@ mode={{ .Values.mode }}
 {{- if .Values.etcd.external.servers }},etcd.external.prefix={{ .Values.etcd.external.prefix }}{{ end }}
 {{- end }}
 
+{{/* Non-empty if "lookup" works. Under "helm template" and Argo CD, it finds nothing. */}}
+{{- define "pinnace.seesCluster" -}}
+{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end }}
+{{- end }}
+
 {{/* A list of maps as one YAML map. A key replaces that of an earlier map whole, even with an empty value. */}}
 {{- define "pinnace.overlay" -}}
 {{- $out := dict }}

@@ -20,7 +20,7 @@ etcd certificates.
 {{- $recorded := lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" dict }}
 {{- if get $recorded "pinnace.dev/default-signer" }}serving{{ if get $recorded "pinnace.dev/default-client-signer" }} client{{ end }}
 {{- if get $recorded "pinnace.dev/default-peer-signer" }} peer{{ end }}{{ end }}
-{{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (lookup "v1" "Namespace" "" "kube-system") }}serving client peer
+{{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (include "pinnace.seesCluster" .) }}serving client peer
 {{- end }}
 {{- end }}
 
