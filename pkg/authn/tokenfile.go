@@ -30,8 +30,8 @@ var (
 	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
 	// otherSeparator captures a semicolon, a tab or else a bar that comes before the first comma, outside of quotes.
 	otherSeparator = regexp.MustCompile(`^(?:"[^"]*"|[^",;\t])+([;\t])|^[^",|]+(\|)`)
-	// plausibleName matches a user name or UID. It has a comma only as in "Doe, Ann" or "cn=ann,o=example".
-	plausibleName = regexp.MustCompile(`^([\pL\pM\pN _.@:/\\+='’()|-]|, |,\pL+=)*$`)
+	// plausibleName matches a user name or UID. It has a comma only as in "cn=ann,o=example".
+	plausibleName = regexp.MustCompile(`^([\pL\pM\pN _.@:/\\+='’()[\]{}#&|-]|,\pL+=)*\$?$`)
 	roundedNumber = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`)
 	title         = regexp.MustCompile(`^(\p{Lu}[\pL ._()-]*)?$`)
 	placeholder   = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
@@ -127,8 +127,8 @@ func splitFields(line string) ([]string, error) {
 		return byComma, commaErr
 	}
 	fields, err := splitAt(line, rune(separator[0]))
-	isPlausible := err == nil && fields[1] != "" && plausibleName.MatchString(fields[1]) && plausibleName.MatchString(fields[2])
-	if commaErr == nil && !isPlausible {
+	// No token contains a tab.
+	if commaErr == nil && separator != "\t" && (err != nil || !isPlausibleUser(fields[1], fields[2])) {
 		return byComma, nil
 	}
 	endsInBareList := len(fields) == 3 && strings.Contains(fields[2], ",") && !strings.HasSuffix(line, `"`)
@@ -137,6 +137,11 @@ func splitFields(line string) ([]string, error) {
 			"separate the columns with commas, and put a value that contains a separator in double quotes", separator)
 	}
 	return fields, err
+}
+
+func isPlausibleUser(name, uid string) bool {
+	name = strings.ReplaceAll(name, ", ", " ") // as in "Doe, Ann"
+	return name != "" && plausibleName.MatchString(name) && plausibleName.MatchString(uid)
 }
 
 func splitAt(line string, separator rune) ([]string, error) {

@@ -33,6 +33,7 @@ func TestTokenFileForms(t *testing.T) {
 		"adjacent separators":  {"s;;3;c,ann,1", "s;;3;c", ann, "line 1: "},
 		"before quoted groups": {`s;3;c;d,ann,1,"ops"`, "s;3;c;d", annOps, "line 1: "},
 		"bars in each column":  {"1|Zx9fQ2,auth0|5f7c,auth0|5f7c", "1|Zx9fQ2", "auth0|5f7c uid=auth0|5f7c" + authenticated, "line 1: "},
+		"bars and spaces":      {"1|Zx9, a|5f, a|5f", "1|Zx9", "a|5f uid=a|5f" + authenticated, "line 1: "},
 		"two bars in a name":   {"1|Zx9,saml|corp|ann,1", "1|Zx9", "saml|corp|ann uid=1" + authenticated, "line 1: "},
 		"quoted separators":    {`"s|3|c",ann,1`, "s|3|c", ann, ""},
 		"tabs":                 {"s3c\tann\t1\tops", "s3c", annOps, ""},
@@ -88,7 +89,10 @@ func TestTokenFileSeparators(t *testing.T) {
 		return authn.CheckTokenFile(path)
 	}
 	for _, separator := range []string{";", "\t", "|"} {
-		for _, start := range []string{"t;builder;ci.builder", "t;ann+ci@example.com;1", "t;o'neil;ü", "t;ci/ann;urn:a", "t;Doe, Ann;1", "t;cn=ann,o=a;"} {
+		for _, start := range []string{
+			"t;builder;ci.builder", "t;ann+ci@example.com;1", "t;o'neil;ü", "t;ci/ann;urn:a", "t;Doe, Ann;1", "t;cn=ann,o=a;",
+			"t;renovate[bot];{12-ab}", "t;HOST$;1", "t;ann#EXT#@example.com;1",
+		} {
 			ambiguous := strings.ReplaceAll(start+";dev,ops,qa", ";", separator)
 			if err := check(ambiguous); err == nil || !strings.Contains(err.Error(), strconv.Quote(separator)) {
 				t.Errorf("%q: got %v, want an error that names the separator", ambiguous, err)
