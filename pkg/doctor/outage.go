@@ -86,9 +86,9 @@ func explainChecks(replica string, failed []string) cause {
 		}
 	case slices.Contains(failed, "access-reviews"):
 		return cause{
-			what: "kube-apiserver rejects the credential of " + replica + ", or forbids its access reviews",
+			what: "kube-apiserver rejects the credential of " + replica + ", or refuses its access reviews",
 			remedy: "if the cluster's service account key or the ServiceAccount was replaced, delete the pods, or renew the credential in " +
-				"--kubeconfig; otherwise restore the binding to system:auth-delegator",
+				"--kubeconfig; otherwise check the log, and the binding to system:auth-delegator",
 		}
 	}
 	return cause{}

@@ -67,9 +67,9 @@ func TestOutageCauses(t *testing.T) {
 		},
 		"rejected token": {
 			pods: []runtime.Object{unready}, readyz: "[+]etcd ok\n[-]access-reviews failed: reason withheld\n",
-			want: noPod + ", because kube-apiserver rejects the credential of pinnace-0, or forbids its access reviews → " +
+			want: noPod + ", because kube-apiserver rejects the credential of pinnace-0, or refuses its access reviews → " +
 				"if the cluster's service account key or the ServiceAccount was replaced, delete the pods, or renew the credential in --kubeconfig; " +
-				"otherwise restore the binding to system:auth-delegator",
+				"otherwise check the log, and the binding to system:auth-delegator",
 		},
 		"refused discovery": {
 			failure: "bad status 503", pods: []runtime.Object{ready},

@@ -61,13 +61,15 @@ func (c *ReviewCheck) Run(ctx context.Context) {
 		Groups:                []string{user.SystemPrivilegedGroup},
 		NonResourceAttributes: &authorizationv1.NonResourceAttributes{Verb: "get", Path: "/readyz"},
 	}}
-	for refusals := 0; sleep.For(ctx, reviewPeriod); {
+	// A new replica gets no tolerance, or a rollout would take it for working.
+	for refusals := maxRefusals; ctx.Err() == nil; sleep.For(ctx, reviewPeriod) {
 		_, err := c.reviews.Create(ctx, review, metav1.CreateOptions{})
 		switch {
 		case err == nil:
 			refusals = 0
 			c.failure.Store(nil)
-		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
+		// The last two come from an admission webhook that denies the review, or is down.
+		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err), apierrors.IsBadRequest(err), apierrors.IsInternalError(err):
 			refusals++
 			if refusals == maxRefusals+1 {
 				klog.FromContext(ctx).Error(err, "kube-apiserver refuses access reviews, so the server is not ready; check its credential and role bindings")

@@ -33,6 +33,7 @@ func TestReviewCheck(t *testing.T) {
 			ClientConfig: &rest.Config{Host: "https://host.test", Transport: host}, Authorization: genericoptions.NewDelegatingAuthorizationOptions(),
 		}.NewReviewCheck()
 		require.NoError(t, err)
+		host.code.Store(http.StatusForbidden)
 		go check.Run(t.Context())
 		for _, step := range []struct {
 			name     string
@@ -40,13 +41,15 @@ func TestReviewCheck(t *testing.T) {
 			duration time.Duration
 			ready    bool
 		}{
-			{"starting", http.StatusForbidden, 11 * time.Second, true},
+			{"no binding at startup", http.StatusForbidden, time.Second, false},
+			{"new binding", http.StatusCreated, 5 * time.Second, true},
+			{"restarting host", http.StatusForbidden, 10 * time.Second, true},
 			{"started", http.StatusCreated, 5 * time.Second, true},
 			{"overloaded", http.StatusTooManyRequests, time.Minute, true},
 			{"rejected token", http.StatusUnauthorized, 15 * time.Second, false},
-			{"rejected token, then unhealthy", http.StatusInternalServerError, time.Minute, false},
+			{"rejected token, then overloaded", http.StatusTooManyRequests, time.Minute, false},
 			{"new token", http.StatusCreated, 5 * time.Second, true},
-			{"deleted binding", http.StatusForbidden, 15 * time.Second, false},
+			{"broken webhook", http.StatusInternalServerError, 15 * time.Second, false},
 		} {
 			host.code.Store(step.code)
 			time.Sleep(step.duration)
