@@ -63,9 +63,8 @@ func readAdminKubeconfig(dataDir, server string, stderr io.Writer) ([]byte, erro
 	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", path, err)
 	}
-	if admin.OnlyOwnCA {
-		_, _ = fmt.Fprintf(stderr, "warning: %s lacks the server's CA, so this kubeconfig trusts pki/ca.crt; "+
-			"if the server has --tls-cert-file, restart it and run this command again\n", path)
+	for _, doubt := range admin.Doubts {
+		_, _ = fmt.Fprintf(stderr, "warning: %s has been edited, so %s; restarting the server repairs it\n", path, doubt)
 	}
 	if server != "" {
 		admin.Server = server

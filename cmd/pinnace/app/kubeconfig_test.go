@@ -77,9 +77,12 @@ func TestKubeconfigAdminIgnoresEdits(t *testing.T) {
 		"another CA":              func(c *clientcmdapi.Config) { c.Clusters["pinnace"].CertificateAuthorityData = []byte("other") },
 		"another address":         func(c *clientcmdapi.Config) { c.Clusters["pinnace"].Server += "/other" },
 		"another current address": func(c *clientcmdapi.Config) { c.Clusters[generated].Server += "/other" },
-		"a deleted cluster":       func(c *clientcmdapi.Config) { delete(c.Clusters, "pinnace") },
-		"another credential":      func(c *clientcmdapi.Config) { c.AuthInfos["kubernetes-admin"] = ann },
-		"no users":                func(c *clientcmdapi.Config) { c.AuthInfos = nil },
+		"plain HTTP": func(c *clientcmdapi.Config) {
+			c.Clusters["pinnace"].Server = strings.Replace(address, "https", "http", 1)
+		},
+		"a deleted cluster":  func(c *clientcmdapi.Config) { delete(c.Clusters, "pinnace") },
+		"another credential": func(c *clientcmdapi.Config) { c.AuthInfos["kubernetes-admin"] = ann },
+		"no users":           func(c *clientcmdapi.Config) { c.AuthInfos = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			edited := original.DeepCopy()

@@ -27,8 +27,8 @@ type Admin struct {
 	CAs, Certificate, Key []byte
 	// Name is a generated cluster name. Its digest is used unless the file already has one.
 	Name string
-	// OnlyOwnCA is set by ReadAdmin if the file has lost its CAs, and with them the certificate of any --tls-cert-file.
-	OnlyOwnCA bool
+	// Doubts says what ReadAdmin could not recover from an edited file.
+	Doubts []string
 }
 
 // ownEntries returns the entries with the fixed names or, in a file that was minified, the only ones. Each can be nil.

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -35,21 +36,26 @@ func ReadAdmin(path string) (Admin, error) {
 	}
 	admin.Name = cmp.Or(admin.nameIn(config), admin.generatedCluster(config))
 	clusters := slices.DeleteFunc([]*clientcmdapi.Cluster{fixed, config.Clusters[admin.Name]}, func(c *clientcmdapi.Cluster) bool { return c == nil })
-	for _, cluster := range clusters {
-		// The generated name includes the address that the server wrote.
-		if admin.Server == "" || userfile.ClusterName(cluster.Server, nil, admin.Name) == admin.Name {
-			admin.Server = cluster.Server
-		}
+	if i := slices.IndexFunc(clusters, admin.isNamedAfter); i >= 0 {
+		admin.Server = clusters[i].Server
+	} else if len(clusters) > 0 {
+		admin.Server = clusters[0].Server
+		admin.Doubts = append(admin.Doubts, fmt.Sprintf("the address %q may not be the server's", admin.Server))
 	}
 	if i := slices.IndexFunc(clusters, admin.isTrustedBy); i >= 0 {
 		admin.CAs = clusters[i].CertificateAuthorityData
 	} else {
-		admin.OnlyOwnCA = true
+		admin.Doubts = append(admin.Doubts, "the certificate of any --tls-cert-file is not trusted")
 	}
 	if admin.Server == "" || len(admin.CAs) == 0 || len(admin.Certificate) == 0 || len(admin.Key) == 0 {
 		return Admin{}, fmt.Errorf("the cluster %q or the user %q is missing or incomplete; restart the server to repair them", fixedName, fixedUser)
 	}
 	return admin, nil
+}
+
+// isNamedAfter reports whether a cluster still has the address from which the server generated its name.
+func (a Admin) isNamedAfter(cluster *clientcmdapi.Cluster) bool {
+	return strings.HasPrefix(cluster.Server, "https://") && userfile.ClusterName(cluster.Server, nil, a.Name) == a.Name
 }
 
 // isTrustedBy reports whether a cluster has one of the server's CAs, or any CA if those are unknown.
