@@ -17,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/klog/v2"
 )
 
 const (
@@ -54,6 +55,7 @@ func (s failFastStorage) do(ctx context.Context, message string, request func(co
 	defer s.cancelOnOutage(ctx, cancel).Stop()
 	err := request(ctx)
 	if err != nil && s.endedByOutage(ctx, err) {
+		klog.FromContext(ctx).Info("Returning 503 for a failed etcd request", "err", err)
 		return apierrors.NewServiceUnavailable(message)
 	}
 	return err
