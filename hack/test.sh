@@ -36,11 +36,8 @@ go_test() {
   [[ $mode == quick ]] && hide=skipped
   # The detector slows a server's startup severalfold. With too many at once, they would miss their deadlines.
   [[ $name == race ]] && jobs=$((cpus + 1)) parallel=$cpus
-  # The detector needs cgo. The programs that tests build do not, and would be compiled again with it.
-  if [[ " $* " == *' -race '* && ${CGO_ENABLED:-} == 0 ]]; then
-    local -x CGO_ENABLED=1
-    set -- -exec='env CGO_ENABLED=0' "$@"
-  fi
+  # The detector needs cgo, which the Makefile turns off.
+  [[ " $* " != *' -race '* ]] || local -x CGO_ENABLED=1
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
   # The informational logs of servers would hide a failure's message. The results file has them.
   "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \

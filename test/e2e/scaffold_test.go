@@ -62,6 +62,21 @@ func buildScaffoldImage(sh *shell) {
 	sh.run(scaffoldReadme(sh, "Build the image", 1))
 }
 
+// compileInDocker checks the stages that the other steps bypass. A stand-in for each program saves compiling Kubernetes twice more.
+func compileInDocker(sh *shell) {
+	sh.timeout = buildTimeout
+	const program = `echo 'package main; func main() { println("compiled") }'`
+	sh.run(`tree=$(mktemp -d); trap 'rm -rf "$tree"' EXIT; cp ` + scaffoldDir + `/Dockerfile "$tree/scaffold.Dockerfile"; cd "$tree"
+		cp -R "$ROOT"/{Dockerfile,LICENSE,Makefile,go.mod,go.sum,hack} .
+		mkdir -p cmd/pinnace; ` + program + ` | tee main.go cmd/pinnace/main.go
+		make image IMAGE=pinnace:stand-in GO_IMAGE=golang:1.26
+		go mod edit -module=example.com/scaffold
+		docker build --file=scaffold.Dockerfile --tag=scaffold:stand-in .`)
+	for _, image := range []string{"pinnace:stand-in", "scaffold:stand-in"} {
+		sh.expect(`docker run --rm `+image+` 2>&1`, "compiled")
+	}
+}
+
 func deployScaffold(sh *shell) {
 	sh.run(scaffoldReadme(sh, "Deploy to a cluster", 1))
 }

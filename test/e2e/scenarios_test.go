@@ -114,6 +114,7 @@ func scenarios() []scenario {
 			{"namespace-deletion", deleteWidgetNamespace},
 			{"pod-restart", restartScaffold},
 			{"uninstall", uninstallScaffold},
+			{"compile-in-docker", compileInDocker},
 		}},
 		{"simulation", []step{
 			{"cluster", func(sh *shell) { sh.run(`kind create cluster; kind load docker-image pinnace-mtls:dev`) }},
