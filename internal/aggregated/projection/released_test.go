@@ -19,12 +19,13 @@ import (
 
 // TestReleasedRecord checks that a DaemonSet signed by an earlier release still verifies, and that its copy is not rewritten.
 func TestReleasedRecord(t *testing.T) {
-	for release, hasNamespaceID := range map[string]bool{"09c84979": false, "a73af047": true} {
-		t.Run(release, func(t *testing.T) { testReleasedRecord(t, release, hasNamespaceID) })
+	for release, format := range map[string]int{"09c84979": 2, "a73af047": 6, "1a6f7591": 7} {
+		t.Run(release, func(t *testing.T) { testReleasedRecord(t, release, format) })
 	}
 }
 
-func testReleasedRecord(t *testing.T, release string, hasNamespaceID bool) {
+func testReleasedRecord(t *testing.T, release string, format int) {
+	hasNamespaceID, hasCopiedKeys := format >= 6, format >= 7
 	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/" + release + "/secrets.zip")
 	require.NoError(t, err)
 	defer fixture.Close()
@@ -50,6 +51,9 @@ func testReleasedRecord(t *testing.T, release string, hasNamespaceID bool) {
 	}
 	if want := key.namespaceID(&namespace); hasNamespaceID && r.Namespace != want {
 		t.Errorf("namespace ID = %q, want %q", r.Namespace, want)
+	}
+	if got := copiedKeys(&native); hasCopiedKeys && !got.HasAll(labelEntry+"team", annotationEntry+"example.com/owner", podLabelEntry+"app") {
+		t.Errorf("copied keys = %v, want the source's label, annotation and pod label", got)
 	}
 	if id, err := key.copySpecID(&source, &native); err != nil || (r.CopySpec != "" && id != r.CopySpec) {
 		t.Errorf("hash of the copy's spec = %q, %v; want %q", id, err, r.CopySpec)

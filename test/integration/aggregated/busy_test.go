@@ -83,7 +83,8 @@ func (c *busyCluster) testInstall(t *testing.T) {
 func (c *busyCluster) testUpgrade(t *testing.T) {
 	source := c.objects.source(t, "installed")
 	pods := source.do(call{path: source.podsPath()}).field("items")
-	c.upgrade(t)
+	// Both charts have the same image here, so the annotation is what replaces the pods.
+	c.upgrade(t, "--set=podAnnotations.release=next")
 	c.awaitReadyPods(t, 2)
 	c.wantServing(t, "upgraded")
 	source.awaitCopyPolicy()

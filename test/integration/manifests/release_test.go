@@ -23,6 +23,9 @@ import (
 
 const releasedChart = "../upgrade/testdata/released-chart.tgz"
 
+// olderChart lacks two immutable settings of later charts: podManagementPolicy, and that of etcd's Secrets.
+const olderChart = "testdata/chart-v0.6.0.tgz"
+
 // testCluster is a "pinnace test-cluster", which runs Kubernetes' own scheduler and controllers.
 type testCluster struct{ dir string }
 
@@ -149,17 +152,20 @@ func TestReleases(t *testing.T) {
 		c.run(t, "helm rollback"+release+"--wait")
 		c.placed(t, "rollback", "pinnace", 1)
 	})
-	for _, mode := range []string{"standalone", "renamed"} {
-		t.Run("from the last release in "+mode+" mode", func(t *testing.T) {
-			release := " pinnace -n=" + mode + " "
-			c.run(t, "helm install"+release+releasedChart+" --create-namespace --set=mode="+mode)
-			c.run(t, "helm upgrade"+release+chart+" --reuse-values --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c")
-			c.run(t, "helm rollback"+release)
-			c.run(t, "helm uninstall"+release)
-		})
+	for name, earlier := range map[string]string{"last": releasedChart, "older": olderChart} {
+		for _, mode := range []string{"standalone", "renamed"} {
+			t.Run("from the "+name+" release in "+mode+" mode", func(t *testing.T) {
+				release := " pinnace -n=" + name + "-" + mode + " "
+				c.run(t, "helm install"+release+earlier+" --create-namespace --set=mode="+mode)
+				c.run(t, "helm upgrade"+release+chart+" --reuse-values --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c")
+				c.run(t, "helm rollback"+release)
+				c.run(t, "helm uninstall"+release)
+			})
+		}
 	}
 	t.Run("deleted namespace", func(t *testing.T) {
 		const release = " pinnace -n=deleted " + chart
+		c.refuses(t, "", "helm install"+release+" --create-namespace --set=daemonSetNamespaces={agents}", "remove it from daemonSetNamespaces")
 		c.run(t, "kubectl create namespace agents")
 		c.run(t, "helm install"+release+" --create-namespace --set=daemonSetNamespaces={agents,deleted}")
 		c.run(t, "kubectl delete namespace agents --wait=false")
@@ -171,7 +177,7 @@ func TestReleases(t *testing.T) {
 	})
 	t.Run("downgrade", func(t *testing.T) {
 		c.run(t, "helm install pinnace -n=downgrade --create-namespace "+chart)
-		c.run(t, "helm upgrade pinnace -n=downgrade --set=etcd.generateCertificates=false "+releasedChart)
+		c.run(t, "helm upgrade pinnace -n=downgrade --set=etcd.generateCertificates=false "+olderChart)
 		c.run(t, "kubectl get secrets -n=downgrade pinnace-etcd-server pinnace-etcd-client")
 	})
 	t.Run("a second rendering", func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -37,7 +38,14 @@ const (
 	releasesWithGrantStates
 	// releasesWithLineages also have the lineages of backups, the IDs of holds, and namespace IDs in the records of projection.
 	releasesWithLineages
+	// releasesWithMarkers also have ACME markers, the lists of keys that projection has copied, and the settings of test clusters.
+	releasesWithMarkers
 )
+
+func (s since) includes(t *testing.T, release string) bool {
+	t.Helper()
+	return slices.Contains(s.commits(t), release)
+}
 
 // commits returns the first eight digits of each commit, which name its directory in testdata.
 func (s since) commits(t *testing.T) []string {

@@ -15,7 +15,7 @@ import (
 
 func lineageFixture(release string) string { return filepath.Join("testdata", release, "lineage.zip") }
 
-// recordLineage archives a data directory that was lost, and restored from the second of three backups. It has a baseline and a hold.
+// recordLineage archives a data directory that was lost, and restored from the second of three backups. It has a hold.
 // own.tar.gz is a backup of its new lineage.
 func recordLineage(t *testing.T) {
 	t.Helper()
@@ -45,16 +45,20 @@ func recordLineage(t *testing.T) {
 	pack(t, lineageFixture(*recordRelease), r.dir)
 }
 
-// Only the released baseline proves the withdrawal in this database. It cannot rule out that a backup is from a copy, so other
-// differences are disputed. Only the ID of the hold says which one was lifted.
+// Markers prove each withdrawal and creation. v0.6.0 has only a baseline, which proves the withdrawal in this database. It cannot
+// rule out that a backup is from a copy, so other differences are disputed. Only the ID of the hold says which one was lifted.
 func TestReleasedLineage(t *testing.T) {
 	const held = "Suspended (Restored)"
 	const disputed = "Suspended (Disputed)"
 	eachRelease(t, releasesWithLineages, func(t *testing.T, release string) {
+		withdrawn, created := disputed, disputed
+		if releasesWithMarkers.includes(t, release) {
+			withdrawn, created = "", held
+		}
 		for name, test := range map[string]struct{ archive, resumed, withdrawnEarly, withdrawnLate, createdLate string }{
 			"no restore":           {resumed: active, withdrawnLate: held},
-			"an earlier backup":    {archive: "earlier.tar.gz", resumed: held, withdrawnEarly: disputed, withdrawnLate: held},
-			"a later backup":       {archive: "later.tar.gz", resumed: held, withdrawnLate: disputed, createdLate: disputed},
+			"an earlier backup":    {archive: "earlier.tar.gz", resumed: held, withdrawnEarly: withdrawn, withdrawnLate: held},
+			"a later backup":       {archive: "later.tar.gz", resumed: held, withdrawnLate: withdrawn, createdLate: created},
 			"the lineage's backup": {archive: "own.tar.gz", resumed: held, withdrawnLate: held},
 		} {
 			t.Run(name, func(t *testing.T) {

@@ -204,7 +204,7 @@ func recordHostObjects(t *testing.T) {
 	source := filepath.Join(t.TempDir(), "source.yaml")
 	require.NoError(t, os.WriteFile(source, []byte(`apiVersion: apps.pinnace.dev/v1
 kind: DaemonSet
-metadata: {name: agent, namespace: fixture, labels: {team: edge}}
+metadata: {name: agent, namespace: fixture, labels: {team: edge}, annotations: {example.com/owner: edge}}
 spec:
   selector: {matchLabels: {app: agent}}
   template: {metadata: {labels: {app: agent}}, spec: {containers: [{name: agent, image: "example.com/agent:v1"}]}}`), 0o600))

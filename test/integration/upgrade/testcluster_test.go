@@ -64,7 +64,7 @@ func (r *recorder) startTestCluster(t *testing.T, flags ...string) (_ *rest.Conf
 func recordTestCluster(t *testing.T) {
 	t.Helper()
 	r := &recorder{dir: t.TempDir(), program: *recordWith}
-	config, stop := r.startTestCluster(t, "--nodes=2")
+	config, stop := r.startTestCluster(t, "--nodes=2", "--emulated-version=1.36")
 	r.kubectl(t, "apply", "--server-side", "--filename=testdata/workloads.yaml")
 	for object, condition := range map[string]string{
 		"deployment/web":  "jsonpath={.status.availableReplicas}=2",
@@ -90,13 +90,18 @@ func TestReleasedTestCluster(t *testing.T) {
 		setCertificateAge(t, filepath.Join(r.dir, serverPKI), time.Hour)
 		config, stop := r.startTestCluster(t)
 		client := kubernetes.NewForConfigOrDie(config)
+		version, err := client.Discovery().ServerVersion()
+		require.NoError(t, err)
+		if releasesWithMarkers.includes(t, release) && !strings.HasPrefix(version.GitVersion, "v1.36.") {
+			t.Errorf("the cluster runs as %s, want the v1.36 of its settings", version.GitVersion)
+		}
 
 		// Once a new pod runs, the controllers have also seen the released objects.
 		pod := &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Name: "added", Labels: map[string]string{"app": "added"}},
 			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "added", Image: "example.com/added:v1"}}},
 		}
-		_, err := client.CoreV1().Pods(metav1.NamespaceDefault).Create(t.Context(), pod, metav1.CreateOptions{})
+		_, err = client.CoreV1().Pods(metav1.NamespaceDefault).Create(t.Context(), pod, metav1.CreateOptions{})
 		require.NoError(t, err)
 		want := map[string]int{"web Running": 2, "db Running": 1, "agent Running": 2, "migration Succeeded": 1, "added Running": 1}
 		awaitPods(t, client, want)

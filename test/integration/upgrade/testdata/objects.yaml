@@ -96,3 +96,8 @@ kind: Secret
 metadata: {name: fixture, namespace: fixture}
 immutable: true
 stringData: {password: only-for-tests}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: fixture, namespace: fixture}
+imagePullSecrets: [{name: registry}]
