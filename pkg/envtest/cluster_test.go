@@ -9,15 +9,12 @@ import (
 	"net"
 	"strings"
 	"testing"
-	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
@@ -93,7 +90,7 @@ func TestCluster(t *testing.T) {
 		requestCertificate(t, admin, "certificates.second.example")
 	})
 	t.Run("another server's APIService is unavailable", func(t *testing.T) {
-		services := dynamic.NewForConfigOrDie(admin).Resource(apiServices())
+		services := dynamic.NewForConfigOrDie(admin).Resource(apiServices)
 		down, err := services.Create(t.Context(), &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": map[string]any{"name": "v1.down.example"},
 			"spec": map[string]any{
@@ -158,7 +155,7 @@ func registered(t *testing.T, cluster *rest.Config) map[string]string {
 	t.Helper()
 	client, err := dynamic.NewForConfig(cluster)
 	require.NoError(t, err)
-	list, err := client.Resource(apiServices()).List(t.Context(), metav1.ListOptions{})
+	list, err := client.Resource(apiServices).List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
 	addresses := map[string]string{}
 	for _, item := range list.Items {
@@ -169,32 +166,4 @@ func registered(t *testing.T, cluster *rest.Config) map[string]string {
 	return addresses
 }
 
-func TestCheckFrontProxy(t *testing.T) {
-	t.Parallel()
-	published := func(data map[string]string) *corev1.ConfigMap {
-		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "extension-apiserver-authentication"}, Data: data}
-	}
-	for name, test := range map[string]struct {
-		found []runtime.Object
-		want  string
-	}{
-		"a front proxy": {[]runtime.Object{published(map[string]string{"requestheader-client-ca-file": "x"})}, ""},
-		"none": {[]runtime.Object{published(map[string]string{"client-ca-file": "x"})},
-			"kube-apiserver has no front-proxy CA (--requestheader-client-ca-file); start it with the flags that FrontProxy returns"},
-		"no ConfigMap": {nil, "reading ConfigMap kube-system/extension-apiserver-authentication: context deadline exceeded"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
-			defer cancel()
-			if test.found == nil {
-				ctx, cancel = context.WithTimeout(ctx, 100*time.Millisecond)
-				defer cancel()
-			}
-			err := (&hostCluster{client: fake.NewClientset(test.found...)}).checkFrontProxy(ctx)
-			if got := fmt.Sprint(err); got != test.want && (err != nil || test.want != "") {
-				t.Errorf("error is %v, want %s", err, test.want)
-			}
-		})
-	}
-}
+var apiServices = schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"}

@@ -48,6 +48,10 @@ const (
 	DefaultStopTimeout = time.Minute
 )
 
+// DefaultGroupSuffix is the default API group suffix in aggregated mode. The suffix avoids conflicts with the groups that
+// kube-apiserver serves itself.
+const DefaultGroupSuffix = "pinnace.dev"
+
 // Environment is a test server. The zero value runs in standalone mode. Start sets Config and KubeconfigPath. Set any other
 // fields before calling Start.
 type Environment struct {
@@ -101,7 +105,7 @@ type Environment struct {
 
 	started   bool
 	temporary bool             // Start created DataDir, so Stop removes it
-	host      *hostCluster     // nil in standalone mode
+	host      *launcher.Host   // nil in standalone mode
 	server    *launcher.Server // nil when no server runs
 	assumed   *assumptions.Log // nil except in a test cluster
 
@@ -140,10 +144,10 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 		return nil, err
 	}
 	if e.Cluster != nil {
-		if e.host, err = newHostCluster(e.Cluster, cluster); err != nil {
+		if e.host, err = launcher.NewHost(e.Cluster, cluster); err != nil {
 			return nil, err
 		}
-		if err := e.host.prepare(ctx); err != nil {
+		if err := e.host.Prepare(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -155,7 +159,7 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 		return nil, err
 	}
 	if e.host != nil {
-		if err := e.host.register(ctx, found); err != nil {
+		if err := e.host.Register(ctx, found); err != nil {
 			return nil, err
 		}
 		found.Kubeconfig = cluster.Kubeconfig
@@ -197,7 +201,7 @@ func (e *Environment) Stop(ctx context.Context) error {
 	var errs []error
 	if e.host != nil {
 		unregisterCtx, cancel := context.WithTimeout(ctx, orDefault(e.StopTimeout, DefaultStopTimeout))
-		errs = append(errs, e.host.unregister(unregisterCtx))
+		errs = append(errs, e.host.Unregister(unregisterCtx))
 		cancel()
 	}
 	if e.cleanUpCRDs {
@@ -244,7 +248,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	// The last occurrence of a flag wins, so Args can override these defaults.
 	mode, preset, args := "standalone", options.NewStandalone, []string{"--data-dir=" + e.DataDir, "--secure-port=0"}
 	if e.Cluster != nil {
-		hostKubeconfig, err := writeKubeconfig(e.DataDir, e.Cluster)
+		hostKubeconfig, err := launcher.WriteKubeconfig(e.DataDir, e.Cluster)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package envtest
+package launcher
 
 import (
 	"context"
@@ -29,15 +29,11 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// DefaultGroupSuffix is the default API group suffix in aggregated mode. The suffix avoids conflicts with the groups that
-// kube-apiserver serves itself.
-const DefaultGroupSuffix = "pinnace.dev"
-
-type hostCluster struct {
+// Host is the cluster behind which a test server runs in aggregated mode.
+type Host struct {
 	client    kubernetes.Interface
 	services  dynamic.ResourceInterface // APIServices
 	discovery discovery.DiscoveryInterface
@@ -46,7 +42,8 @@ type hostCluster struct {
 	registered []string
 }
 
-func newHostCluster(cluster *rest.Config, o *options.Cluster) (*hostCluster, error) {
+// NewHost takes an admin client config, and the options of the server that will run behind it.
+func NewHost(cluster *rest.Config, o *options.Cluster) (*Host, error) {
 	client, err := kubernetes.NewForConfig(cluster)
 	if err != nil {
 		return nil, fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
@@ -55,12 +52,12 @@ func newHostCluster(cluster *rest.Config, o *options.Cluster) (*hostCluster, err
 	if err != nil {
 		return nil, fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
 	}
-	return &hostCluster{client: client, services: untyped.Resource(apiServices()), discovery: client.Discovery(), options: o}, nil
+	return &Host{client: client, services: untyped.Resource(apiServices()), discovery: client.Discovery(), options: o}, nil
 }
 
-// prepare creates the objects that the server needs at startup: the namespace for its serving certificate Secret, and a Service
+// Prepare creates the objects that the server needs at startup: the namespace for its serving certificate Secret, and a Service
 // that resolves to localhost.
-func (h *hostCluster) prepare(ctx context.Context) error {
+func (h *Host) Prepare(ctx context.Context) error {
 	if err := h.checkFrontProxy(ctx); err != nil {
 		return err
 	}
@@ -86,7 +83,7 @@ func apiServices() schema.GroupVersionResource {
 
 // checkFrontProxy waits for the ConfigMap that kube-apiserver publishes shortly after startup, and checks that it has a
 // front-proxy CA.
-func (h *hostCluster) checkFrontProxy(ctx context.Context) error {
+func (h *Host) checkFrontProxy(ctx context.Context) error {
 	const name = "extension-apiserver-authentication"
 	var found *corev1.ConfigMap
 	err := wait.PollUntilContextCancel(ctx, 50*time.Millisecond, true, func(ctx context.Context) (_ bool, err error) {
@@ -105,7 +102,8 @@ func (h *hostCluster) checkFrontProxy(ctx context.Context) error {
 	return nil
 }
 
-func (h *hostCluster) register(ctx context.Context, server launcher.Endpoint) error {
+// Register creates the APIServices of a ready server, and waits until the cluster serves its groups.
+func (h *Host) Register(ctx context.Context, server Endpoint) error {
 	port, err := portOf(server.URL)
 	if err != nil {
 		return err
@@ -171,7 +169,7 @@ func portOf(address string) (int64, error) {
 	return strconv.ParseInt(port, 10, 32)
 }
 
-func (h *hostCluster) awaitDiscovery(ctx context.Context, groupVersions []string) error {
+func (h *Host) awaitDiscovery(ctx context.Context, groupVersions []string) error {
 	var last error
 	err := wait.PollUntilContextCancel(ctx, 50*time.Millisecond, true, func(context.Context) (bool, error) {
 		last = h.discovered(groupVersions)
@@ -183,7 +181,7 @@ func (h *hostCluster) awaitDiscovery(ctx context.Context, groupVersions []string
 	return nil
 }
 
-func (h *hostCluster) discovered(groupVersions []string) error {
+func (h *Host) discovered(groupVersions []string) error {
 	_, all, err := h.discovery.ServerGroupsAndResources()
 	// Another server's APIService may be unavailable.
 	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
@@ -202,9 +200,9 @@ func (h *hostCluster) discovered(groupVersions []string) error {
 	return nil
 }
 
-// unregister deletes the APIServices. If they remained after the server stopped, they would block the deletion of every
+// Unregister deletes the APIServices. If they remained after the server stopped, they would block the deletion of every
 // namespace.
-func (h *hostCluster) unregister(ctx context.Context) error {
+func (h *Host) Unregister(ctx context.Context) error {
 	var errs []error
 	h.registered = slices.DeleteFunc(h.registered, func(name string) bool {
 		err := h.services.Delete(ctx, name, metav1.DeleteOptions{})
@@ -217,8 +215,8 @@ func (h *hostCluster) unregister(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// writeKubeconfig writes the host cluster's client config to the data directory, for the server's --kubeconfig flag.
-func writeKubeconfig(dir string, cluster *rest.Config) (path string, err error) {
+// WriteKubeconfig writes the host cluster's client config to the data directory, for the server's --kubeconfig flag.
+func WriteKubeconfig(dir string, cluster *rest.Config) (path string, err error) {
 	cluster = rest.CopyConfig(cluster)
 	if err := rest.LoadTLSFiles(cluster); err != nil {
 		return "", fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
