@@ -79,11 +79,18 @@ func (g *Generator) addAliasPackage(v apiVersion, kinds []*kind) error {
 		// Aliases maps a type's name to the index of its package in Imports.
 		Aliases map[string]int
 		Objects []string
+		// HasResourceKind is true if a kind needs the name of the function Resource.
+		HasResourceKind bool
 	}{Group: v.group.Name, Version: v.Name, Aliases: map[string]int{}}
+	data.HasResourceKind = slices.ContainsFunc(kinds, func(k *kind) bool { return k.Kind == "Resource" })
+	reserved := []string{"SchemeGroupVersion", "AddToScheme"}
+	if !data.HasResourceKind {
+		reserved = append(reserved, "Resource")
+	}
 	move := func(t *types.Type) {
 		_, custom := customSchema(t)
 		if _, moved := g.moved[t]; moved || t.Kind != types.Struct || custom || !token.IsExported(t.Name.Name) || pkg.Types[t.Name.Name] != nil ||
-			slices.Contains([]string{"SchemeGroupVersion", "Resource", "AddToScheme"}, t.Name.Name) {
+			slices.Contains(reserved, t.Name.Name) {
 			return
 		}
 		if !slices.Contains(data.Imports, t.Name.Package) {

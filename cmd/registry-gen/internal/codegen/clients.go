@@ -48,7 +48,7 @@ func (g *Generator) generateClients() error {
 
 	for _, t := range []tool{
 		{"applyconfiguration-gen", apply.NameSystems(), apply.DefaultNameSystem(), withArgs(apply.GetTargets, applyArgs)},
-		{"client-gen", client.NameSystems(nil), client.DefaultNameSystem(), withArgs(client.GetTargets, clientArgs)},
+		{"client-gen", clientNamers(), client.DefaultNameSystem(), withArgs(client.GetTargets, clientArgs)},
 		{"lister-gen", lister.NameSystems(nil), lister.DefaultNameSystem(), withArgs(lister.GetTargets, listerArgs)},
 		{"informer-gen", informer.NameSystems(nil), informer.DefaultNameSystem(), withArgs(informer.GetTargets, informerArgs)},
 	} {
@@ -56,13 +56,14 @@ func (g *Generator) generateClients() error {
 			return err
 		}
 	}
+	g.correctListers(listerArgs.OutputPkg)
 	if err := g.addClientHandlers(served); err != nil {
 		return err
 	}
 	_, toModelNames := g.modelNameReplacers()
 	for file, text := range g.files {
 		if strings.HasPrefix(g.Tree.ImportPath(file), applyArgs.OutputPkg+"/") {
-			g.files[file] = []byte(toModelNames.Replace(string(text)))
+			g.files[file] = []byte(toModelNames.Replace(correctPointerSlices(string(text))))
 		}
 	}
 	return nil

@@ -49,3 +49,14 @@ func TestExistingTypesAreServed(t *testing.T) {
 		t.Errorf("the round-trip test missed a ConvertTo that loses the status:\n%s", out)
 	}
 }
+
+func TestReservedNamesAreServed(t *testing.T) {
+	require.Extended(t)
+	dir := newModule(t, "names")
+	if out, err := generate(t, dir, "--strict"); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	if out, err := goCommand(t, dir, "test", "-vet=off", "-ldflags=-s -w", "./..."); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+}

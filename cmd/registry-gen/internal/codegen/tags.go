@@ -54,11 +54,33 @@ func (g *Generator) addTags() {
 			if g.reachable[t] && underlying(t).Kind != types.Builtin {
 				addMissingToType(t, "k8s:deepcopy-gen=true")
 			}
+			if !g.reachable[t] && !copyable(t, map[*types.Type]bool{}) {
+				addMissingToType(t, "k8s:deepcopy-gen=false")
+				continue
+			}
 			if slices.ContainsFunc(t.Members, func(m types.Member) bool { return m.Embedded && m.Name == "TypeMeta" }) {
 				addMissingToType(t, "k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object")
 			}
 		}
 	}
+}
+
+// copyable reports whether deepcopy-gen can copy a type. It trusts the types of Kubernetes, whose generated methods are not loaded.
+func copyable(t *types.Type, seen map[*types.Type]bool) bool {
+	if t == nil || seen[t] || t.Methods["DeepCopy"] != nil || t.Methods["DeepCopyInto"] != nil {
+		return true
+	}
+	seen[t] = true
+	switch {
+	case t.Kind == types.Interface:
+		return t.Methods["DeepCopy"+t.Name.Name] != nil
+	case t.Kind == types.Func, t.Kind == types.Chan, t.Name.String() == "time.Time":
+		return false
+	case strings.HasPrefix(t.Name.Package, "k8s.io/api"):
+		return true
+	}
+	return copyable(t.Elem, seen) && copyable(t.Underlying, seen) &&
+		!slices.ContainsFunc(t.Members, func(m types.Member) bool { return !copyable(m.Type, seen) })
 }
 
 func clientTags(r declaration.Resource) []string {

@@ -117,7 +117,10 @@ func (c command) run(args []string) error {
 	if o.verify {
 		return verify(changes, module.updateCommand(), c.stdout)
 	}
-	return write(root, changes, c.stdout)
+	if err := write(root, changes, c.stdout); err != nil || !o.all || o.outputRoot != "" {
+		return err
+	}
+	return checkCompiles(root, output.Files, c.stderr)
 }
 
 type options struct {

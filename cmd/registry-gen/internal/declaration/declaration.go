@@ -115,6 +115,14 @@ func (r Resource) Hooked(hook string) bool {
 	return ok
 }
 
+// FuncName returns the name of a generated function in the declarations package. It gets a suffix if a kind has that name.
+func (g *Group) FuncName(name string) string {
+	for slices.ContainsFunc(g.Resources, func(r Resource) bool { return r.Kind == name }) {
+		name += "API"
+	}
+	return name
+}
+
 // Package returns the directory name of the resource's strategy package: the lowercase kind.
 func (r Resource) Package() string {
 	return strings.ToLower(r.Kind)

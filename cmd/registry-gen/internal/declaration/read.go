@@ -6,7 +6,6 @@ package declaration
 import (
 	"go/ast"
 	"go/token"
-	"slices"
 	"strings"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
@@ -136,8 +135,8 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	if name != spec.Name.Name {
 		r.problems.Add(pos, markers[0].String(), "the alias %s must have the same name as its type %s, which is the API kind", spec.Name.Name, name)
 	}
-	// Reject names that collide with generated code: Group and Install in this package, and the package "rest" in the registry.
-	if slices.Contains([]string{"Group", "Install"}, name) || strings.EqualFold(name, "rest") {
+	// The registry has a generated package "rest".
+	if strings.EqualFold(name, "rest") {
 		r.problems.Add(pos, markers[0].String(), "generated code reserves the name %s; rename the type", name)
 	}
 

@@ -312,6 +312,7 @@ func (g *generator) groupRefs(base string) ([]render.GroupRef, map[string]bool, 
 			refs = append(refs, render.GroupRef{
 				Package:  group.Package,
 				Path:     group.Path,
+				Func:     group.FuncName("Group"),
 				RESTPath: g.Tree.ImportPath(registryDir(group.Dir, "rest")),
 				Injects: slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool {
 					return len(handwritten.Check(g.Tree, registryDir(group.Dir, r.Package()), group, r, &problem.List{}).Injected) > 0

@@ -161,6 +161,8 @@ func (r Renderer) Provider(g Group) ([]byte, error) {
 type GroupRef struct {
 	// Package and Path are the name and import path of the declarations package. RESTPath is the provider's import path.
 	Package, Path, RESTPath string
+	// Func is the function that describes the group. It defaults to Group.
+	Func string
 	// Injects is set if the provider needs the server's dependency.Set.
 	Injects bool
 }

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen
+
+import (
+	"go/token"
+	"regexp"
+	"slices"
+	"strings"
+
+	client "k8s.io/code-generator/cmd/client-gen/generators"
+	"k8s.io/gengo/v2/namer"
+	"k8s.io/gengo/v2/types"
+)
+
+// This file handles the names and types for which the upstream client generators write code that does not compile.
+
+// clientNamers returns the namers of client-gen, which names a parameter after the kind.
+func clientNamers() namer.NameSystems {
+	namers := client.NameSystems(nil)
+	namers["private"] = parameterNamer{namers["private"]}
+	return namers
+}
+
+type parameterNamer struct{ namer.Namer }
+
+// Name keeps the capital letter of a name that is taken. File names are made from it in lowercase, so they do not change.
+func (n parameterNamer) Name(t *types.Type) string {
+	name := n.Namer.Name(t)
+	if token.IsKeyword(name) || slices.Contains([]string{"ctx", "err", "opts", "result"}, name) {
+		return t.Name.Name
+	}
+	return name
+}
+
+var resourceCall = regexp.MustCompile(`(\(indexer, \w+)\.Resource(\("\w+"\))`)
+
+// correctListers replaces the calls of the function Resource if a kind has taken that name.
+func (g *Generator) correctListers(listers string) {
+	if !slices.ContainsFunc(g.kinds, func(k *kind) bool { return k.Kind == "Resource" }) {
+		return
+	}
+	for file, text := range g.files {
+		if strings.HasPrefix(g.Tree.ImportPath(file), listers+"/") {
+			g.files[file] = resourceCall.ReplaceAll(text, []byte("${1}.SchemeGroupVersion.WithResource${2}.GroupResource()"))
+		}
+	}
+}
+
+// pointerAppender matches a method of an apply configuration that takes pointers, and captures the type that they point to.
+var pointerAppender = regexp.MustCompile(`(?s)\(values \.\.\.\*([^*)]+)\) .*?\*values\[i\]\)`)
+
+// correctPointerSlices makes the methods for fields such as []*string append the pointers. applyconfiguration-gen dereferences
+// them, which is right only for other apply configurations.
+func correctPointerSlices(code string) string {
+	return pointerAppender.ReplaceAllStringFunc(code, func(method string) string {
+		if strings.HasSuffix(pointerAppender.FindStringSubmatch(method)[1], "ApplyConfiguration") {
+			return method
+		}
+		return strings.Replace(method, "*values[i]", "values[i]", 1)
+	})
+}
