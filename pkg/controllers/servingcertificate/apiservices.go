@@ -37,6 +37,7 @@ func (c *Controller) apiServices() dynamic.ResourceInterface {
 // APIService cannot be read, the result contains a placeholder with only its name. The placeholder has no caBundle, so it appears
 // not to trust the next CA, which blocks CA rotation.
 func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.APIService {
+	c.unregistered = false
 	var out []apiregistrationv1.APIService
 	for _, name := range c.config.APIServices {
 		var service apiregistrationv1.APIService
@@ -45,6 +46,8 @@ func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.API
 			err = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &service)
 		}
 		switch {
+		case apierrors.IsNotFound(err) && c.config.Clock.Since(c.created) < registrationPeriod:
+			c.unregistered = true
 		case apierrors.IsNotFound(err):
 			c.reportAPIService(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
 		case apierrors.IsForbidden(err) && slices.Contains(c.config.Optional, name):

@@ -33,6 +33,8 @@ const (
 	// resyncPeriod is the interval between reconciliations when no watch event arrives. retryPeriod replaces it after an error.
 	resyncPeriod = time.Minute
 	retryPeriod  = 5 * time.Second
+	// registrationPeriod is how long a missing APIService is no error. Helm and tests create it after they start the server.
+	registrationPeriod = 15 * time.Second
 
 	// reconcileTimeout limits one reconciliation. startTimeout limits how long New waits for kube-apiserver.
 	reconcileTimeout = 30 * time.Second
@@ -96,6 +98,9 @@ type Controller struct {
 	// lock, because only New and Run use them, and never concurrently.
 	state      rotation.State
 	lastErrors map[string]string
+	// unregistered is true while an APIService is missing during the registrationPeriod, which begins at created.
+	unregistered bool
+	created      time.Time
 
 	// lock guards the fields below, which k8s.io/apiserver reads concurrently.
 	lock      sync.Mutex
@@ -124,7 +129,9 @@ func newController(config Config, gauge expiry.Gauge) (*Controller, error) {
 	if config.Clock == nil {
 		config.Clock = clock.RealClock{}
 	}
-	return &Controller{config: config, secrets: config.Secrets.Secrets(config.Namespace), expiry: gauge, lastErrors: map[string]string{}}, nil
+	return &Controller{
+		config: config, secrets: config.Secrets.Secrets(config.Namespace), expiry: gauge, lastErrors: map[string]string{}, created: config.Clock.Now(),
+	}, nil
 }
 
 func (c *Controller) start(ctx context.Context) error {
@@ -182,7 +189,7 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 	for {
 		wait := resyncPeriod
-		if len(c.lastErrors) > 0 {
+		if len(c.lastErrors) > 0 || c.unregistered {
 			wait = retryPeriod
 		}
 		timer := c.config.Clock.NewTimer(wait)

@@ -225,7 +225,10 @@ func testAPIServiceLater(t *testing.T, i *installation) {
 	defer running.Wait()
 	defer cancel()
 
-	for range 3 {
+	if log.count("create the APIService", "v1.later.pinnace.example") > 0 {
+		t.Errorf("the missing APIService was logged during startup: %q", log.lines)
+	}
+	for range registrationPeriod/retryPeriod + 3 {
 		require.Until(t, "Run to start its timer", i.clock.HasWaiters)
 		i.clock.Step(retryPeriod)
 	}
