@@ -9,16 +9,14 @@ import (
 	"slices"
 	"strings"
 
-	client "k8s.io/code-generator/cmd/client-gen/generators"
 	"k8s.io/gengo/v2/namer"
 	"k8s.io/gengo/v2/types"
 )
 
 // This file handles the names and types for which the upstream client generators write code that does not compile.
 
-// clientNamers returns the namers of client-gen, which names a parameter after the kind.
-func clientNamers() namer.NameSystems {
-	namers := client.NameSystems(nil)
+// withSafeParameters is for the generators that name a parameter after the kind.
+func withSafeParameters(namers namer.NameSystems) namer.NameSystems {
 	namers["private"] = parameterNamer{namers["private"]}
 	return namers
 }
@@ -28,7 +26,7 @@ type parameterNamer struct{ namer.Namer }
 // Name keeps the capital letter of a name that is taken. File names are made from it in lowercase, so they do not change.
 func (n parameterNamer) Name(t *types.Type) string {
 	name := n.Namer.Name(t)
-	if token.IsKeyword(name) || slices.Contains([]string{"ctx", "err", "opts", "result"}, name) {
+	if token.IsKeyword(name) || slices.Contains([]string{"b", "ctx", "err", "fieldManager", "internal", "opts", "result", "subresource"}, name) {
 		return t.Name.Name
 	}
 	return name

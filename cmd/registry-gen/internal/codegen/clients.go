@@ -47,8 +47,8 @@ func (g *Generator) generateClients() error {
 	informerArgs.VersionedClientSetPackage, informerArgs.ListersPackage = path.Join(clientArgs.OutputPkg, clientArgs.ClientsetName), listerArgs.OutputPkg
 
 	for _, t := range []tool{
-		{"applyconfiguration-gen", apply.NameSystems(), apply.DefaultNameSystem(), withArgs(apply.GetTargets, applyArgs)},
-		{"client-gen", clientNamers(), client.DefaultNameSystem(), withArgs(client.GetTargets, clientArgs)},
+		{"applyconfiguration-gen", withSafeParameters(apply.NameSystems()), apply.DefaultNameSystem(), withArgs(apply.GetTargets, applyArgs)},
+		{"client-gen", withSafeParameters(client.NameSystems(nil)), client.DefaultNameSystem(), withArgs(client.GetTargets, clientArgs)},
 		{"lister-gen", lister.NameSystems(nil), lister.DefaultNameSystem(), withArgs(lister.GetTargets, listerArgs)},
 		{"informer-gen", informer.NameSystems(nil), informer.DefaultNameSystem(), withArgs(informer.GetTargets, informerArgs)},
 	} {
