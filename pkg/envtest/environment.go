@@ -35,7 +35,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
-	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -185,11 +184,7 @@ func (e *Environment) loadConfig(path string) (*rest.Config, error) {
 	if e.Cluster != nil {
 		return clientcmd.BuildConfigFromFlags("", path)
 	}
-	admin, err := kubeconfig.ReadAdmin(path)
-	if err != nil {
-		return nil, err
-	}
-	return clientcmd.NewDefaultClientConfig(*admin.Config(), &clientcmd.ConfigOverrides{}).ClientConfig()
+	return launcher.AdminConfig(path)
 }
 
 // Stop shuts the server down, waits for it to release its resources, and removes any temporary data directory. It

@@ -34,6 +34,9 @@ func (c *Config) newCustomKinds() (*customkinds.Catalog, error) {
 				slices.ContainsFunc(compiled, func(served scheme.Served) bool { return served.As.Group == group })
 		},
 	}
+	if kinds := c.options.TestKinds(); kinds != nil && kinds.ProxyClient().CertFile != "" {
+		catalog.Extensions = c.delegation.groups.Proxied
+	}
 	if !c.options.CustomResources {
 		return catalog, nil
 	}

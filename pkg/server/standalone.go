@@ -260,6 +260,10 @@ func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.
 		CAs:          m.pki.Authorities(),
 		Signing:      signing.Options{Dir: filepath.Join(m.options.DataDir, signerCADir), ClientCAs: m.trustedCAs, Clock: m.Clock},
 	}
+	if kinds := m.options.TestKinds(); kinds != nil && kinds.Aggregated() != nil {
+		config.SignersFile = "" // it is for the aggregated server
+		config.OnlyKubernetesSigners = true
+	}
 	if s := m.certificates; s != nil {
 		config.Authorities, config.Signing.Compromised = s.Authorities(), s.Compromised
 	}

@@ -71,7 +71,7 @@ func (c *Config) compiledGroups() []scheme.Served {
 
 func (c *Config) addTestRoles(policy *rbac.Policy) {
 	// A cluster has none of Pinnace's roles, and Helm would refuse to install the chart that creates them.
-	if kinds := c.options.TestKinds(); kinds != nil && kinds.ClusterControllers() != nil {
+	if kinds := c.options.TestKinds(); kinds != nil && (kinds.ClusterControllers() != nil || kinds.Aggregated() != nil) {
 		isOwn := func(name string) bool { return strings.HasPrefix(name, "pinnace:") }
 		policy.ClusterRoles = slices.DeleteFunc(policy.ClusterRoles, func(r rbacv1.ClusterRole) bool { return isOwn(r.Name) })
 		policy.ClusterRoleBindings = slices.DeleteFunc(policy.ClusterRoleBindings, func(b rbacv1.ClusterRoleBinding) bool { return isOwn(b.Name) })

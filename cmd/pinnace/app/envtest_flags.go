@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -23,17 +24,29 @@ func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
 	if o.Name == "" || o.TestKinds != nil {
 		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
 		flags.String("emulated-version", "", emulatedVersionUsage)
+		addAggregatedFlags(flags)
 	}
+}
+
+// addAggregatedFlags defines the flags with which a test server hosts Pinnace.
+func addAggregatedFlags(flags *pflag.FlagSet) {
+	flags.Bool("aggregated", false, "Add what the Helm chart adds to a cluster: the renamed API groups, the default signers and the roles for users.")
+	flags.StringSlice("daemonset-namespaces", nil, "With --aggregated, create these namespaces, and give their renamed DaemonSets simulated pods.")
 }
 
 const emulatedVersionUsage = "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35."
 
 // changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
 func changedServerFlags(cmd *cobra.Command) (flags []string) {
-	for _, name := range []string{"controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "skip-service-webhooks"} {
+	for _, name := range []string{
+		"aggregated", "controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "skip-service-webhooks",
+	} {
 		if cmd.Flags().Changed(name) {
 			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
 		}
+	}
+	if namespaces, _ := cmd.Flags().GetStringSlice("daemonset-namespaces"); len(namespaces) > 0 {
+		flags = append(flags, "--daemonset-namespaces="+strings.Join(namespaces, ","))
 	}
 	return flags
 }

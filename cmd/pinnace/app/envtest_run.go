@@ -48,14 +48,15 @@ has a kubeconfig for it, which is named after the test's directory.`,
 	var assets standin.Assets
 	flags := command.Flags()
 	addStandInFlags(o, flags, &assets)
-	flags.String("controllers", "", `Controllers to run, as for "pinnace standalone". The default is none, or all with simulated nodes.`)
+	flags.String("controllers", "", `Controllers to run, as for "pinnace standalone". The default is none, or all with simulated nodes or --aggregated.`)
 	extra := flags.StringArray("server-flag", nil, serverFlagUsage)
 	command.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if len(args) == 0 {
 			return usageError{fmt.Errorf("a command is required, as in: %s -- make test", cmd.CommandPath())}
 		}
 		serverFlags := append(changedServerFlags(cmd), withDashes(*extra)...)
-		if nodes, _ := flags.GetInt("simulated-nodes"); nodes == 0 {
+		aggregated, _ := flags.GetBool("aggregated")
+		if nodes, _ := flags.GetInt("simulated-nodes"); nodes == 0 && !aggregated {
 			serverFlags = append(serverFlags, "--controllers=") // replaces the default, and adds nothing to an explicit list
 		}
 		if assets.ServerFlags, err = checkServerFlags(o, serverFlags); err != nil {

@@ -59,6 +59,7 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	flags.StringArrayVar(&f.serverFlags, "server-flag", nil, serverFlagUsage)
 	flags.String("controllers", "*", "Controllers to run. For example, '*,-scheduler' runs all but the scheduler.")
 	flags.String("emulated-version", "", emulatedVersionUsage)
+	addAggregatedFlags(flags)
 	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of reporting that at the end.")
 	flags.Bool("skip-service-webhooks", false, "Skip all admission webhooks that name a Service, even if it has no ready pod.")
 	command.RunE = func(cmd *cobra.Command, args []string) error {

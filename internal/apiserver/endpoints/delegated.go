@@ -30,6 +30,8 @@ type priority struct{ group, version int }
 type DelegatedGroups struct {
 	mu       sync.Mutex
 	versions map[delegatedVersion]priority
+	// documents holds the last discovery document of each version that has been proxied.
+	documents map[delegatedVersion]apidiscoveryv2.APIVersionDiscovery
 }
 
 type delegatedVersion struct {
@@ -60,6 +62,25 @@ func (d *DelegatedGroups) IsProxied(group string) bool {
 		}
 	}
 	return false
+}
+
+// Proxied returns the versions of extension API servers by group, the most stable one first. During an outage, they are as
+// last seen, because their objects still exist.
+func (d *DelegatedGroups) Proxied() map[string][]apidiscoveryv2.APIVersionDiscovery {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	groups := map[string][]apidiscoveryv2.APIVersionDiscovery{}
+	for v, document := range d.documents {
+		if _, listed := d.versions[v]; listed {
+			groups[v.Group] = append(groups[v.Group], document)
+		}
+	}
+	for _, versions := range groups {
+		slices.SortFunc(versions, func(a, b apidiscoveryv2.APIVersionDiscovery) int {
+			return version.CompareKubeAwareVersionStrings(b.Version, a.Version)
+		})
+	}
+	return groups
 }
 
 // mergeInto returns the built-in and the delegated groups in discovery order. The result shares no memory with builtin.
@@ -113,6 +134,10 @@ func (m recordingManager) AddGroupVersion(group string, discovered apidiscoveryv
 	v := delegatedVersion{metav1.GroupVersion{Group: group, Version: discovered.Version}, m.source}
 	if m.groups.versions == nil {
 		m.groups.versions = map[delegatedVersion]priority{}
+		m.groups.documents = map[delegatedVersion]apidiscoveryv2.APIVersionDiscovery{}
+	}
+	if m.source == aggregated.AggregatorSource && discovered.Freshness != apidiscoveryv2.DiscoveryFreshnessStale {
+		m.groups.documents[v] = discovered
 	}
 	if _, known := m.groups.versions[v]; !known {
 		m.setPriority(v, v.defaultPriority())

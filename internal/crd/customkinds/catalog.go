@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apiextensionsclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/typed/apiextensions/v1"
@@ -34,6 +35,8 @@ type Catalog struct {
 	Transformers func() value.ResourceTransformers
 	// Compiled reports whether an API group is compiled into the server. A CRD in such a group has no effect.
 	Compiled func(group string) bool
+	// Extensions returns the versions of extension API servers, by group. It is nil without an aggregation layer.
+	Extensions func() map[string][]apidiscoveryv2.APIVersionDiscovery
 }
 
 // DefinitionResource returns the resource of the CRDs themselves.
@@ -62,6 +65,8 @@ type Definition struct {
 	Namespaced bool
 	// Versions lists all versions, including those that are not served.
 	Versions []string
+	// Proxied is true for a kind of an extension API server. It has no CRD, and its objects are in another database.
+	Proxied bool
 }
 
 // Served returns the current definition of a resource, or nil if no version of it is served.

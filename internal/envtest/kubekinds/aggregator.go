@@ -20,6 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
 )
 
 // aggregator runs kube-aggregator as a filter of the main server. It proxies to extension API servers and merges their
@@ -49,8 +50,9 @@ func (a *aggregator) mayProxy(r *http.Request) bool {
 	}
 	group, below, _ := strings.Cut(path, "/")
 	// An aggregated Pinnace registers pki.pinnace.dev, but this server's controllers must keep their own objects.
+	// The garbage collector must find the owners that users see, or it would delete their dependents.
 	isOwn := func(own schema.GroupVersionResource) bool { return own.Group == group }
-	if serveruser.In(r.Context()) && slices.ContainsFunc(a.own, isOwn) {
+	if serveruser.In(r.Context()) && slices.ContainsFunc(a.own, isOwn) && !strings.HasSuffix(r.UserAgent(), garbagecollection.Name) {
 		return false
 	}
 	return below != ""
@@ -83,7 +85,7 @@ func (k *kinds) openAggregator(main *genericapiserver.GenericAPIServer, storage 
 	config.SkipOpenAPIInstallation = true
 
 	upstream, err := (&aggregatorserver.Config{GenericConfig: config, ExtraConfig: aggregatorserver.ExtraConfig{
-		ProxyClientCertFile: k.options.proxyCertFile, ProxyClientKeyFile: k.options.proxyKeyFile,
+		ProxyClientCertFile: k.options.proxyClient.CertFile, ProxyClientKeyFile: k.options.proxyClient.KeyFile,
 		ServiceResolver: k.services, RejectForwardingRedirects: k.options.rejectRedirects,
 	}}).Complete().NewWithDelegate(localDelegate{genericapiserver.NewEmptyDelegateWithCustomHandler(k.aggregator.local)})
 	if err != nil {

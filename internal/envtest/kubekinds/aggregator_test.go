@@ -5,11 +5,17 @@ package kubekinds_test
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
 )
 
 func TestHostsAnExtensionServer(t *testing.T) {
@@ -32,6 +38,7 @@ func TestHostsAnExtensionServer(t *testing.T) {
 	ada, err := host.AddUser("ada")
 	require.NoError(t, err)
 	client{t, ada}.want("GET", daemonSets, "", "Forbidden")
+	testCollectsRenamedKinds(c)
 	c.must("DELETE", "/api/v1/namespaces/hosted", "")
 	c.awaitGone(daemonSets + "/agent")
 }
@@ -48,5 +55,78 @@ func TestAnnouncesNoUIDHeaderByDefault(t *testing.T) {
 	got := string(start(t, host).must("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication", "").Raw)
 	if !strings.Contains(got, "requestheader-username-headers") || strings.Contains(got, "requestheader-uid-headers") {
 		t.Errorf("want the user name header, and no UID header: %s", got)
+	}
+}
+
+const renamedDaemonSets = "/apis/apps.pinnace.dev/v1/namespaces/default/daemonsets"
+
+// own makes the object at one path the owner of the object at another.
+func (c client) own(owner, dependent string) {
+	c.Helper()
+	var o metav1.PartialObjectMetadata
+	require.NoError(c, json.Unmarshal(c.must("GET", owner, "").Raw, &o))
+	c.must("PATCH", dependent, fmt.Sprintf(
+		"metadata: {ownerReferences: [{apiVersion: %s, kind: %s, name: %s, uid: %q, blockOwnerDeletion: true}]}", o.APIVersion, o.Kind, o.Name, o.UID))
+}
+
+func testCollectsRenamedKinds(c client) {
+	for _, policy := range []string{"Background", "Foreground", "Orphan"} {
+		name := strings.ToLower(policy)
+		top, middle, bottom := core+"configmaps/"+name, renamedDaemonSets+"/"+name, core+"secrets/"+name
+		c.must("POST", core+"configmaps", "metadata: {name: "+name+"}")
+		c.must("POST", renamedDaemonSets, workload(name, ""))
+		c.must("POST", core+"secrets", "metadata: {name: "+name+"}")
+		c.own(middle, bottom)
+		c.own(top, middle)
+		c.must("DELETE", top+"?propagationPolicy="+policy, "")
+		c.awaitGone(top)
+		if policy == "Orphan" {
+			if got := string(c.must("GET", middle, "").Raw); strings.Contains(got, `"ownerReferences"`) {
+				c.Errorf("the orphan still has its owner: %s", got)
+			}
+			c.must("DELETE", middle+"?propagationPolicy=Foreground", "")
+		}
+		c.awaitGone(middle)
+		c.awaitGone(bottom)
+	}
+}
+
+func TestAggregatedKeepsItsData(t *testing.T) {
+	t.Parallel()
+	const authority = "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities/pinnace-serving"
+	dir := filepath.Join(t.TempDir(), "data")
+	environment := func() *envtest.Environment {
+		return &envtest.Environment{Kinds: allkinds.Kinds{Aggregated: true}, DataDir: dir, Args: []string{"--daemonset-namespaces=default"}}
+	}
+	first := environment()
+	c := start(t, first)
+	c.must("POST", renamedDaemonSets, workload("agent", ""))
+	c.await("GET", renamedDaemonSets+"/agent", "", `"numberAvailable":3`)
+	c.await("PATCH", apps+"daemonsets/agent?dryRun=All", "spec: {minReadySeconds: 5}", "is a copy")
+	c.await("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/view", "", "apps.pinnace.dev")
+	// The host has a group of this name too, in which the owner does not exist.
+	c.await("GET", authority, "", `"uid"`)
+	c.must("POST", core+"configmaps", "metadata: {name: roots}")
+	c.own(authority, core+"configmaps/roots")
+	require.NoError(t, first.Stop(t.Context()))
+
+	c = start(t, environment())
+	c.must("DELETE", renamedDaemonSets+"/agent", "")
+	c.awaitGone(apps + "daemonsets/agent")
+	testCollectsRenamedKinds(c)
+	c.must("GET", core+"configmaps/roots", "")
+}
+
+func TestAggregatedFlagErrors(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]string{
+		"--daemonset-namespaces=agents":          "need --aggregated",
+		"--aggregated --daemonset-namespaces=*":  "is not a namespace name",
+		"--aggregated --api-group-suffix=k8s.io": "must be a domain of your own",
+	} {
+		e := &envtest.Environment{Kinds: allkinds.Kinds{}, Args: strings.Fields(args)}
+		if _, err := e.Start(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got error %v, want %q", args, err, want)
+		}
 	}
 }

@@ -6,6 +6,7 @@
 package kubekinds
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -60,6 +61,9 @@ type kinds struct {
 
 // New implements testkinds.Options.
 func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
+	if len(o.aggregated.DaemonSetNamespaces) > 0 && o.clusterNodes == 0 {
+		o.simulatedNodes = cmp.Or(o.simulatedNodes, projectionNodes)
+	}
 	k := &kinds{Server: server, options: o, converter: newTypeConverter(), bootstrapped: make(chan struct{})}
 	if len(k.Audiences) == 0 {
 		k.Audiences = slices.Clone(o.issuers)
@@ -86,7 +90,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		parts.WrapWebhooks = k.assumeWebhooks
 		parts.AdmissionServices = lenientServices{k.services}
 	}
-	if o.proxyCertFile != "" {
+	if o.proxyClient.CertFile != "" {
 		k.aggregator = &aggregator{own: k.OwnResources}
 		parts.Filter = k.aggregator.filter
 	}

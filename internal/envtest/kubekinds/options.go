@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	schedulingv1beta1 "k8s.io/api/scheduling/v1beta1"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	cliflag "k8s.io/component-base/cli/flag"
 	"k8s.io/kubernetes/pkg/features"
@@ -28,6 +29,9 @@ import (
 
 // minServiceAddresses is the smallest range that kube-apiserver accepts.
 const minServiceAddresses = 8
+
+// projectionNodes is the default number of simulated nodes with --daemonset-namespaces.
+const projectionNodes = 3
 
 // Options implements testkinds.Options.
 type Options struct {
@@ -48,7 +52,10 @@ type Options struct {
 	maxTokenExpiration    time.Duration
 	extendTokenExpiration bool
 
-	proxyCertFile, proxyKeyFile       string
+	hostsAggregated bool
+	aggregated      testkinds.Aggregated
+
+	proxyClient                       genericoptions.CertKey
 	rejectRedirects, routeToEndpoints bool
 }
 
@@ -67,11 +74,14 @@ type Defaults struct{}
 // NewOptions implements options.TestKinds.
 func (Defaults) NewOptions() testkinds.Options { return NewOptions(0) }
 
-// AddFlags implements testkinds.Options. All flags but the first three are kube-apiserver's. No command prints their help.
+// AddFlags implements testkinds.Options. All flags but the first six are kube-apiserver's. No command prints their help.
 func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&o.simulatedNodes, "simulated-nodes", o.simulatedNodes, "")
 	flags.BoolVar(&o.strictReferences, "strict-references", false, "")
 	flags.BoolVar(&o.skipServiceWebhooks, "skip-service-webhooks", false, "")
+	flags.BoolVar(&o.hostsAggregated, "aggregated", o.hostsAggregated, "")
+	flags.StringVar(&o.aggregated.GroupSuffix, "api-group-suffix", "", "")
+	flags.StringSliceVar(&o.aggregated.DaemonSetNamespaces, "daemonset-namespaces", nil, "")
 	flags.Var(&o.runtimeConfig, "runtime-config", "")
 	flags.StringVar(&o.serviceRanges, "service-cluster-ip-range", "", "")
 	flags.Var(&o.nodePorts, "service-node-port-range", "")
@@ -82,12 +92,26 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.signingKeyFile, "service-account-signing-key-file", "", "")
 	flags.DurationVar(&o.maxTokenExpiration, "service-account-max-token-expiration", 0, "")
 	flags.BoolVar(&o.extendTokenExpiration, "service-account-extend-token-expiration", o.extendTokenExpiration, "")
-	flags.StringVar(&o.proxyCertFile, "proxy-client-cert-file", "", "")
-	flags.StringVar(&o.proxyKeyFile, "proxy-client-key-file", "", "")
+	flags.StringVar(&o.proxyClient.CertFile, "proxy-client-cert-file", "", "")
+	flags.StringVar(&o.proxyClient.KeyFile, "proxy-client-key-file", "", "")
 	flags.BoolVar(&o.rejectRedirects, "aggregator-reject-forwarding-redirect", o.rejectRedirects, "")
 	flags.BoolVar(&o.routeToEndpoints, "enable-aggregator-routing", false, "")
 	defaulttolerationseconds.RegisterFlags(flags)
 }
+
+// SetAggregated sets the default of --aggregated.
+func (o *Options) SetAggregated(enabled bool) { o.hostsAggregated = enabled }
+
+// Aggregated implements testkinds.Options.
+func (o *Options) Aggregated() *testkinds.Aggregated {
+	if !o.hostsAggregated {
+		return nil
+	}
+	return &o.aggregated
+}
+
+// ProxyClient implements testkinds.Options.
+func (o *Options) ProxyClient() *genericoptions.CertKey { return &o.proxyClient }
 
 // Validate implements testkinds.Options.
 func (o *Options) Validate() (errs []error) {
@@ -96,6 +120,9 @@ func (o *Options) Validate() (errs []error) {
 	}
 	if err := o.validateCluster(); err != nil {
 		errs = append(errs, err)
+	}
+	if !o.hostsAggregated && (o.aggregated.GroupSuffix != "" || len(o.aggregated.DaemonSetNamespaces) > 0) {
+		errs = append(errs, errors.New("--api-group-suffix and --daemonset-namespaces need --aggregated"))
 	}
 	if _, err := o.parseServiceRanges(); err != nil {
 		errs = append(errs, fmt.Errorf("--service-cluster-ip-range: %w", err))
@@ -114,7 +141,7 @@ func (o *Options) Validate() (errs []error) {
 	if o.maxTokenExpiration != 0 && o.maxTokenExpiration < time.Hour {
 		errs = append(errs, errors.New("--service-account-max-token-expiration must be at least 1h"))
 	}
-	if (o.proxyCertFile == "") != (o.proxyKeyFile == "") {
+	if (o.proxyClient.CertFile == "") != (o.proxyClient.KeyFile == "") {
 		errs = append(errs, errors.New("--proxy-client-cert-file and --proxy-client-key-file must be set together"))
 	}
 	return errs

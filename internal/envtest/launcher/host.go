@@ -32,10 +32,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
+// hostContext names the host's kubeconfig, and its entries.
+const hostContext = "cluster"
+
 // Host is the cluster behind which a test server runs in aggregated mode.
 type Host struct {
 	client    kubernetes.Interface
-	services  dynamic.ResourceInterface // APIServices
+	untyped   dynamic.Interface
 	discovery discovery.DiscoveryInterface
 	options   *options.Cluster
 	// The registered field lists the APIServices that were created, by name.
@@ -52,7 +55,7 @@ func NewHost(cluster *rest.Config, o *options.Cluster) (*Host, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
 	}
-	return &Host{client: client, services: untyped.Resource(apiServices()), discovery: client.Discovery(), options: o}, nil
+	return &Host{client: client, untyped: untyped, discovery: client.Discovery(), options: o}, nil
 }
 
 // Prepare creates the objects that the server needs at startup: the namespace for its serving certificate Secret, and a Service
@@ -62,17 +65,24 @@ func (h *Host) Prepare(ctx context.Context) error {
 		return err
 	}
 	namespace, name := h.options.ServiceName()
-	_, err := h.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
-	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("creating namespace %s: %w", namespace, err)
+	if err := h.createNamespace(ctx, namespace); err != nil {
+		return err
 	}
 	service := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec:       corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "localhost"},
 	}
-	_, err = h.client.CoreV1().Services(namespace).Create(ctx, service, metav1.CreateOptions{})
+	_, err := h.client.CoreV1().Services(namespace).Create(ctx, service, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("creating Service %s: %w", h.options.Service, err)
+	}
+	return nil
+}
+
+func (h *Host) createNamespace(ctx context.Context, name string) error {
+	_, err := h.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return fmt.Errorf("creating namespace %s: %w", name, err)
 	}
 	return nil
 }
@@ -129,7 +139,7 @@ func (h *Host) Register(ctx context.Context, server Endpoint) error {
 			},
 		}}
 		h.registered = append(h.registered, service.GetName())
-		if _, err := h.services.Apply(ctx, service.GetName(), service, metav1.ApplyOptions{FieldManager: "envtest", Force: true}); err != nil {
+		if _, err := h.untyped.Resource(apiServices()).Apply(ctx, service.GetName(), service, metav1.ApplyOptions{FieldManager: "envtest", Force: true}); err != nil {
 			return fmt.Errorf("applying the APIService for %s: %w", served, err)
 		}
 	}
@@ -205,7 +215,7 @@ func (h *Host) discovered(groupVersions []string) error {
 func (h *Host) Unregister(ctx context.Context) error {
 	var errs []error
 	h.registered = slices.DeleteFunc(h.registered, func(name string) bool {
-		err := h.services.Delete(ctx, name, metav1.DeleteOptions{})
+		err := h.untyped.Resource(apiServices()).Delete(ctx, name, metav1.DeleteOptions{})
 		if err == nil || apierrors.IsNotFound(err) {
 			return true
 		}
@@ -225,7 +235,7 @@ func WriteKubeconfig(dir string, cluster *rest.Config) (path string, err error) 
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", fmt.Errorf("DataDir: %w", err)
 	}
-	const name = "cluster"
+	const name = hostContext
 	path = filepath.Join(dir, name+".kubeconfig")
 	return path, clientcmd.WriteToFile(clientcmdapi.Config{
 		Clusters: map[string]*clientcmdapi.Cluster{name: {Server: cluster.Host, CertificateAuthorityData: cluster.CAData, TLSServerName: cluster.ServerName}},

@@ -32,6 +32,13 @@ type InProcess struct {
 
 // Start builds the server, and runs it in the background. After an error, nothing is left to stop.
 func (p InProcess) Start(ctx context.Context) (*Server, error) {
+	if kinds := p.Options.TestKinds(); kinds != nil && kinds.Aggregated() != nil {
+		return p.startWithAggregated(ctx)
+	}
+	return p.start(ctx)
+}
+
+func (p InProcess) start(ctx context.Context) (*Server, error) {
 	if p.OwnsProcess {
 		gctuner.StartForTests()
 	}

@@ -50,11 +50,22 @@ type Options interface {
 	SetClusterNodes(count int)
 	// ClusterControllers returns the names that a test cluster adds to --controllers, or nil for another server.
 	ClusterControllers() []string
+	// Aggregated returns nil unless the server is the host of a second one, in aggregated mode.
+	Aggregated() *Aggregated
+	// ProxyClient returns the values of --proxy-client-cert-file and --proxy-client-key-file, for the caller to change.
+	ProxyClient() *genericoptions.CertKey
 	// Assumptions holds what the server has taken for granted because it runs no containers.
 	Assumptions() *assumptions.Log
 	Validate() []error
 	// New is called before the server configures authentication and admission.
 	New(Server) (Parts, error)
+}
+
+// Aggregated holds the settings of a server that runs behind the test server, as the chart's does behind kube-apiserver.
+type Aggregated struct {
+	// GroupSuffix is empty for the default.
+	GroupSuffix         string
+	DaemonSetNamespaces []string
 }
 
 // Server is what the kinds need from the server.

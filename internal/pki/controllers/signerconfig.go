@@ -38,8 +38,8 @@ type signerLoader struct {
 	// file is the path of the --signers-config file, or empty if the built-in configuration is used.
 	file    string
 	options signing.Options
-	// approveNodes is StandaloneConfig.ApproveNodes.
-	approveNodes bool
+	// builtIn applies if there is no file.
+	builtIn *apissigners.Configuration
 	// validateMode rejects settings that the server's mode does not support.
 	validateMode func(*apissigners.Configuration) field.ErrorList
 	// store keeps the generated CAs, and is checked for changes every pollPeriod. It is guarded by mu.
@@ -81,7 +81,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.file == "" {
-		return s.apply(ctx, builtInSigners(s.approveNodes), nil, true)
+		return s.apply(ctx, s.builtIn, nil, true)
 	}
 	content, err := userfile.Read(s.file)
 	if err != nil {

@@ -40,6 +40,8 @@ type StandaloneConfig struct {
 	Signing     signing.Options
 	// ApproveNodes adds kube-controller-manager's approval rules to the built-in configuration.
 	ApproveNodes bool
+	// OnlyKubernetesSigners omits the pinnace.dev signers from the built-in configuration, as in a cluster that hosts Pinnace.
+	OnlyKubernetesSigners bool
 	// CAs and Authorities are required if a controller is enabled.
 	CAs         LocalCAs
 	Authorities AuthoritiesConfig
@@ -58,7 +60,7 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 		signers: &signerLoader{
 			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
 			programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners, starting: c.Authorities.AtStartup != nil,
-			approveNodes: c.ApproveNodes,
+			builtIn: c.builtInSigners(),
 		},
 		informer:     privateInformer(c.Informers),
 		groupVersion: native, csrClient: csrClient, core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled,
@@ -73,10 +75,13 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 	return csr, csr.addAuthorities(c.Authorities, csrClient, controller)
 }
 
-func builtInSigners(approveNodes bool) *apissigners.Configuration {
+func (c StandaloneConfig) builtInSigners() *apissigners.Configuration {
 	config := apissigners.Standalone()
+	if c.OnlyKubernetesSigners {
+		config = apissigners.Default()
+	}
 	for i, signer := range config.Signers {
-		if approveNodes && signer.SignerName == certificatesv1.KubeAPIServerClientKubeletSignerName {
+		if c.ApproveNodes && signer.SignerName == certificatesv1.KubeAPIServerClientKubeletSignerName {
 			config.Signers[i].Approval = []apissigners.Approval{
 				{Name: "renewals", Subresource: apissigners.SelfNodeClient},
 				{Name: "new-nodes", Subresource: apissigners.NodeClient},

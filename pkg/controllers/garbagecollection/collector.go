@@ -44,6 +44,8 @@ const (
 	maxRetryDelay     = time.Minute
 
 	discoveryPeriod = 5 * time.Second
+	// extensionPeriod can be short, because the kinds of extension API servers are read from memory.
+	extensionPeriod = 50 * time.Millisecond
 )
 
 // Collector is the garbage collector.

@@ -22,10 +22,10 @@ import (
 // in the definition, though, unless the collector has seen the owner.
 func (c *Collector) kindOf(reference metav1.OwnerReference) *kind {
 	name := schema.FromAPIVersionAndKind(reference.APIVersion, reference.Kind)
-	if builtin := c.kinds[name]; builtin != nil {
+	custom := c.custom.kind(name.GroupKind())
+	if builtin := c.kinds[name]; builtin != nil && !custom.proxied() && c.seenCustomOwner(reference) == nil {
 		return builtin
 	}
-	custom := c.custom.kind(name.GroupKind())
 	if custom != nil && !slices.Contains(custom.definition.Versions, name.Version) && c.seenCustomOwner(reference) == nil {
 		return nil
 	}
@@ -46,7 +46,7 @@ func (c *Collector) seenCustomOwner(reference metav1.OwnerReference) *object {
 // it is no longer stored.
 func (c *Collector) checkUnservedOwner(ctx context.Context, reference metav1.OwnerReference, namespace string) error {
 	owner := c.seenCustomOwner(reference)
-	if owner == nil || (owner.kind.namespaced && owner.namespace != namespace) {
+	if owner == nil || owner.kind.proxied() || (owner.kind.namespaced && owner.namespace != namespace) {
 		return errUnresolvable
 	}
 	stored, err := c.catalog.Contains(ctx, owner.kind.resource.GroupResource(), owner.namespace, owner.name)
@@ -69,6 +69,20 @@ func (c *Collector) confirmDefinition(ctx context.Context, k *kind) error {
 	return nil
 }
 
+// confirmServer checks that an owner was looked for in the right server. Both a test server and the Pinnace behind it have the
+// pki group, and requests reach the former until it has noticed the APIService.
+func (c *Collector) confirmServer(ctx context.Context, k *kind) error {
+	apiServices := schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"}
+	_, err := c.metadata.Resource(apiServices).Get(ctx, k.Version+"."+k.Group, metav1.GetOptions{})
+	if ignoreNotFound(err) != nil {
+		return err
+	}
+	if registered := err == nil; registered != k.proxied() {
+		return errKindUnavailable
+	}
+	return nil
+}
+
 // addCustomDependents adds the custom dependents of an owner that the graph may lack. It reads them from storage, so a kind that
 // cannot be listed delays only the owners of its own objects. It returns the kinds for which the graph is recent enough instead.
 func (c *Collector) addCustomDependents(ctx context.Context, owner *object, dependents map[types.UID]*object) (synced []*kind, _ error) {
@@ -78,7 +92,7 @@ func (c *Collector) addCustomDependents(ctx context.Context, owner *object, depe
 	}
 	for _, resource := range resources {
 		source := c.custom.get(resource)
-		if source != nil && source.hasSyncedTo(owner.version) {
+		if source != nil && source.hasSeen(owner) {
 			synced = append(synced, source.kind)
 			continue
 		}

@@ -4,6 +4,7 @@
 package garbagecollection
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
@@ -55,6 +57,13 @@ func (s *customSources) resources() []schema.GroupResource {
 	s.lock.RLock()
 	defer s.lock.RUnlock()
 	return slices.Collect(maps.Keys(s.sources))
+}
+
+// proxied returns the sources whose kinds are served by extension API servers.
+func (s *customSources) proxied() []*source {
+	s.lock.RLock()
+	defer s.lock.RUnlock()
+	return slices.DeleteFunc(slices.Collect(maps.Values(s.sources)), func(source *source) bool { return !source.kind.proxied() })
 }
 
 // kind returns a served kind, or nil.
@@ -126,7 +135,24 @@ func (c *Collector) followDefinitions(ctx context.Context, working *sync.WaitGro
 	working.Go(func() {
 		wait.UntilWithContext(ctx, func(context.Context) { c.graph.pruneFormer(time.Now()) }, formerRetention)
 	})
+	if c.catalog.Proxies() {
+		working.Go(func() { c.followExtensions(ctx, queue) })
+	}
 	return definitionSource{source: crds, queue: queue, known: &c.custom}
+}
+
+// followExtensions enqueues the resources of extension API servers whenever one appears, changes or disappears.
+func (c *Collector) followExtensions(ctx context.Context, queue definitionQueue) {
+	var known map[schema.GroupResource]*customkinds.Definition
+	wait.UntilWithContext(ctx, func(context.Context) {
+		current := c.catalog.Proxied()
+		for resource := range sets.KeySet(known).Union(sets.KeySet(current)) {
+			if !reflect.DeepEqual(known[resource], current[resource]) {
+				queue.Add(resource)
+			}
+		}
+		known = current
+	}, extensionPeriod)
 }
 
 // syncDefinition replaces the watch of a custom resource if its definition has changed.
@@ -135,6 +161,7 @@ func (c *Collector) syncDefinition(ctx context.Context, working *sync.WaitGroup,
 	if err != nil {
 		return err
 	}
+	definition = cmp.Or(definition, c.catalog.Proxied()[resource])
 	old := c.custom.get(resource)
 	if old != nil && reflect.DeepEqual(old.kind.definition, definition) {
 		return nil
@@ -155,6 +182,10 @@ func (c *Collector) syncDefinition(ctx context.Context, working *sync.WaitGroup,
 	}
 	if added != nil {
 		watching, stop := context.WithCancel(ctx)
+		if definition.Proxied {
+			// Each kind would log errors whenever its server stops. The aggregator already reports an outage.
+			watching = klog.NewContext(watching, klog.Logger{})
+		}
 		added.stop = stop
 		working.Go(func() { added.reflector.RunWithContext(watching) })
 	}

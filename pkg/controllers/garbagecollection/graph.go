@@ -267,6 +267,11 @@ type source struct {
 	stop func()
 }
 
+// hasSeen is like hasSyncedTo for the version of an object. The versions of two databases cannot be compared.
+func (s *source) hasSeen(o *object) bool {
+	return !s.kind.proxied() && !o.kind.proxied() && s.hasSyncedTo(o.version)
+}
+
 // hasSyncedTo reports whether the graph contains every change to this source's kind up to the given resourceVersion. The
 // resourceVersion may come from an object of any kind.
 func (s *source) hasSyncedTo(version string) bool {

@@ -30,16 +30,23 @@ type kind struct {
 	slowRequests atomic.Int32
 }
 
+// proxied reports whether an extension API server serves the kind. The receiver may be nil.
+func (k *kind) proxied() bool { return k != nil && k.definition != nil && k.definition.Proxied }
+
 type kinds map[schema.GroupVersionKind]*kind
 
-// discover returns the served kinds, except custom ones. Only the preferred version of each is watched.
+// discover returns the served kinds, except custom and proxied ones. Only the preferred version of each is watched.
 func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWithContext, catalog *customkinds.Catalog) (kinds, error) {
+	// Only an extension API server can fail alone, and followDefinitions finds its kinds once it is back.
+	failed := func(err error) bool {
+		return err != nil && (!catalog.Proxies() || !discovery.IsGroupDiscoveryFailedError(err))
+	}
 	_, all, err := client.ServerGroupsAndResourcesWithContext(ctx)
-	if err != nil {
+	if failed(err) {
 		return nil, err
 	}
 	preferred, err := client.ServerPreferredResourcesWithContext(ctx)
-	if err != nil {
+	if failed(err) {
 		return nil, err
 	}
 	found := kinds{}
@@ -60,7 +67,7 @@ func each(lists []*metav1.APIResourceList, catalog *customkinds.Catalog, do func
 		if err != nil {
 			return err
 		}
-		if catalog.IsCustom(version.Group) {
+		if catalog.IsCustom(version.Group) || (catalog.Proxies() && catalog.Extensions()[version.Group] != nil) {
 			continue
 		}
 		for _, resource := range list.APIResources {

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
@@ -47,6 +48,8 @@ func (o *ownerResolver) find(ctx context.Context, reference metav1.OwnerReferenc
 	switch {
 	case found != nil:
 		return newObject(kind, found), nil
+	case err == nil && (kind.proxied() || (kind.Group == pkiv1alpha1.GroupName && o.collector.catalog.Proxies())):
+		return nil, o.collector.confirmServer(ctx, kind)
 	case err == nil && kind.definition != nil:
 		return nil, o.collector.confirmDefinition(ctx, kind)
 	}

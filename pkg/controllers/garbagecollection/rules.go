@@ -107,8 +107,8 @@ func staleGraphError(o *object) error {
 // of a kind has not reached that version, the kind is listed from the server.
 func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[types.UID]*object, error) {
 	dependents := map[types.UID]*object{}
-	for _, source := range c.sources {
-		if source.hasSyncedTo(owner.version) || (owner.kind.namespaced && !source.kind.namespaced) {
+	for _, source := range slices.Concat(c.sources, c.custom.proxied()) {
+		if source.hasSeen(owner) || (owner.kind.namespaced && !source.kind.namespaced) {
 			continue
 		}
 		list, err := metadatalist.List(ctx, c.metadata.Resource(source.kind.resource).Namespace(owner.namespace))
@@ -125,7 +125,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 	if err != nil {
 		return nil, err
 	}
-	// Read the graph only after the loop. Otherwise a watch could catch up between the read and hasSyncedTo: its kind would not
+	// Read the graph only after the loop. Otherwise a watch could catch up between the read and hasSeen: its kind would not
 	// be listed, and its new dependents would be missed.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {

@@ -24,12 +24,17 @@ type Kinds struct {
 	// ClusterNodes, if positive, makes the server what "pinnace test-cluster" starts: Kubernetes' scheduler and controllers
 	// run, so a pod that a cluster would not schedule stays pending. Use it instead of SimulatedNodes.
 	ClusterNodes int
+	// Aggregated adds what the Helm chart adds to a cluster: the renamed groups beside the native ones, the default signers
+	// and the roles for users. Args can then have --api-group-suffix, and --daemonset-namespaces, which creates those
+	// namespaces, and three simulated nodes if there are none. --signers-config applies to the renamed groups.
+	Aggregated bool
 }
 
 // NewOptions implements options.TestKinds.
 func (k Kinds) NewOptions() testkinds.Options {
 	o := kubekinds.NewOptions(k.SimulatedNodes)
 	o.SetClusterNodes(k.ClusterNodes)
+	o.SetAggregated(k.Aggregated)
 	return o
 }
 

@@ -109,20 +109,7 @@ func (c *Cluster) validate() []error {
 	if c == nil {
 		return nil
 	}
-	var errs []error
-	if c.GroupSuffix != "" {
-		messages := utilvalidation.IsDNS1123Subdomain(c.GroupSuffix)
-		if len(messages) == 0 {
-			messages = utilvalidation.IsDNS1123Subdomain(longestAPIServicePrefix + c.GroupSuffix)
-		}
-		for _, message := range messages {
-			errs = append(errs, fmt.Errorf("--api-group-suffix %q: %s", c.GroupSuffix, message))
-		}
-		if !strings.Contains(c.GroupSuffix, ".") || reservedSuffix(c.GroupSuffix) {
-			errs = append(errs, fmt.Errorf("--api-group-suffix %q must be a domain of your own, such as pinnace.dev: names without a dot, and k8s.io and "+
-				"kubernetes.io, belong to Kubernetes", c.GroupSuffix))
-		}
-	}
+	errs := validateGroupSuffix(c.GroupSuffix)
 	namespace, name := c.ServiceName()
 	if len(validation.ValidateNamespaceName(namespace, false)) > 0 || len(utilvalidation.IsDNS1035Label(name)) > 0 {
 		errs = append(errs, fmt.Errorf("--service %q must be a namespace and a name, such as %s", c.Service, DefaultService))
@@ -131,6 +118,24 @@ func (c *Cluster) validate() []error {
 		errs = append(errs, fmt.Errorf("--serving-secret %q is not a valid Secret name", c.ServingSecret))
 	}
 	return append(errs, c.validateDelegation()...)
+}
+
+func validateGroupSuffix(suffix string) (errs []error) {
+	if suffix == "" {
+		return nil
+	}
+	messages := utilvalidation.IsDNS1123Subdomain(suffix)
+	if len(messages) == 0 {
+		messages = utilvalidation.IsDNS1123Subdomain(longestAPIServicePrefix + suffix)
+	}
+	for _, message := range messages {
+		errs = append(errs, fmt.Errorf("--api-group-suffix %q: %s", suffix, message))
+	}
+	if !strings.Contains(suffix, ".") || reservedSuffix(suffix) {
+		errs = append(errs, fmt.Errorf("--api-group-suffix %q must be a domain of your own, such as pinnace.dev: names without a dot, and k8s.io and "+
+			"kubernetes.io, belong to Kubernetes", suffix))
+	}
+	return errs
 }
 
 // validateDelegation checks the delegation options, most of which k8s.io/apiserver does not validate.

@@ -57,7 +57,7 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.Cluster.addFlags(sets.FlagSet("Cluster"))
-		addProjectionFlags(sets.FlagSet("Cluster"), &o.DaemonSetNamespaces)
+		o.addProjectionFlags(sets.FlagSet("Cluster"))
 		o.addImportFlags(sets.FlagSet("Cluster"))
 	}
 	storage := sets.FlagSet("Storage")

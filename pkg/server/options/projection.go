@@ -11,8 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/validation"
 )
 
-func addProjectionFlags(flags *pflag.FlagSet, namespaces *[]string) {
-	flags.StringSliceVar(namespaces, "daemonset-namespaces", *namespaces,
+func (o *Options) addProjectionFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&o.DaemonSetRecommendedLabels, "daemonset-recommended-labels", o.DaemonSetRecommendedLabels,
+		"If true, native DaemonSets keep their source's labels app.kubernetes.io/instance and app.kubernetes.io/managed-by. "+
+			"Do not set this if a deployment tool prunes by those labels.")
+	flags.StringSliceVar(&o.DaemonSetNamespaces, "daemonset-namespaces", o.DaemonSetNamespaces,
 		"Comma-separated list of namespaces in which renamed DaemonSets run pods, through native DaemonSets of the same name. "+
 			"Requires --api-group-suffix and a RoleBinding in each namespace. In other namespaces, DaemonSets are only stored.")
 }
@@ -22,6 +25,10 @@ func validateProjection(cluster *Cluster, namespaces []string) []error {
 	if len(namespaces) > 0 && (cluster == nil || cluster.GroupSuffix == "") {
 		errs = append(errs, errors.New("--daemonset-namespaces requires aggregated mode with --api-group-suffix"))
 	}
+	return append(errs, validateProjectedNamespaces(namespaces)...)
+}
+
+func validateProjectedNamespaces(namespaces []string) (errs []error) {
 	for _, namespace := range namespaces {
 		if len(validation.ValidateNamespaceName(namespace, false)) > 0 {
 			errs = append(errs, fmt.Errorf("--daemonset-namespaces: %q is not a namespace name; list each namespace, without spaces or wildcards", namespace))

@@ -50,5 +50,10 @@ func (o *Options) validateTestKinds() []error {
 	case !o.CustomResources, o.extension.OmitBuiltinAPIs:
 		return []error{errors.New("serving all kinds requires standalone mode, --enable-custom-resources and the built-in APIs")}
 	}
-	return o.testKinds.Validate()
+	errs := o.testKinds.Validate()
+	if aggregated := o.testKinds.Aggregated(); aggregated != nil {
+		errs = append(errs, validateGroupSuffix(aggregated.GroupSuffix)...)
+		errs = append(errs, validateProjectedNamespaces(aggregated.DaemonSetNamespaces)...)
+	}
+	return errs
 }

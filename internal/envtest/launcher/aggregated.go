@@ -1,0 +1,168 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package launcher
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// aggregatedDir is the data directory of the aggregated server, inside that of its host.
+const aggregatedDir = "aggregated"
+
+// startWithAggregated starts p, and an aggregated server behind it. The result is ready once the host serves the renamed
+// groups, and stops if either server does.
+func (p InProcess) startWithAggregated(ctx context.Context) (*Server, error) {
+	// Completing options sets process-wide feature gates, so it must precede the host's start.
+	o, err := p.aggregatedOptions()
+	if err != nil {
+		return nil, err
+	}
+	if err := p.enableAggregationLayer(filepath.Join(o.DataDir, "front-proxy")); err != nil {
+		return nil, err
+	}
+	host, err := p.start(ctx)
+	if err != nil {
+		return nil, err
+	}
+	pair := &serverPair{host: host, options: o, ready: make(chan struct{})}
+	return launch(ctx, pair.run, pair.awaitReady), nil
+}
+
+func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
+	o, err := options.NewAggregated()
+	if err != nil {
+		return options.CompletedOptions{}, err
+	}
+	settings := p.Options.TestKinds().Aggregated()
+	o.DataDir = filepath.Join(p.Options.DataDir, aggregatedDir)
+	o.Cluster.Kubeconfig = filepath.Join(o.DataDir, hostContext+".kubeconfig")
+	o.Cluster.GroupSuffix = cmp.Or(settings.GroupSuffix, chartSuffix)
+	o.DaemonSetNamespaces = settings.DaemonSetNamespaces
+	o.SecureServing.BindAddress = net.IPv4(127, 0, 0, 1)
+	o.SecureServing.BindPort = 0
+	o.Test.Etcd = testsettings.Etcd{NoFsync: p.Options.Test.Etcd.NoFsync, ImmediateProgress: true}
+	// There is no other replica to which clients could move.
+	o.ServerRun.GoawayChance = 0
+	o.ServerRun.ShutdownDelayDuration = 0
+	o.ServerRun.ShutdownWatchTerminationGracePeriod = p.Options.ServerRun.ShutdownWatchTerminationGracePeriod
+	// The host has no priority levels.
+	o.Features.EnablePriorityAndFairness = false
+	o.SignersConfigFile = p.Options.SignersConfigFile
+	if o.SignersConfigFile == "" {
+		if o.SignersConfigFile, err = writeChartSigners(o.DataDir); err != nil {
+			return options.CompletedOptions{}, err
+		}
+	}
+	return o.Complete()
+}
+
+// enableAggregationLayer gives the host a front proxy, unless the test has configured one.
+func (p InProcess) enableAggregationLayer(dir string) error {
+	client := p.Options.TestKinds().ProxyClient()
+	trust := &p.Options.Authentication.RequestHeader
+	if (client.CertFile == "") != (trust.ClientCAFile == "") {
+		return errors.New("with --aggregated, set both --proxy-client-cert-file and --requestheader-client-ca-file, or neither")
+	}
+	if client.CertFile != "" {
+		return nil
+	}
+	flags, err := FrontProxy(dir)
+	if err != nil {
+		return err
+	}
+	client.CertFile = flags["proxy-client-cert-file"]
+	client.KeyFile = flags["proxy-client-key-file"]
+	trust.ClientCAFile = flags["requestheader-client-ca-file"]
+	trust.AllowedNames = []string{frontProxyName}
+	trust.UIDHeaders = []string{flags["requestheader-uid-headers"]}
+	return nil
+}
+
+// serverPair is a running host, and the aggregated server behind it.
+type serverPair struct {
+	host *Server
+	// aggregated is nil until it has been started with options.
+	aggregated *Server
+	options    options.CompletedOptions
+	// endpoint is the host's. It can be read once ready is closed.
+	endpoint Endpoint
+	ready    chan struct{}
+}
+
+// run leaves the APIServices in place. In a data directory that is kept, namespace deletion must still wait for their objects.
+func (s *serverPair) run(ctx context.Context) error {
+	err := s.startAggregated(ctx)
+	if err == nil {
+		close(s.ready)
+		select {
+		case <-ctx.Done():
+		case <-s.host.Exited():
+		case <-s.aggregated.Exited():
+		}
+	}
+	ctx = context.WithoutCancel(ctx)
+	if s.aggregated != nil {
+		err = errors.Join(err, s.aggregated.Stop(ctx, NoTimeout))
+	}
+	return errors.Join(err, s.host.Stop(ctx, NoTimeout))
+}
+
+func (s *serverPair) awaitReady(ctx context.Context) (Endpoint, error) {
+	select {
+	case <-s.ready:
+		return s.endpoint, nil
+	case <-ctx.Done():
+		return Endpoint{}, fmt.Errorf("waiting for the renamed groups: %w", ctx.Err())
+	}
+}
+
+func (s *serverPair) startAggregated(ctx context.Context) (err error) {
+	if s.endpoint, err = s.host.AwaitReady(ctx); err != nil {
+		return err
+	}
+	admin, err := AdminConfig(s.endpoint.Kubeconfig)
+	if err != nil {
+		return err
+	}
+	admin.QPS = -1
+	if _, err := WriteKubeconfig(s.options.DataDir, admin); err != nil {
+		return err
+	}
+	host, err := NewHost(admin, s.options.Cluster)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(s.options.Validate(), host.Prepare(ctx), host.installChartObjects(ctx, s.options.DaemonSetNamespaces)); err != nil {
+		return err
+	}
+	if s.aggregated, err = (InProcess{Options: s.options}).start(ctx); err != nil {
+		return err
+	}
+	endpoint, err := s.aggregated.AwaitReady(ctx)
+	if err != nil {
+		return err
+	}
+	return host.Register(ctx, endpoint)
+}
+
+// AdminConfig returns the administrator's client config from an admin kubeconfig, whichever user is in its current context.
+func AdminConfig(path string) (*rest.Config, error) {
+	admin, err := kubeconfig.ReadAdmin(path)
+	if err != nil {
+		return nil, err
+	}
+	return clientcmd.NewDefaultClientConfig(*admin.Config(), &clientcmd.ConfigOverrides{}).ClientConfig()
+}

@@ -1,0 +1,84 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package launcher
+
+import (
+	"context"
+	"embed"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// chartSuffix is the chart's --api-group-suffix.
+const chartSuffix = "pinnace.dev"
+
+// hack/update-codegen.sh copies these files from artifacts/components.
+//
+//go:embed manifests
+var manifests embed.FS
+
+// writeChartSigners writes the chart's default signers to a file in dir. They are those of standalone mode, without Kubernetes' own.
+func writeChartSigners(dir string) (string, error) {
+	config := signers.Standalone()
+	config.Signers = slices.DeleteFunc(config.Signers, func(s signers.Signer) bool { return signers.IsKubernetes(s.SignerName) })
+	content, err := yaml.Marshal(config)
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", err
+	}
+	path := filepath.Join(dir, "signers.yaml")
+	return path, os.WriteFile(path, content, 0o600)
+}
+
+// installChartObjects creates the chart's roles for users. For projection, it adds the namespaces and the policy for copies.
+func (h *Host) installChartObjects(ctx context.Context, projected []string) error {
+	files := []string{"certificate-roles.yaml", "users.yaml"}
+	if len(projected) > 0 {
+		files = append(files, "policy.yaml")
+	}
+	for _, namespace := range projected {
+		if err := h.createNamespace(ctx, namespace); err != nil {
+			return err
+		}
+	}
+	settings := strings.NewReplacer(
+		"."+chartSuffix+"]", "."+h.options.GroupSuffix+"]",
+		"[demo]", `["`+strings.Join(projected, `", "`)+`"]`,
+	)
+	for _, file := range files {
+		content, err := manifests.ReadFile("manifests/" + file)
+		if err != nil {
+			return err
+		}
+		for document := range strings.SplitSeq(settings.Replace(string(content)), "\n---\n") {
+			if err := h.apply(ctx, document); err != nil {
+				return fmt.Errorf("applying the chart's %s: %w", file, err)
+			}
+		}
+	}
+	return nil
+}
+
+// apply takes the YAML of a cluster-scoped object.
+func (h *Host) apply(ctx context.Context, document string) error {
+	var object unstructured.Unstructured
+	if err := yaml.Unmarshal([]byte(document), &object); err != nil {
+		return err
+	}
+	resource, _ := meta.UnsafeGuessKindToResource(object.GroupVersionKind())
+	_, err := h.untyped.Resource(resource).Apply(ctx, object.GetName(), &object, metav1.ApplyOptions{FieldManager: "envtest", Force: true})
+	return err
+}
