@@ -134,6 +134,12 @@ test-custom-server: kube-binaries ## Generate a server, test its handlers, and m
 test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites through "pinnace envtest"
 	hack/test-envtest.sh $(TEST_FLAGS)
 
+.PHONY: test-client test-client-versions
+test-client: build ## Test the client module with the oldest client-go and the server's, and run its tutorial
+	hack/test-client.sh
+test-client-versions: build ## Do the same with client-go v0.35 to v0.38
+	hack/test-client.sh all
+
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
 	go -C test/certlint test -vet=off -count=1 . $(TEST_FLAGS)

@@ -4,6 +4,7 @@
 version: 2
 updates:
 - package-ecosystem: gomod
+  # /client is left out, because a newer version there would be forced on its users.
   directories: [/, /examples/*, /hack/*, /test/*]
   schedule:
     interval: weekly

@@ -43,14 +43,14 @@ find_files() {
 # modules prints the directory of every Go module, the main module first: the others depend on its go.mod.
 modules() {
   local file
-  for file in go.mod examples/*/go.mod hack/*/go.mod test/*/go.mod; do
+  for file in go.mod client/go.mod examples/*/go.mod hack/*/go.mod test/*/go.mod; do
     dirname "$file"
   done
 }
 
-# code_modules prints the modules that contain Go code. hack/tools only pins versions.
+# code_modules prints the modules that contain Go code. The others only pin the versions of tools.
 code_modules() {
-  modules | grep -vx hack/tools
+  modules | grep -vx -e hack/tools -e hack/clientgen
 }
 
 # tool prints the path of a program pinned in hack/tools/go.mod. The first call builds it, which can take minutes.

@@ -18,10 +18,12 @@ cleanup() {
   [[ -n $snapshot_version ]] || return 0
   # The snapshot is not a real version, so remove it from the module cache. A temporary cache is not an option: it would
   # download and compile every dependency again.
-  local cache
+  local cache path
   cache=$(go env GOMODCACHE)
-  chmod -R u+w "$cache/$module@$snapshot_version" 2>/dev/null || true
-  rm -rf "${cache:?}/$module@$snapshot_version" "$cache/cache/download/$module/@v/$snapshot_version".*
+  for path in $module $module/client; do
+    chmod -R u+w "$cache/$path@$snapshot_version" 2>/dev/null || true
+    rm -rf "${cache:?}/$path@$snapshot_version" "$cache/cache/download/$path/@v/$snapshot_version".*
+  done
 }
 trap cleanup EXIT
 
@@ -59,6 +61,15 @@ test_git() {
     run go get "$module/pkg/envtest@$commit" 2>&1 | sed '/^go: added /d'
     run go mod tidy
     run go list -m all | grep -Fx "$module $snapshot_version"
+    run go build .
+
+    mkdir "$work/controller"
+    cd "$work/controller"
+    printf 'package controller\n\nimport _ "%s/client/informers"\n' "$module" >controller.go
+    run go mod init example.com/controller
+    run go get "$module/client@$commit"
+    run go mod tidy
+    [[ $(go list -m all | grep "^$module") == "$module/client $snapshot_version" ]]
     run go build .
   )
   hack/smoke-test.sh "$work/gobin/pinnace" "$snapshot_version"

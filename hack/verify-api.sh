@@ -9,3 +9,5 @@ source "$(dirname "$0")/lib.sh"
 
 run go run ./hack/apicheck --frozen=hack/apicheck/frozen-exceptions.txt hack/apicheck/released-api.gz ||
   stale 'The compatibility check failed.' 'deprecate names instead of removing them; put new names under internal/'
+run go run ./hack/apicheck --dir=client hack/apicheck/released-client-api.gz ||
+  stale 'The compatibility check of the client module failed.' 'deprecate names instead of removing them'

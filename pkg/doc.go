@@ -4,6 +4,8 @@
 // Package pkg has no code. It lists the packages below it that are meant for import by other modules. Each of them
 // says so in its own comment, and has a runnable example.
 //
+// To write a controller for Pinnace in a cluster, use the module in the directory client instead, which has few dependencies.
+//
 // To test with Pinnace:
 //
 //   - [github.com/pinnace-io/pinnace/pkg/envtest] starts a server for a Go test.

@@ -33,6 +33,8 @@ jobs:
         check-latest: true
         # A release must not use build results from other workflows.
         cache: false
+    - name: Check the tag of the client module
+      run: git fetch --depth=1 origin tag "client/$VERSION" && test "$(git rev-parse "client/$VERSION^{commit}")" = "$(git rev-parse HEAD)"
     - run: .ci/install helm kubectl
     - run: echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >>"$GITHUB_ENV"
     - run: make verify-vulnerabilities

@@ -1,4 +1,4 @@
-// Module envtest runs suites that use controller-runtime on the stand-ins of "pinnace setup-envtest". It does not import Pinnace.
+// Module envtest runs suites that use controller-runtime on the stand-ins of "pinnace setup-envtest". It imports only the client.
 module github.com/pinnace-io/pinnace/test/envtest
 
 go 1.26.0
@@ -67,6 +67,7 @@ require (
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
 	github.com/onsi/ginkgo/v2 v2.32.1 // indirect
 	github.com/pavlo-v-chernykh/keystore-go/v4 v4.5.0 // indirect
+	github.com/pinnace-io/pinnace/client v0.0.0
 	github.com/pmezard/go-difflib v1.0.1-0.20181226105442-5d4384ee4fb2 // indirect
 	github.com/prometheus/client_golang v1.24.0 // indirect
 	github.com/prometheus/client_model v0.6.2 // indirect
@@ -119,3 +120,5 @@ require (
 	sigs.k8s.io/yaml v1.6.0 // indirect
 	software.sslmate.com/src/go-pkcs12 v0.7.3 // indirect
 )
+
+replace github.com/pinnace-io/pinnace/client => ../../client
