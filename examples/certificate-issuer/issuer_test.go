@@ -32,6 +32,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	pinnace "github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
 )
 
 const (
@@ -53,14 +54,22 @@ func TestIssuerStandalone(t *testing.T) {
 
 func TestIssuerAggregated(t *testing.T) {
 	t.Parallel()
+	config := startPinnace(t, &pinnace.Environment{Kinds: allkinds.Kinds{Aggregated: true}})
+	testIssuer(t, "certificates.pinnace.dev", config, config)
+	testAllGroups(t, config)
+}
+
+func TestIssuerBehindKubeAPIServer(t *testing.T) {
+	t.Parallel()
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS must be set to a directory containing etcd, kube-apiserver and kubectl")
 	}
 	cluster := startCluster(t)
 	issuer := addIssuer(t, cluster)
 	t.Run("renamed group", func(t *testing.T) {
-		startPinnace(t, &pinnace.Environment{Cluster: cluster.Config})
+		startPinnace(t, &pinnace.Environment{Cluster: cluster.Config, Args: []string{"--signers-config=testdata/signers.yaml"}})
 		testIssuer(t, "certificates.pinnace.dev", cluster.Config, issuer)
+		testAllGroups(t, cluster.Config)
 	})
 	t.Run("takeover", func(t *testing.T) {
 		startPinnace(t, &pinnace.Environment{Cluster: cluster.Config, Args: []string{"--api-group-suffix="}})
@@ -117,10 +126,12 @@ func addIssuer(t *testing.T, cluster *envtest.Environment) *rest.Config {
 func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 	t.Helper()
 	roots := startIssuer(t, group, issuer)
-	requests, err := client.New(admin, client.Options{Scheme: newScheme(group)})
+	scheme, err := newScheme(group)
+	must(t, err)
+	requests, err := client.New(admin, client.Options{Scheme: scheme})
 	must(t, err)
 
-	good := requestCertificate(t, requests, "good", certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth)
+	good := requestCertificate(t, requests, group, "good", certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth)
 	chain, err := cert.ParseCertsPEM(good.Status.Certificate)
 	must(t, err)
 	certificate, clients := chain[0], []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
@@ -134,13 +145,13 @@ func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 		t.Errorf("got lifetime %s, want about one hour", lifetime)
 	}
 
-	bad := requestCertificate(t, requests, "bad", certificatesv1.UsageCodeSigning)
+	bad := requestCertificate(t, requests, group, "bad", certificatesv1.UsageCodeSigning)
 	last := bad.Status.Conditions[len(bad.Status.Conditions)-1]
 	if want := `example.com/workload does not allow usage "code signing"`; last.Type != certificatesv1.CertificateFailed || last.Message != want {
 		t.Errorf("got condition %s: %s, want Failed: %s", last.Type, last.Message, want)
 	}
 
-	unrestricted := requestCertificate(t, requests, "unrestricted", certificatesv1.UsageKeyEncipherment)
+	unrestricted := requestCertificate(t, requests, group, "unrestricted", certificatesv1.UsageKeyEncipherment)
 	if !has(unrestricted, certificatesv1.CertificateFailed) || len(unrestricted.Status.Certificate) > 0 {
 		t.Errorf("a CSR without an extended key usage was not refused: %+v", unrestricted.Status)
 	}
@@ -159,20 +170,14 @@ func startIssuer(t *testing.T, group string, config *rest.Config) *x509.CertPool
 		Controller: controllerconfig.Controller{SkipNameValidation: ptr.To(true)}, // the tests run several controllers with the same name
 	})
 	must(t, err)
-	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
-	ended := make(chan error, 1)
-	go func() { ended <- manager.Start(ctx) }()
-	t.Cleanup(func() {
-		cancel()
-		must(t, <-ended)
-	})
+	startManager(t, manager)
 	roots := x509.NewCertPool()
 	roots.AddCert(ca)
 	return roots
 }
 
 // requestCertificate creates and approves a CSR for one hour, and returns it once it is signed or has failed.
-func requestCertificate(t *testing.T, requests client.Client, name string, usages ...certificatesv1.KeyUsage) *certificatesv1.CertificateSigningRequest {
+func requestCertificate(t *testing.T, requests client.Client, group, name string, usages ...certificatesv1.KeyUsage) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(t, err)
@@ -182,13 +187,13 @@ func requestCertificate(t *testing.T, requests client.Client, name string, usage
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: signerName, Request: content, Usages: usages, ExpirationSeconds: ptr.To[int32](3600)},
 	}
-	must(t, requests.Create(t.Context(), request))
+	must(t, requests.Create(t.Context(), inGroup(group, request)))
 	request.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{
 		{Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "Tested"},
 	}
-	must(t, requests.SubResource("approval").Update(t.Context(), request))
+	must(t, requests.SubResource("approval").Update(t.Context(), inGroup(group, request)))
 	err = wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, testTimeout, true, func(ctx context.Context) (bool, error) {
-		err := requests.Get(ctx, client.ObjectKeyFromObject(request), request)
+		err := requests.Get(ctx, client.ObjectKeyFromObject(request), inGroup(group, request))
 		return len(request.Status.Certificate) > 0 || has(request, certificatesv1.CertificateFailed), err
 	})
 	if err != nil {
@@ -202,4 +207,14 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func startManager(t *testing.T, manager ctrl.Manager) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
+	ended := make(chan error, 1)
+	go func() { ended <- manager.Start(ctx) }()
+	t.Cleanup(func() {
+		cancel()
+		must(t, <-ended)
+	})
 }
