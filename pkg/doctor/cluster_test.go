@@ -206,6 +206,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 		tc.grant(t, "visitor",
 			rbacv1.PolicyRule{APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods", "namespaces"}, Verbs: []string{"list"}},
+			rbacv1.PolicyRule{APIGroups: []string{"apps"}, Resources: []string{"daemonsets"}, Verbs: []string{"get", "list"}},
 			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev", "pki.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"services", "secrets"}, ResourceNames: []string{"pinnace", "pinnace-serving"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},

@@ -113,6 +113,7 @@ func checks() []check {
 		{"grants", grants},
 		{"signing", signing},
 		{"native-csrs", nativeCSRs},
+		{"daemonsets", projectedDaemonSets},
 		{"clock", clocks},
 		{"namespaces", namespaces},
 		{"leftovers", leftoverObjects},

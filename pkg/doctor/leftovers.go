@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/url"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -54,7 +55,7 @@ func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
 		namespaces[namespace.Name] = &namespace
 	}
 	for _, resource := range resources {
-		if err := insp.eachObject(ctx, resource, visit); err != nil {
+		if err := eachObject(ctx, insp, resource, visit); err != nil {
 			return nil, err
 		}
 	}
@@ -80,12 +81,15 @@ func deletedWithNamespace(groups []group) (out []schema.GroupVersionResource) {
 	return out
 }
 
-func (insp *inspection) eachObject(
-	ctx context.Context, resource schema.GroupVersionResource, visit func(schema.GroupResource, *metav1.PartialObjectMetadata) error,
+func eachObject[T metav1.PartialObjectMetadata | appsv1.DaemonSet](
+	ctx context.Context, insp *inspection, resource schema.GroupVersionResource, visit func(schema.GroupResource, *T) error,
 ) error {
 	path := fmt.Sprintf("/apis/%s/%s?limit=%d", resource.GroupVersion(), resource.Resource, leftoverPageSize)
 	for next := path; ; {
-		var page metav1.PartialObjectMetadataList
+		var page struct {
+			metav1.ListMeta `json:"metadata"`
+			Items           []T `json:"items"`
+		}
 		if _, err := insp.read(ctx, next, &page); err != nil {
 			return err
 		}

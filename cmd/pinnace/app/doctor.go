@@ -46,10 +46,11 @@ other than cluster administrators need these permissions:
 
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
             namespaces, admission policies and their bindings, and Pinnace's
-            resources
+            resources, and native DaemonSets
     get     Pinnace's Service, Secrets and signer ConfigMap, the backup CronJob
-            and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, and
-            the ConfigMap kube-system/extension-apiserver-authentication
+            and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, native
+            DaemonSets, and the ConfigMap
+            kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 
 The exit status is 0 if there are no problems, 1 if there are, and 2 for an

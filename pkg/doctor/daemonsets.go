@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
+)
+
+const (
+	sourceUIDLabel   = "projection.pinnace.dev/source-uid"
+	sourceAnnotation = "projection.pinnace.dev/source"
+)
+
+// projectedDaemonSets reports the sources that are not projected, and the copies that have no source.
+func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, error) {
+	// Ignore the error, because earlier checks have already reported it.
+	groups, _ := insp.reachable(ctx)
+	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == appsv1.GroupName && !g.native() })
+	if i < 0 {
+		return nil, nil
+	}
+	resource := groups[i].servedAs.WithResource("daemonsets")
+	// A source is created before its copy, so the copies are listed first.
+	copies, copiesErr := insp.Kube.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: sourceUIDLabel})
+	var out []Finding
+	sources := sets.New[string]()
+	healthy := 0
+	copied := sets.New[string]()
+	if copiesErr == nil {
+		for _, native := range copies.Items {
+			copied.Insert(native.Labels[sourceUIDLabel])
+		}
+	}
+	err := eachObject(ctx, insp, resource, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
+		sources.Insert(source.Namespace + "/" + source.Name)
+		for _, c := range source.Status.Conditions {
+			switch {
+			case c.Type != privileged.ConditionProjected, c.Reason == "NamespaceNotEnabled" && !copied.Has(string(source.UID)):
+			case c.Status == corev1.ConditionTrue:
+				healthy++
+			default:
+				out = append(out, stuckSource(source, c))
+			}
+		}
+		return nil
+	})
+	if err := cmp.Or(err, copiesErr); err != nil {
+		return out, err
+	}
+	for _, native := range copies.Items {
+		name := native.Namespace + "/" + native.Name
+		if sources.Has(name) || native.Annotations[sourceAnnotation] != resource.GroupResource().String()+"/"+native.Name {
+			continue // the annotation tells the copies of another installation apart
+		}
+		// Both may have been deleted between the two lists.
+		current, err := insp.Kube.AppsV1().DaemonSets(native.Namespace).Get(ctx, native.Name, metav1.GetOptions{})
+		if err != nil && !apierrors.IsNotFound(err) {
+			return out, err
+		}
+		if err == nil && current.DeletionTimestamp == nil && current.Labels[sourceUIDLabel] != "" {
+			out = append(out, Finding{
+				Status: Warning, Message: fmt.Sprintf("the native DaemonSet %s runs without its source (SourceMissing)", name),
+				Remedy: "apply the source again and adopt the DaemonSet, or delete the DaemonSet",
+			})
+		}
+	}
+	if len(out) == 0 && healthy > 0 {
+		out = []Finding{{Status: OK, Message: "every projected DaemonSet has an up-to-date copy"}}
+	}
+	return out, nil
+}
+
+func stuckSource(source *appsv1.DaemonSet, projected appsv1.DaemonSetCondition) Finding {
+	finding := Finding{
+		Status: Problem,
+		// Users can write conditions, so the text is quoted.
+		Message: fmt.Sprintf("DaemonSet %s/%s is not projected: %q", source.Namespace, source.Name, projected.Reason+": "+projected.Message),
+		Remedy:  "review the source and adopt the DaemonSet, or delete the source",
+	}
+	switch projected.Reason {
+	case "CopyFailed":
+		finding.Remedy = "change the source, or the policy, quota or permission that the message names; Pinnace then retries"
+	case "NamespaceNotEnabled":
+		finding.Status = Warning
+		finding.Remedy = "its copy still runs; enable the namespace again, or delete the source"
+	case "OutlivedNamespace":
+		finding.Status = Warning // as in the check for leftovers: the pods were meant to stop
+	}
+	return finding
+}
