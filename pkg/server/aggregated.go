@@ -276,11 +276,12 @@ func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespa
 	}
 	keyNamespace, _ := c.options.Cluster.ServiceName()
 	config := projection.Config{
-		GroupVersion: served,
-		Namespaces:   namespaces,
-		Loopback:     c.controllerClientConfig(),
-		Host:         host,
-		KeyNamespace: keyNamespace,
+		GroupVersion:      served,
+		Namespaces:        namespaces,
+		RecommendedLabels: c.options.DaemonSetRecommendedLabels,
+		Loopback:          c.controllerClientConfig(),
+		Host:              host,
+		KeyNamespace:      keyNamespace,
 	}
 	if err := projection.DeferWritesAtShutdown(c.Generic, config); err != nil {
 		return err

@@ -34,6 +34,8 @@ defaultSigner: auto
 # Existing namespaces in which renamed DaemonSets run pods.
 # Also installs an admission policy that guards their native copies. See docs/operations/daemonsets.md.
 daemonSetNamespaces: []
+# Lets the copies keep the labels app.kubernetes.io/instance and managed-by. Do not set this if a deployment tool prunes by them.
+daemonSetRecommendedLabels: false
 # The parameters that Pinnace may read for admission policies that match its resources. "pinnace doctor" prints the missing entries.
 # Each is {apiGroup, resource, namespace, name}, such as {resource: configmaps, namespace: policies, name: limits}.
 # For aggregated mode. See docs/operations/helm.md#admission-policies-with-parameters.

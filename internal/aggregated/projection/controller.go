@@ -23,8 +23,9 @@ import (
 // controller holds the state that this replica keeps while it is the leader.
 type controller struct {
 	*Projector
-	queue  *queue
-	events eventrecord.EventRecorder
+	queue    *queue
+	events   eventrecord.EventRecorder
+	problems problemCounts
 	// confirmedCopies maps each source DaemonSet to the UID of its native copy, once this leader has verified the ownership. Only
 	// these copies are recreated if they disappear. Any other missing copy is not recreated, because a user may have deleted both
 	// DaemonSets on purpose before a restore from a backup brought the source back.
@@ -43,6 +44,7 @@ func (p *Projector) Run(ctx context.Context) {
 		queue:     newQueue("daemonset_projection"),
 		events:    broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: Name}),
 	}
+	defer c.problems.reset()
 	c.queue.watch(p.sources.metadata, p.sources.resource, metav1.NamespaceAll, c.enqueue)
 	for namespace := range p.namespaces {
 		c.queue.watch(p.hostMetadata, appsv1.SchemeGroupVersion.WithResource(daemonSets), namespace, c.enqueue)

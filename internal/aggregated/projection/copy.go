@@ -4,9 +4,7 @@
 package projection
 
 import (
-	"maps"
 	"strconv"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,11 +41,6 @@ func keepHostChanges(desired, source, native *appsv1.DaemonSet, r record, templa
 	case r.matchesCopy(native) && r.Template == template:
 		desired.Spec.Template = native.Spec.Template
 	}
-}
-
-func detach(native *appsv1.DaemonSet) {
-	delete(native.Labels, sourceUIDLabel)
-	maps.DeleteFunc(native.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
 }
 
 // copyAnnotation copies one annotation from src to dst. If src does not have the annotation, it is removed from dst.

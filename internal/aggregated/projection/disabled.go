@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
@@ -36,8 +35,9 @@ const cleanupDelay = 5 * time.Second
 const rewatchDelay = time.Second
 
 // NewCleanup returns the controller that runs when projection is disabled. When a formerly projected DaemonSet is deleted, the
-// controller removes its finalizer, which would otherwise block namespace deletion. The controller changes nothing else and needs
-// no permissions in the host cluster. Run it only after a server has been created from config.
+// controller removes its finalizer, which would otherwise block namespace deletion. From a DaemonSet that was only stored, it
+// removes the conditions, which a new one would not get. It needs no permissions in the host cluster.
+// Run it only after a server has been created from config.
 func NewCleanup(config *genericapiserver.Config, loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
 	sources, err := newSourceClient(loopback, gv)
 	if err != nil {
@@ -47,7 +47,7 @@ func NewCleanup(config *genericapiserver.Config, loopback *rest.Config, gv schem
 	if err != nil {
 		return nil, err
 	}
-	watcher := &finalizerWatcher{RESTOptionsGetter: config.RESTOptionsGetter, resource: sources.resource.GroupResource()}
+	watcher := &cleanupWatcher{RESTOptionsGetter: config.RESTOptionsGetter, resource: sources.resource.GroupResource()}
 	config.RESTOptionsGetter = watcher
 	return func(ctx context.Context) {
 		defer utilnet.CloseIdleConnectionsFor(transport) // unused connections delay shutdown
@@ -57,17 +57,22 @@ func NewCleanup(config *genericapiserver.Config, loopback *rest.Config, gv schem
 		wg.Go(func() { watcher.run(ctx, func(name cache.ObjectName) { q.AddAfter(name, cleanupDelay) }) })
 		q.run(ctx, func(ctx context.Context, name cache.ObjectName) error {
 			source, err := sources.get(ctx, name)
-			if err != nil || source == nil || !slices.Contains(source.Finalizers, finalizer) {
+			if err != nil || source == nil {
 				return err
 			}
-			return syncDisabled(ctx, sources, source)
+			if wasProjected(source) {
+				return syncDisabled(ctx, sources, source)
+			}
+			desired := source.DeepCopy()
+			desired.Status.Conditions = slices.DeleteFunc(desired.Status.Conditions, saysNotEnabled)
+			return sources.update(ctx, source, desired)
 		})
 	}, nil
 }
 
-// finalizerWatcher finds the sources that have the finalizer by watching their storage. No selector matches finalizers, so an
-// informer would make each replica copy, encode and decode every change, although most servers have no such source.
-type finalizerWatcher struct {
+// cleanupWatcher finds the sources with the finalizer or conditions by watching their storage. No selector matches those, so an
+// informer would make each replica encode and decode every change, although most servers have no such source.
+type cleanupWatcher struct {
 	generic.RESTOptionsGetter
 	resource schema.GroupResource
 	// store and prefix are set when the server opens the resource's storage.
@@ -76,7 +81,7 @@ type finalizerWatcher struct {
 }
 
 // GetRESTOptions implements generic.RESTOptionsGetter.
-func (w *finalizerWatcher) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+func (w *cleanupWatcher) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	options, err := w.RESTOptionsGetter.GetRESTOptions(resource, example)
 	if err != nil || resource != w.resource {
 		return options, err
@@ -90,8 +95,8 @@ func (w *finalizerWatcher) GetRESTOptions(resource schema.GroupResource, example
 	return options, nil
 }
 
-// run calls found for each existing or changed source that has the finalizer, until ctx is done.
-func (w *finalizerWatcher) run(ctx context.Context, found func(cache.ObjectName)) {
+// run calls found for each existing or changed source of that kind, until ctx is done.
+func (w *cleanupWatcher) run(ctx context.Context, found func(cache.ObjectName)) {
 	if w.store == nil {
 		return
 	}
@@ -103,7 +108,7 @@ func (w *finalizerWatcher) run(ctx context.Context, found func(cache.ObjectName)
 	}, rewatchDelay)
 }
 
-func (w *finalizerWatcher) watch(ctx context.Context, found func(cache.ObjectName)) error {
+func (w *cleanupWatcher) watch(ctx context.Context, found func(cache.ObjectName)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// A watch from version 0 starts with the existing objects, so nothing is lost between two watches.
@@ -116,7 +121,11 @@ func (w *finalizerWatcher) watch(ctx context.Context, found func(cache.ObjectNam
 		if event.Type == watch.Error {
 			return apierrors.FromObject(event.Object)
 		}
-		if source, ok := event.Object.(metav1.Object); ok && slices.Contains(source.GetFinalizers(), finalizer) {
+		object := event.Object
+		if cached, ok := object.(runtime.CacheableObject); ok {
+			object = cached.GetObject()
+		}
+		if source, ok := object.(*appsv1.DaemonSet); ok && (wasProjected(source) || slices.ContainsFunc(source.Status.Conditions, saysNotEnabled)) {
 			found(cache.MetaObjectToName(source))
 		}
 	}

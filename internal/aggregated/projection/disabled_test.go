@@ -33,7 +33,7 @@ func (s *scriptedWatches) Watch(context.Context, string, storage.ListOptions) (w
 	return next, nil
 }
 
-func TestFinalizerWatcherOutlastsFailures(t *testing.T) {
+func TestCleanupWatcherOutlastsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source := func(name string, finalizers ...string) *appsv1.DaemonSet {
 			return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Finalizers: finalizers}}
@@ -49,7 +49,7 @@ func TestFinalizerWatcherOutlastsFailures(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		var got []string
-		watcher := finalizerWatcher{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
+		watcher := cleanupWatcher{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
 		watcher.run(ctx, func(name cache.ObjectName) { got = append(got, name.String()) })
 		if diff := cmp.Diff([]string{"default/existing", "default/changed"}, got); diff != "" {
 			t.Errorf("sources (-want +got):\n%s", diff)

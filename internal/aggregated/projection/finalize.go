@@ -31,45 +31,91 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 	return nil
 }
 
-// deleteCopy deletes or orphans the native copy, but only if the deletion was authorized and the source DaemonSet owns the copy.
-// It returns true once there is no copy left to wait for.
+// deletionPlan is what the deletion of a source does to the native DaemonSet of its name. The zero value does nothing.
+type deletionPlan struct {
+	// stays, if set, is why the native DaemonSet keeps running.
+	stays string
+	// At most one of detach and remove is set.
+	detach *handover
+	remove *appsv1.DaemonSet
+	policy metav1.DeletionPropagation
+	// optional is true if the DaemonSet is no copy anymore, so that a refused handover must not keep the source.
+	optional bool
+}
+
+// planDeletion changes a native DaemonSet only if it is the copy that the record names. r is empty if it did not verify.
+func planDeletion(source, native *appsv1.DaemonSet, r record) deletionPlan {
+	switch {
+	case native == nil:
+		return deletionPlan{}
+	case r.wasDetached(native):
+		return deletionPlan{stays: "its label " + sourceUIDLabel + " was removed", detach: handOver(source, native, r), optional: true}
+	case !r.owns(source, native) && native.DeletionTimestamp != nil:
+		return deletionPlan{}
+	case !r.owns(source, native):
+		return deletionPlan{stays: "it is not known to be a copy of this version of the source"}
+	case r.Deletion == metav1.DeletePropagationOrphan:
+		return deletionPlan{stays: "the deletion orphans it", detach: handOver(source, native, r)}
+	}
+	if keys := claims(native); len(keys) > 0 {
+		return deletionPlan{
+			stays:  fmt.Sprintf("a deployment tool appears to manage it. It has the tracking keys: %.512s", strings.Join(keys, ", ")),
+			detach: handOver(source, native, r),
+		}
+	}
+	return deletionPlan{remove: native, policy: r.Deletion}
+}
+
+// carryOut sends the request of a deletionPlan, if it has one.
+func (p *Projector) carryOut(ctx context.Context, planned deletionPlan) error {
+	if planned.detach != nil {
+		_, err := p.writeNative(ctx, planned.detach.native, planned.detach.manager)
+		return err
+	}
+	native := planned.remove
+	if native == nil || native.DeletionTimestamp != nil {
+		return nil
+	}
+	preconditions := &metav1.Preconditions{UID: &native.UID}
+	if native.ResourceVersion != "" {
+		preconditions.ResourceVersion = &native.ResourceVersion
+	}
+	return p.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
+		PropagationPolicy: &planned.policy, Preconditions: preconditions, DryRun: p.dryRun,
+	})
+}
+
+// deleteCopy deletes or detaches the native copy. It returns true once there is no copy left to wait for.
 func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
 	r, valid := c.key.verify(source)
 	if !valid || (r.Applied == "" && r.Pending == "") {
 		return true, nil
 	}
 	native, err := c.getNative(ctx, source.Namespace, source.Name)
-	switch {
-	case err != nil:
+	if err != nil {
 		return false, err
-	case native == nil || !r.owns(source, native):
-		return true, nil
 	}
-	orphan, claimed := r.Deletion == metav1.DeletePropagationOrphan, claims(native)
-	switch {
-	case orphan, len(claimed) > 0:
-		detach(native)
-		_, err := c.writeNative(ctx, native)
-		if err == nil && !orphan {
-			c.warn(appsv1.SchemeGroupVersion, native, reasonDetached, fmt.Sprintf(
-				"%s was deleted, but this DaemonSet keeps running, because a deployment tool appears to manage it. It has the tracking keys: %.512s",
-				c.sources.qualifiedName(source.Name), strings.Join(claimed, ", ")))
-		}
-		return err == nil, err
-	case native.DeletionTimestamp != nil:
-		return false, nil
-	case r.Deletion == metav1.DeletePropagationBackground && slices.ContainsFunc(source.Finalizers, func(f string) bool { return f != finalizer }):
+	planned := planDeletion(source, native, r)
+	if planned.policy == metav1.DeletePropagationBackground && slices.ContainsFunc(source.Finalizers, func(f string) bool { return f != finalizer }) {
 		// Keep the pods running until the source's other finalizers are removed. A native DaemonSet behaves the same way.
 		return false, nil
 	}
-	err = c.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
-		PropagationPolicy: &r.Deletion,
-		Preconditions:     &metav1.Preconditions{UID: &native.UID, ResourceVersion: &native.ResourceVersion},
-	})
-	if apierrors.IsNotFound(err) {
+	err = c.carryOut(ctx, planned)
+	if planned.remove != nil && apierrors.IsNotFound(err) {
 		return true, nil
 	}
-	return false, err
+	if err != nil && planned.optional && !isRace(err) {
+		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached, needsRepair+": "+copyFailed(err).message)
+		return true, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	if planned.detach != nil && r.Deletion != metav1.DeletePropagationOrphan {
+		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached,
+			fmt.Sprintf("%s was deleted, but this DaemonSet keeps running, because %s", c.sources.qualifiedName(source.Name), planned.stays))
+	}
+	return planned.remove == nil, nil
 }
 
 // goesWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or

@@ -99,3 +99,28 @@ func copyMetadata(desired, source *appsv1.DaemonSet, r record) {
 	desired.Annotations[copiedKeysAnnotation] = strings.Join(
 		slices.Concat(entries(labelEntry, ownLabels), entries(annotationEntry, ownAnnotations), templateEntries(source)), ",")
 }
+
+// recommendedLabels are the tracking keys that Kubernetes recommends for every object, so a cluster's policy can require them.
+func recommendedLabels() []string { return []string{"app.kubernetes.io/instance", managedByLabel} }
+
+// keptLabels returns the tracking keys that a copy gets from its source.
+func (p *Projector) keptLabels(source *appsv1.DaemonSet) map[string]string {
+	if !p.keepRecommendedLabels {
+		return nil
+	}
+	kept, _ := split(source.Labels, "", sets.New(recommendedLabels()...))
+	return kept
+}
+
+// listsKeptLabels is false if the copy was written with another value of Config.RecommendedLabels.
+func listsKeptLabels(native *appsv1.DaemonSet, kept map[string]string) bool {
+	list := copiedKeys(native)
+	return !slices.ContainsFunc(recommendedLabels(), func(key string) bool { return labels.Set(kept).Has(key) != list.Has(labelEntry+key) })
+}
+
+func addKeptLabels(desired *appsv1.DaemonSet, kept map[string]string) {
+	maps.Copy(desired.Labels, kept)
+	for _, entry := range entries(labelEntry, kept) {
+		desired.Annotations[copiedKeysAnnotation] += "," + entry
+	}
+}

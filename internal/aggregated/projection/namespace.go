@@ -13,9 +13,18 @@ import (
 )
 
 // getNamespace reads a namespace from the host, because a cache could still have an earlier one of that name. It returns nil if
-// the namespace does not exist.
+// the namespace does not exist. A request reads it only once.
 func (p *Projector) getNamespace(ctx context.Context, name string) (*corev1.Namespace, error) {
-	return leftovers.GetNamespace(ctx, p.host.CoreV1().Namespaces(), name)
+	state := requestStateFrom(ctx)
+	if namespace := state.namespace.Load(); namespace != nil {
+		return namespace, nil
+	}
+	namespace, err := leftovers.GetNamespace(ctx, p.host.CoreV1().Namespaces(), name)
+	if err != nil {
+		return nil, err
+	}
+	state.namespace.Store(namespace)
+	return namespace, nil
 }
 
 // namespaceID identifies a namespace among those that have had its name. A nil namespace gets an ID that no other has.

@@ -4,11 +4,12 @@
 // Package projection runs the DaemonSets of a renamed API group. For each such DaemonSet, the source, it maintains a
 // native DaemonSet of the same name, the copy. See docs/adr/0019-daemonset-projection.md.
 //
-// A write passes through three steps:
+// A write passes through four steps:
 //
 //  1. admission.go requires the user's permission for the same write to the copy.
-//  2. storage.go stores a signed record (record.go) with the source.
-//  3. sync.go writes the copy, but only if the record verifies.
+//  2. preview.go tries that write as a dry run, and returns the host's verdict as warnings.
+//  3. storage.go stores a signed record (record.go) with the source.
+//  4. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the preview.
 package projection
 
 import (
@@ -62,6 +63,8 @@ type Config struct {
 	GroupVersion schema.GroupVersion
 	// Namespaces lists the namespaces in which DaemonSets are projected.
 	Namespaces []string
+	// RecommendedLabels makes copies keep the labels app.kubernetes.io/instance and app.kubernetes.io/managed-by.
+	RecommendedLabels bool
 	// Loopback is the client config for this server. Host is the client config for the host cluster's kube-apiserver.
 	Loopback, Host *rest.Config
 	// KeyNamespace is the namespace of the Secret that holds the signing key.
@@ -75,13 +78,18 @@ type Projector struct {
 	sources      *sourceClient
 	host         kubernetes.Interface
 	hostMetadata metadata.Interface
+	// previewHost has no rate limit, which would use up a request's deadline. It passes the host's warnings to that request.
+	previewHost kubernetes.Interface
+	// dryRun is set in the Projector of a preview.
+	dryRun                []string
+	keepRecommendedLabels bool
 	// authorizer is set by Install.
 	authorizer authorizer.UnconditionalAuthorizer
 }
 
 // New creates a Projector. It loads the signing key, or generates it.
 func New(ctx context.Context, c Config) (_ *Projector, err error) {
-	p := &Projector{namespaces: sets.New(c.Namespaces...)}
+	p := &Projector{namespaces: sets.New(c.Namespaces...), keepRecommendedLabels: c.RecommendedLabels}
 	if p.sources, err = newSourceClient(c.Loopback, c.GroupVersion); err != nil {
 		return nil, err
 	}
@@ -92,6 +100,11 @@ func New(ctx context.Context, c Config) (_ *Projector, err error) {
 		return nil, err
 	}
 	if p.hostMetadata, err = metadata.NewForConfig(host); err != nil {
+		return nil, err
+	}
+	host.QPS = -1 // the requests in flight bound the rate
+	host.WarningHandlerWithContext = warningForwarder{}
+	if p.previewHost, err = kubernetes.NewForConfig(host); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
@@ -106,7 +119,7 @@ func New(ctx context.Context, c Config) (_ *Projector, err error) {
 // permission check is deliberately not a named admission plugin, so that no flag can disable it while signing stays enabled.
 func (p *Projector) Install(config *genericapiserver.Config) {
 	p.authorizer = config.Authorization.Authorizer
-	config.AdmissionControl = admission.NewChainHandler(permissionCheck{p}, config.AdmissionControl)
+	config.AdmissionControl = admission.NewChainHandler(permissionCheck{p}, config.AdmissionControl, newPreview(p))
 	config.RESTOptionsGetter = signingOptionsGetter{RESTOptionsGetter: config.RESTOptionsGetter, projector: p}
 	build := config.BuildHandlerChainFunc
 	config.BuildHandlerChainFunc = func(next http.Handler, config *genericapiserver.Config) http.Handler {
@@ -115,11 +128,12 @@ func (p *Projector) Install(config *genericapiserver.Config) {
 }
 
 // withHostDecision leaves the decision about privileged containers to the host, in the namespaces in which it validates a copy.
+// It also gives those requests their state.
 func (p *Projector) withHostDecision(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, found := request.RequestInfoFrom(r.Context())
 		if found && info.APIGroup == p.sources.resource.Group && info.Resource == daemonSets && p.namespaces.Has(info.Namespace) {
-			r = r.WithContext(privileged.Allow(r.Context()))
+			r = r.WithContext(withRequestState(privileged.Allow(r.Context())))
 		}
 		next.ServeHTTP(w, r)
 	})

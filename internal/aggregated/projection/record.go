@@ -57,10 +57,23 @@ type record struct {
 	Deletion metav1.DeletionPropagation `json:"deletion,omitempty"`
 }
 
+// setDeletion saves the propagation policy of the first DELETE. Later, it ignores a change to Background, because the garbage
+// collector's removal of the orphan or foregroundDeletion finalizer looks like such a change.
+func (r *record) setDeletion(policy metav1.DeletionPropagation) {
+	if r.Deletion == "" || policy != metav1.DeletePropagationBackground {
+		r.Deletion = policy
+	}
+}
+
 // owns reports whether the native DaemonSet was last written as a copy of the source DaemonSet. r must be the source's record.
 func (r record) owns(source, native *appsv1.DaemonSet) bool {
 	revision := native.Annotations[revisionAnnotation]
 	return native.Labels[sourceUIDLabel] == string(source.UID) && revision != "" && (revision == r.Applied || revision == r.Pending)
+}
+
+// wasDetached reports whether native is the recorded copy, from which someone has removed the label.
+func (r record) wasDetached(native *appsv1.DaemonSet) bool {
+	return native.UID == r.CopyUID && native.Labels[sourceUIDLabel] == "" && r.Applied != "" && native.Annotations[revisionAnnotation] == r.Applied
 }
 
 // matchesCopy reports whether the native DaemonSet still has the recorded UID and generation.

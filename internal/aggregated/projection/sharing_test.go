@@ -50,7 +50,9 @@ func controllerWith(t *testing.T, native *appsv1.DaemonSet) (*controller, <-chan
 func projectOnce(t *testing.T, source, native *appsv1.DaemonSet, r record) *appsv1.DaemonSet {
 	t.Helper()
 	c, _ := controllerWith(t, native)
-	require.NoError(t, c.project(t.Context(), source, native, r))
+	planned, err := c.planWrite(source, plan{native: native, record: r, owned: r.owns(source, native)})
+	require.NoError(t, err)
+	require.NoError(t, c.project(t.Context(), source, planned))
 	written, err := c.getNative(t.Context(), native.Namespace, native.Name)
 	require.NoError(t, err)
 	return written

@@ -87,12 +87,6 @@ func (p *Projector) synced(source, native *appsv1.DaemonSet, r record) outcome {
 	return outcome{reason: reasonSynced, message: message}
 }
 
-// awaitsAdoption reports whether a Projected condition, which may be nil, has a problem that no change of the spec resolves.
-func awaitsAdoption(projected *appsv1.DaemonSetCondition) bool {
-	reasons := []string{reasonOutlivedNamespace, reasonNameConflict, reasonSourceOutdated, reasonCopyMissing}
-	return projected != nil && slices.Contains(reasons, projected.Reason)
-}
-
 func (p *Projector) notAuthorized(source *appsv1.DaemonSet) outcome {
 	return p.needsAdoption(source, reasonNotAuthorized,
 		"This DaemonSet was written while projection was off, so its author's permissions were not checked. Review it, then run")
@@ -189,5 +183,8 @@ func mirrorStatus(source, native *appsv1.DaemonSet, upToDate bool) {
 	source.Status = status
 }
 
-// clearObservedGeneration is for a stalled source. kstatus reads no condition while an older generation is the observed one.
-func clearObservedGeneration(source *appsv1.DaemonSet) { source.Status.ObservedGeneration = 0 }
+// clearProgress is for a stalled source, of which no pod is known to be up to date.
+func clearProgress(source *appsv1.DaemonSet) {
+	source.Status.ObservedGeneration = 0 // kstatus reads no condition while an older generation is the observed one
+	source.Status.UpdatedNumberScheduled = 0
+}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -93,14 +94,13 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return old
 }
 
-// prepareWrite completes a source before it is stored, and warns if the write will not reach any pod. On creation, old is empty.
+// prepareWrite completes a source before it is stored. On creation, old is empty.
 func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old)
 	if !s.namespaces.Has(source.Namespace) {
 		if !deleting && (source.Generation != old.Generation || adopting) {
 			setNotEnabled(source)
-			warnNotProjected(ctx, namespaceNotEnabled().message)
 		}
 		return nil
 	}
@@ -113,15 +113,10 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	if !deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil) {
 		setPending(&source.Status)
 	}
-	// Stalled is absent for a moment after each change, but Projected keeps the last problem.
-	if problem := findCondition(&old.Status, conditionProjected); !deleting && !adopting && changed && awaitsAdoption(problem) {
-		warnNotProjected(ctx, problem.Message)
+	if !apiequality.Semantic.DeepEqual(source.Spec.Template, old.Spec.Template) {
+		source.Status.UpdatedNumberScheduled = 0
 	}
 	return s.updateRecord(ctx, source, old, changed)
-}
-
-func warnNotProjected(ctx context.Context, cause string) {
-	warning.AddWarning(ctx, "", "not projected: "+cause)
 }
 
 // updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty. changed
@@ -146,14 +141,9 @@ func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.Da
 	case !valid:
 		// The stored object has no valid signature. Leave it unsigned, because signing would also authorize stored fields that no
 		// permission check has covered.
-		if !deleting {
-			warnNotProjected(ctx, s.notAuthorized(source).message)
-		}
 		return nil
-	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):
-		// Save the propagation policy of the first DELETE. Later, ignore a change to Background, because the garbage collector's
-		// removal of the orphan or foregroundDeletion finalizer looks like such a change.
-		r.Deletion = propagationPolicy(source)
+	case deleting:
+		r.setDeletion(propagationPolicy(source))
 	}
 	if adopting || changed {
 		r.Annotations = s.key.annotationsID(source.Annotations)

@@ -39,84 +39,35 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		c.confirmedCopies.Delete(name)
 		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
 	}
-	native, nativeErr := c.getNative(ctx, name.Namespace, name.Name)
-	// Pinnace loses its RoleBinding along with a namespace, so Forbidden can mean that there is no copy.
-	if nativeErr != nil && !apierrors.IsForbidden(nativeErr) {
-		return c.reportFailure(ctx, source, source.DeepCopy(), nativeErr)
+	confirmed, _ := c.confirmedCopies.Load(name)
+	planned, err := c.planCopy(ctx, source, r, confirmed == r.CopyUID)
+	if err != nil {
+		return c.reportFailure(ctx, source, source.DeepCopy(), err)
 	}
-	// If the recorded copy exists, so does the recorded namespace.
-	if native == nil || native.UID != r.CopyUID || r.Namespace == "" {
-		namespace, err := c.getNamespace(ctx, name.Namespace)
-		if err != nil {
-			return c.reportFailure(ctx, source, source.DeepCopy(), err)
-		}
-		if native == nil && c.key.outlivedNamespace(source, r, namespace) {
-			c.confirmedCopies.Delete(name)
-			return c.report(ctx, source, source.DeepCopy(), c.leftover(source))
-		}
-		r.Namespace = c.key.namespaceID(namespace)
-	}
-	if nativeErr != nil {
-		return c.reportFailure(ctx, source, source.DeepCopy(), nativeErr)
-	}
-	if native != nil && r.owns(source, native) {
+	if planned.owned {
 		c.confirmedCopies.Store(name, r.CopyUID)
 	}
-	if native != nil && native.DeletionTimestamp != nil {
-		return c.report(ctx, source, source.DeepCopy(), copyFailed(errors.New("the native DaemonSet is being deleted")))
+	o := planned.problem
+	if o == nil {
+		return c.project(ctx, source, planned)
 	}
-	if o, blocked := c.checkOwnership(source, native, r); blocked {
+	if o.stalled {
 		c.confirmedCopies.Delete(name)
-		if left := time.Until(source.CreationTimestamp.Add(replacementPeriod)); left > 0 && o.reason == reasonNameConflict {
-			o.stalled = false
-			c.queue.AddAfter(name, left)
-		}
-		return c.report(ctx, source, source.DeepCopy(), o)
 	}
-	return c.project(ctx, source, native, r)
+	if left := time.Until(source.CreationTimestamp.Add(replacementPeriod)); left > 0 && o.reason == reasonNameConflict {
+		o.stalled = false
+		c.queue.AddAfter(name, left)
+	}
+	return c.report(ctx, source, source.DeepCopy(), *o)
 }
 
-// checkOwnership decides whether the controller may write the native copy. The native argument is nil if no copy exists.
-func (c *controller) checkOwnership(source, native *appsv1.DaemonSet, r record) (o outcome, blocked bool) {
-	switch {
-	case native == nil:
-		if uid, _ := c.confirmedCopies.Load(cache.MetaObjectToName(source)); r.CopyUID == "" || uid == r.CopyUID {
-			return outcome{}, false
-		}
-		return c.needsAdoption(source, reasonCopyMissing,
-			"The native DaemonSet was deleted while Pinnace was not managing it, or this DaemonSet was restored from a backup. To recreate it, run"), true
-	case r.owns(source, native), r.Adopting && r.matchesCopy(native), c.key.isRestoredCopy(native, r):
-		return outcome{}, false
-	case native.Labels[sourceUIDLabel] == string(source.UID) && native.Annotations[revisionAnnotation] != "":
-		return c.needsAdoption(source, reasonSourceOutdated,
-			"The native DaemonSet was written from another version of this DaemonSet, as after a restore from a backup. Bring this one up to date, then run"), true
-	default:
-		return c.needsAdoption(source, reasonNameConflict,
-			"A native DaemonSet of this name exists and does not belong to this DaemonSet. To overwrite it, run"), true
-	}
-}
-
-// project updates or creates the native copy, and mirrors its status to the source. The native argument is nil if no copy exists.
-func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonSet, r record) error {
-	revision, err := c.key.copyRevision(source, r)
-	if err != nil {
-		return err
-	}
-	template, err := c.key.templateID(source)
-	if err != nil {
-		return err
-	}
-	owned := native != nil && r.owns(source, native)
-	if owned && c.key.isOnlyRestarted(source, native, r) {
-		r.CopyGeneration = native.Generation
-	}
-	applied := r.Applied == revision && r.Pending == ""
-	// Compare revisions and generations instead of specs. Host cluster defaults and webhooks can make the specs of the source and
-	// the copy differ permanently.
-	if !owned || !applied || !r.matchesCopy(native) || len(native.OwnerReferences) > 0 {
+// project carries out a plan, and mirrors the copy's status to the source.
+func (c *controller) project(ctx context.Context, source *appsv1.DaemonSet, planned plan) error {
+	native, r, revision, template := planned.native, planned.record, planned.revision, planned.template
+	if planned.next != nil {
 		// Record a new revision as pending before writing the native copy. This is not needed when only reverting a manual edit.
-		if !applied {
-			if owned {
+		if !planned.applied {
+			if planned.owned {
 				r.Applied = native.Annotations[revisionAnnotation]
 			}
 			r.Pending = revision
@@ -124,32 +75,23 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 				return err
 			}
 		}
-		next := desiredCopy(source, native, r, c.sources.qualifiedName(source.Name), revision)
-		// A revert leaves a claim, because its tool may be about to delete the source.
-		if !owned || !applied {
-			removeClaims(next)
-		}
-		if native != nil {
-			keepRestart(next, source, native, r.sameTemplate(source, native, template))
-		}
-		if owned {
-			keepHostChanges(next, source, native, r, template)
-		}
-		written, err := c.writeNative(ctx, next)
+		written, err := c.writeNative(ctx, planned.next, Name)
 		if err != nil {
 			desired := source.DeepCopy()
-			if owned {
+			if planned.owned {
 				mirrorStatus(desired, native, false)
+			}
+			if !planned.owned || r.Template != template || !r.matchesCopy(native) {
+				desired.Status.UpdatedNumberScheduled = 0
 			}
 			return c.reportFailure(ctx, source, desired, err)
 		}
-		if applied && (native == nil || written.Generation != native.Generation) {
+		if planned.applied && (native == nil || written.Generation != native.Generation) {
 			c.warn(appsv1.SchemeGroupVersion, written, reasonReverted,
 				fmt.Sprintf("Reverted a direct change to this DaemonSet, or its deletion. Change or delete %s instead.", c.sources.qualifiedName(source.Name)))
 		}
 		native = written
 	}
-
 	copySpec, err := c.key.copySpecID(source, native)
 	if err != nil {
 		return err
@@ -190,19 +132,20 @@ func (p *Projector) getNative(ctx context.Context, namespace, name string) (*app
 }
 
 // writeNative creates or updates a native DaemonSet. It uses strict validation, so an older host cluster rejects unknown fields.
-func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet, manager string) (*appsv1.DaemonSet, error) {
 	client := p.host.AppsV1().DaemonSets(native.Namespace)
 	if native.UID == "" {
-		return client.Create(ctx, native, metav1.CreateOptions{FieldManager: Name, FieldValidation: metav1.FieldValidationStrict})
+		return client.Create(ctx, native, metav1.CreateOptions{DryRun: p.dryRun, FieldManager: manager, FieldValidation: metav1.FieldValidationStrict})
 	}
-	return client.Update(ctx, native, metav1.UpdateOptions{FieldManager: Name, FieldValidation: metav1.FieldValidationStrict})
+	return client.Update(ctx, native, metav1.UpdateOptions{DryRun: p.dryRun, FieldManager: manager, FieldValidation: metav1.FieldValidationStrict})
 }
 
 // report sets the conditions from o and writes the desired object. It emits an Event if o is a new problem.
 func (c *controller) report(ctx context.Context, source, desired *appsv1.DaemonSet, o outcome) error {
+	c.problems.set(cache.MetaObjectToName(source), o.reason)
 	changed := setOutcome(desired, o)
 	if o.stalled {
-		clearObservedGeneration(desired)
+		clearProgress(desired)
 	}
 	if err := c.sources.update(ctx, source, desired); err != nil {
 		return err
@@ -228,12 +171,16 @@ func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectN
 		return nil
 	}
 	native, err := c.getNative(ctx, name.Namespace, name.Name)
-	if apierrors.IsForbidden(err) {
-		return nil // the RoleBinding was deleted, usually with its namespace
+	// Forbidden means that the RoleBinding was deleted, usually with its namespace.
+	if err != nil && !apierrors.IsForbidden(err) {
+		return err
 	}
-	if err == nil && native != nil && native.DeletionTimestamp == nil && native.Labels[sourceUIDLabel] != "" {
-		c.warn(appsv1.SchemeGroupVersion, native, reasonSourceMissing,
-			fmt.Sprintf("%s does not exist. This DaemonSet keeps running until it is deleted or adopted.", c.sources.qualifiedName(name.Name)))
+	if native == nil || native.DeletionTimestamp != nil || native.Labels[sourceUIDLabel] == "" {
+		c.problems.set(name, reasonSynced)
+		return nil
 	}
-	return err
+	c.problems.set(name, reasonSourceMissing)
+	c.warn(appsv1.SchemeGroupVersion, native, reasonSourceMissing,
+		fmt.Sprintf("%s does not exist. This DaemonSet keeps running until it is deleted or adopted.", c.sources.qualifiedName(name.Name)))
+	return nil
 }

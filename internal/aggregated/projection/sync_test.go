@@ -12,8 +12,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
+	eventrecord "k8s.io/client-go/tools/record"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -44,7 +47,7 @@ func TestOwnershipAfterInterruptedSync(t *testing.T) {
 		"replaced during adoption":  {record{Adopting: true, CopyUID: "other", CopyGeneration: 2}, native(""), reasonNameConflict},
 	} {
 		c := &controller{Projector: &Projector{key: testKey, sources: &sourceClient{}}}
-		if o, blocked := c.checkOwnership(source, test.native, test.record); o.reason != test.want || blocked != (test.want != "") {
+		if o, blocked := c.checkOwnership(source, test.native, test.record, false); o.reason != test.want || blocked != (test.want != "") {
 			t.Errorf("%s: reason %q, blocked %t; want reason %q", name, o.reason, blocked, test.want)
 		}
 	}
@@ -163,5 +166,21 @@ func TestObservedGeneration(t *testing.T) {
 		if got := test.source.Status.ObservedGeneration; got != test.want {
 			t.Errorf("%s: observedGeneration = %d, want %d", name, got, test.want)
 		}
+	}
+}
+
+func TestRefusedHandoverOfDetachedCopy(t *testing.T) {
+	source := signedSource(t, record{Applied: "a", CopyUID: "copy"})
+	native := desiredCopy(source, nil, record{}, "agent", "a")
+	native.UID = "copy"
+	delete(native.Labels, sourceUIDLabel)
+	host := fake.NewClientset(native)
+	host.PrependReactor("update", daemonSets, func(clienttesting.Action) (bool, runtime.Object, error) {
+		return true, nil, apierrors.NewBadRequest("refused by a policy")
+	})
+	events := eventrecord.NewFakeRecorder(1)
+	c := &controller{Projector: &Projector{key: testKey, host: host}, events: events}
+	if done, err := c.deleteCopy(t.Context(), source); !done || err != nil || len(events.Events) != 1 {
+		t.Errorf("got done=%t, error %v and %d Events, want a finished deletion with one Event", done, err, len(events.Events))
 	}
 }

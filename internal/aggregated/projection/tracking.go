@@ -14,10 +14,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+const managedByLabel = "app.kubernetes.io/managed-by"
+
 // isTrackingKey reports whether deployment tools use this label or annotation key to find the objects that they should prune.
 func isTrackingKey(key string) bool {
 	switch key {
-	case "app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "kubernetes.io/cluster-service", corev1.LastAppliedConfigAnnotation:
+	case "app.kubernetes.io/instance", managedByLabel, "kubernetes.io/cluster-service", corev1.LastAppliedConfigAnnotation:
 		return true
 	}
 	return isNewTrackingKey(key) || inDomain(key,
@@ -47,6 +49,8 @@ func preventsPruning(key string) bool {
 // isClaim reports whether a key on a native DaemonSet says that a deployment tool manages it.
 func isClaim(native *appsv1.DaemonSet, key string) bool {
 	switch {
+	case copiedKeys(native).Has(labelEntry + key):
+		return false
 	case inDomain(key, "argoproj.io"): // its other keys are links and settings that people add
 		return key == "argocd.argoproj.io/tracking-id" || key == "argocd.argoproj.io/instance"
 	case isNewTrackingKey(key):

@@ -24,7 +24,7 @@ func setNotEnabled(source *appsv1.DaemonSet) {
 		return
 	}
 	setOutcome(source, namespaceNotEnabled())
-	clearObservedGeneration(source)
+	clearProgress(source)
 }
 
 func hasOtherController(status *appsv1.DaemonSetStatus) bool {
@@ -51,25 +51,44 @@ func withdrawVerdict(status *appsv1.DaemonSetStatus) {
 	status.Conditions = slices.DeleteFunc(status.Conditions, isOwnVerdict)
 }
 
-// InstallDisabled adds mutating admission to a server without projection. That server follows no status, so the other
+// wasProjected reports whether a source, which may be nil, was written while its namespace was enabled.
+func wasProjected(source *appsv1.DaemonSet) bool {
+	return source != nil && slices.Contains(source.Finalizers, finalizer)
+}
+
+// saysNotEnabled reports whether setNotEnabled has written a condition.
+func saysNotEnabled(c appsv1.DaemonSetCondition) bool {
+	return isOwnVerdict(c) || (c.Type == conditionProjected && c.Reason == reasonNamespaceNotEnabled)
+}
+
+// InstallDisabled adds admission to a server without projection. That server follows no status, so the other
 // controller's own write must remove the conditions that an earlier configuration has left.
 func InstallDisabled(config *genericapiserver.Config) {
 	if config.AdmissionControl != nil {
-		config.AdmissionControl = admission.NewChainHandler(verdictWithdrawal{}, config.AdmissionControl)
+		config.AdmissionControl = admission.NewChainHandler(formerSources{}, config.AdmissionControl)
 	}
 }
 
-type verdictWithdrawal struct{}
+type formerSources struct{}
 
 // Handles implements admission.Interface.
-func (verdictWithdrawal) Handles(operation admission.Operation) bool {
-	return operation == admission.Update
+func (formerSources) Handles(operation admission.Operation) bool {
+	return operation == admission.Update || operation == admission.Delete
 }
 
 // Admit implements admission.MutationInterface.
-func (verdictWithdrawal) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+func (formerSources) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	if source, ok := a.GetObject().(*appsv1.DaemonSet); ok && a.GetSubresource() == "status" && hasOtherController(&source.Status) {
 		withdrawVerdict(&source.Status)
+	}
+	return nil
+}
+
+// Validate implements admission.ValidationInterface. It warns that a write no longer reaches the pods.
+func (formerSources) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	if old, _ := a.GetOldObject().(*appsv1.DaemonSet); wasProjected(old) {
+		source, _ := a.GetObject().(*appsv1.DaemonSet)
+		warnNotEnabled(ctx, source, old)
 	}
 	return nil
 }

@@ -116,7 +116,12 @@ func (c *projectionCluster) startControllers(t *testing.T) {
 // followManual runs the first sh block after a heading of docs/operations/daemonsets.md, with pairs of old and new text replaced.
 func (c *projectionCluster) followManual(t *testing.T, heading string, replacements ...string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
+	c.followPage(t, "operations/daemonsets.md", heading, replacements...)
+}
+
+func (c *projectionCluster) followPage(t *testing.T, path, heading string, replacements ...string) {
+	t.Helper()
+	page, err := os.ReadFile("../../../docs/" + path)
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "# "+heading+"\n")
 	_, script, found := strings.Cut(section, "```sh\n")

@@ -103,8 +103,11 @@ func testHelmMovingRelease(t *testing.T, source daemonSetRef) {
 	}
 
 	// A rollback that changes the copy's spec is refused while the source exists.
-	move("agent:2")
+	move("agent:2,variable=ADDED")
 	source.cluster.kubectl(t, "", "delete", "-n=demo", "daemonsets."+source.group+"/"+source.name, "--cascade=orphan")
-	source.helm("rollback", source.name, "1", "--force-conflicts", "--wait")
+	source.helm("rollback", source.name, "1", "--wait")
 	native.expectRunning("agent:1")
+	if env := native.get().Spec.Template.Spec.Containers[0].Env; len(env) > 0 {
+		t.Errorf("the rollback left the variables %v", env)
+	}
 }

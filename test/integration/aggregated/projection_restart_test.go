@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/admission"
+	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
 // prepareRestarts creates the DaemonSets for the later test phases. For some DaemonSets, it saves the etcd value in the backup
@@ -37,6 +38,15 @@ func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]stri
 	c.source(t, "resurrected").remove()
 
 	c.source(t, "taken-over").in("unlisted").create("")
+	c.source(t, "only-stored").in("unlisted").create("")
+
+	labeled := c.source(t, "instance")
+	labeled.native().awaitPolicy("name an instance")
+	labeled.create("labels: {app.kubernetes.io/instance: a}")
+	labeled.awaitProblem("CopyFailed", "name an instance")
+	relabeled := c.source(t, "relabeled")
+	relabeled.create("labels: {app.kubernetes.io/managed-by: Helm}")
+	relabeled.awaitRollout()
 
 	disowned := c.source(t, "disowned")
 	disowned.create(disowned.ownedByNamespace())
@@ -71,9 +81,15 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 	mustSend(t, unprivileged, c.source(t, "edited").patchCall("", "{spec: {template: {spec: {hostPID: true}}}}"))
 
 	c.source(t, "taken-over").in("unlisted").expectStatusKept(readyByOther)
+	c.source(t, "only-stored").in("unlisted").await("no conditions", func(ds *appsv1.DaemonSet) bool { return len(ds.Status.Conditions) == 0 })
+	untouched.expectWarnings(untouched.patchCall(dryRun, "{spec: {minReadySeconds: 1}}"), "only stored")
+	untouched.expectWarnings(untouched.deleteCall(dryRun), "keep running, because the namespace is no longer listed")
 	c.testPrivilegedWithoutProjection(t)
 	c.deleteNamespace(t, terminating.namespace)
 	untouched.awaitProblem("NamespaceNotEnabled", "")
+	if found := untouched.findings(); len(found) != 1 || !strings.Contains(found[0].Remedy, "its copy still runs") {
+		t.Errorf("doctor reports %+v, want a copy that still runs", found)
+	}
 	untouched.native().expect("agent:1", 1)
 	if diff := cmp.Diff(created, stored.get()); diff != "" || len(created.Finalizers) > 0 || len(created.Annotations) != 1 {
 		t.Errorf("without --daemonset-namespaces, a new DaemonSet was modified: %v\n%s", created.ObjectMeta, diff)
@@ -89,7 +105,7 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			t.Fatal(err)
 		}
 	}
-	c.serve(t, enableProjection, "--disable-admission-plugins="+strings.Join(admission.ClusterOrder(), ","))
+	c.serve(t, enableProjection, "--daemonset-recommended-labels", "--disable-admission-plugins="+strings.Join(admission.ClusterOrder(), ","))
 	notStarted := func(t *testing.T, source daemonSetRef) {
 		source.awaitProblem("NotAuthorized", "adopt=true")
 		// An unrelated write by a privileged user must not authorize the projection.
@@ -108,6 +124,8 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 	}
 	c.runAll(t, map[string]func(*testing.T, daemonSetRef){
 		"no-plugins": testProjectionPermissions,
+		"instance":   testRecommendedLabels,
+		"relabeled":  testRecommendedLabels,
 		"stored":     notStarted,
 		"forged":     notStarted,
 		"untouched": func(_ *testing.T, source daemonSetRef) {
@@ -159,6 +177,7 @@ func (c *projectionCluster) testEmptyEtcd(t *testing.T) {
 	pods := source.do(call{path: source.podsPath()}).field("items")
 	c.serve(t, enableProjection, "--etcd-prefix=/empty")
 	source.native().awaitEvent("SourceMissing", "daemonsets.apps.pinnace.dev/untouched")
+	source.awaitReported("SourceMissing", doctor.Warning)
 	source.create("")
 	source.awaitProblem("NameConflict", "")
 	source.patch(adoptPatch)

@@ -46,9 +46,11 @@ func TestProjection(t *testing.T) {
 			"mutated-status":     testMutatedSourceStatus,
 			"permissions":        testProjectionPermissions,
 			"pod-security":       testProjectedPodSecurity,
-			"background":         testBackgroundSourceDeletion,
+			"warned":             testHostWarnings,
 			"foreground":         testForegroundSourceDeletion,
-			"orphan":             testOrphanSourceDeletion,
+			"kept":               testDeletionWarnings,
+			"stale":              testFieldsLeftByApplyToCopy,
+			"repaired":           testRepairOfFormerCopy,
 			"namespaces":         testUnprojectedNamespaces,
 			"terminating":        testTerminatingProjectedNamespace,
 			"verdicts":           testVerdicts,
@@ -73,6 +75,7 @@ func TestProjection(t *testing.T) {
 			"other-controller":   testOtherController,
 			"prepare":            func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
 		})
+		t.Run("twins", c.testTwins)
 	})
 	phase("disabled", c.testDisabled)
 	phase("restored", func(t *testing.T) { c.testRestored(t, backup) })
@@ -232,19 +235,6 @@ func (d daemonSetRef) awaitPolicy(effect string) {
 	})
 }
 
-func testRejectedCopy(t *testing.T, source daemonSetRef) {
-	source.native().awaitPolicy("this image is banned")
-	source.start()
-	source.setImage("agent:2")
-	if got := source.awaitProblem("CopyFailed", "this image is banned").Status.ObservedGeneration; got != 1 {
-		t.Errorf("observedGeneration = %d, want 1", got)
-	}
-	source.awaitEvent("CopyFailed", "this image is banned")
-	source.setImage("agent:3")
-	source.awaitRollout()
-	source.native().expect("agent:3", 2)
-}
-
 func testMutatedCopy(_ *testing.T, source daemonSetRef) {
 	source.native().awaitPolicy("minReadySeconds")
 	source.start()
@@ -367,13 +357,6 @@ func testProjectedPodSecurity(_ *testing.T, source daemonSetRef) {
 	source.remove()
 }
 
-func testBackgroundSourceDeletion(t *testing.T, source daemonSetRef) {
-	source.start()
-	source.remove()
-	source.native().expectAbsent()
-	source.cluster.await(t, source.podsPath(), "the deletion", func(a reply) bool { return a.code == http.StatusOK && a.field("items.0") == nil })
-}
-
 func testForegroundSourceDeletion(t *testing.T, source daemonSetRef) {
 	source.start()
 	pod := "/api/v1/namespaces/agents/pods/" + source.do(call{path: source.podsPath()}).text("items.0.metadata.name")
@@ -390,16 +373,6 @@ func testForegroundSourceDeletion(t *testing.T, source daemonSetRef) {
 	source.do(call{method: http.MethodPatch, path: pod, contentType: mergePatch, body: "{metadata: {finalizers: null}}"})
 	source.cluster.awaitGone(t, source.path())
 	source.native().expectAbsent()
-}
-
-func testOrphanSourceDeletion(t *testing.T, source daemonSetRef) {
-	source.start()
-	source.delete("Orphan")
-	source.cluster.awaitGone(t, source.path())
-	source.native().expect("agent:1", 1)
-	if native := source.native().get(); strings.Contains(fmt.Sprint(native.Labels, native.Annotations), projectionPrefix) {
-		t.Errorf("the orphaned native DaemonSet still has projection labels or annotations: %v %v", native.Labels, native.Annotations)
-	}
 }
 
 func testUnprojectedNamespaces(t *testing.T, source daemonSetRef) {

@@ -44,6 +44,9 @@
 {{- end }}
 {{- with .Values.daemonSetNamespaces }}
 - --daemonset-namespaces={{ join "," . }}
+{{- if $.Values.daemonSetRecommendedLabels }}
+- --daemonset-recommended-labels
+{{- end }}
 {{- end }}
 {{- with .Values.certificateRecordRetention }}
 - --certificate-record-retention={{ . }}

@@ -135,3 +135,67 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {name: parameters}
 spec: {policyName: parameters, validationActions: [Deny], paramRef: {selector: {}, parameterNotFoundAction: Allow}}
+---
+# Refuses the tag latest.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: latest}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: [CREATE, UPDATE]}
+  validations:
+  - {expression: 'object.spec.template.spec.containers[0].image != "agent:latest"', message: pin the image}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: latest}
+spec: {policyName: latest, validationActions: [Deny]}
+---
+# Warns about each write, which shows whether the host was asked.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: warned}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [warned], operations: [CREATE, UPDATE]}
+  validations:
+  - {expression: 'false', message: the host was asked}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: warned}
+spec: {policyName: warned, validationActions: [Warn]}
+---
+# Refuses a deletion.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: protected}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [warned], operations: [DELETE]}
+  validations:
+  - {expression: 'false', message: never delete this}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: protected}
+spec: {policyName: protected, validationActions: [Deny]}
+---
+# Requires a recommended label.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: instance}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [instance], operations: [CREATE, UPDATE]}
+  validations:
+  - {expression: 'object.metadata.?labels["app.kubernetes.io/instance"].hasValue()', message: name an instance}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: instance}
+spec: {policyName: instance, validationActions: [Deny]}

@@ -17,3 +17,6 @@ spec:
       containers:
       - name: agent
         image: {{ .Values.image }}
+        {{- with .Values.variable }}
+        env: [{name: {{ . }}}]
+        {{- end }}

@@ -1,0 +1,71 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/warning"
+	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+type recordedWarnings []string
+
+func (r *recordedWarnings) AddWarning(_, text string) { *r = append(*r, text) }
+
+func TestPreviewAsksOnce(t *testing.T) {
+	for want, response := range map[string]error{
+		"not projected: blocked by: rule": apierrors.NewBadRequest("blocked by:\n\nrule"),
+		"did not say in time":             context.DeadlineExceeded,
+	} {
+		source := signedSource(t, record{})
+		host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})
+		host.PrependReactor("create", daemonSets, func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, response })
+		p := newPreview(&Projector{key: testKey, previewHost: host, sources: &sourceClient{}, namespaces: sets.New(source.Namespace)})
+		var got recordedWarnings
+		ctx := withRequestState(warning.WithWarningRecorder(t.Context(), &got))
+		creation := admission.NewAttributesRecord(source, nil, schema.GroupVersionKind{}, source.Namespace, source.Name,
+			p.sources.resource, "", admission.Create, nil, false, nil)
+		for range 2 {
+			require.NoError(t, p.Validate(ctx, creation, nil))
+		}
+		// The requests are for the namespace, the native DaemonSet and the dry run.
+		if len(got) != 1 || !strings.Contains(got[0], want) || len(host.Actions()) != 3 {
+			t.Errorf("got the warnings %q after %d requests, want %q after 3", got, len(host.Actions()), want)
+		}
+	}
+}
+
+func TestPreviewLeavesTimeForTheWrite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for timeout, want := range map[time.Duration]time.Duration{time.Minute: previewTimeout, 2 * time.Second: time.Second} {
+			request, cancel := context.WithTimeout(t.Context(), timeout)
+			defer cancel()
+			var state requestState
+			began := time.Now()
+			for range 3 {
+				attempt, cancel := state.withDeadline(request)
+				<-attempt.Done()
+				cancel()
+			}
+			if got := time.Since(began); got != want {
+				t.Errorf("a request with %s waited %s, want %s", timeout, got, want)
+			}
+		}
+	})
+}
