@@ -235,3 +235,15 @@ groups:
       description: >-
         Pods that request one cannot start or renew it. Check the leader's log for a missing permission, a missing host API or an
         expired CA. See docs/reference/signers.md#pod-certificates.
+
+  # Only the leader has this series, so the range bridges a change of leader.
+  - alert: PinnaceDaemonSetNotProjected
+    expr: max by (job, namespace, exported_namespace, reason) (max_over_time(pinnace_daemonset_projection_problems{job=~"pinnace.*"}[2m])) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      # A scrape that sets the label namespace renames the metric's own.
+      summary: 'DaemonSets in {{ or $labels.exported_namespace $labels.namespace }} report {{ $labels.reason }} ({{ $labels.job }}).'
+      description: >-
+        Their pods may not match their manifests. "pinnace doctor" names them.
+        See docs/operations/daemonsets.md#find-out-why-a-daemonset-is-not-projected.

@@ -247,3 +247,21 @@ tests:
         description: >-
           With --backup-dir, search the server log for "Scheduled backup failed". Otherwise check the job that runs "pinnace backup".
           See docs/operations/backup-restore.md#schedule-backups.
+
+- name: a stuck DaemonSet alerts across a change of leader, and a short conflict does not
+  interval: 1m
+  input_series:
+  - {series: 'pinnace_daemonset_projection_problems{job="pinnace", instance="a", namespace="pinnace-system", exported_namespace="agents", reason="CopyFailed"}', values: '1x5 0x20'}
+  - {series: 'pinnace_daemonset_projection_problems{job="pinnace", instance="b", namespace="pinnace-system", exported_namespace="agents", reason="CopyFailed"}', values: '0x6 1x8 0x10'}
+  - {series: 'pinnace_daemonset_projection_problems{job="pinnace", instance="a", namespace="pinnace-system", exported_namespace="agents", reason="NameConflict"}', values: '1 0x20'}
+  alert_rule_test:
+  - eval_time: 11m
+    alertname: PinnaceDaemonSetNotProjected
+    exp_alerts:
+    - exp_labels: {job: pinnace, namespace: pinnace-system, exported_namespace: agents, reason: CopyFailed, severity: warning}
+      exp_annotations:
+        summary: DaemonSets in agents report CopyFailed (pinnace).
+        description: >-
+          Their pods may not match their manifests. "pinnace doctor" names them.
+          See docs/operations/daemonsets.md#find-out-why-a-daemonset-is-not-projected.
+  - {eval_time: 20m, alertname: PinnaceDaemonSetNotProjected, exp_alerts: []}
