@@ -23,6 +23,7 @@ const aggregatedCommand = "bench aggregated"
 type aggregatedRun struct {
 	binary                                        string
 	rounds, objects, certificates, profileSeconds int
+	projected                                     bool
 	log                                           func(format string, args ...any)
 }
 
@@ -34,6 +35,7 @@ func measureAggregated(ctx context.Context, args []string) error {
 	set.IntVar(&r.objects, "objects", 500, "number of DaemonSets in each round")
 	set.IntVar(&r.certificates, "certificates", 150, "number of certificates in each round")
 	set.IntVar(&r.profileSeconds, "profile", 0, "after the rounds, write CPU profiles of this many seconds to bin/aggregated-*.pprof")
+	set.BoolVar(&r.projected, "projected", false, "enable projection, so that each write also has a dry run and a copy")
 	document := set.String("write", "", "replace the generated results in this Markdown file")
 	readme := set.String("readme", "", "replace the generated ratios in this Markdown file")
 	_ = set.Parse(args) // exits on error
@@ -71,6 +73,9 @@ func (r aggregatedRun) measure(ctx context.Context) (out aggregatedResult, err e
 		return out, err
 	}
 	cluster := &chartCluster{hostCluster: newHostCluster(assets, dir)}
+	if r.projected {
+		cluster.helmFlags = []string{"--set=daemonSetNamespaces={default}"}
+	}
 	defer func() { err = errors.Join(err, cluster.stop(context.WithoutCancel(ctx)), remove()) }()
 	var args []string
 	if r.profileSeconds > 0 {
@@ -90,6 +95,7 @@ func (r aggregatedRun) measure(ctx context.Context) (out aggregatedResult, err e
 		return out, err
 	}
 	defer renamed.session.user.close()
+	renamed.namePrefix = "rs" // a copy must not have the name of a native DaemonSet
 	if err := r.runRounds(ctx, native, renamed); err != nil {
 		return out, err
 	}

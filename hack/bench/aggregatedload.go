@@ -5,6 +5,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,11 +29,12 @@ type aggregatedSamples map[string][]aggregatedCost
 
 // aggregatedLoad sends an ordinary user's requests for the native kinds, or for Pinnace's.
 type aggregatedLoad struct {
-	cluster   *chartCluster
-	session   *session
-	appsGroup string
-	nodes     nodeRequests
-	samples   aggregatedSamples
+	cluster    *chartCluster
+	session    *session
+	appsGroup  string
+	namePrefix string
+	nodes      nodeRequests
+	samples    aggregatedSamples
 }
 
 func newAggregatedLoad(ctx context.Context, c *chartCluster, appsGroup, certificatesGroup string) (*aggregatedLoad, error) {
@@ -56,7 +58,7 @@ func (l *aggregatedLoad) daemonSetPath() string {
 // daemonSets takes count objects from creation to deletion. Their names are new, so no access review for a name is cached.
 func (l *aggregatedLoad) daemonSets(ctx context.Context, count int) error {
 	l.session.turns++
-	sets := collection{path: l.daemonSetPath(), prefix: fmt.Sprint("ds", l.session.turns), body: daemonSetBody}
+	sets := collection{path: l.daemonSetPath(), prefix: fmt.Sprint(cmp.Or(l.namePrefix, "ds"), l.session.turns), body: daemonSetBody}
 	requests := map[string][]request{rowList: slices.Repeat([]request{{method: http.MethodGet, path: sets.path}}, listRequests+latencyRequests)}
 	add := func(row string, r request) {
 		r.body = bytes.Replace(r.body, []byte(`"apps/v1"`), []byte(`"`+l.appsGroup+`/v1"`), 1)
