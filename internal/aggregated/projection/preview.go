@@ -129,6 +129,9 @@ func (p preview) write(ctx context.Context, source, old *appsv1.DaemonSet) error
 	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
 		planned, err = p.planCopy(ctx, source, p.refreshed(ctx, source, r), mayRecreate)
 	}
+	if err != nil && !adopting && findCondition(&old.Status, conditionStalled) != nil {
+		warnNotProjected(ctx, projected.Message) // without a verdict, the last one applies
+	}
 	if planned.problem != nil && old.UID == "" {
 		if existing, err := p.sources.get(ctx, cache.MetaObjectToName(source)); err == nil && existing != nil {
 			return nil // the creation fails with AlreadyExists

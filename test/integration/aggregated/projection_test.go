@@ -38,7 +38,6 @@ func TestProjection(t *testing.T) {
 			"drift":              testCopyDrift,
 			"conflict":           testCopyNameConflict,
 			"selector":           testAdoptingOtherSelector,
-			"rejected":           testRejectedCopy,
 			"mutated-copy":       testMutatedCopy,
 			"mutated-once":       testCopyMutatedOnCreate,
 			"owned":              testAdoptingOwnedDaemonSet,
@@ -46,11 +45,7 @@ func TestProjection(t *testing.T) {
 			"mutated-status":     testMutatedSourceStatus,
 			"permissions":        testProjectionPermissions,
 			"pod-security":       testProjectedPodSecurity,
-			"warned":             testHostWarnings,
 			"foreground":         testForegroundSourceDeletion,
-			"kept":               testDeletionWarnings,
-			"stale":              testFieldsLeftByApplyToCopy,
-			"repaired":           testRepairOfFormerCopy,
 			"namespaces":         testUnprojectedNamespaces,
 			"terminating":        testTerminatingProjectedNamespace,
 			"verdicts":           testVerdicts,
@@ -74,6 +69,14 @@ func TestProjection(t *testing.T) {
 			"claims":             testClaimedCopy,
 			"other-controller":   testOtherController,
 			"prepare":            func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
+		})
+		// These need the host's verdict within a deadline, so they do not compete with the others.
+		c.runAll(t, map[string]func(*testing.T, daemonSetRef){
+			"rejected": testRejectedCopy,
+			"warned":   testHostWarnings,
+			"kept":     testDeletionWarnings,
+			"stale":    testFieldsLeftByApplyToCopy,
+			"repaired": testRepairOfFormerCopy,
 		})
 		t.Run("twins", c.testTwins)
 	})

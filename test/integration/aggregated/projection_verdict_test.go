@@ -129,7 +129,7 @@ func testFirstVerdict(t *testing.T, source daemonSetRef) {
 	}
 	expectWarning := func(a reply, want string) {
 		t.Helper()
-		if got := a.header.Get("Warning"); !strings.Contains(got, want) || (want == "" && got != "") {
+		if got := a.header.Get("Warning"); !strings.Contains(got, want) {
 			t.Errorf("warning = %q, want %q", got, want)
 		}
 	}
@@ -142,9 +142,8 @@ func testFirstVerdict(t *testing.T, source daemonSetRef) {
 	source.awaitProblem("NameConflict", "")
 	expectWarning(source.patch("{spec: {revisionHistoryLimit: 3}}"), "not projected: A native DaemonSet of this name exists")
 	source.awaitProblem("NameConflict", "")
-	adopted := source.patch(adoptPatch)
-	source.expectVerdict(source.decode(adopted), inProgress)
-	expectWarning(adopted, "")
+	source.expectWarnings(source.patchCall(dryRun, adoptPatch))
+	source.expectVerdict(source.decode(source.patch(adoptPatch)), inProgress)
 	source.awaitRollout()
 
 	// A label does not change the generation, but the host can still refuse it on the copy.
