@@ -18,7 +18,7 @@ import (
 
 // This example applies a DaemonSet, and reads it from an informer. For a cluster, get the clients from NewForConfig.
 func Example() {
-	ctx, cancel := context.WithCancel(context.Background()) //nolint:forbidigo // an example has no caller
+	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	clients := fake.NewClientset()
 

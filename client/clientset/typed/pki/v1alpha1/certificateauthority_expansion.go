@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
+// Package v1alpha1 has the typed clients of pki.pinnace.dev.
 package v1alpha1
 
 import (

@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
+// Package fake has the fake clients of pki.pinnace.dev. The subresources of a CA need a reactor.
 package fake
 
 import (
