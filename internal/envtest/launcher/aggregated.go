@@ -49,7 +49,7 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	settings := p.Options.TestKinds().Aggregated()
 	o.DataDir = filepath.Join(p.Options.DataDir, aggregatedDir)
 	o.Cluster.Kubeconfig = filepath.Join(o.DataDir, hostContext+".kubeconfig")
-	o.Cluster.GroupSuffix = cmp.Or(settings.GroupSuffix, chartSuffix)
+	o.Cluster.GroupSuffix = cmp.Or(settings.GroupSuffix, ChartSuffix)
 	o.DaemonSetNamespaces = settings.DaemonSetNamespaces
 	o.SecureServing.BindAddress = net.IPv4(127, 0, 0, 1)
 	o.SecureServing.BindPort = 0

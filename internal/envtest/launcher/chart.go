@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// chartSuffix is the chart's --api-group-suffix.
-const chartSuffix = "pinnace.dev"
+// ChartSuffix is the chart's --api-group-suffix.
+const ChartSuffix = "pinnace.dev"
 
 // hack/update-codegen.sh copies these files from artifacts/components.
 //
@@ -55,7 +55,7 @@ func (h *Host) installChartObjects(ctx context.Context, projected []string) erro
 		}
 	}
 	settings := strings.NewReplacer(
-		"."+chartSuffix+"]", "."+h.options.GroupSuffix+"]",
+		"."+ChartSuffix+"]", "."+h.options.GroupSuffix+"]",
 		"[demo]", `["`+strings.Join(projected, `", "`)+`"]`,
 	)
 	for _, file := range files {

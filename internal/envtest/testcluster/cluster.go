@@ -18,6 +18,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -35,7 +36,9 @@ type Cluster struct {
 	loopback *rest.Config
 	assumed  *assumptions.Log
 	history  history
-	server   *launcher.Server
+	// aggregated is nil without --aggregated.
+	aggregated *testkinds.Aggregated
+	server     *launcher.Server
 }
 
 // Start returns once the cluster is ready. The cluster then runs until Stop, even if ctx is done.
@@ -45,7 +48,7 @@ func Start(ctx context.Context, o options.CompletedOptions, progress io.Writer) 
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{assumed: o.TestKinds().Assumptions(), server: started}
+	c := &Cluster{assumed: o.TestKinds().Assumptions(), aggregated: o.TestKinds().Aggregated(), server: started}
 	endpoint, err := c.awaitReady(ctx, progress)
 	if err != nil {
 		return nil, errors.Join(err, c.Stop(ctx))

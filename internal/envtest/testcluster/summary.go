@@ -5,6 +5,7 @@ package testcluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -36,19 +37,20 @@ func (c *Cluster) Summary(ctx context.Context, failed bool) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	unready := s.explainUnready(failed)
+	sources, sourcesErr := c.unprojected(ctx, client)
+	unready := append(sources, s.explainUnready(failed)...)
 	lines := slices.Concat(
 		assumptions.Section("Not ready in the test cluster:", unready, finding.lines),
 		assumptions.Section("Without pods in the test cluster:", s.idle(), finding.lines),
 	)
 	if !failed {
-		return lines, nil
+		return lines, sourcesErr
 	}
 	stuck, err := stuckDeletions(ctx, c.loopback)
 	return slices.Concat(lines,
 		assumptions.Section("Had pods that never started, and were deleted or rolled back:", c.history.explain(s, unready), finding.lines),
 		assumptions.Section("Not deleted yet:", stuck, finding.lines),
-	), err
+	), errors.Join(sourcesErr, err)
 }
 
 func (c *Cluster) newClient() (*kubernetes.Clientset, error) {

@@ -61,6 +61,19 @@ func TestTestClusterSummary(t *testing.T) {
 	})
 }
 
+func TestTestClusterSummaryOfSources(t *testing.T) {
+	runWithTestClusters(t, consoleStep{
+		command: `pinnace test-cluster --aggregated --daemonset-namespaces=agents sh -ec '
+			kubectl create namespace demo
+			kubectl create -k artifacts/examples/kustomize/renamed 2>&1' >/dev/null; echo $?`,
+		output: `Not ready in the test cluster:
+  DaemonSet.apps.pinnace.dev demo/agent: not projected
+    This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.
+0
+`,
+	})
+}
+
 func TestTestClusterSummaryAfterSuccess(t *testing.T) {
 	const badImage = `a pod would fail with InvalidImageName: couldn't parse image name "app:": invalid reference format`
 	runWithTestClusters(t, consoleStep{
