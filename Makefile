@@ -273,16 +273,22 @@ bench-flowcontrol: bench-tool kube-binaries ## Measure the cost of API Priority 
 ##@ Checks and generators
 
 .PHONY: verify
-verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-compat verify-vet verify-lint ## Run the checks below, except verify-allocs, verify-darwin and verify-vulnerabilities
+verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-client verify-examples verify-compat verify-vet verify-lint ## Run the checks below, except verify-allocs, verify-darwin and verify-vulnerabilities
 
 .PHONY: update
-update: update-codegen update-examples update-boilerplate update-mod update-fmt update-cli-reference update-pki-reference ## Regenerate code and docs, add license headers, tidy modules and format
+update: update-codegen update-client update-examples update-boilerplate update-mod update-fmt update-cli-reference update-pki-reference ## Regenerate code and docs, add license headers, tidy modules and format
 
 .PHONY: verify-codegen update-codegen
 verify-codegen: ## Check that generated code is up to date
 	hack/verify-codegen.sh
 update-codegen: ## Generate code: registries, defaults, OpenAPI
 	hack/update-codegen.sh
+
+.PHONY: verify-client update-client
+verify-client: ## Check that the client module's generated code is up to date
+	hack/verify-client.sh
+update-client: ## Generate the client module, with its copy of the pki types
+	hack/update-client.sh
 
 .PHONY: verify-examples update-examples
 verify-examples: ## Check that the examples' generated code is up to date

@@ -9,7 +9,6 @@ source "$(dirname "$0")/lib.sh"
 run go run ./cmd/registry-gen --openapi ./pkg/apis/...
 run go run ./cmd/registry-gen --openapi ./internal/crd/optionalapis/apis/...
 run hack/generate-pki-types.sh
-run hack/generate-client.sh
 
 # A test server in aggregated mode installs these manifests, and go:embed cannot reach outside a package.
 cp artifacts/components/{renamed/{certificate-roles,users},daemonsets/policy}.yaml internal/envtest/launcher/manifests/
