@@ -91,8 +91,8 @@ func testCollectsRenamedKinds(c client) {
 	}
 }
 
+// This test is not parallel, because two servers must start within one timeout, also under the race detector.
 func TestAggregatedKeepsItsData(t *testing.T) {
-	t.Parallel()
 	const authority = "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities/pinnace-serving"
 	dir := filepath.Join(t.TempDir(), "data")
 	environment := func() *envtest.Environment {
