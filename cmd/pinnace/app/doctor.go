@@ -46,10 +46,10 @@ other than cluster administrators need these permissions:
 
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
             namespaces, admission policies and their bindings, and Pinnace's
-            resources, and native DaemonSets
+            resources, with any native copies of them
     get     Pinnace's Service, Secrets and signer ConfigMap, the backup CronJob
-            and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, native
-            DaemonSets, and the ConfigMap
+            and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, those
+            copies, and the ConfigMap
             kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 
