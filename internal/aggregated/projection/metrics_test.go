@@ -4,10 +4,14 @@
 package projection
 
 import (
+	"os"
+	"regexp"
 	"testing"
 
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/component-base/metrics/testutil"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestProblemCounts(t *testing.T) {
@@ -29,4 +33,16 @@ func TestProblemCounts(t *testing.T) {
 	expect(reasonSourceMissing, 1)
 	counts.reset()
 	expect(reasonSourceMissing, 0)
+}
+
+func TestAlertUsesTheGauge(t *testing.T) {
+	rules, err := os.ReadFile("../../../artifacts/monitoring/rules.yaml")
+	require.NoError(t, err)
+	query := regexp.MustCompile(`PinnaceDaemonSetNotProjected\s+expr: max by \(job, (\w+), exported_namespace, (\w+)\) \(max_over_time\((\w+)`)
+	names := query.FindStringSubmatch(string(rules))
+	if names == nil || names[3] != problemGauge().Name {
+		t.Fatalf("the alert does not query %s: %q", problemGauge().Name, names)
+	}
+	_, err = problemGauge().GetMetricWith(map[string]string{names[1]: "alerted", names[2]: reasonCopyFailed})
+	require.NoError(t, err)
 }

@@ -45,6 +45,9 @@ func TestMonitoring(t *testing.T) {
 			if u.name == "PinnacePodCertificatesFail" {
 				continue // the metric needs a host cluster; internal/pki/podsigner checks this alert
 			}
+			if u.name == "PinnaceDaemonSetNotProjected" {
+				continue // the metric needs a host cluster; internal/aggregated/projection checks this alert
+			}
 			if u.name == "PinnaceEtcdDegraded" {
 				continue // the metric needs external etcd; internal/apiserver/storage checks this alert
 			}
