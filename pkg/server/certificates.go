@@ -14,7 +14,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -55,7 +54,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		Group:             served.Group,
 		CSRGroup:          csrs.Group,
 		ClientConfig:      c.controllerClientConfig,
-		Etcd:              c.backend.(revocation.Etcd), // the embedded and external etcd backends both implement this interface
+		Etcd:              c.backend,
 		EmbeddedEtcd:      c.options.Embedded(),
 		Retention:         o.RecordRetention,
 		ShortenRenewed:    !o.RecordRetentionIsSet(),

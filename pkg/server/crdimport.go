@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/client-go/dynamic"
 
@@ -34,7 +33,7 @@ func (c *Config) withImporter(group registry.Group, getter generic.RESTOptionsGe
 	}
 	importer := &crdimport.Importer{
 		Group: group.Group, Scheme: c.Scheme, Host: host, Uncached: c.backend.Uncached(),
-		KV: c.backend.(interface{ KV() clientv3.KV }).KV(), EtcdPrefix: c.options.Etcd.StorageConfig.Prefix,
+		KV: c.backend.KV(), EtcdPrefix: c.options.Etcd.StorageConfig.Prefix,
 	}
 	c.importers = append(c.importers, importer)
 	return importer.RESTOptions(getter), nil

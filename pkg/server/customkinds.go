@@ -12,20 +12,18 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
 // newCustomKinds returns the controllers' view of custom resources. They need it even if custom resources are turned off,
 // because an earlier run may have stored some.
 func (c *Config) newCustomKinds() (*customkinds.Catalog, error) {
-	backend, ok := c.backend.(revocation.Etcd)
-	if !ok {
+	if c.backend == nil {
 		return nil, nil
 	}
 	compiled := c.compiledGroups()
 	catalog := &customkinds.Catalog{
-		KV:           backend.KV(),
+		KV:           c.backend.KV(),
 		Prefix:       c.options.Etcd.StorageConfig.Prefix,
 		Transformers: func() value.ResourceTransformers { return c.Generic.ResourceTransformers }, // set later, with the storage
 		Compiled: func(group string) bool {

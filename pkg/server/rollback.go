@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/steadyclock"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
@@ -16,7 +15,7 @@ import (
 
 // openHold returns the hold that a restore puts on grants. It begins one if external etcd was restored.
 func (c *Config) openHold(ctx context.Context) (rollback.Hold, error) {
-	hold, o := rollback.Hold{KV: c.backend.(revocation.Etcd).KV()}, c.options
+	hold, o := rollback.Hold{KV: c.backend.KV()}, c.options
 	if !o.Embedded() {
 		hold.Prefix = c.statePrefix()
 		if err := hold.DetectRestore(ctx, time.Now(), false); err != nil {

@@ -13,7 +13,6 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -44,7 +43,7 @@ func TestCustomServerStopsIfEtcdGoesBack(t *testing.T) {
 		o.Etcd.StorageConfig.Transport.ServerList = []string{address.String()}
 	}))
 	for range 500 { // more than the server writes to the empty etcd
-		_, err := c.backend.(revocation.Etcd).KV().Put(t.Context(), "lost", "")
+		_, err := c.backend.KV().Put(t.Context(), "lost", "")
 		require.NoError(t, err)
 	}
 	s, err := New(t.Context(), c.Complete())

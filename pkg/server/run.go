@@ -81,7 +81,7 @@ type resources struct {
 	removeServer  func()
 	dataDir       *etcd.DirLock
 	dependencies  *dependency.Set
-	backend       etcd.Backend
+	backend       backend
 	listener      net.Listener
 	crlListener   net.Listener
 	acmeListener  net.Listener

@@ -49,7 +49,7 @@ func (j *journal) all() []string {
 
 // spyBackend records when its storage is destroyed and when it is closed, and can inject failures.
 type spyBackend struct {
-	etcd.Backend
+	backend
 	journal *journal
 	// address is the server's listen address. Close records whether it still accepts connections.
 	address string
@@ -60,7 +60,7 @@ type spyBackend struct {
 }
 
 func (w *spyBackend) Decorator() generic.StorageDecorator {
-	decorate := w.Backend.Decorator()
+	decorate := w.backend.Decorator()
 	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		s, destroy, err := args.Open(decorate)
 		return s, func() {
@@ -74,7 +74,7 @@ func (w *spyBackend) Err() <-chan error {
 	if w.stopped != nil {
 		return w.stopped
 	}
-	return w.Backend.Err()
+	return w.backend.Err()
 }
 
 func (w *spyBackend) Close(ctx context.Context) error {
@@ -86,7 +86,7 @@ func (w *spyBackend) Close(ctx context.Context) error {
 		w.journal.record("context already canceled")
 	}
 	w.journal.record("close etcd")
-	return errors.Join(w.closeErr, w.Backend.Close(ctx))
+	return errors.Join(w.closeErr, w.backend.Close(ctx))
 }
 
 func newServer(t *testing.T, change func(*spyBackend)) (*Server, *journal) {
@@ -97,11 +97,11 @@ func newServer(t *testing.T, change func(*spyBackend)) (*Server, *journal) {
 func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	j := &journal{}
-	backend := &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
+	spy := &spyBackend{backend: c.backend, journal: j, address: c.listener.Addr().String()}
 	if change != nil {
-		change(backend)
+		change(spy)
 	}
-	c.backend = backend
+	c.backend = spy
 	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)

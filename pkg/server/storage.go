@@ -21,6 +21,12 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
+// backend is the embedded or external etcd. etcd.Backend is released, so it cannot gain the methods for direct access.
+type backend interface {
+	etcd.Backend
+	revocation.Etcd
+}
+
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)
 	c.capacity.MaxBodyBytes = c.Generic.MaxRequestBodyBytes
@@ -34,7 +40,7 @@ func (c *Config) applyStorage() error {
 		d = storage.WithShardSelectorErrors(d)
 		d = patch.WithCostLimit(d)
 		if c.certificates != nil {
-			d = rollback.WithMarkers(d, c.backend.(revocation.Etcd).KV(), c.options.Etcd.StorageConfig.Prefix)
+			d = rollback.WithMarkers(d, c.backend.KV(), c.options.Etcd.StorageConfig.Prefix)
 		}
 		if c.failFast {
 			d = storage.WithFailFast(d, c.backend.HealthChecks())

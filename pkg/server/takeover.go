@@ -26,6 +26,5 @@ func (c *Config) checkTakeover(ctx context.Context) error {
 			"move to renamed groups with nativeRequests before you upgrade", "group", certificatesv1.GroupName, "steps", "docs/operations/takeover.md")
 		return nil
 	}
-	kv := c.backend.(revocation.Etcd).KV() // the embedded and external etcd backends both implement this interface
-	return revocation.CheckFormerGroup(ctx, kv, c.options.Etcd.StorageConfig.Prefix, pki.Group, c.certificates.Authorities().Catalog.All())
+	return revocation.CheckFormerGroup(ctx, c.backend.KV(), c.options.Etcd.StorageConfig.Prefix, pki.Group, c.certificates.Authorities().Catalog.All())
 }
