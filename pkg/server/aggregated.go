@@ -264,8 +264,8 @@ func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderEle
 	return election
 }
 
-// applyProjection mirrors DaemonSets from this server's renamed API group to apps/v1 DaemonSets in the host cluster. Only the
-// given namespaces are mirrored. It wraps admission and storage, so both must already be configured.
+// applyProjection sets c.projection, which mirrors DaemonSets from this server's renamed API group to apps/v1 DaemonSets in the
+// host cluster. Only the given namespaces are mirrored.
 func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespaces []string) error {
 	served, err := c.servedAs(appsv1.SchemeGroupVersion)
 	if err != nil || served == appsv1.SchemeGroupVersion {
@@ -275,32 +275,23 @@ func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespa
 		return nil
 	}
 	keyNamespace, _ := c.options.Cluster.ServiceName()
-	config := projection.Config{
+	c.projection, err = projection.New(ctx, projection.Config{
 		GroupVersion:      served,
 		Namespaces:        namespaces,
 		RecommendedLabels: c.options.DaemonSetRecommendedLabels,
 		Loopback:          c.controllerClientConfig(),
 		Host:              host,
 		KeyNamespace:      keyNamespace,
-	}
-	if err := projection.DeferWritesAtShutdown(c.Generic, config); err != nil {
-		return err
-	}
-	if len(namespaces) == 0 {
-		projection.InstallDisabled(c.Generic)
-		cleanup, err := projection.NewCleanup(c.Generic, config.Loopback, served)
-		if err != nil {
-			return err
-		}
-		c.tasks = append(c.tasks, cleanup)
-		return nil
-	}
-	projector, err := projection.New(ctx, config)
+		Authorizer:        c.Generic.Authorization.Authorizer,
+	})
 	if err != nil {
 		return fmt.Errorf("--daemonset-namespaces: %w", err)
 	}
-	projector.Install(c.Generic)
-	return c.addLeaderElected("daemonsets", projector.Run)
+	if len(namespaces) == 0 {
+		c.tasks = append(c.tasks, c.projection.Run)
+		return nil
+	}
+	return c.addLeaderElected("daemonsets", c.projection.Run)
 }
 
 // loadKubeconfig loads the file at path, or the in-cluster configuration if path is empty.

@@ -12,9 +12,7 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
-	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
-	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -24,22 +22,20 @@ import (
 func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 	var apis []endpoints.API
 	for i, group := range c.Groups {
-		served, builtin, restOptions := c.Served[i], hasBuiltinStorage(group), c.Generic.RESTOptionsGetter
-		if !builtin {
-			restOptions = pinnacestorage.WithCopies(restOptions)
-			if !kubegroups.Contains(group.Name) {
-				restOptions = pinnacestorage.WithSizeErrors(restOptions)
-			}
-		}
-		restOptions, err := c.withImporter(group, restOptions)
+		served, builtin := c.Served[i], hasBuiltinStorage(group)
+		importer, err := c.addImporter(group)
 		if err != nil {
 			return err
+		}
+		restOptions := groupOptions{
+			RESTOptionsGetter: c.Generic.RESTOptionsGetter, Guard: c.capacity, maxBytes: c.Generic.MaxRequestBodyBytes,
+			group: group.Name, builtin: builtin, importer: importer,
 		}
 		storage, err := group.Storage(registry.Deps{
 			Scheme:        c.Scheme.Scheme,
 			GroupVersion:  served.As,
 			Clock:         c.Clock,
-			RESTOptions:   storeLimits{restOptions, c.capacity, c.Generic.MaxRequestBodyBytes},
+			RESTOptions:   restOptions,
 			Authenticator: c.Generic.Authentication.Authenticator,
 			Audiences:     c.Generic.Authentication.APIAudiences,
 			Authorizer:    c.Generic.Authorization.Authorizer,

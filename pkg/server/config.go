@@ -25,6 +25,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
+	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 	"github.com/pinnace-io/pinnace/internal/apiserver/audit"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
@@ -92,7 +93,9 @@ type Config struct {
 	// steadyClock is nil if certificates is.
 	steadyClock clock.PassiveClock
 	delegation  delegation
-	testKinds   testkinds.Parts
+	// The fields of these are nil in a server without the feature.
+	testKinds  testkinds.Parts
+	projection projection.Parts
 	components
 	resources
 }
@@ -288,8 +291,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
 		config.EffectiveVersion, parameters, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
 	if err == nil {
-		config.AdmissionControl = parameters.WithPrefetch(config.AdmissionControl)
-		err = c.guardAdmission()
+		err = c.markConfirmedWebhooks()
 	}
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
@@ -314,10 +316,11 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	c.applyBackup(ctx, o.Backup)
-	if err := c.applyStorage(); err != nil {
+	if err := c.applyProjection(ctx, clientConfig, o.DaemonSetNamespaces); err != nil {
 		return err
 	}
-	return c.applyProjection(ctx, clientConfig, o.DaemonSetNamespaces)
+	config.AdmissionControl = c.buildAdmissionChain(parameters.Prefetch(), config.AdmissionControl)
+	return c.applyStorage()
 }
 
 // Close releases the resources of a Config that was not passed to New. It waits a bounded time for etcd to stop,

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/client-go/dynamic"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
@@ -20,10 +19,10 @@ func (c *Config) importsCRDs(group registry.Group) bool {
 	return c.options.Cluster != nil && slices.Contains(c.options.ImportCRDs, group.Name)
 }
 
-// withImporter returns the options for a group's storage. If --import-crds names the group, it adds an importer that observes them.
-func (c *Config) withImporter(group registry.Group, getter generic.RESTOptionsGetter) (generic.RESTOptionsGetter, error) {
+// addImporter returns nil unless --import-crds names the group.
+func (c *Config) addImporter(group registry.Group) (*crdimport.Importer, error) {
 	if !c.importsCRDs(group) {
-		return getter, nil
+		return nil, nil
 	}
 	config := c.mode.coreClientConfig()
 	config.QPS = -1 // the import sends one request at a time
@@ -36,7 +35,7 @@ func (c *Config) withImporter(group registry.Group, getter generic.RESTOptionsGe
 		KV: c.backend.KV(), EtcdPrefix: c.options.Etcd.StorageConfig.Prefix,
 	}
 	c.importers = append(c.importers, importer)
-	return importer.RESTOptions(getter), nil
+	return importer, nil
 }
 
 // importCRDs must run after the storage is created, and before it is served.

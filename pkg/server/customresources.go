@@ -65,6 +65,18 @@ func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Han
 	return generic, nil
 }
 
+// markConfirmedWebhooks makes the webhooks of a standalone server heed a replacement of its CA.
+func (c *Config) markConfirmedWebhooks() error {
+	if c.pki == nil || c.Generic.AdmissionControl == nil || !c.options.CustomResources {
+		return nil
+	}
+	informers := c.Informers.Admissionregistration().V1()
+	return errors.Join(
+		informers.MutatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
+		informers.ValidatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
+	)
+}
+
 // admissionOptions returns the options from which the admission chain is built.
 func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 	o := c.options.Admission
@@ -74,27 +86,6 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 		o.Decorators = append(slices.Clip(o.Decorators), customresources.QualifyResourceNames(own, c.compiledGroups()))
 	}
 	return o
-}
-
-// guardAdmission adds the plugins that cannot be disabled. They record the approval of grants, and make the admission chain
-// and the webhooks of a standalone server heed a replacement of its CA.
-func (c *Config) guardAdmission() error {
-	if c.certificates != nil && c.Generic.AdmissionControl != nil {
-		c.Generic.AdmissionControl = genericadmission.NewChainHandler(c.Generic.AdmissionControl, c.certificates.GrantAdmission())
-	}
-	if c.pki == nil || c.Generic.AdmissionControl == nil {
-		return nil
-	}
-	guard := replacement.Guard{Latest: c.pki.Replacement}
-	c.Generic.AdmissionControl = genericadmission.NewChainHandler(c.Generic.AdmissionControl, guard)
-	if !c.options.CustomResources {
-		return nil
-	}
-	informers := c.Informers.Admissionregistration().V1()
-	return errors.Join(
-		informers.MutatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
-		informers.ValidatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
-	)
 }
 
 // webhookInitializer guards the clients of the admission plugins that call webhooks.

@@ -67,7 +67,7 @@ func errShuttingDown() error { return apierrors.NewServiceUnavailable("the serve
 
 // trackAdmission also counts admission, because a write runs it in a goroutine that can outlive the handler.
 func (h *runningHandlers) trackAdmission(chain admission.Interface) admission.Interface {
-	if h == nil || chain == nil {
+	if h == nil {
 		return chain
 	}
 	return trackedAdmission{chain, &h.group}

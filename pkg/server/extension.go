@@ -11,17 +11,12 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// applyExtension publishes a custom server's name and version, and adds its controllers. Admission must be configured.
+// applyExtension publishes a custom server's name and version, and adds its controllers.
 func (c *Config) applyExtension() error {
-	c.Generic.AdmissionControl = c.handlers.trackAdmission(c.Generic.AdmissionControl)
-	if c.options.AllowPrivileged && c.Generic.AdmissionControl != nil {
-		c.Generic.AdmissionControl = privileged.Admission{Interface: c.Generic.AdmissionControl}
-	}
 	extension := c.options.Extension()
 	if extension.Name != "" {
 		c.Generic.OpenAPIConfig.Info.Title, c.Generic.OpenAPIV3Config.Info.Title = extension.Name, extension.Name

@@ -23,6 +23,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Delegated: &c.delegation.groups, Proxied: c.proxied}
 
 	// The following filters run after authorization, so they see only authorized requests.
+	if c.projection.Filter != nil {
+		handler = c.projection.Filter(handler, config)
+	}
 	streams := endpoints.Streams(c.Served)
 	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, streams)
 	handler = watchhandler.WithRoutes(handler, c.watches)

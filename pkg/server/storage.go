@@ -9,15 +9,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
-	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -34,19 +31,6 @@ func (c *Config) applyStorage() error {
 		c.Generic.RESTOptionsGetter = noStorage{}
 		return nil
 	}
-	// Each line wraps the ones above it, so a call from a registry passes through them from bottom to top.
-	decorate := func(d generic.StorageDecorator) generic.StorageDecorator {
-		d = c.capacity.Decorate(d)
-		d = storage.WithShardSelectorErrors(d)
-		d = patch.WithCostLimit(d)
-		if c.certificates != nil {
-			d = rollback.WithMarkers(d, c.backend.KV(), c.options.Etcd.StorageConfig.Prefix)
-		}
-		if c.failFast {
-			d = storage.WithFailFast(d, c.backend.HealthChecks())
-		}
-		return d
-	}
 	c.delegation.storage = storage.Config{
 		Etcd:       *c.options.Etcd,
 		Scheme:     c.Scheme,
@@ -54,8 +38,8 @@ func (c *Config) applyStorage() error {
 		Backend:    c.backend,
 		Embedded:   c.options.Embedded(),
 		QuotaBytes: c.options.QuotaBytes,
-		Cached:     storage.WithSharedWatches(decorate(c.backend.Decorator())),
-		Uncached:   decorate(c.backend.Uncached()),
+		Cached:     c.decorateStorage(c.backend.Decorator(), true),
+		Uncached:   c.decorateStorage(c.backend.Uncached(), false),
 	}
 	return c.delegation.storage.ApplyTo(c.Generic)
 }

@@ -13,7 +13,6 @@ import (
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -55,9 +54,7 @@ func (c *Config) openTestKinds(server *genericapiserver.GenericAPIServer) ([]*ge
 	if c.testKinds.Open == nil {
 		return nil, nil
 	}
-	// Shared watches and the limit on patches know only the types of c.Scheme.
-	decorator := storage.WithShardSelectorErrors(c.capacity.Decorate(c.backend.Decorator()))
-	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, decorator))
+	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, c.testKindStorage()))
 }
 
 // compiledGroups returns the groups that do not come from CRDs. Those of test kinds have only a name.

@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/client-go/dynamic/fake"
@@ -65,14 +64,12 @@ func newFixture(t *testing.T, backend *etcd.Embedded, prefix string) *fixture {
 	}
 	leases := coordinationv1.Resource("leases")
 	config := storagebackend.NewDefaultConfig("", s.Codecs.LegacyCodec(group.GroupVersion())).ForResource(leases)
-	options, err := f.RESTOptions(generic.RESTOptions{Decorator: backend.Uncached()}).GetRESTOptions(leases, nil)
-	require.NoError(t, err)
 	key := func(object runtime.Object) (string, error) { return storage.NamespaceKeyFunc(prefix+"/", object) }
 	args := storageargs.Args{
 		Config: config, ResourcePrefix: prefix, Key: key, New: group.Resources[0].New, NewList: group.Resources[0].NewList,
 	}
 	var destroy func()
-	f.storage, destroy, err = args.Open(options.Decorator)
+	f.storage, destroy, err = args.Open(f.Decorate(backend.Uncached()))
 	require.NoError(t, err)
 	t.Cleanup(destroy)
 	return f

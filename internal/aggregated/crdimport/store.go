@@ -9,7 +9,6 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
@@ -20,30 +19,19 @@ import (
 // writers is the number of concurrent writes, which etcd commits with one fsync.
 const writers = 32
 
-// RESTOptions wraps getter so that the importer learns how each resource is stored, and so that the storage rejects the host's
-// resource versions.
-func (i *Importer) RESTOptions(getter generic.RESTOptionsGetter) generic.RESTOptionsGetter {
-	i.stores = map[string]store{}
-	return optionsGetter{getter, i}
-}
-
-type optionsGetter struct {
-	generic.RESTOptionsGetter
-	importer *Importer
-}
-
-func (g optionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	options, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
-	decorate := options.Decorator
-	options.Decorator = storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
-		g.importer.stores[resource.Resource] = store{
+// Decorate lets the importer learn how each resource is stored, and makes the storage reject the host's resource versions.
+func (i *Importer) Decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		if i.stores == nil {
+			i.stores = map[string]store{}
+		}
+		i.stores[args.Config.GroupResource.Resource] = store{
 			codec: args.Config.Codec, prefix: args.ResourcePrefix, key: args.Key, newObject: args.New, newList: args.NewList,
-			open: func() (storage.Interface, factory.DestroyFunc, error) { return args.Open(g.importer.Uncached) },
+			open: func() (storage.Interface, factory.DestroyFunc, error) { return args.Open(i.Uncached) },
 		}
 		s, destroy, err := args.Open(decorate)
 		return expiringStorage{s}, destroy, err
 	})
-	return options, err
 }
 
 // store is the storage of one resource, with its codec and encryption but without its strategies.

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
-	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/rest"
@@ -34,22 +33,21 @@ const cleanupDelay = 5 * time.Second
 // rewatchDelay is the pause after the cleanup controller's watch has ended.
 const rewatchDelay = time.Second
 
-// NewCleanup returns the controller that runs when projection is disabled. When a formerly projected DaemonSet is deleted, the
+// newCleanup returns the controller that runs when projection is disabled. When a formerly projected DaemonSet is deleted, the
 // controller removes its finalizer, which would otherwise block namespace deletion. From a DaemonSet that was only stored, it
 // removes the conditions, which a new one would not get. It needs no permissions in the host cluster.
-// Run it only after a server has been created from config.
-func NewCleanup(config *genericapiserver.Config, loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
-	sources, err := newSourceClient(loopback, gv)
+// Run it only after the storage of the sources has been opened through the watcher.
+func newCleanup(c Config) (watcher *cleanupWatcher, run func(context.Context), err error) {
+	sources, err := newSourceClient(c.Loopback, c.GroupVersion)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	transport, err := rest.TransportFor(loopback)
+	transport, err := rest.TransportFor(c.Loopback)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	watcher := &cleanupWatcher{RESTOptionsGetter: config.RESTOptionsGetter, resource: sources.resource.GroupResource()}
-	config.RESTOptionsGetter = watcher
-	return func(ctx context.Context) {
+	watcher = &cleanupWatcher{resource: sources.resource.GroupResource()}
+	return watcher, func(ctx context.Context) {
 		defer utilnet.CloseIdleConnectionsFor(transport) // unused connections delay shutdown
 		q := newQueue("")
 		var wg sync.WaitGroup
@@ -73,26 +71,20 @@ func NewCleanup(config *genericapiserver.Config, loopback *rest.Config, gv schem
 // cleanupWatcher finds the sources with the finalizer or conditions by watching their storage. No selector matches those, so an
 // informer would make each replica encode and decode every change, although most servers have no such source.
 type cleanupWatcher struct {
-	generic.RESTOptionsGetter
 	resource schema.GroupResource
 	// store and prefix are set when the server opens the resource's storage.
 	store  storage.Interface
 	prefix string
 }
 
-// GetRESTOptions implements generic.RESTOptionsGetter.
-func (w *cleanupWatcher) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	options, err := w.RESTOptionsGetter.GetRESTOptions(resource, example)
-	if err != nil || resource != w.resource {
-		return options, err
-	}
-	decorate := options.Decorator
-	options.Decorator = storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+func (w *cleanupWatcher) decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		store, destroy, err := args.Open(decorate)
-		w.store, w.prefix = store, args.ResourcePrefix
+		if args.Config.GroupResource == w.resource {
+			w.store, w.prefix = store, args.ResourcePrefix
+		}
 		return store, destroy, err
 	})
-	return options, nil
 }
 
 // run calls found for each existing or changed source of that kind, until ctx is done.

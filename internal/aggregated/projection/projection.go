@@ -23,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
@@ -69,9 +70,45 @@ type Config struct {
 	Loopback, Host *rest.Config
 	// KeyNamespace is the namespace of the Secret that holds the signing key.
 	KeyNamespace string
+	// Authorizer checks a user's permissions for native DaemonSets.
+	Authorizer authorizer.UnconditionalAuthorizer
 }
 
-// Projector maintains a native copy of each source DaemonSet. Every replica calls Install, but only the leader calls Run.
+// Parts holds what a server must add to its request path, and the controller. Without namespaces, the parts only look after
+// the sources that an earlier configuration has left.
+type Parts struct {
+	// Filter must run after authorization.
+	Filter func(http.Handler, *genericapiserver.Config) http.Handler
+	// Check precedes the admission plugins, and Preview, which can be nil, follows them. Check is deliberately not a named plugin,
+	// so that no flag can disable it while signing stays enabled.
+	Check, Preview admission.Interface
+	// Decorate changes only the storage of the sources.
+	Decorate func(generic.StorageDecorator) generic.StorageDecorator
+	// Run is the controller. With namespaces, only the leader may run it.
+	Run func(context.Context)
+}
+
+// New returns the parts for a configuration. With namespaces, it loads the signing key, or generates it.
+func New(ctx context.Context, c Config) (Parts, error) {
+	deferWrites, err := c.newShutdownFilter()
+	if err != nil {
+		return Parts{}, err
+	}
+	if len(c.Namespaces) == 0 {
+		watcher, run, err := newCleanup(c)
+		return Parts{Filter: deferWrites, Check: formerSources{}, Decorate: watcher.decorate, Run: run}, err
+	}
+	p, err := newProjector(ctx, c)
+	if err != nil {
+		return Parts{}, err
+	}
+	filter := func(next http.Handler, config *genericapiserver.Config) http.Handler {
+		return deferWrites(p.withHostDecision(next), config)
+	}
+	return Parts{Filter: filter, Check: permissionCheck{p}, Preview: newPreview(p), Decorate: p.withSigning, Run: p.Run}, nil
+}
+
+// Projector maintains a native copy of each source DaemonSet.
 type Projector struct {
 	namespaces   sets.Set[string]
 	key          signingKey
@@ -83,13 +120,11 @@ type Projector struct {
 	// dryRun is set in the Projector of a preview.
 	dryRun                []string
 	keepRecommendedLabels bool
-	// authorizer is set by Install.
-	authorizer authorizer.UnconditionalAuthorizer
+	authorizer            authorizer.UnconditionalAuthorizer
 }
 
-// New creates a Projector. It loads the signing key, or generates it.
-func New(ctx context.Context, c Config) (_ *Projector, err error) {
-	p := &Projector{namespaces: sets.New(c.Namespaces...), keepRecommendedLabels: c.RecommendedLabels}
+func newProjector(ctx context.Context, c Config) (_ *Projector, err error) {
+	p := &Projector{namespaces: sets.New(c.Namespaces...), keepRecommendedLabels: c.RecommendedLabels, authorizer: c.Authorizer}
 	if p.sources, err = newSourceClient(c.Loopback, c.GroupVersion); err != nil {
 		return nil, err
 	}
@@ -113,18 +148,6 @@ func New(ctx context.Context, c Config) (_ *Projector, err error) {
 		return nil, err
 	}
 	return p, nil
-}
-
-// Install adds permission checks and record signing to a server. Call it after admission and storage are configured. The
-// permission check is deliberately not a named admission plugin, so that no flag can disable it while signing stays enabled.
-func (p *Projector) Install(config *genericapiserver.Config) {
-	p.authorizer = config.Authorization.Authorizer
-	config.AdmissionControl = admission.NewChainHandler(permissionCheck{p}, config.AdmissionControl, newPreview(p))
-	config.RESTOptionsGetter = signingOptionsGetter{RESTOptionsGetter: config.RESTOptionsGetter, projector: p}
-	build := config.BuildHandlerChainFunc
-	config.BuildHandlerChainFunc = func(next http.Handler, config *genericapiserver.Config) http.Handler {
-		return build(p.withHostDecision(next), config)
-	}
 }
 
 // withHostDecision leaves the decision about privileged containers to the host, in the namespaces in which it validates a copy.

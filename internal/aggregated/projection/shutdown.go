@@ -28,20 +28,19 @@ const (
 	clientRetries = 10
 )
 
-// DeferWritesAtShutdown makes clients retry the writes that a terminating replica cannot sign, but its successor can. A rollout
+// newShutdownFilter makes clients retry the writes that a terminating replica cannot sign, but its successor can. A rollout
 // that enables a namespace counts as complete while kube-apiserver still uses its connection to the last old replica.
-func DeferWritesAtShutdown(config *genericapiserver.Config, c Config) error {
+func (c Config) newShutdownFilter() (func(http.Handler, *genericapiserver.Config) http.Handler, error) {
 	host := rest.AddUserAgent(rest.CopyConfig(c.Host), Name)
 	host.QPS = -1 // the requests in flight bound the rate
 	client, err := authorizationclient.NewForConfig(host)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	build := config.BuildHandlerChainFunc
-	config.BuildHandlerChainFunc = func(next http.Handler, config *genericapiserver.Config) http.Handler {
+	return func(next http.Handler, config *genericapiserver.Config) http.Handler {
 		shutdown := config.ShutdownInitiatedNotify()
 		seconds := retryAfter(config.ShutdownDelayDuration)
-		return build(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			select {
 			case <-shutdown:
 				if c.isUnsignedWrite(r) && hasRoleBinding(r.Context(), client) {
@@ -52,9 +51,8 @@ func DeferWritesAtShutdown(config *genericapiserver.Config, c Config) error {
 			default:
 			}
 			next.ServeHTTP(w, r)
-		}), config)
-	}
-	return nil
+		})
+	}, nil
 }
 
 // retryAfter returns the seconds between retries with which a client outlasts the delay.

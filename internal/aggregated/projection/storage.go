@@ -20,27 +20,22 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/apiserver/pkg/warning"
 
-	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
-// signingOptionsGetter wraps the storage for source DaemonSets in a signingStorage.
-type signingOptionsGetter struct {
-	generic.RESTOptionsGetter
-	projector *Projector
-}
-
-// GetRESTOptions implements generic.RESTOptionsGetter.
-func (g signingOptionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	options, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
-	if err == nil && resource == g.projector.sources.resource.GroupResource() {
-		options.Decorator = pinnacestorage.Wrap(options.Decorator, func(s storage.Interface) storage.Interface {
-			return signingStorage{Interface: s, Projector: g.projector}
-		})
-	}
-	return options, err
+// withSigning wraps the storage of the sources in a signingStorage.
+func (p *Projector) withSigning(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		s, destroy, err := args.Open(decorate)
+		if err == nil && args.Config.GroupResource == p.sources.resource.GroupResource() {
+			s = signingStorage{Interface: s, Projector: p}
+		}
+		return s, destroy, err
+	})
 }
 
 // signingStorage maintains the signed record annotation, the finalizer and the first conditions of a source DaemonSet. Mutating

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apiserver/pkg/admission"
-	genericapiserver "k8s.io/apiserver/pkg/server"
 )
 
 // Outside the enabled namespaces, a user's own controller may run a DaemonSet. Pinnace says that it is stalled, so that no
@@ -61,14 +60,8 @@ func saysNotEnabled(c appsv1.DaemonSetCondition) bool {
 	return isOwnVerdict(c) || (c.Type == conditionProjected && c.Reason == reasonNamespaceNotEnabled)
 }
 
-// InstallDisabled adds admission to a server without projection. That server follows no status, so the other
-// controller's own write must remove the conditions that an earlier configuration has left.
-func InstallDisabled(config *genericapiserver.Config) {
-	if config.AdmissionControl != nil {
-		config.AdmissionControl = admission.NewChainHandler(formerSources{}, config.AdmissionControl)
-	}
-}
-
+// formerSources is the admission of a server without projection. That server follows no status, so the other controller's own
+// write must remove the conditions that an earlier configuration has left.
 type formerSources struct{}
 
 // Handles implements admission.Interface.

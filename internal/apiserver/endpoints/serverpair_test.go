@@ -84,7 +84,8 @@ func newServerPair(t *testing.T) *serverPair {
 		return watchCounter{inner, &pair.storageWatches}
 	})
 	require.NoError(t, storage.Config{
-		Etcd: *options, Scheme: s, Served: served, Backend: backend, Cached: storage.WithSharedWatches(patch.WithCostLimit(counted)),
+		Etcd: *options, Scheme: s, Served: served, Backend: backend,
+		Cached: storage.WithNameTrigger(storage.WithSharedWatches(patch.WithCostLimit(counted))),
 	}.ApplyTo(config))
 	server, err := config.Complete(nil).New("test", genericapiserver.NewEmptyDelegate())
 	require.NoError(t, err)

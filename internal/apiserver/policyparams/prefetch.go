@@ -18,13 +18,13 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 )
 
-// WithPrefetch starts the watches of all bindings that match a request before the chain runs. The plugins read the parameters of
-// one binding after another, and would otherwise wait for each list in turn.
-func (i *Initializer) WithPrefetch(chain admission.Interface) admission.Interface {
+// Prefetch returns a step that must precede the plugins, or nil if none reads parameters. It starts the watches of all bindings that
+// match a request. The plugins read the parameters of one binding after another, and would otherwise wait for each list in turn.
+func (i *Initializer) Prefetch() admission.Interface {
 	if len(i.plugins) == 0 {
-		return chain
+		return nil
 	}
-	return admission.NewChainHandler(prefetch{i}, chain)
+	return prefetch{i}
 }
 
 // prefetch neither changes nor refuses a request. The plugins meet the same errors, and report them.

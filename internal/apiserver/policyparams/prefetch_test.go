@@ -47,10 +47,10 @@ func TestListsStartTogether(t *testing.T) {
 		_, err := f.factory.ForResource(configMaps)
 		require.NoError(t, err)
 		initializer := Initializer{informers: f.factory, client: f.client, watches: f.factory.watches, plugins: []factory{f.factory}}
-		chain := initializer.WithPrefetch(admission.NewChainHandler()).(admission.MutationInterface)
+		step := initializer.Prefetch().(admission.MutationInterface)
 		request := admission.NewAttributesRecord(limits("1"), nil, corev1.SchemeGroupVersion.WithKind("ConfigMap"), "team", "limits",
 			configMaps, "", admission.Create, nil, false, nil)
-		require.NoError(t, chain.Admit(t.Context(), request, admission.NewObjectInterfacesFromScheme(scheme.Scheme)))
+		require.NoError(t, step.Admit(t.Context(), request, admission.NewObjectInterfacesFromScheme(scheme.Scheme)))
 		synctest.Wait()
 
 		// The plugin's first read needs no list of its own, and those for the other bindings have been sent.

@@ -8,26 +8,14 @@ import (
 	"reflect"
 
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// WithCopies wraps getter so that get and list calls return deep copies, which callers may modify. Without it, an object from the
-// watch cache shares its maps and slices with the cache, and possibly with other objects because of interning.
-func WithCopies(getter generic.RESTOptionsGetter) generic.RESTOptionsGetter {
-	return copyingOptionsGetter{getter}
-}
-
-type copyingOptionsGetter struct{ generic.RESTOptionsGetter }
-
-// GetRESTOptions implements generic.RESTOptionsGetter.
-func (g copyingOptionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	options, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
-	if err == nil {
-		options.Decorator = Wrap(options.Decorator, func(s storage.Interface) storage.Interface { return copyingStorage{s} })
-	}
-	return options, err
+// WithCopies makes get and list calls return deep copies, which callers may modify. Without it, an object from the watch cache
+// shares its maps and slices with the cache, and possibly with other objects because of interning.
+func WithCopies(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return copyingStorage{s} })
 }
 
 type copyingStorage struct{ storage.Interface }

@@ -29,14 +29,10 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 		return generic.RESTOptions{}, err
 	}
 	options.Decorator = g.cached
-	traits := storagetraits.Of(example)
-	if traits.IndexWatchesByName {
-		options.Decorator = withNameTrigger(g.cached)
-	}
 	if g.withoutCache[resource] {
 		options.Decorator = g.uncached
 	}
-	if traits.NoCountPolling {
+	if storagetraits.Of(example).NoCountPolling {
 		options.CountMetricPollPeriod = 0
 	}
 	return options, nil

@@ -15,15 +15,19 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 )
 
-// withNameTrigger makes the name the trigger of a resource's watch cache, in place of the declared one. The cache has one
+// WithNameTrigger makes the name the trigger of a watch cache, for the kinds with the trait IndexWatchesByName. The cache has one
 // trigger. It gives a watch that selects on the trigger buffers of 10 events, and any other watch up to 1,000.
-func withNameTrigger(decorate generic.StorageDecorator) generic.StorageDecorator {
-	decorate = Wrap(decorate, func(s storage.Interface) storage.Interface { return nameTriggerStorage{s} })
+func WithNameTrigger(decorate generic.StorageDecorator) generic.StorageDecorator {
+	triggered := Wrap(decorate, func(s storage.Interface) storage.Interface { return nameTriggerStorage{s} })
 	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		if !storagetraits.Of(args.New()).IndexWatchesByName {
+			return args.Open(decorate)
+		}
 		args.Triggers = storage.IndexerFuncs{metav1.ObjectNameField: nameOf}
-		return args.Open(decorate)
+		return args.Open(triggered)
 	})
 }
 

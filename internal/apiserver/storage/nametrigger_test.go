@@ -39,7 +39,7 @@ func openCSRs(t *testing.T) *genericregistry.Store {
 	options := generic.RESTOptions{
 		StorageConfig: storagebackend.NewDefaultConfig("", codec).ForResource(resource), ResourcePrefix: resource.Resource,
 	}
-	getter := restOptionsGetter{RESTOptionsGetter: options, cached: backend.Decorator()}
+	getter := restOptionsGetter{RESTOptionsGetter: options, cached: WithNameTrigger(backend.Decorator())}
 	csrs, err := csrstorage.NewStorage(getter, csrstorage.Config{Scheme: scheme.Scheme, GroupVersion: version})
 	require.NoError(t, err)
 	store := csrs.CertificateSigningRequest.Store

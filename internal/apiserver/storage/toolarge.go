@@ -13,26 +13,13 @@ import (
 	"google.golang.org/grpc/status"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// WithSizeErrors wraps getter so that an object that is too large for etcd gets 413. Kubernetes' own kinds get 500, as
-// they do from kube-apiserver.
-func WithSizeErrors(getter generic.RESTOptionsGetter) generic.RESTOptionsGetter {
-	return sizeErrorGetter{getter}
-}
-
-type sizeErrorGetter struct{ generic.RESTOptionsGetter }
-
-// GetRESTOptions implements generic.RESTOptionsGetter.
-func (g sizeErrorGetter) GetRESTOptions(gr schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	options, err := g.RESTOptionsGetter.GetRESTOptions(gr, example)
-	if err == nil {
-		options.Decorator = Wrap(options.Decorator, func(s storage.Interface) storage.Interface { return sizeErrors{s} })
-	}
-	return options, err
+// WithSizeErrors returns 413 for an object that is too large for etcd. Kubernetes' own kinds get 500, as they do from kube-apiserver.
+func WithSizeErrors(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return sizeErrors{s} })
 }
 
 type sizeErrors struct{ storage.Interface }

@@ -95,7 +95,7 @@ type Service struct {
 	renewals            renewalLimits
 }
 
-// New returns a Service. The caller must install Authenticator, Authorizer, Filter and WithRoots, call Endpoint, and start Run.
+// New returns a Service. The caller must install Authenticator, Authorizer, Filter, WithRoots and Admission, call Endpoint, and start Run.
 func New(c Config) *Service {
 	return &Service{
 		Config: c, renewals: newRenewalLimits(), invalidCertificates: lru.New(maxInvalidCertificates),
@@ -103,15 +103,12 @@ func New(c Config) *Service {
 	}
 }
 
-// Endpoint returns the endpoint of EnrollmentTokens, and adds the grants' lifetime limits to the admission chain.
+// Endpoint returns the endpoint of EnrollmentTokens.
 func (s *Service) Endpoint(generated *tokenstorage.REST, authorities, records rest.Getter, config *genericapiserver.Config) rest.Storage {
 	if records != nil {
 		s.Records.API = directRecords{s.Records.API, records}
 	}
 	s.tokens, s.authorities, s.authorizer = generated, authorities, config.Authorization.Authorizer
-	if config.AdmissionControl != nil {
-		config.AdmissionControl = admission.NewChainHandler(lifetimePlugin{s}, config.AdmissionControl)
-	}
 	return &tokenEndpoint{REST: generated, check: s.checkNewToken, setStates: s.setStates}
 }
 
@@ -142,8 +139,10 @@ func (s *Service) Find(ctx context.Context) (issuance.Grant, error) {
 	return nil, errors.New("the credential has not been checked")
 }
 
-// lifetimePlugin applies a grant's limit to a CertificateIssuance, so that the other plugins see the lifetime that will
-// be signed. The endpoint enforces the limit.
+// Admission applies a grant's limit to a CertificateIssuance, so that the plugins after it see the lifetime that will be signed.
+// The endpoint enforces the limit.
+func (s *Service) Admission() admission.Interface { return lifetimePlugin{s} }
+
 type lifetimePlugin struct{ *Service }
 
 func (lifetimePlugin) Handles(operation admission.Operation) bool {

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"slices"
+
+	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
+)
+
+// buildAdmissionChain lists all admission steps in the order in which they run. The chain runs twice: once for the steps that
+// mutate, and then for those that validate. Flags select only the named plugins, whose order is in pkg/admission.
+func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admission.Interface) admission.Interface {
+	// A custom server can turn admission off, but projection never signs a write without its permission check.
+	if namedPlugins == nil && len(c.options.DaemonSetNamespaces) == 0 {
+		return nil
+	}
+	var steps []admission.Interface
+	if c.enrollment != nil {
+		steps = append(steps, c.enrollment.Admission())
+	}
+	steps = append(steps, c.projection.Check, prefetchPolicyParameters, namedPlugins)
+	if c.certificates != nil {
+		steps = append(steps, c.certificates.GrantAdmission())
+	}
+	if c.pki != nil {
+		steps = append(steps, replacement.Guard{Latest: c.pki.Replacement})
+	}
+	steps = append(steps, c.projection.Preview)
+	steps = slices.DeleteFunc(steps, func(step admission.Interface) bool { return step == nil })
+
+	// These wrappers admit whatever the steps admit.
+	chain := c.handlers.trackAdmission(admission.NewChainHandler(steps...))
+	if c.options.AllowPrivileged {
+		chain = privileged.Admission{Interface: chain}
+	}
+	return chain
+}

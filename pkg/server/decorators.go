@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/registry/generic"
+
+	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+)
+
+// decorateStorage lists the decorators between a registry and the watch cache, which comes from pkg/etcd. Each line wraps the ones
+// above it, so a call passes through them from bottom to top. Before that, it passes through those of groupOptions. Views and custom
+// resources add one more on top, in pkg/registry/view and internal/apiserver/customresources.
+func (c *Config) decorateStorage(d generic.StorageDecorator, hasWatchCache bool) generic.StorageDecorator {
+	d = c.capacity.Decorate(d)
+	d = storage.WithShardSelectorErrors(d)
+	d = patch.WithCostLimit(d)
+	if c.certificates != nil {
+		d = rollback.WithMarkers(d, c.backend.KV(), c.options.Etcd.StorageConfig.Prefix)
+	}
+	if c.failFast {
+		d = storage.WithFailFast(d, c.backend.HealthChecks())
+	}
+	if hasWatchCache {
+		d = storage.WithSharedWatches(d)
+		d = storage.WithNameTrigger(d)
+	}
+	if c.projection.Decorate != nil {
+		d = c.projection.Decorate(d)
+	}
+	return d
+}
+
+// groupOptions is the RESTOptionsGetter of one API group. See handlers.StoreConfig for its other methods.
+type groupOptions struct {
+	generic.RESTOptionsGetter
+	*capacity.Guard
+	maxBytes int64
+	group    string
+	builtin  bool
+	importer *crdimport.Importer
+}
+
+// GetRESTOptions adds the decorators for out-of-tree groups.
+func (g groupOptions) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+	o, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
+	if !g.builtin {
+		o.Decorator = storage.WithCopies(o.Decorator)
+	}
+	if !g.builtin && !kubegroups.Contains(g.group) {
+		o.Decorator = storage.WithSizeErrors(o.Decorator)
+	}
+	if g.importer != nil {
+		o.Decorator = g.importer.Decorate(o.Decorator)
+	}
+	return o, err
+}
+
+// LimitStore replaces all of the above for an author's own store, which needs only the limits that do not depend on etcd.
+func (g groupOptions) LimitStore(d generic.StorageDecorator) (_ generic.StorageDecorator, maxBytes int64) {
+	return patch.WithCostLimit(storage.WithShardSelectorErrors(d)), g.maxBytes
+}
+
+// testKindStorage replaces them for the test kinds. Shared watches and the limit on patches know only the types of c.Scheme.
+func (c *Config) testKindStorage() generic.StorageDecorator {
+	return storage.WithShardSelectorErrors(c.capacity.Decorate(c.backend.Decorator()))
+}
