@@ -12,7 +12,7 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -81,5 +81,5 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 func hasBuiltinStorage(group registry.Group) bool {
 	return slices.ContainsFunc(registry.Groups(), func(builtin registry.Group) bool {
 		return reflect.ValueOf(builtin.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
-	}) || optionalapis.Provides(group)
+	}) || standaloneapis.Provides(group)
 }

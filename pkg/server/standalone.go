@@ -25,12 +25,12 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/files/configfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz"
@@ -47,10 +47,10 @@ type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
 	if m.options.TestKinds() == nil { // the test kinds have ServiceAccounts, with tokens
-		available = optionalapis.AddServiceAccountsTo(available)
+		available = standaloneapis.AddServiceAccountsTo(available)
 	}
 	if m.options.CustomResources {
-		available = optionalapis.AddWebhooksTo(available)
+		available = standaloneapis.AddWebhooksTo(available)
 	}
 	m.Groups = available
 	for _, group := range available {
@@ -222,9 +222,9 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 		WaitForAggregation: m.options.RunsController(roleaggregation.Name),
 	}
 	if m.options.CustomResources {
-		policy.ClusterRoles = append(policy.ClusterRoles, optionalapis.Roles()...)
+		policy.ClusterRoles = append(policy.ClusterRoles, standaloneapis.Roles()...)
 	} else {
-		roles.Obsolete = optionalapis.Roles()
+		roles.Obsolete = standaloneapis.Roles()
 	}
 	bootstrapRoles := func(ctx genericapiserver.PostStartHookContext) error {
 		defer closeIdle()

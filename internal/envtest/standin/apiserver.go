@@ -17,9 +17,9 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	cliflag "k8s.io/component-base/cli/flag"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -46,7 +46,7 @@ func NewAPIServer(o *options.Options) *APIServer {
 
 // groups returns the API groups that the server serves, except the group of CRDs.
 func (s *APIServer) groups() []registry.Group {
-	return optionalapis.AddTo(s.options.Extension().AllGroups())
+	return standaloneapis.AddTo(s.options.Extension().AllGroups())
 }
 
 // Check validates the flags without starting a server.

@@ -181,7 +181,7 @@ func TestEtcdStandInImportsNoKubernetes(t *testing.T) {
 func TestCheckImport(t *testing.T) {
 	t.Parallel()
 	const onlyAdapters = "which only pkg/apis/podtemplate and pkg/authz/rbac and internal/kube/bootstraptoken and " +
-		"internal/crd/optionalapis/apis/admissionregistration and internal/envtest/kubekinds and internal/envtest/kubekinds/simulation " +
+		"internal/standaloneapis/apis/admissionregistration and internal/envtest/kubekinds and internal/envtest/kubekinds/simulation " +
 		"and internal/kube/kubevalidation may import"
 	tests := map[string]struct {
 		from, to, want string

@@ -69,7 +69,7 @@ func (l layers) checkImport(from, to string) string {
 	}
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
 	adapters := []string{
-		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/kube/bootstraptoken", "internal/crd/optionalapis/apis/admissionregistration",
+		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/kube/bootstraptoken", "internal/standaloneapis/apis/admissionregistration",
 		"internal/envtest/kubekinds", "internal/envtest/kubekinds/simulation", "internal/kube/kubevalidation",
 	}
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
@@ -116,7 +116,7 @@ func hasKinds(path string) bool {
 		return false
 	}
 	return slices.ContainsFunc([]string{
-		"pkg/apis", "internal/crd/optionalapis", "k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis",
+		"pkg/apis", "internal/standaloneapis", "k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis",
 	}, func(dir string) bool { return isWithin(path, dir) })
 }
 

@@ -29,9 +29,9 @@ import (
 	"k8s.io/component-base/logs"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -214,7 +214,7 @@ type completedOptions struct {
 // invalid, the error also includes the validation errors, so that the user can fix all of them at once.
 func (o *Options) Complete() (CompletedOptions, error) {
 	if o.CustomResources && o.Admission != nil {
-		optionalapis.EnableWebhooks(o.Admission)
+		standaloneapis.EnableWebhooks(o.Admission)
 	}
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
 		// The validate method reports the same feature gate error, so drop that duplicate.

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 )
 
 // TestKinds adds kube-apiserver's other kinds, such as Pods and Deployments, to a test server. The only implementation
@@ -35,7 +35,7 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 		o.Authentication.APIAudiences = nil // as in kube-apiserver, the default is --service-account-issuer
 		// Extension API servers learn these headers from a ConfigMap, in which kube-apiserver has none by default.
 		o.Authentication.RequestHeader.UIDHeaders = nil
-		optionalapis.EnableWebhooks(o.Admission)
+		standaloneapis.EnableWebhooks(o.Admission)
 		o.testKinds.AddAdmissionPlugins(o.Admission)
 	}
 }

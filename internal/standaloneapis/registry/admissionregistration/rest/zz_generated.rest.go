@@ -18,10 +18,10 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/admissionregistration/mutatingwebhookconfiguration"
-	mutatingwebhookconfigurationstorage "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/admissionregistration/mutatingwebhookconfiguration/storage"
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/admissionregistration/validatingwebhookconfiguration"
-	validatingwebhookconfigurationstorage "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/admissionregistration/validatingwebhookconfiguration/storage"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/registry/admissionregistration/mutatingwebhookconfiguration"
+	mutatingwebhookconfigurationstorage "github.com/pinnace-io/pinnace/internal/standaloneapis/registry/admissionregistration/mutatingwebhookconfiguration/storage"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/registry/admissionregistration/validatingwebhookconfiguration"
+	validatingwebhookconfigurationstorage "github.com/pinnace-io/pinnace/internal/standaloneapis/registry/admissionregistration/validatingwebhookconfiguration/storage"
 )
 
 // Provider builds the group's REST storage from the server's dependencies.

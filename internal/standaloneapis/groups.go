@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package optionalapis holds the built-in kinds that not every standalone server gets from Pinnace. Webhook configurations are
-// served only together with custom resources, and a server with the test kinds has kube-apiserver's ServiceAccounts.
+// Package standaloneapis holds the kinds that standalone mode adds to those of pkg/registry. It serves ServiceAccounts unless the
+// test kinds bring kube-apiserver's, and webhook configurations only together with custom resources.
 //
 // They are declared and generated like the kinds in pkg/apis and pkg/registry, but in a tree of their own.
-package optionalapis
+package standaloneapis
 
 import (
 	"errors"
@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/rest"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/generated/openapi"
-	optional "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/generated/openapi"
+	optional "github.com/pinnace-io/pinnace/internal/standaloneapis/registry"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 

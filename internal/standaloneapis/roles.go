@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package optionalapis
+package standaloneapis
 
 import (
 	rbacv1 "k8s.io/api/rbac/v1"

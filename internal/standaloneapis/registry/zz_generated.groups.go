@@ -9,10 +9,10 @@ package registry
 import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/apis/admissionregistration"
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/apis/core"
-	admissionregistrationrest "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/admissionregistration/rest"
-	corerest "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/core/rest"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/apis/core"
+	admissionregistrationrest "github.com/pinnace-io/pinnace/internal/standaloneapis/registry/admissionregistration/rest"
+	corerest "github.com/pinnace-io/pinnace/internal/standaloneapis/registry/core/rest"
 	pinnaceregistry "github.com/pinnace-io/pinnace/pkg/registry"
 )
 

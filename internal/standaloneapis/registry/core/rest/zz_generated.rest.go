@@ -17,8 +17,8 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/core/serviceaccount"
-	serviceaccountstorage "github.com/pinnace-io/pinnace/internal/crd/optionalapis/registry/core/serviceaccount/storage"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/registry/core/serviceaccount"
+	serviceaccountstorage "github.com/pinnace-io/pinnace/internal/standaloneapis/registry/core/serviceaccount/storage"
 )
 
 // Provider builds the group's REST storage from the server's dependencies.

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/crd/optionalapis/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/standaloneapis/apis/admissionregistration"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
