@@ -73,13 +73,17 @@ func (preview) Handles(admission.Operation) bool { return true }
 
 // Validate implements admission.ValidationInterface.
 func (p preview) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	if a.GetResource().GroupResource() != p.sources.resource.GroupResource() || a.GetSubresource() != "" {
+	if a.GetResource().GroupResource() != p.sources.resource.GroupResource() {
 		return nil
 	}
 	source, _ := a.GetObject().(*appsv1.DaemonSet)
 	old, _ := a.GetOldObject().(*appsv1.DaemonSet)
 	if !p.namespaces.Has(a.GetNamespace()) {
 		warnNotEnabled(ctx, source, old)
+		return nil
+	}
+	if a.GetSubresource() != "" {
+		p.statusWrite(ctx, source, old)
 		return nil
 	}
 	state := requestStateFrom(ctx)
@@ -101,6 +105,25 @@ func (p preview) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	return nil
 }
 
+// statusWrite repeats the stored verdict, because such a write can change labels and annotations. It sends no request.
+func (p preview) statusWrite(ctx context.Context, source, old *appsv1.DaemonSet) {
+	if isController(ctx) || source.DeletionTimestamp != nil || requestsAdoption(source, old) {
+		return
+	}
+	if _, valid := p.key.verify(old); !valid {
+		warnNotProjected(ctx, p.notAuthorized(source).message)
+		return
+	}
+	repeatProblem(ctx, old)
+}
+
+// repeatProblem warns if the controller has reported that it cannot project a source.
+func repeatProblem(ctx context.Context, stored *appsv1.DaemonSet) {
+	if projected := findCondition(&stored.Status, conditionProjected); projected != nil && projected.Status == corev1.ConditionFalse {
+		warnNotProjected(ctx, projected.Message)
+	}
+}
+
 // write previews a creation, for which old is empty, or an update. It changes source to what storage will make of it.
 func (p preview) write(ctx context.Context, source, old *appsv1.DaemonSet) error {
 	adopting := requestsAdoption(source, old)
@@ -117,13 +140,11 @@ func (p preview) write(ctx context.Context, source, old *appsv1.DaemonSet) error
 		return err
 	}
 	oldRecord, _ := p.key.verify(old)
-	projected := cmp.Or(findCondition(&old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
 	if before, err := p.key.copyRevision(old, oldRecord); err == nil && before == revision && !adopting {
-		if projected.Status == corev1.ConditionFalse {
-			warnNotProjected(ctx, projected.Message)
-		}
+		repeatProblem(ctx, old)
 		return nil
 	}
+	projected := cmp.Or(findCondition(&old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
 	mayRecreate := projected.Reason != reasonCopyMissing
 	planned, err := p.planCopy(ctx, source, r, mayRecreate)
 	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {

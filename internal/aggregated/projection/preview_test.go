@@ -5,11 +5,13 @@ package projection
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -68,4 +70,31 @@ func TestPreviewLeavesTimeForTheWrite(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestStatusWriteRepeatsTheVerdict(t *testing.T) {
+	conflicting := signedSource(t, record{})
+	setOutcome(conflicting, outcome{reason: reasonNameConflict, message: "the name is taken"})
+	unsigned := signedSource(t, record{})
+	delete(unsigned.Annotations, recordAnnotation)
+	for name, test := range map[string]struct {
+		stored *appsv1.DaemonSet
+		want   []string
+	}{
+		"healthy":       {signedSource(t, record{}), nil},
+		"name conflict": {conflicting, []string{"not projected: the name is taken"}},
+		"unsigned":      {unsigned, []string{adoptAnnotation}},
+	} {
+		host := fake.NewClientset()
+		p := newPreview(&Projector{key: testKey, previewHost: host, sources: &sourceClient{}, namespaces: sets.New(test.stored.Namespace)})
+		source := test.stored.DeepCopy()
+		source.Labels = map[string]string{"team": "a"}
+		update := admission.NewAttributesRecord(source, test.stored, schema.GroupVersionKind{}, source.Namespace, source.Name,
+			p.sources.resource, "status", admission.Update, nil, false, nil)
+		var got recordedWarnings
+		require.NoError(t, p.Validate(warning.WithWarningRecorder(t.Context(), &got), update, nil))
+		if !slices.EqualFunc(got, test.want, strings.Contains) || len(host.Actions()) > 0 {
+			t.Errorf("%s: got the warnings %q after %d requests, want %q after none", name, got, len(host.Actions()), test.want)
+		}
+	}
 }

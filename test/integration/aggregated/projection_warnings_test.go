@@ -81,6 +81,7 @@ func testRejectedCopy(t *testing.T, source daemonSetRef) {
 		t.Errorf("got %+v, want generation 1 observed, and two ready pods, of which none is updated", s)
 	}
 	source.expectWarnings(source.applyCall(banned), refusal)
+	source.expectWarnings(source.patchCall("/status"+dryRun, "{metadata: {labels: {a: b}}}"), refusal)
 	source.awaitEvent("CopyFailed", refusal)
 	source.awaitReported("CopyFailed", doctor.Problem)
 	source.setImage("agent:3")
