@@ -108,7 +108,7 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	if !deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil) {
 		setPending(&source.Status)
 	}
-	if !apiequality.Semantic.DeepEqual(source.Spec.Template, old.Spec.Template) {
+	if changed && !apiequality.Semantic.DeepEqual(source.Spec.Template, old.Spec.Template) {
 		source.Status.UpdatedNumberScheduled = 0
 	}
 	return s.updateRecord(ctx, source, old, changed)

@@ -22,8 +22,13 @@ import (
 // in the definition, though, unless the collector has seen the owner.
 func (c *Collector) kindOf(reference metav1.OwnerReference) *kind {
 	name := schema.FromAPIVersionAndKind(reference.APIVersion, reference.Kind)
+	builtin := c.kinds[name]
+	if builtin != nil && !c.catalog.Proxies() {
+		return builtin
+	}
+	// An extension API server can have a group of the same name as a built-in one.
 	custom := c.custom.kind(name.GroupKind())
-	if builtin := c.kinds[name]; builtin != nil && !custom.proxied() && c.seenCustomOwner(reference) == nil {
+	if builtin != nil && !custom.proxied() && c.seenCustomOwner(reference) == nil {
 		return builtin
 	}
 	if custom != nil && !slices.Contains(custom.definition.Versions, name.Version) && c.seenCustomOwner(reference) == nil {
