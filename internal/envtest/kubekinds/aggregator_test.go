@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -39,6 +40,7 @@ func TestHostsAnExtensionServer(t *testing.T) {
 	require.NoError(t, err)
 	client{t, ada}.want("GET", daemonSets, "", "Forbidden")
 	testCollectsRenamedKinds(c)
+	testOrphansAfterAnOutage(c)
 	c.must("DELETE", "/api/v1/namespaces/hosted", "")
 	c.awaitGone(daemonSets + "/agent")
 }
@@ -88,6 +90,35 @@ func testCollectsRenamedKinds(c client) {
 		}
 		c.awaitGone(middle)
 		c.awaitGone(bottom)
+	}
+}
+
+// An owner that disappeared during the outage would take its orphans with it.
+func testOrphansAfterAnOutage(c client) {
+	const (
+		apiService = "/apis/apiregistration.k8s.io/v1/apiservices/v1.apps.pinnace.dev"
+		owner      = core + "configmaps/waiting"
+		dependent  = renamedDaemonSets + "/waiting"
+	)
+	c.must("POST", core+"configmaps", "metadata: {name: waiting}")
+	c.must("POST", renamedDaemonSets, workload("waiting", ""))
+	c.own(owner, dependent)
+	c.must("POST", core+"configmaps", "metadata: {name: unrelated}")
+	c.must("POST", core+"secrets", "metadata: {name: unrelated}")
+	c.own(core+"configmaps/unrelated", core+"secrets/unrelated")
+
+	c.must("PATCH", apiService, "spec: {service: {name: missing}}")
+	c.await("GET", apiService, "", `"status":"False"`)
+	require.Until(c, "the outage", func() bool { return c.send("GET", dependent, "").Code == http.StatusServiceUnavailable })
+	c.must("DELETE", owner+"?propagationPolicy=Orphan", "")
+	c.must("DELETE", core+"configmaps/unrelated", "")
+	c.awaitGone(core + "secrets/unrelated")
+	c.must("GET", owner, "")
+
+	c.must("PATCH", apiService, "spec: {service: {name: pinnace}}")
+	c.awaitGone(owner)
+	if got := string(c.must("GET", dependent, "").Raw); strings.Contains(got, `"ownerReferences"`) {
+		c.Errorf("the orphan still has its owner: %s", got)
 	}
 }
 
