@@ -79,8 +79,9 @@ func copyable(t *types.Type, seen map[*types.Type]bool) bool {
 	case strings.HasPrefix(t.Name.Package, "k8s.io/api"):
 		return true
 	}
-	return copyable(t.Elem, seen) && copyable(t.Underlying, seen) &&
-		!slices.ContainsFunc(t.Members, func(m types.Member) bool { return !copyable(m.Type, seen) })
+	// deepcopy-gen assigns a field that is an array, whatever its elements are.
+	blocks := func(m types.Member) bool { return underlying(m.Type).Kind != types.Array && !copyable(m.Type, seen) }
+	return copyable(t.Elem, seen) && copyable(t.Underlying, seen) && !slices.ContainsFunc(t.Members, blocks)
 }
 
 func clientTags(r declaration.Resource) []string {
