@@ -23,16 +23,25 @@ func installPrevious(sh *shell, overlay string) {
 func installPreviousChart(sh *shell) {
 	sh.run(`kind load docker-image pinnace:previous
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -`)
-	sh.run(strings.Replace(sh.docs(helmPage, "Renamed groups", 1), chartPath, "previous/"+chartPath, 1) + ` --set=image.tag=previous`)
+	sh.run(`kubectl create namespace demo`)
+	install := strings.Replace(sh.docs(helmPage, "Renamed groups", 1), chartPath, "previous/"+chartPath, 1)
+	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo}'`)
+	sh.retry(`kubectl apply -f artifacts/examples/renamed-daemonset.yaml`)
+	sh.run(`kubectl wait` + sleeper + `--for=condition=Ready --timeout=2m`)
 	// A rollout replaces all members at once unless they have been ready for the minReadySeconds of the new StatefulSet.
 	sh.run(`sleep 15`)
 }
 
 // upgradeReusingValues renders the current chart with the defaults of the previous one, which lack every new value.
 func upgradeReusingValues(sh *shell) {
-	sh.preserves(secretChecksum("pinnace-serving pinnace-etcd-server pinnace-etcd-client"), func() {
+	const daemonPods = `kubectl get daemonsets.apps,pods -n demo -o 'jsonpath={..metadata.uid} {..metadata.generation} {..restartCount}'`
+	sh.preserves(secretChecksum("pinnace-serving pinnace-etcd-server pinnace-etcd-client")+"; "+daemonPods, func() {
 		rollOut(sh, `helm upgrade pinnace `+chartPath+` -n pinnace-system --reuse-values --set=image.tag=dev --wait --timeout=10m`)
+		// The label shows that the new release has written the copy.
+		sh.retry(`kubectl label --overwrite` + sleeper + `upgraded=true`)
+		sh.eventually(`kubectl get daemonsets.apps/sleeper -n demo -o 'jsonpath={.metadata.labels.upgraded}'`, "true")
 	})
+	sh.run(`kubectl delete` + sleeper)
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
 	doctor(sh)
 }

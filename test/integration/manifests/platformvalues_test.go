@@ -4,6 +4,7 @@
 package manifests
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,7 +17,8 @@ import (
 
 func TestChartPlatformValues(t *testing.T) {
 	t.Parallel()
-	all := normalize(t, renderChart(t, demoValues, "--values=testdata/platform-values.yaml"))
+	manifests := renderChart(t, demoValues, "--values=testdata/platform-values.yaml")
+	all := normalize(t, manifests)
 	for key, object := range all {
 		if object.GetLabels()["owner"] != "platform" {
 			t.Errorf("%s lacks the common label", key)
@@ -57,6 +59,9 @@ func TestChartPlatformValues(t *testing.T) {
 		if diff := cmp.Diff(test.want, got.String()); diff != "" {
 			t.Errorf("%s %s (-want +got):\n%s", test.key, test.path, diff)
 		}
+	}
+	if args := containerOf(t, manifests, "pinnace").Args; !slices.Contains(args, "--daemonset-recommended-labels") {
+		t.Errorf("daemonSetRecommendedLabels is not among the arguments %q", args)
 	}
 	expectRejected(t, "the chart's selectors use it", `--set=etcd.podLabels.app\.kubernetes\.io/name=other`)
 	expectRejected(t, "/networkPolicy/egress/0", "--set=networkPolicy.egress[0].port=443")

@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
+daemonSetRecommendedLabels: true
 commonLabels: {owner: platform}
 podLabels: {tier: api}
 podAnnotations: {sidecar: api}
