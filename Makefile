@@ -57,13 +57,17 @@ REGISTRY ?=
 PLATFORMS ?=
 # Set VERSION or REVISION to override what hack/version.sh derives from git.
 
+# "make help" lists these first, in this order.
+FIRST_TARGETS := run build test image kube-binaries test-all parity e2e update verify bench clean
+
 ##@ Build
 
 .PHONY: help
 help: ## Print this help
-	@awk 'BEGIN {FS = ":.*## "} \
-	  /^##@/ {printf "\n%s\n", substr($$0, 5)} \
-	  /^[a-z][a-z0-9-]*:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -v first='$(FIRST_TARGETS)' 'BEGIN {FS = ":.*## "; count = split(first, names, " ")} \
+	  /^##@/ {rest = rest "\n" substr($$0, 5) "\n"} \
+	  /^[a-z][a-z0-9-]*:.*## / {line[$$1] = sprintf("  make %-24s %s\n", $$1, $$2); if (!index(" " first " ", " " $$1 " ")) rest = rest line[$$1]} \
+	  END {print "Start here"; for (i = 1; i <= count; i++) printf "%s", line[names[i]]; printf "%s", rest}' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## Build bin/pinnace
@@ -79,7 +83,7 @@ image: ## Build the container image (IMAGE) from the packages that "make build" 
 	@stamp=$$(hack/version.sh ldflags) && hack/image.sh $(IMAGE) -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp"
 
 .PHONY: go-env
-go-env: ## Print the settings with which other go commands reuse those packages: eval "$(make -s go-env)"
+go-env: ## Print the settings with which other go commands reuse compiled packages: eval "$(make -s go-env)"
 	@printf 'export GOFLAGS=%q CGO_ENABLED=%q\n' "$$GOFLAGS" "$$CGO_ENABLED"
 
 .PHONY: dist
@@ -212,7 +216,7 @@ bench-tool: build
 bench bench-issuance bench-memory: PGO = hack/release.pgo
 
 .PHONY: bench
-bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 22 minutes; needs Helm)
+bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update the performance page (up to 22 minutes; needs Helm)
 	bin/bench aggregated --write=docs/reference/performance.md --readme=README.md
 	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 
@@ -273,7 +277,7 @@ bench-flowcontrol: bench-tool kube-binaries ## Measure the cost of API Priority 
 ##@ Checks and generators
 
 .PHONY: verify
-verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-client verify-examples verify-compat verify-vet verify-lint ## Run the checks below, except verify-allocs, verify-darwin and verify-vulnerabilities
+verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-client verify-examples verify-compat verify-vet verify-lint ## Run all verify-* checks, except allocs, darwin and vulnerabilities
 
 .PHONY: update
 update: update-codegen update-client update-examples update-boilerplate update-mod update-fmt update-cli-reference update-pki-reference ## Regenerate code and docs, add license headers, tidy modules and format
