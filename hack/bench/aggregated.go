@@ -55,9 +55,9 @@ func measureAggregated(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	table := fmt.Sprintf("%s\nEach round measures the CPU time of %d DaemonSets and %d certificates. A list has %d objects. %s\n",
-		out.table(), r.objects, r.certificates, r.objects+latencyRequests, build)
-	if err := environment.publish(aggregatedCommand, table, *document); err != nil || *readme == "" {
+	note := fmt.Sprintf("Each round measures the CPU time of %d DaemonSets and %d certificates. A list has %d objects. %s\n",
+		r.objects, r.certificates, r.objects+latencyRequests, build)
+	if err := environment.publishWithTargets(aggregatedCommand, out.rows(), note, *document); err != nil || *readme == "" {
 		return err
 	}
 	return writeDocument(*readme, aggregatedCommand, out.headline())

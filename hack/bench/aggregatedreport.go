@@ -25,7 +25,7 @@ func (r aggregatedResult) ratios(row string) (ratios []float64) {
 	return ratios
 }
 
-func (r aggregatedResult) table() string {
+func (r aggregatedResult) rows() [][]string {
 	targets := map[string]float64{rowCreate: 1.2, rowStatus: 1.2, rowApply: 1.2, rowGet: 2.4, rowDelete: 1.7, rowCertificate: 1}
 	rows := [][]string{{"Request", "Kind", "Total CPU (ms)", "In kube-apiserver (ms)", "In the replicas (ms)", "Latency (ms)", "Ratio of total CPU", "Target"}, nil}
 	for _, row := range []string{rowCreate, rowStatus, rowApply, rowGet, rowList, rowDelete, rowCertificate} {
@@ -37,7 +37,7 @@ func (r aggregatedResult) table() string {
 			slices.Concat([]string{row, "Native"}, costCells(r.native[row]), []string{"", ""}),
 			slices.Concat([]string{"", "Pinnace"}, costCells(r.pinnace[row]), []string{medianAndRange(ratios, 1), target}))
 	}
-	return markdown(rows)
+	return rows
 }
 
 func costCells(costs []aggregatedCost) []string {

@@ -99,13 +99,23 @@ func (e environment) publish(command, table, document string) error {
 	return e.writeTable(document, command, table)
 }
 
-// writeTable replaces the command's section of a page. The page describes its machine once, so only another one is named here.
-func (e environment) writeTable(document, command, table string) error {
-	page, err := os.ReadFile(document)
-	if err != nil {
+// publishWithTargets is like publish, for rows whose last column has our targets. Those are in the report, but not on the page.
+func (e environment) publishWithTargets(command string, rows [][]string, note, document string) error {
+	if err := saveReport(command, markdown(rows)+"\n"+note+"\n"+e.details()); err != nil || document == "" {
 		return err
 	}
-	introduction, _, _ := strings.Cut(string(page), "<!-- BEGIN")
+	return e.writeTable(document, command, markdown(withoutLastColumn(rows))+"\n"+note)
+}
+
+func withoutLastColumn(rows [][]string) (shorter [][]string) {
+	for _, row := range rows {
+		shorter = append(shorter, row[:max(len(row)-1, 0)])
+	}
+	return shorter
+}
+
+// writeTable replaces the command's section of a page.
+func (e environment) writeTable(document, command, table string) error {
 	source := fmt.Sprintf("Measured at commit %s, with Kubernetes %s.", e.commit, e.kubernetes)
 	if e.rounds > 0 {
 		source += fmt.Sprintf(" Rounds: %d.", e.rounds)
@@ -113,9 +123,7 @@ func (e environment) writeTable(document, command, table string) error {
 	if e.binary != "" && e.binary != program {
 		source += " **The server was " + e.binary + ", which may be of another commit.**"
 	}
-	if !strings.Contains(introduction, e.machine) {
-		source += " The machine had " + e.machine + "."
-	}
+	source += " The machine had " + e.machine + "."
 	if e.busyCores > maxBackgroundCores {
 		source += " **It was busy at the start.**"
 	}

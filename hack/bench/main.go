@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command bench compares Pinnace with kube-apiserver. It sends the same requests to each server in turn, over several rounds,
-// and reports their cost. Run it from the repository root; see docs/reference/performance.md#run-a-benchmark.
+// and reports their cost. Run it from the repository root; see docs/development/benchmarks.md.
 package main
 
 import (

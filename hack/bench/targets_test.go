@@ -28,8 +28,11 @@ func TestAggregatedTargets(t *testing.T) {
 		out.pinnace[row] = []aggregatedCost{{total: factor}, {total: 2 * factor}, {total: 100}}
 	}
 	want := []string{"1.20: met", "1.20: **missed**", "1.20: met", "2.40: met", "1.70: **missed**", "1.00: **missed**"}
-	if diff := cmp.Diff(want, lastColumn(out.table())); diff != "" {
+	if diff := cmp.Diff(want, lastColumn(markdown(out.rows()))); diff != "" {
 		t.Errorf("targets (-want +got):\n%s", diff)
+	}
+	if got := lastColumn(markdown(withoutLastColumn(out.rows())))[0]; !strings.HasPrefix(got, "1.20 (") {
+		t.Errorf("the page's first row ends with %q, want the ratio", got)
 	}
 	if diff := cmp.Diff([]string{"1.00 to 2.00", "3.00"}, lastColumn(out.headline())); diff != "" {
 		t.Errorf("headline (-want +got):\n%s", diff)
@@ -40,7 +43,7 @@ func TestWaitTargets(t *testing.T) {
 	baseline := waitServer{samples: map[string][]float64{"writeThenList": {100}, "list": {100}, "manager": {100}, "crdAndObject": {100}, "crd": {100}}}
 	other := waitServer{samples: map[string][]float64{"writeThenList": {7}, "list": {5}, "manager": {51}, "crdAndObject": {50}, "crd": {40}}}
 	want := []string{"0.50: met", "5 ms: **missed**", "0.50: **missed**", "0.50: met", "0.50: met"}
-	if diff := cmp.Diff(want, lastColumn(waitsTable(baseline, []waitServer{other}))); diff != "" {
+	if diff := cmp.Diff(want, lastColumn(markdown(waitsRows(baseline, []waitServer{other})))); diff != "" {
 		t.Errorf("targets (-want +got):\n%s", diff)
 	}
 }

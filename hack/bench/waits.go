@@ -75,7 +75,7 @@ func measureWaits(ctx context.Context, args []string) (err error) {
 		}
 	}
 	environment.rounds = *rounds
-	return environment.publish(waitsCommand, waitsTable(servers[0], servers[1:])+"\n"+serverBuild+" "+testBuild+"\n", *document)
+	return environment.publishWithTargets(waitsCommand, waitsRows(servers[0], servers[1:]), serverBuild+" "+testBuild+"\n", *document)
 }
 
 func (s waitServer) measure(ctx context.Context, dir string) (err error) {
@@ -106,7 +106,7 @@ func (s waitServer) measure(ctx context.Context, dir string) (err error) {
 	return nil
 }
 
-func waitsTable(baseline waitServer, others []waitServer) string {
+func waitsRows(baseline waitServer, others []waitServer) [][]string {
 	rows := [][]string{{"Wait", "Server", "Time (ms)", "Ratio", "Target"}, nil}
 	for _, wait := range []struct{ name, label string }{
 		{"writeThenList", "Write, then list"},
@@ -127,5 +127,5 @@ func waitsTable(baseline waitServer, others []waitServer) string {
 			rows = append(rows, []string{"", s.name, medianAndRange(took, 1), digits(share), target})
 		}
 	}
-	return markdown(rows)
+	return rows
 }
