@@ -54,7 +54,7 @@ func renderReference(root *cobra.Command) string {
 		}
 	})
 	for _, cmd := range commands {
-		fmt.Fprintf(out, "| [`%s`](#%s) | %s |\n", cmd.CommandPath(), strings.ReplaceAll(cmd.CommandPath(), " ", "-"), cmd.Short)
+		fmt.Fprintf(out, "| %s | %s |\n", commandLink(cmd), cmd.Short)
 	}
 	out.WriteString("| `pinnace completion` | Print a completion script for bash, zsh, fish or PowerShell |\n\n" +
 		"`pinnace --version` prints the version. The exit status is 0 on success, 1 on failure, and 2 for an invalid command line.\n")
@@ -69,6 +69,7 @@ func renderReference(root *cobra.Command) string {
 		}
 	}
 	var client *cobra.Command
+	described := describedFlags{}
 	isConnection := func(f *pflag.Flag) bool { return f.Annotations[connectionAnnotation] != nil }
 	for _, cmd := range commands {
 		fmt.Fprintf(out, "\n## %s\n\n%s\n", cmd.CommandPath(), escapeMarkdown(cmd.Long))
@@ -83,7 +84,9 @@ func renderReference(root *cobra.Command) string {
 			client = cmd
 			out.WriteString("\nThis command also accepts the [connection flags](#connection-flags).\n")
 		}
-		renderFlags(out, cmd, func(f *pflag.Flag) (string, bool) { return "", count[flagRow(f)] < 2 && !isConnection(f) })
+		isOwn := func(f *pflag.Flag) bool { return count[flagRow(f)] < 2 && !isConnection(f) }
+		renderFlags(out, cmd, func(f *pflag.Flag) (string, bool) { return "", isOwn(f) && described[flagRow(f)] == nil })
+		described.renderLinks(out, cmd, isOwn)
 	}
 	out.WriteString("\n## Connection flags\n")
 	renderFlags(out, client, func(f *pflag.Flag) (string, bool) { return "", isConnection(f) })
@@ -92,6 +95,32 @@ func renderReference(root *cobra.Command) string {
 		return strings.Join(f.Annotations[sectionAnnotation], ""), count[flagRow(f)] == 2
 	})
 	return out.String()
+}
+
+func commandLink(cmd *cobra.Command) string {
+	return fmt.Sprintf("[`%s`](#%s)", cmd.CommandPath(), strings.ReplaceAll(cmd.CommandPath(), " ", "-"))
+}
+
+// describedFlags maps the row of a flag to the first command that has it. Short rows are left out: they are quicker to read again.
+type describedFlags map[string]*cobra.Command
+
+// renderLinks lists the flags that earlier commands describe, and records the others.
+func (d describedFlags) renderLinks(out *strings.Builder, cmd *cobra.Command, include func(*pflag.Flag) bool) {
+	const shortUsage = 60
+	names := map[string][]string{}
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Hidden || !include(f) || len(f.Usage) <= shortUsage {
+			return
+		}
+		if first := d[flagRow(f)]; first != nil {
+			names[commandLink(first)] = append(names[commandLink(first)], "`--"+f.Name+"`")
+		} else {
+			d[flagRow(f)] = cmd
+		}
+	})
+	for _, link := range slices.Sorted(maps.Keys(names)) {
+		fmt.Fprintf(out, "\nFlags shared with %s: %s.\n", link, strings.Join(names[link], ", "))
+	}
 }
 
 // renderFlags writes one Markdown table of flags per section. sectionOf selects each flag's section.
