@@ -23,7 +23,7 @@ func optimizations() []optimization {
 		{"List cache", "internal/apiserver/endpoints/installer.go",
 			"i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))",
 			"i.codecs = listcache.Codecs{NegotiatedSerializer: i.scheme.Requests}"},
-		{"Shared watches", "internal/apiserver/storage/decorator.go", "return wrapWithResource(decorate, sharedwatch.NewStorage)", "return decorate"},
+		{"Shared watches", "internal/apiserver/storage/decorator.go", "return sharedwatch.NewStorage(s, args.Config.GroupResource, args.New)", "return s"},
 		{"Non-validating type converter", "internal/apiserver/fieldmanager/typeconverter.go",
 			"return sizeLimitedConverter{fast, costs}, nil", "return sizeLimitedConverter{converter, costs}, nil"},
 		{"Interning", "pkg/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},

@@ -285,7 +285,7 @@ func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespa
 		Authorizer:        c.Generic.Authorization.Authorizer,
 	})
 	if err != nil {
-		return fmt.Errorf("--daemonset-namespaces: %w", err)
+		return err
 	}
 	if len(namespaces) == 0 {
 		c.tasks = append(c.tasks, c.projection.Run)

@@ -21,7 +21,7 @@ const writers = 32
 
 // Decorate lets the importer learn how each resource is stored, and makes the storage reject the host's resource versions.
 func (i *Importer) Decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {
 		if i.stores == nil {
 			i.stores = map[string]store{}
 		}
@@ -29,8 +29,7 @@ func (i *Importer) Decorate(decorate generic.StorageDecorator) generic.StorageDe
 			codec: args.Config.Codec, prefix: args.ResourcePrefix, key: args.Key, newObject: args.New, newList: args.NewList,
 			open: func() (storage.Interface, factory.DestroyFunc, error) { return args.Open(i.Uncached) },
 		}
-		s, destroy, err := args.Open(decorate)
-		return expiringStorage{s}, destroy, err
+		return expiringStorage{s}
 	})
 }
 

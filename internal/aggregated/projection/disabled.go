@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
@@ -78,12 +77,11 @@ type cleanupWatcher struct {
 }
 
 func (w *cleanupWatcher) decorate(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
-		store, destroy, err := args.Open(decorate)
+	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {
 		if args.Config.GroupResource == w.resource {
-			w.store, w.prefix = store, args.ResourcePrefix
+			w.store, w.prefix = s, args.ResourcePrefix
 		}
-		return store, destroy, err
+		return s
 	})
 }
 

@@ -14,6 +14,7 @@ package projection
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -100,7 +101,7 @@ func New(ctx context.Context, c Config) (Parts, error) {
 	}
 	p, err := newProjector(ctx, c)
 	if err != nil {
-		return Parts{}, err
+		return Parts{}, fmt.Errorf("--daemonset-namespaces: %w", err)
 	}
 	filter := func(next http.Handler, config *genericapiserver.Config) http.Handler {
 		return deferWrites(p.withHostDecision(next), config)

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
@@ -29,12 +28,11 @@ import (
 
 // withSigning wraps the storage of the sources in a signingStorage.
 func (p *Projector) withSigning(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
-		s, destroy, err := args.Open(decorate)
-		if err == nil && args.Config.GroupResource == p.sources.resource.GroupResource() {
-			s = signingStorage{Interface: s, Projector: p}
+	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {
+		if args.Config.GroupResource == p.sources.resource.GroupResource() {
+			return signingStorage{Interface: s, Projector: p}
 		}
-		return s, destroy, err
+		return s
 	})
 }
 

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
@@ -40,25 +39,12 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 
 // WithSharedWatches serves identical watches from one watch of the underlying storage.
 func WithSharedWatches(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return wrapWithResource(decorate, sharedwatch.NewStorage)
+	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {
+		return sharedwatch.NewStorage(s, args.Config.GroupResource, args.New)
+	})
 }
 
-// Wrap extends a storage decorator. Each storage that the decorator creates is passed through the wrap function.
+// Wrap is like storageargs.Wrap, for a wrapper that is the same for every resource.
 func Wrap(decorate generic.StorageDecorator, wrap func(storage.Interface) storage.Interface) generic.StorageDecorator {
-	return wrapWithResource(decorate, func(s storage.Interface, _ schema.GroupResource, _ func() runtime.Object) storage.Interface {
-		return wrap(s)
-	})
-}
-
-// wrapWithResource is like Wrap, but also passes the resource and its object constructor to the wrap function.
-func wrapWithResource[S storage.Interface](
-	decorate generic.StorageDecorator, wrap func(storage.Interface, schema.GroupResource, func() runtime.Object) S,
-) generic.StorageDecorator {
-	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
-		s, destroy, err := args.Open(decorate)
-		if err != nil {
-			return nil, nil, err
-		}
-		return wrap(s, args.Config.GroupResource, args.New), destroy, nil
-	})
+	return storageargs.Wrap(decorate, func(_ storageargs.Args, s storage.Interface) storage.Interface { return wrap(s) })
 }

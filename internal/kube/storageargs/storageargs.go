@@ -46,6 +46,17 @@ func Decorator(open func(Args) (storage.Interface, factory.DestroyFunc, error)) 
 	}
 }
 
+// Wrap extends a decorator. It passes each storage that the decorator has opened through the wrap function.
+func Wrap(decorate generic.StorageDecorator, wrap func(Args, storage.Interface) storage.Interface) generic.StorageDecorator {
+	return Decorator(func(args Args) (storage.Interface, factory.DestroyFunc, error) {
+		s, destroy, err := args.Open(decorate)
+		if err != nil {
+			return nil, nil, err
+		}
+		return wrap(args, s), destroy, nil
+	})
+}
+
 // Fixed returns a decorator that ignores its arguments and returns s.
 func Fixed(s storage.Interface) generic.StorageDecorator {
 	return Decorator(func(Args) (storage.Interface, factory.DestroyFunc, error) { return s, func() {}, nil })

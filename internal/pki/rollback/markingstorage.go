@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
@@ -26,12 +25,11 @@ const (
 
 // WithMarkers makes the storage of ACME credentials and accounts write their markers.
 func WithMarkers(decorate generic.StorageDecorator, kv clientv3.KV, etcdPrefix string) generic.StorageDecorator {
-	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
-		s, destroy, err := args.Open(decorate)
-		if err == nil && IsACMEGrant(path.Join(args.ResourcePrefix, "name")) {
-			s = markingStorage{Interface: s, kv: kv, prefix: etcdPrefix}
+	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {
+		if IsACMEGrant(path.Join(args.ResourcePrefix, "name")) {
+			return markingStorage{Interface: s, kv: kv, prefix: etcdPrefix}
 		}
-		return s, destroy, err
+		return s
 	})
 }
 
