@@ -7,6 +7,7 @@
 package registry
 
 import (
+	"reflect"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,6 +32,28 @@ type Group struct {
 	// Definitions returns the OpenAPI schemas of the group's types. The schemas of the built-in groups are in
 	// pkg/generated/openapi.
 	Definitions common.GetOpenAPIDefinitions
+
+	// listedAsStored applies only while Storage is the function at the address declaredStorage.
+	listedAsStored  []string
+	declaredStorage uintptr
+}
+
+// DeclareListedAsStored is for generated code. It returns a group whose current Storage function is known to list and watch the
+// named resources as they are stored, for every user, and to modify none of the listed objects. The server can then cache their
+// encodings, and list them without copies.
+func (g Group) DeclareListedAsStored(plurals ...string) Group {
+	g.listedAsStored = plurals
+	g.declaredStorage = reflect.ValueOf(g.Storage).Pointer()
+	return g
+}
+
+// ListedAsStored returns the resources that DeclareListedAsStored has named. It returns none once Storage has been replaced,
+// because the new function can change objects for each request.
+func (g Group) ListedAsStored() []string {
+	if reflect.ValueOf(g.Storage).Pointer() != g.declaredStorage {
+		return nil
+	}
+	return g.listedAsStored
 }
 
 // Deps holds the dependencies that the server passes to storage and strategies.

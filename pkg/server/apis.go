@@ -4,6 +4,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -27,9 +29,13 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		if err != nil {
 			return err
 		}
+		var listedAsStored []string
+		if pinnacestorage.IsUnwrapped(c.Generic.RESTOptionsGetter) {
+			listedAsStored = group.ListedAsStored()
+		}
 		restOptions := groupOptions{
 			RESTOptionsGetter: c.Generic.RESTOptionsGetter, Guard: c.capacity, maxBytes: c.Generic.MaxRequestBodyBytes,
-			group: group.Name, builtin: builtin, importer: importer,
+			group: group.Name, builtin: builtin, importer: importer, readOnlyLists: hubVersions(group, listedAsStored),
 		}
 		storage, err := group.Storage(registry.Deps{
 			Scheme:        c.Scheme.Scheme,
@@ -65,7 +71,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)
 		}
-		apis = append(apis, endpoints.API{Served: served, Storage: storage, ServedAsStored: builtin})
+		apis = append(apis, endpoints.API{Served: served, Storage: storage, ServedAsStored: builtin, ListedAsStored: listedAsStored})
 	}
 	foreign, err := c.openTestKinds(server)
 	if err != nil {
@@ -74,6 +80,18 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 	return endpoints.Install(server, endpoints.Config{
 		Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches, Proxied: c.proxied, Foreign: foreign, Delegated: &c.delegation.groups,
 	}, apis)
+}
+
+// hubVersions returns the version in which each of the named resources needs no conversion. Other versions need copies, because
+// a conversion that adds an annotation easily writes to the map of its input. A kind with a CRD schema has no such version.
+func hubVersions(group registry.Group, plurals []string) map[string]string {
+	versions := map[string]string{}
+	for _, r := range group.Resources {
+		if r.CRD == nil && slices.Contains(plurals, r.Plural) {
+			versions[r.Plural] = cmp.Or(r.Version, group.Version)
+		}
+	}
+	return versions
 }
 
 // hasBuiltinStorage reports whether a group uses Pinnace's own storage function. Comparing group names is not enough,

@@ -5,6 +5,7 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/registry/generic"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/registry/rest"
 	clientrest "k8s.io/client-go/rest"
@@ -103,6 +105,62 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 	if got := watches.Load(); got != 3 {
 		t.Errorf("3 requests called Watch %d times, want 3", got)
 	}
+}
+
+// The storage of this test changes each list, against its declaration, which shows whether the list cache is in use.
+func TestDeclaredListsAreCachedUnlessWrapped(t *testing.T) {
+	t.Parallel()
+	type wrappedGetter struct{ generic.RESTOptionsGetter }
+	for name, test := range map[string]struct{ wrapsStorage, wrapsGetter, cached bool }{
+		"as declared":     {cached: true},
+		"wrapped storage": {wrapsStorage: true},
+		"wrapped getter":  {wrapsGetter: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			declared := countingFleet().DeclareListedAsStored("ships")
+			group := declared
+			if test.wrapsStorage {
+				group.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) { return declared.Storage(deps) }
+			}
+			c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), group)
+			require.NoError(t, err)
+			if test.wrapsGetter {
+				c.Generic.RESTOptionsGetter = wrappedGetter{c.Generic.RESTOptionsGetter}
+			}
+			s, err := New(t.Context(), c.Complete())
+			require.NoError(t, err)
+			run(t, s)
+			ready(t, s)
+			const ships = "/apis/fleet.test/v1/namespaces/default/ships"
+			send(t, s, testRequest{"POST", ships, "", `{"metadata":{"name":"first"}}`, http.StatusCreated})
+			var ports [2]string
+			for i := range ports {
+				var list ShipList
+				require.NoError(t, json.Unmarshal([]byte(send(t, s, testRequest{"GET", ships, "", "", http.StatusOK})), &list))
+				ports[i] = list.Items[0].Port
+			}
+			if cached := ports[0] == ports[1]; cached != test.cached {
+				t.Errorf("two lists have the ports %q; cached is %t, want %t", ports, cached, test.cached)
+			}
+		})
+	}
+}
+
+// countingFleet returns a group whose Ships have another port in each list.
+func countingFleet() registry.Group {
+	var lists atomic.Int32
+	group := fleet()
+	group.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) {
+		endpoints, err := fleet().Storage(deps)
+		endpoints["ships"].(*genericregistry.Store).Decorator = func(object runtime.Object) {
+			if list, ok := object.(*ShipList); ok && len(list.Items) > 0 {
+				list.Items[0].Port = fmt.Sprint(lists.Add(1))
+			}
+		}
+		return endpoints, err
+	}
+	return group
 }
 
 func TestHasBuiltinStorage(t *testing.T) {

@@ -47,13 +47,15 @@ type groupOptions struct {
 	group    string
 	builtin  bool
 	importer *crdimport.Importer
+	// readOnlyLists maps a resource to the version in which no code of its author sees the objects of a list.
+	readOnlyLists map[string]string
 }
 
 // GetRESTOptions adds the decorators for out-of-tree groups.
 func (g groupOptions) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	o, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
 	if !g.builtin {
-		o.Decorator = storage.WithCopies(o.Decorator)
+		o.Decorator = storage.WithCopies(o.Decorator, g.readOnlyLists[resource.Resource])
 	}
 	if !g.builtin && !kubegroups.Contains(g.group) {
 		o.Decorator = storage.WithSizeErrors(o.Decorator)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +31,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -47,6 +45,8 @@ type API struct {
 	// ServedAsStored is true if lists and watches return the stored objects unmodified to every user. Requests can share encoded
 	// objects only in that case.
 	ServedAsStored bool
+	// ListedAsStored names the resources of any other group for which that is true.
+	ListedAsStored []string
 }
 
 func rootOf(gv schema.GroupVersion) string {
@@ -86,6 +86,8 @@ type installer struct {
 	scheme *scheme.Scheme
 	// codecs decodes requests and encodes responses. It is set by the install method.
 	codecs listcache.Codecs
+	// groupCacheSize is the size of the list cache of each group that is not ServedAsStored. It is set by the install method.
+	groupCacheSize int
 	// costs estimates the cost of patches and of tracking managedFields. It is set by the install method.
 	costs *patchcost.Estimator
 	// watches receives a route for each resource that can be watched.
@@ -96,6 +98,7 @@ type installer struct {
 
 func (i installer) install(apis []API) error {
 	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))
+	i.groupCacheSize = groupCacheSize(i.scheme, apis)
 	if warnings := newDeprecations(i.scheme, apis); len(warnings) > 0 {
 		i.server.Handler.GoRestfulContainer.Filter(warnings.filter)
 	}
@@ -123,23 +126,6 @@ func (i installer) install(apis []API) error {
 	return nil
 }
 
-// cacheableObjects returns an empty object of each kind that meets the requirements of listcache.New. Without a watch cache, each
-// list decodes its objects anew, so their entries would never be used.
-func cacheableObjects(apis []API) (objects []runtime.Object) {
-	for _, a := range apis {
-		for _, resource := range a.Resources {
-			if !a.ServedAsStored || !resource.Stored() || !storage.HasWatchCache(resource) {
-				continue
-			}
-			object := resource.New()
-			if !storagetraits.Of(object).NoListCache && reflect.TypeOf(object).Elem().Name() == resource.Kind {
-				objects = append(objects, object)
-			}
-		}
-	}
-	return objects
-}
-
 // restrictedSerializer offers a subset of media types, so that negotiation falls back to the client's next choice.
 type restrictedSerializer struct {
 	runtime.NegotiatedSerializer
@@ -157,6 +143,10 @@ func withoutProtobuf(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSeri
 }
 
 func (i installer) installGroup(a API, converter managedfields.TypeConverter) error {
+	// A cache serves Go types, and another group can have the same types with a view. So such groups share no cache.
+	if !a.ServedAsStored {
+		i.codecs = listcache.New(i.scheme.Requests, cacheableVersions(i.scheme, a), i.groupCacheSize)
+	}
 	var versions []apidiscoveryv2.APIVersionDiscovery
 	for _, gv := range a.GroupVersions() {
 		resources, err := i.installVersion(a, gv, converter)
@@ -179,10 +169,6 @@ func (i installer) installGroup(a API, converter managedfields.TypeConverter) er
 
 // installVersion installs one group version. The receiver is a copy, so changes to i.codecs affect only this version.
 func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
-	// The list cache stores each object's encoding in the hub version only, so disable it for other versions.
-	if gv != a.As || !a.ServedAsStored {
-		i.codecs = listcache.New(i.scheme.Requests, nil, 0)
-	}
 	// Media types are configured per group version, so offer protobuf only if every resource in the version supports it.
 	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
 		return slices.ContainsFunc(append(payloadKinds(r), r.Kind), func(name string) bool {
@@ -204,6 +190,10 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	crds.AdaptRoutes(i.server.Handler.GoRestfulContainer)
 	if err := i.adaptHandlerRoutes(a, group); err != nil {
 		return nil, err
+	}
+	// A watch passes the hub's type to its encoder, so the cache would return an event in the wrong version.
+	if gv != a.As {
+		i.codecs = listcache.Codecs{NegotiatedSerializer: i.codecs.NegotiatedSerializer}
 	}
 	// The optimized watch routes cannot add deprecation warnings, so do not use them for a version that needs such warnings.
 	if !hasDeprecations(i.scheme, a, gv) {

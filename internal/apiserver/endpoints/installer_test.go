@@ -20,9 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // Kubernetes groups are listed in kube-apiserver's order, followed by all other groups sorted by name.
@@ -54,23 +52,6 @@ func TestOrderOfGroups(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("groups (-kube-apiserver +served):\n%s", diff)
-	}
-}
-
-func TestListCacheSkipsResourcesWithoutWatchCache(t *testing.T) {
-	t.Parallel()
-	var apis []API
-	for _, group := range registry.Groups() {
-		apis = append(apis, API{Served: scheme.Native([]resource.Group{group.Group})[0], ServedAsStored: true})
-	}
-	cached := map[string]bool{}
-	for _, object := range cacheableObjects(apis) {
-		cached[reflect.TypeOf(object).Elem().Name()] = true
-	}
-	for kind, want := range map[string]bool{"CertificateSigningRequest": true, "Event": false, "IssuedCertificate": false, "CertificateRevocation": false} {
-		if cached[kind] != want {
-			t.Errorf("%s is cached: got %t, want %t", kind, cached[kind], want)
-		}
 	}
 }
 

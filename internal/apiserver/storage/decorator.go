@@ -37,6 +37,12 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 	return options, nil
 }
 
+// IsUnwrapped reports whether getter is the one that Config.ApplyTo has set, and so has no other program's decorators.
+func IsUnwrapped(getter generic.RESTOptionsGetter) bool {
+	_, ours := getter.(restOptionsGetter)
+	return ours
+}
+
 // WithSharedWatches serves identical watches from one watch of the underlying storage.
 func WithSharedWatches(decorate generic.StorageDecorator) generic.StorageDecorator {
 	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {

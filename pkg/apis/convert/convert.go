@@ -28,6 +28,7 @@ func Register[InList, OutList, In, Out runtime.Object](scheme *runtime.Scheme, c
 		}
 		err := convert(source, target)
 		target.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+		shareUID(in.(In), target)
 		return err
 	}
 	list := func(in, out any, _ conversion.Scope) error {
@@ -45,6 +46,15 @@ func Register[InList, OutList, In, Out runtime.Object](scheme *runtime.Scheme, c
 		return meta.SetList(out.(OutList), items)
 	}
 	return errors.Join(scheme.AddConversionFunc(*new(In), *new(Out), object), scheme.AddConversionFunc(*new(InList), *new(OutList), list))
+}
+
+// shareUID replaces an equal copy of the UID with the original string, by whose address the list cache knows an object.
+func shareUID(in, out runtime.Object) {
+	from, fromErr := meta.Accessor(in)
+	to, toErr := meta.Accessor(out)
+	if fromErr == nil && toErr == nil && from.GetUID() == to.GetUID() {
+		to.SetUID(from.GetUID())
+	}
 }
 
 // JSON copies the fields that have the same JSON names, like the conversion strategy None of a CustomResourceDefinition.

@@ -6,6 +6,7 @@ package convert_test
 import (
 	"errors"
 	"testing"
+	"unsafe"
 
 	"github.com/google/go-cmp/cmp"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -34,6 +35,14 @@ func TestListsAreConvertedByItem(t *testing.T) {
 	want := &rbacv1.RoleList{ListMeta: page, Items: []rbacv1.Role{{ObjectMeta: name, Rules: []rbacv1.PolicyRule{{Verbs: []string{"get"}}}}}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestConvertedObjectSharesTheUID(t *testing.T) {
+	in, out := &rbacv1beta1.Role{ObjectMeta: metav1.ObjectMeta{UID: "1234"}}, &rbacv1.Role{}
+	require.NoError(t, newScheme(t, convert.JSON).Convert(in, out, nil))
+	if unsafe.StringData(string(in.UID)) != unsafe.StringData(string(out.UID)) {
+		t.Errorf("the UID %q is a new string, so the list cache would never find the object", out.UID)
 	}
 }
 

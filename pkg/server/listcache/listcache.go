@@ -69,7 +69,6 @@ func (c Codecs) EncoderForVersion(encoder runtime.Encoder, gv runtime.GroupVersi
 // key identifies one state of an object.
 type key struct {
 	identity
-	kind reflect.Type
 	// resourceVersion is needed in addition to identity: when an object stops matching a watch's selector, the watch cache sends
 	// its previous state with the new resource version.
 	resourceVersion string
@@ -79,6 +78,8 @@ type key struct {
 type identity struct {
 	// uid is the address of the UID string. Deep copies share it; an object that is decoded again does not.
 	uid *byte
+	// kind tells apart the API versions of an object, because a conversion keeps the UID string.
+	kind reflect.Type
 	// These counts tell an object apart from copies that omit its annotations or managedFields, such as the audit log's copies.
 	annotations, managedFields int32
 }
@@ -96,10 +97,10 @@ func (c *cache) key(object runtime.Object) (key, bool) {
 	return key{
 		identity: identity{
 			uid:           unsafe.StringData(string(accessor.GetUID())),
+			kind:          kind,
 			annotations:   int32(len(accessor.GetAnnotations())),
 			managedFields: int32(len(accessor.GetManagedFields())),
 		},
-		kind:            kind,
 		resourceVersion: accessor.GetResourceVersion(),
 	}, true
 }

@@ -309,18 +309,33 @@ func (g *generator) groupRefs(base string) ([]render.GroupRef, map[string]bool, 
 		}
 		if group != nil {
 			dirs[group.Dir] = true
-			refs = append(refs, render.GroupRef{
-				Package:  group.Package,
-				Path:     group.Path,
-				Func:     group.FuncName("Group"),
-				RESTPath: g.Tree.ImportPath(registryDir(group.Dir, "rest")),
-				Injects: slices.ContainsFunc(group.Resources, func(r declaration.Resource) bool {
-					return len(handwritten.Check(g.Tree, registryDir(group.Dir, r.Package()), group, r, &problem.List{}).Injected) > 0
-				}),
-			})
+			refs = append(refs, g.groupRef(group))
 		}
 	}
 	return refs, dirs, nil
+}
+
+func (g *generator) groupRef(group *declaration.Group) render.GroupRef {
+	ref := render.GroupRef{
+		Package:  group.Package,
+		Path:     group.Path,
+		Func:     group.FuncName("Group"),
+		RESTPath: g.Tree.ImportPath(registryDir(group.Dir, "rest")),
+	}
+	for _, r := range group.Resources {
+		var problems problem.List
+		resource := render.Resource{Resource: r, Package: handwritten.Check(g.Tree, registryDir(group.Dir, r.Package()), group, r, &problems)}
+		if len(resource.Package.Injected) > 0 {
+			ref.Injects = true
+		}
+		// A package with problems can have a view that Check did not find.
+		mayHaveView := len(problems) > 0 || resource.HasView() || r.MetadataView != ""
+		authorSeesLists := mayHaveView || r.Columns || r.ClientPackage != ""
+		if r.Plural != "" && !r.Review && !r.Computed && !authorSeesLists {
+			ref.ListedAsStored = append(ref.ListedAsStored, r.Plural)
+		}
+	}
+	return ref
 }
 
 // base returns the parent of the "apis" and "registry" directories.

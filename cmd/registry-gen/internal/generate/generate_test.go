@@ -40,6 +40,29 @@ func TestGroupListIncludesGroupsOutsideDirs(t *testing.T) {
 	}
 }
 
+// The list cache would give one user the response of another if a resource with a view were declared.
+func TestOnlyResourcesWithoutAViewAreListedAsStored(t *testing.T) {
+	t.Parallel()
+	view := withView("Handlers")[viewFile]
+	for name, test := range map[string]struct {
+		file string
+		want int
+	}{
+		"no view":                    {"package widget", 2},
+		"a view":                     {view, 1},
+		"a view with a syntax error": {view + "func {", 1},
+	} {
+		files := twoGroups()
+		files["pkg/registry/dolls/widget/view.go"] = test.file
+		output, err := run(t, files, "pkg/apis/toys")
+		require.NoError(t, err)
+		groups := string(output.Files["pkg/registry/zz_generated.groups.go"])
+		if got := strings.Count(groups, `.DeclareListedAsStored("widgets")`); got != test.want {
+			t.Errorf("%s: got %d declarations, want %d:\n%s", name, got, test.want, groups)
+		}
+	}
+}
+
 func TestOrphans(t *testing.T) {
 	t.Parallel()
 	files := twoGroups()

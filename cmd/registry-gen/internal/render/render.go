@@ -165,6 +165,8 @@ type GroupRef struct {
 	Func string
 	// Injects is set if the provider needs the server's dependency.Set.
 	Injects bool
+	// ListedAsStored names the stored resources whose lists reach no hand-written code, apart from the conversions to other versions.
+	ListedAsStored []string
 }
 
 // Name returns the import name of the declarations package.
