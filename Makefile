@@ -47,7 +47,7 @@ export CGO_ENABLED ?= $(if $(filter -race,$(GOFLAGS)),1,0)
 ifneq ($(filter -race,$(TEST_FLAGS)),)
 test-custom-server test-envtest test-certlint test-crdparity test-examples test-failures robustness: CGO_ENABLED = 1
 endif
-# Profile for profile-guided optimization in "make build" and "make image". It recompiles all dependencies, so only releases and published benchmarks use it.
+# Profile for profile-guided optimization in "make build" and "make image". It recompiles all dependencies, so only releases use it.
 PGO ?= off
 IMAGE ?= pinnace:dev
 # Set GO_IMAGE to compile it in that image, as for a release: golang:1.26, or golang@sha256:<digest>.
@@ -212,9 +212,6 @@ cover: ## Report unit test coverage of the registries, API types and PKI; fail b
 bench-tool: build
 	go -C hack/bench build -o ../../bin/bench .
 
-# These measure bin/pinnace as it is released.
-bench bench-issuance bench-memory: PGO = hack/release.pgo
-
 .PHONY: bench
 bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update the performance page (up to 22 minutes; needs Helm)
 	bin/bench aggregated --write=docs/reference/performance.md --readme=README.md
@@ -243,6 +240,11 @@ bench-fleet: bench-tool kube-binaries ## Keep 1,000 and 10,000 machines renewed,
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)
 	hack/build-bench-server.sh
 	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
+
+.PHONY: bench-sample
+bench-sample: bench-tool kube-binaries ## Compare a generated server with k8s.io/sample-apiserver, and update that page (6 minutes)
+	hack/build-bench-server.sh wardle
+	bin/bench sample --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-host
 bench-host: bench-tool kube-binaries ## Measure aggregated mode behind hosts of several sizes, and update that page (3 minutes)

@@ -42,6 +42,9 @@ func measureAggregated(ctx context.Context, args []string) error {
 	if min(r.rounds, r.objects, r.certificates) < 1 {
 		return errors.New("--rounds, --objects and --certificates must be greater than 0")
 	}
+	if r.projected && *document+*readme != "" {
+		return errors.New("--write and --readme replace the results without projection, so they cannot be used with --projected")
+	}
 	build, err := describeBuild(r.binary)
 	if err != nil {
 		return err
@@ -99,7 +102,7 @@ func (r aggregatedRun) measure(ctx context.Context) (out aggregatedResult, err e
 	if err := r.runRounds(ctx, native, renamed); err != nil {
 		return out, err
 	}
-	out = aggregatedResult{native: native.samples, pinnace: renamed.samples}
+	out = aggregatedResult{baseline: native.samples, pinnace: renamed.samples}
 	if r.profileSeconds <= 0 {
 		return out, nil
 	}
@@ -130,24 +133,29 @@ func (r aggregatedRun) runRounds(ctx context.Context, loads ...*aggregatedLoad) 
 }
 
 // profile repeats work while it records a CPU profile of kube-apiserver and of each replica.
-func (r aggregatedRun) profile(ctx context.Context, cluster *chartCluster, name string, work func() error) (err error) {
+func (r aggregatedRun) profile(ctx context.Context, cluster *chartCluster, name string, work func() error) error {
 	servers := map[string]*client{"host": cluster.admin}
 	for i, direct := range cluster.direct {
 		servers[fmt.Sprint("replica", i+1)] = direct
 	}
+	return profileServers(ctx, "aggregated-"+name, servers, r.profileSeconds, work)
+}
+
+// profileServers repeats work while it records a CPU profile of each server in bin/PREFIX-SERVER.pprof.
+func profileServers(ctx context.Context, prefix string, servers map[string]*client, seconds int, work func() error) (err error) {
 	var profiles errgroup.Group
 	for server, c := range servers {
-		path := fmt.Sprintf("bin/aggregated-%s-%s.pprof", name, server)
-		r.log("recording %s", path)
+		path := fmt.Sprintf("bin/%s-%s.pprof", prefix, server)
+		fmt.Println("Recording", path)
 		profiles.Go(func() error {
-			profile, err := c.read(ctx, request{method: http.MethodGet, path: fmt.Sprint("/debug/pprof/profile?seconds=", r.profileSeconds)})
+			profile, err := c.read(ctx, request{method: http.MethodGet, path: fmt.Sprint("/debug/pprof/profile?seconds=", seconds)})
 			if err != nil {
 				return err
 			}
 			return os.WriteFile(path, profile, 0o644)
 		})
 	}
-	for end := time.Now().Add(time.Duration(r.profileSeconds) * time.Second); err == nil && time.Now().Before(end); {
+	for end := time.Now().Add(time.Duration(seconds) * time.Second); err == nil && time.Now().Before(end); {
 		err = work()
 	}
 	return errors.Join(err, profiles.Wait())

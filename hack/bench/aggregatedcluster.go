@@ -106,12 +106,8 @@ func (c *chartCluster) startReplica(ctx context.Context, binary string, args []s
 		return 0, err
 	}
 	c.replicas = append(c.replicas, replica)
-	running, cancel := context.WithCancel(ctx)
+	running, cancel := untilClosed(ctx, ended)
 	defer cancel()
-	go func() {
-		<-ended
-		cancel()
-	}()
 	if err := c.awaitReplica(running, port.Number); err != nil {
 		text, _ := os.ReadFile(log)
 		return 0, fmt.Errorf("starting %s: %w: %s", binary, err, text)

@@ -15,12 +15,12 @@ const (
 	rowCertificate = "CSR to certificate"
 )
 
-type aggregatedResult struct{ native, pinnace aggregatedSamples }
+type aggregatedResult struct{ baseline, pinnace aggregatedSamples }
 
 // ratios returns the ratio of total CPU times in each round.
 func (r aggregatedResult) ratios(row string) (ratios []float64) {
 	for round, cost := range r.pinnace[row] {
-		ratios = append(ratios, cost.total/r.native[row][round].total)
+		ratios = append(ratios, cost.total/r.baseline[row][round].total)
 	}
 	return ratios
 }
@@ -29,15 +29,20 @@ func (r aggregatedResult) rows() [][]string {
 	targets := map[string]float64{rowCreate: 1.2, rowStatus: 1.2, rowApply: 1.2, rowGet: 2.4, rowDelete: 1.7, rowCertificate: 1}
 	rows := [][]string{{"Request", "Kind", "Total CPU (ms)", "In kube-apiserver (ms)", "In the replicas (ms)", "Latency (ms)", "Ratio of total CPU", "Target"}, nil}
 	for _, row := range []string{rowCreate, rowStatus, rowApply, rowGet, rowList, rowDelete, rowCertificate} {
-		ratios, target := r.ratios(row), ""
-		if limit, found := targets[row]; found {
-			target = digits(limit) + ": " + metOrMissed(median(ratios) <= limit)
-		}
+		ratios := r.ratios(row)
 		rows = append(rows,
-			slices.Concat([]string{row, "Native"}, costCells(r.native[row]), []string{"", ""}),
-			slices.Concat([]string{"", "Pinnace"}, costCells(r.pinnace[row]), []string{medianAndRange(ratios, 1), target}))
+			slices.Concat([]string{row, "Native"}, costCells(r.baseline[row]), []string{"", ""}),
+			slices.Concat([]string{"", "Pinnace"}, costCells(r.pinnace[row]), []string{medianAndRange(ratios, 1), targetCell(ratios, targets[row])}))
 	}
 	return rows
+}
+
+// targetCell compares the median ratio with a target, which is 0 if the row has none.
+func targetCell(ratios []float64, target float64) string {
+	if target == 0 {
+		return ""
+	}
+	return digits(target) + ": " + metOrMissed(median(ratios) <= target)
 }
 
 func costCells(costs []aggregatedCost) []string {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 
@@ -135,10 +136,16 @@ func (s *server) aggregate(ctx context.Context, cluster *kube.Cluster, program, 
 	if err != nil {
 		return err
 	}
-	return s.create(ctx, "/apis/apiregistration.k8s.io/v1/apiservices", fmt.Appendf(nil, `{"metadata": {"name": "v1.%[1]s"},
-		"spec": {"group": %[1]q, "version": "v1", "groupPriorityMinimum": 1000, "versionPriority": 15, "caBundle": %[2]q,
-			"service": {"namespace": %[3]q, "name": %[4]q, "port": %[5]d}}}`,
-		existingGroup, base64.StdEncoding.EncodeToString(ca), namespace, service, port.Number))
+	return s.create(ctx, apiServicesPath, apiService(schema.GroupVersion{Group: existingGroup, Version: "v1"}, ca, namespace, service, port.Number))
+}
+
+const apiServicesPath = "/apis/apiregistration.k8s.io/v1/apiservices"
+
+func apiService(gv schema.GroupVersion, ca []byte, namespace, service string, port int) []byte {
+	return fmt.Appendf(nil, `{"metadata": {"name": "%[2]s.%[1]s"},
+		"spec": {"group": %[1]q, "version": %[2]q, "groupPriorityMinimum": 1000, "versionPriority": 15, "caBundle": %[3]q,
+			"service": {"namespace": %[4]q, "name": %[5]q, "port": %[6]d}}}`,
+		gv.Group, gv.Version, base64.StdEncoding.EncodeToString(ca), namespace, service, port)
 }
 
 func awaitServingCA(ctx context.Context, cluster *kube.Cluster, namespace, name string) (ca []byte, _ error) {

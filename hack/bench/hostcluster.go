@@ -89,11 +89,10 @@ func (h *hostCluster) apply(ctx context.Context, source string) error {
 
 // route points Pinnace's APIServices at a local port. The change also makes kube-apiserver check them without its backoff.
 func (h *hostCluster) route(ctx context.Context, port int) error {
-	const path = "/apis/apiregistration.k8s.io/v1/apiservices"
 	if err := h.cluster.Route(ctx, installedNamespace, installedName, port); err != nil {
 		return err
 	}
-	body, err := h.admin.read(ctx, request{method: http.MethodGet, path: path + "?labelSelector=app.kubernetes.io/name=" + installedName})
+	body, err := h.admin.read(ctx, request{method: http.MethodGet, path: apiServicesPath + "?labelSelector=app.kubernetes.io/name=" + installedName})
 	if err != nil {
 		return err
 	}
@@ -103,7 +102,7 @@ func (h *hostCluster) route(ctx context.Context, port int) error {
 	}
 	var patches []request
 	for _, service := range services.Items {
-		patches = append(patches, request{method: http.MethodPatch, path: path + "/" + service.Name,
+		patches = append(patches, request{method: http.MethodPatch, path: apiServicesPath + "/" + service.Name,
 			contentType: "application/merge-patch+json", body: fmt.Appendf(nil, `{"spec": {"service": {"port": %d}}}`, port)})
 	}
 	return h.admin.closedLoop(ctx, 1, patches)

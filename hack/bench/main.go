@@ -75,6 +75,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"profile":       profileIssuance,
 		"records":       measureRecords,
 		"revocation":    measureRevocation,
+		"sample":        compareWithSample,
 		"summary":       summarize,
 		"waits":         measureWaits,
 	}

@@ -147,6 +147,16 @@ func startServer(ctx context.Context, port *kube.Port, logPath string, env []str
 	}}, ended, nil
 }
 
+// untilClosed returns a context that ends when the channel from startServer is closed.
+func untilClosed(ctx context.Context, ended <-chan struct{}) (context.Context, context.CancelFunc) {
+	running, cancel := context.WithCancel(ctx)
+	go func() {
+		<-ended
+		cancel()
+	}()
+	return running, cancel
+}
+
 var errExited = errors.New("the process exited")
 
 func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {

@@ -22,9 +22,9 @@ func lastColumn(table string) (cells []string) {
 }
 
 func TestAggregatedTargets(t *testing.T) {
-	out := aggregatedResult{native: aggregatedSamples{}, pinnace: aggregatedSamples{}}
+	out := aggregatedResult{baseline: aggregatedSamples{}, pinnace: aggregatedSamples{}}
 	for row, factor := range map[string]float64{rowCreate: 1.2, rowStatus: 1.3, rowApply: 1, rowGet: 2, rowList: 0.5, rowDelete: 2, rowCertificate: 3} {
-		out.native[row] = []aggregatedCost{{total: 1}, {total: 2}, {total: 1}}
+		out.baseline[row] = []aggregatedCost{{total: 1}, {total: 2}, {total: 1}}
 		out.pinnace[row] = []aggregatedCost{{total: factor}, {total: 2 * factor}, {total: 100}}
 	}
 	want := []string{"1.20: met", "1.20: **missed**", "1.20: met", "2.40: met", "1.70: **missed**", "1.00: **missed**"}
@@ -36,6 +36,23 @@ func TestAggregatedTargets(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"1.00 to 2.00", "3.00"}, lastColumn(out.headline())); diff != "" {
 		t.Errorf("headline (-want +got):\n%s", diff)
+	}
+}
+
+func TestSampleRatiosAndTargets(t *testing.T) {
+	server := func(total, bytes float64) *wardleServer {
+		s := &wardleServer{meter: &meter{samples: aggregatedSamples{}}, idleMemory: bytes, memory: []float64{bytes}, binarySize: bytes}
+		for _, row := range flunderRows() {
+			s.samples[row] = []aggregatedCost{{total: total}}
+		}
+		return s
+	}
+	rows := sampleRows(server(10, 1<<20), server(7, 2<<20))
+	if diff := cmp.Diff([]string{"0.80: met", "0.60: **missed**", "0.60: **missed**"}, lastColumn(markdown(rows))); diff != "" {
+		t.Errorf("targets (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff([]string{"Binary (MiB)", "1.00", "2.00", "2.00", ""}, rows[len(rows)-1]); diff != "" {
+		t.Errorf("last row (-want +got):\n%s", diff)
 	}
 }
 
