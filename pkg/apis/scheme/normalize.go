@@ -6,10 +6,13 @@ package scheme
 import (
 	"fmt"
 	"reflect"
+	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 )
@@ -127,5 +130,9 @@ func (d storageDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, i
 		return nil, gvk, err
 	}
 	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	// The list cache identifies a state by the address of its UID. An UnmarshalJSON method or a conversion can return an earlier string.
+	if object, ok := obj.(metav1.Object); ok {
+		object.SetUID(types.UID(strings.Clone(string(object.GetUID()))))
+	}
 	return obj, gvk, nil
 }

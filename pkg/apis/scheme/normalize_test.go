@@ -4,6 +4,7 @@
 package scheme_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -303,6 +304,31 @@ func TestStoredObjects(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// sameUIDDecoder returns objects that share their UID string, as encoding/json does since Go 1.27.
+type sameUIDDecoder struct{}
+
+func (sameUIDDecoder) Decode([]byte, *schema.GroupVersionKind, runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
+	return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{UID: "uid"}}, new(appsV1.WithKind("DaemonSet")), nil
+}
+
+// The list cache tells the states of an object apart by the address of that string.
+func TestEachStoredObjectHasItsOwnUIDString(t *testing.T) {
+	t.Parallel()
+	decoder := newScheme(t, scheme.Native(groups()), scheme.Options{}).Storage.DecoderToVersion(sameUIDDecoder{}, appsHub)
+	decode := func() string {
+		obj, _, err := decoder.Decode(nil, nil, nil)
+		require.NoError(t, err)
+		return string(obj.(*appsv1.DaemonSet).UID)
+	}
+	first, second := decode(), decode()
+	if first != "uid" || second != "uid" {
+		t.Errorf("got the UIDs %q and %q, want uid", first, second)
+	}
+	if reflect.ValueOf(first).UnsafePointer() == reflect.ValueOf(second).UnsafePointer() {
+		t.Error("two decoded objects share their UID string")
 	}
 }
 
