@@ -83,11 +83,12 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 }
 
 // hubVersions returns the version in which each of the named resources needs no conversion. Other versions need copies, because
-// a conversion that adds an annotation easily writes to the map of its input. A kind with a CRD schema has no such version.
+// a conversion that adds an annotation easily writes to the map of its input. A kind with a CRD schema or an encoder of its
+// author's has no such version.
 func hubVersions(group registry.Group, plurals []string) map[string]string {
 	versions := map[string]string{}
 	for _, r := range group.Resources {
-		if r.CRD == nil && slices.Contains(plurals, r.Plural) {
+		if r.CRD == nil && slices.Contains(plurals, r.Plural) && r.Stored() && !endpoints.HasAuthorsEncoder(r.NewList()) {
 			versions[r.Plural] = cmp.Or(r.Version, group.Version)
 		}
 	}

@@ -8,11 +8,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -21,6 +24,7 @@ import (
 	clientrest "k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -174,5 +178,32 @@ func TestHasBuiltinStorage(t *testing.T) {
 		if hasBuiltinStorage(wrapped) {
 			t.Errorf("hasBuiltinStorage(%q) = true for wrapped storage, want false", group.Name)
 		}
+	}
+}
+
+type sortedPorts []int
+
+func (p sortedPorts) MarshalJSON() ([]byte, error) {
+	slices.Sort(p)
+	return json.Marshal([]int(p))
+}
+
+type listWithPorts[Ports ~[]int] struct {
+	metav1.List
+	Items []struct {
+		Ports   Ports
+		Created metav1.Time
+		Next    *listWithPorts[Ports]
+	}
+}
+
+func TestListsThatReachAnAuthorsEncoderAreCopied(t *testing.T) {
+	t.Parallel()
+	group := registry.Group{Group: resource.Group{Version: "v1", Resources: []resource.Resource{
+		{Plural: "plain", NewList: func() runtime.Object { return &listWithPorts[[]int]{} }},
+		{Plural: "sorted", NewList: func() runtime.Object { return &listWithPorts[sortedPorts]{} }},
+	}}}
+	if diff := cmp.Diff(map[string]string{"plain": "v1"}, hubVersions(group, []string{"plain", "sorted"})); diff != "" {
+		t.Errorf("lists without a copy (-want +got):\n%s", diff)
 	}
 }

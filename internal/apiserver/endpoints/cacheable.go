@@ -4,9 +4,11 @@
 package endpoints
 
 import (
+	"encoding"
 	"encoding/json"
 	"reflect"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +22,7 @@ import (
 )
 
 // isCacheable reports whether a resource that is listed as stored meets the requirements of listcache.New. Without a watch cache,
-// each list decodes its objects anew, so their entries would never be used.
+// each list decodes its objects again, so their entries would never be used.
 func isCacheable(r resource.Resource) bool {
 	if !r.Stored() || !storage.HasWatchCache(r) {
 		return false
@@ -65,7 +67,7 @@ func cacheableVersions(s runtime.ObjectCreater, a API) (objects []runtime.Object
 		for _, gv := range a.GroupVersions() {
 			object, objectErr := s.New(gv.WithKind(r.Kind))
 			list, listErr := s.New(gv.WithKind(r.Kind + "List"))
-			if objectErr == nil && listErr == nil && hasPlainJSON(object, list) {
+			if objectErr == nil && listErr == nil && hasPlainJSON(object, list) && !HasAuthorsEncoder(list) {
 				objects = append(objects, object)
 			}
 		}
@@ -102,4 +104,32 @@ func hasPlainJSON(object, list runtime.Object) bool {
 	listType := reflect.TypeOf(list).Elem()
 	last := listType.Field(listType.NumField() - 1)
 	return last.Name == "Items" && last.Tag.Get("json") == "items" && last.Type == reflect.SliceOf(reflect.TypeOf(object).Elem())
+}
+
+// HasAuthorsEncoder reports whether encoding the object as JSON can call a method from outside Kubernetes' packages. Such a method
+// may modify its receiver, or return something else each time.
+func HasAuthorsEncoder(object runtime.Object) bool {
+	seen := map[reflect.Type]bool{}
+	var visit func(t reflect.Type) bool
+	visit = func(t reflect.Type) bool {
+		if seen[t] || strings.HasPrefix(t.PkgPath(), "k8s.io/") {
+			return false
+		}
+		seen[t] = true
+		pointer := reflect.PointerTo(t)
+		if pointer.Implements(reflect.TypeFor[json.Marshaler]()) || pointer.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
+			return true
+		}
+		switch t.Kind() {
+		case reflect.Pointer, reflect.Slice, reflect.Array:
+			return visit(t.Elem())
+		case reflect.Map:
+			return visit(t.Key()) || visit(t.Elem())
+		case reflect.Struct:
+			return slices.ContainsFunc(slices.Collect(t.Fields()), func(field reflect.StructField) bool { return visit(field.Type) })
+		default:
+			return t.Kind() == reflect.Interface
+		}
+	}
+	return visit(reflect.TypeOf(object))
 }

@@ -46,22 +46,38 @@ type WidgetList struct {
 	Items           []Widget `json:"items"`
 }
 
+// Each list needs its ListMeta. With TypeMeta alone, it would inherit protobuf methods, and be uncacheable for that reason.
 type listWithTrailer struct {
 	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata"`
 	Items           []Widget `json:"items"`
 	Trailer         []string `json:"trailer"`
 }
 
 type listWithOptionalItems struct {
 	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata"`
 	Items           []Widget `json:"items,omitempty"`
 }
 
 type listWithOwnJSON struct {
 	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata"`
 	Items           []Widget `json:"items"`
 }
 
+type sortedPorts []int
+
+func (sortedPorts) MarshalJSON() ([]byte, error) { return []byte("[]"), nil }
+
+type listWithOwnFieldJSON struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata"`
+	Ports           map[string]*sortedPorts `json:"ports"`
+	Items           []Widget                `json:"items"`
+}
+
+func (l *listWithOwnFieldJSON) DeepCopyObject() runtime.Object  { return l }
 func (w *Widget) DeepCopyObject() runtime.Object                { return w }
 func (l *WidgetList) DeepCopyObject() runtime.Object            { return l }
 func (l *listWithTrailer) DeepCopyObject() runtime.Object       { return l }
@@ -90,6 +106,7 @@ func TestCacheableVersions(t *testing.T) {
 		"a field after the items":  {list: &listWithTrailer{}},
 		"optional items":           {list: &listWithOptionalItems{}},
 		"a JSON method of its own": {list: &listWithOwnJSON{}},
+		"a field's JSON method":    {list: &listWithOwnFieldJSON{}},
 		"protobuf":                 {list: &appsv1.DaemonSetList{}},
 	} {
 		types := runtime.NewScheme()

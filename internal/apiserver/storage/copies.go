@@ -33,7 +33,8 @@ func (s copyingStorage) Get(ctx context.Context, key string, opts storage.GetOpt
 
 // GetList implements storage.Interface.
 func (s copyingStorage) GetList(ctx context.Context, key string, opts storage.ListOptions, out runtime.Object) error {
-	if info, found := request.RequestInfoFrom(ctx); !found || info.Verb != "list" || info.APIVersion != s.readOnlyVersion {
+	info, found := request.RequestInfoFrom(ctx)
+	if s.readOnlyVersion == "" || !found || info.Verb != "list" || info.APIVersion != s.readOnlyVersion {
 		defer replaceWithCopy(out)
 	}
 	return s.Interface.GetList(ctx, key, opts, out)

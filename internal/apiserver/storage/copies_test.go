@@ -37,6 +37,7 @@ func TestOnlyReadOnlyListsAreNotCopied(t *testing.T) {
 		"the read-only version": {&request.RequestInfo{Verb: "list", APIVersion: "v1"}, "v1", true},
 		"another version":       {&request.RequestInfo{Verb: "list", APIVersion: "v2"}, "v1", false},
 		"no such version":       {&request.RequestInfo{Verb: "list", APIVersion: "v1"}, "", false},
+		"both versions empty":   {&request.RequestInfo{Verb: "list"}, "", false},
 		"another verb":          {&request.RequestInfo{Verb: "deletecollection", APIVersion: "v1"}, "v1", false},
 		"no request":            {nil, "v1", false},
 	} {
