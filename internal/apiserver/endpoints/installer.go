@@ -193,7 +193,9 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	}
 	// A watch passes the hub's type to its encoder, so the cache would return an event in the wrong version.
 	if gv != a.As {
-		i.codecs = listcache.Codecs{NegotiatedSerializer: i.codecs.NegotiatedSerializer}
+		formats := i.codecs.NegotiatedSerializer
+		i.codecs = listcache.New(i.scheme.Requests, nil, 0)
+		i.codecs.NegotiatedSerializer = formats
 	}
 	// The optimized watch routes cannot add deprecation warnings, so do not use them for a version that needs such warnings.
 	if !hasDeprecations(i.scheme, a, gv) {
