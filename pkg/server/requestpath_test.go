@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"path"
 	"reflect"
 	goruntime "runtime"
@@ -66,6 +67,18 @@ func TestRequestPath(t *testing.T) {
 		DaemonSetStorage: append([]string{"sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 		CSRStorage:       append([]string{"storage.nameTriggerStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 	}
+	external := requestPath{
+		Filters:          slices.Insert(slices.Clone(standalone.Filters), slices.Index(standalone.Filters, "privileged/privileged.go"), "rollback/monitor.go"),
+		Admission:        standalone.Admission,
+		DaemonSetStorage: aggregated.DaemonSetStorage,
+		CSRStorage:       aggregated.CSRStorage,
+	}
+	etcdURL := url.URL{Scheme: "http", Host: fmt.Sprint("127.0.0.1:", freePort(t))}
+	startEmptyEtcd(t, etcdURL)
+	useExternalEtcd := func(o *options.Options) {
+		o.AllowPrivileged = true
+		o.Etcd.StorageConfig.Transport.ServerList = []string{etcdURL.String()}
+	}
 	projecting := requestPath{
 		Filters:          slices.Concat(aggregated.Filters, []string{"projection/projection.go"}),
 		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.preview"},
@@ -77,6 +90,7 @@ func TestRequestPath(t *testing.T) {
 		want    requestPath
 	}{
 		"standalone":                  {newOptions(t, t.TempDir(), func(o *options.Options) { o.AllowPrivileged = true }), standalone},
+		"standalone, external etcd":   {newOptions(t, t.TempDir(), useExternalEtcd), external},
 		"aggregated":                  {newAggregatedOptions(t, nil), aggregated},
 		"aggregated, with projection": {newAggregatedOptions(t, []string{"agents"}), projecting},
 	} {
