@@ -31,7 +31,7 @@ func outageRow(t *testing.T, unavailable string) map[string]bool {
 		if cells[0] == "Unavailable" {
 			headings = cells
 		}
-		if cells[0] == unavailable && len(cells) == len(headings) {
+		if slices.Contains(strings.Split(cells[0], "<br>"), unavailable) && len(cells) == len(headings) {
 			row := map[string]bool{}
 			for i := 1; i < len(cells); i++ {
 				row[headings[i]] = strings.HasPrefix(cells[i], "Work")
