@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -182,5 +183,7 @@ func saving(samples map[string][]float64, name string) string {
 	for round, without := range samples[name] {
 		percent = append(percent, 100*(1-samples[allOptimizations][round]/without))
 	}
-	return fmt.Sprintf("%.0f (%.0f to %.0f)", median(percent), slices.Min(percent), slices.Max(percent))
+	// A float would print a small cost as "-0".
+	whole := func(value float64) int { return int(math.Round(value)) }
+	return fmt.Sprintf("%d (%d to %d)", whole(median(percent)), whole(slices.Min(percent)), whole(slices.Max(percent)))
 }

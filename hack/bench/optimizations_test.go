@@ -45,3 +45,10 @@ func TestSavingComparesEachRoundWithItsPair(t *testing.T) {
 		t.Errorf("saving = %q, want %q", got, want)
 	}
 }
+
+func TestSavingHasNoNegativeZero(t *testing.T) {
+	samples := map[string][]float64{allOptimizations: {1001}, "Cache": {1000}}
+	if got, want := saving(samples, "Cache"), "0 (0 to 0)"; got != want {
+		t.Errorf("saving = %q, want %q", got, want)
+	}
+}
