@@ -206,7 +206,7 @@ robustness: build kube-binaries ## Check consistency and trust under crashes, pa
 cover: ## Report unit test coverage of the registries, API types and PKI; fail below the minimum
 	@hack/test.sh cover $(TEST_FLAGS)
 
-##@ Benchmarks (run on an idle machine)
+##@ Benchmarks (run on an idle machine; all but the last two update the performance page)
 
 .PHONY: bench-tool
 bench-tool: build
@@ -218,18 +218,18 @@ bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update
 	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 
 .PHONY: bench-issuance
-bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (20 minutes)
+bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca (20 minutes)
 	bin/bench issuance --write=docs/reference/performance.md $(BENCH_FLAGS)
 	bin/bench records --write=docs/reference/performance.md
 	bin/bench acme --write=docs/reference/performance.md
 	bin/bench device --write=docs/reference/performance.md
 
 .PHONY: bench-memory
-bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB, and update that page (5 minutes)
+bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB (5 minutes)
 	bin/bench memory --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-revocation
-bench-revocation: bench-tool kube-binaries ## Revoke keys and series among 1,000 and 1,000,000 records, and update that page (6 minutes)
+bench-revocation: bench-tool kube-binaries ## Revoke keys and series among 1,000 and 1,000,000 records (6 minutes)
 	bin/bench revocation --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-fleet
@@ -237,35 +237,35 @@ bench-fleet: bench-tool kube-binaries ## Keep 1,000 and 10,000 machines renewed,
 	bin/bench fleet --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-crd
-bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace, and update that page (8 minutes)
+bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace (8 minutes)
 	hack/build-bench-server.sh
 	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-sample
-bench-sample: bench-tool kube-binaries ## Compare a generated server with k8s.io/sample-apiserver, and update that page (6 minutes)
+bench-sample: bench-tool kube-binaries ## Compare a generated server with k8s.io/sample-apiserver (6 minutes)
 	hack/build-bench-server.sh wardle
 	bin/bench sample --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-host
-bench-host: bench-tool kube-binaries ## Measure aggregated mode behind hosts of several sizes, and update that page (3 minutes)
+bench-host: bench-tool kube-binaries ## Measure aggregated mode behind hosts of several sizes (3 minutes)
 	bin/bench host --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-failures
-bench-failures: ## Time the recovery from each failure of test-failures, and update that page (12 minutes)
+bench-failures: ## Time the recovery from each failure of test-failures (12 minutes)
 	$(MAKE) test-failures TEST_FLAGS=-recovery-page=$(CURDIR)/docs/reference/performance.md
 
 .PHONY: bench-envtest
-bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's, and update that page (14 minutes)
+bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's (14 minutes)
 	go -C hack/bench build -ldflags='-s -w' -o ../../bin/ ./envtestsuite ./envtestwaits
 	bin/bench envtest --write=docs/reference/performance.md $(BENCH_FLAGS)
 	bin/bench waits --write=docs/reference/performance.md
 
 .PHONY: bench-test-cluster
-bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs, and update that page (6 minutes)
+bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs (6 minutes)
 	bin/bench test-cluster --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-optimizations
-bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it, and update that page (20 minutes)
+bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it (20 minutes)
 	bin/bench optimizations --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-full

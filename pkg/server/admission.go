@@ -15,6 +15,7 @@ import (
 // buildAdmissionChain lists all admission steps in the order in which they run. The chain runs twice: once for the steps that
 // mutate, and then for those that validate. Flags select only the named plugins, whose order is in pkg/admission.
 // CRDs and custom resources have a server of their own, and internal/apiserver/customresources puts its checks around this chain.
+// For a generated kind with a CRD schema, internal/apiserver/endpoints/documents wraps it too, but admits whatever it admits.
 func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admission.Interface) admission.Interface {
 	// A custom server can turn admission off, but projection never signs a write without its permission check.
 	if namedPlugins == nil && len(c.options.DaemonSetNamespaces) == 0 {

@@ -14,5 +14,5 @@
 //  4. [Server.Run] serves until its context is done, and then releases all resources.
 //
 // The package only wires components together. To read it, start at NewConfig. standalone.go and aggregated.go implement
-// the two modes, handlerchain.go lists the HTTP filters, and storage.go lists the storage decorators.
+// the two modes. handlerchain.go, admission.go and decorators.go list the HTTP filters, admission steps and storage decorators.
 package server

@@ -19,6 +19,7 @@ import (
 
 // buildHandlerChain wraps the API routes in all HTTP filters. As in k8s.io/apiserver, each filter wraps the ones above it, so a
 // request passes through them from bottom to top. A program that embeds the server can wrap the result, as "pinnace envtest" does.
+// The filters that need the matched route run after all of these, and are listed in internal/apiserver/endpoints/installer.go.
 func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserver.Config) http.Handler {
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Delegated: &c.delegation.groups, Proxied: c.proxied}
 
