@@ -26,8 +26,10 @@ covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...
 race_suites=(./test/integration/pki)
 # ACME, grants and issuance work only inside a server, so the gate also counts these tests, which run one in their process.
 in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
-# This test runs by itself. On a busy machine, its requests exceed the server's fixed timeout.
-alone='^TestHostileInput$'
+# These tests run last, one package at a time. Their largest requests take about a second of CPU time each, and beside
+# the other tests they can exceed the server's fixed timeout.
+alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetManagedFieldsTooLong|DaemonSetSizes)$'
+alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset})
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {
@@ -36,6 +38,7 @@ go_test() {
   [[ $mode == quick ]] && hide=skipped
   # The detector slows a server's startup severalfold. With too many at once, they would miss their deadlines.
   [[ $name == race ]] && jobs=$((cpus + 1)) parallel=$cpus
+  [[ $name == alone ]] && jobs=1
   # The detector needs cgo, which the Makefile turns off.
   [[ " $* " != *' -race '* ]] || local -x CGO_ENABLED=1
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
@@ -98,7 +101,7 @@ test_all() {
   fi
   # shellcheck disable=SC2046 # import paths have no spaces
   go_test rest $(except "${rest[@]}") "$@" -skip="$skip"
-  go_test alone ./test/integration/lifecycle "$@" -run="$alone"
+  go_test alone "${alone_packages[@]}" "$@" -run="$alone"
   (cd hack/bench && go_test bench ./... "$@" && exit "$status") || status=1
 }
 
