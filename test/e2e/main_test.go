@@ -109,7 +109,7 @@ func tearDown(sh shell) {
 			sh.Logf("the logs are incomplete: %.300v", err)
 		}
 		if *keep {
-			sh.Logf("keeping the cluster: export KUBECONFIG=%s/kubeconfig", sh.dir)
+			sh.Logf("keeping the cluster: export KUBECONFIG=%s/%s", sh.dir, kubeconfigFile)
 			return
 		}
 	}

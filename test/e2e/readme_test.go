@@ -39,7 +39,8 @@ func followQuickStart(sh *shell) {
 
 // installForMTLS follows the mTLS tutorial in the cluster that already exists.
 func installForMTLS(sh *shell) {
-	_, loadImages, _ := strings.Cut(sh.docs(mtlsPage, "Create a cluster", 1), "\n")
+	_, create, _ := strings.Cut(sh.docs(mtlsPage, "Create a cluster", 1), "kind create cluster")
+	_, loadImages, _ := strings.Cut(create, "\n")
 	sh.run(loadImages)
 	sh.run(sh.docs(mtlsPage, "Install Pinnace", 1))
 }

@@ -26,6 +26,9 @@ const (
 	progressInterval = 30 * time.Second
 )
 
+// kubeconfigFile is the name that the documented commands export, so that every step uses the same file.
+const kubeconfigFile = "kind.kubeconfig"
+
 // shell runs bash scripts for one step. Its working directory, bin/e2e/<scenario>, has the cluster's kubeconfig and links to
 // the directories that the documented commands use.
 type shell struct {
@@ -76,7 +79,7 @@ func (sh *shell) try(script string) (string, error) {
 		}
 	}
 	cmd.Env = append(cmd.Env, "ROOT="+sh.root, "PATH="+tools+":"+os.Getenv("PATH"), "CLUSTER=pinnace-e2e-"+filepath.Base(sh.dir),
-		"KUBECONFIG="+filepath.Join(sh.dir, "kubeconfig"), "KUBECACHEDIR="+filepath.Join(sh.dir, "cache"), "KUBERC=off")
+		"KUBECONFIG="+filepath.Join(sh.dir, kubeconfigFile), "KUBECACHEDIR="+filepath.Join(sh.dir, "cache"), "KUBERC=off")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	var stdout, stderr bytes.Buffer

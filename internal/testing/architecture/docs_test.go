@@ -48,9 +48,11 @@ func readFiles(t *testing.T, pattern string) map[string]string {
 	return texts
 }
 
+var codeBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
+
 // withoutCodeBlocks removes fenced code blocks, so that a "# comment" line in one is not parsed as a Markdown heading.
 func withoutCodeBlocks(markdown string) string {
-	return regexp.MustCompile("(?ms)^ *```.*?^ *```$").ReplaceAllString(markdown, "")
+	return codeBlock.ReplaceAllString(markdown, "")
 }
 
 func headingAnchors(markdown string) []string {
@@ -233,6 +235,19 @@ func TestChangelogHasEveryRelease(t *testing.T) {
 			t.Errorf("hack/releases.txt: %q is not a version and a full commit hash", line)
 		} else if !strings.Contains(files["CHANGELOG.md"], "\n## "+match[1]+" ") {
 			t.Errorf("CHANGELOG.md has no section for %s", match[1])
+		}
+	}
+}
+
+// If kind fails, the commands after it must not reach the cluster of the reader's own kubeconfig.
+func TestDocsGiveKindItsOwnKubeconfig(t *testing.T) {
+	t.Parallel()
+	export := regexp.MustCompile(`(?m)^export .*KUBECONFIG=\$PWD/kind\.kubeconfig`)
+	for file, text := range readFiles(t, `\.md$`) {
+		for _, block := range codeBlock.FindAllString(text, -1) {
+			if before, _, found := strings.Cut(block, "kind create cluster"); found && !export.MatchString(before) {
+				t.Errorf("%s creates a kind cluster without exporting KUBECONFIG first:\n%s", file, block)
+			}
 		}
 	}
 }
