@@ -215,6 +215,8 @@ func record(dir string, results []parity.Result) error {
 const maxShown = 10
 
 func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.Time) error {
+	corpus.WriteTable(os.Stdout, results, f.only == "")
+	// The differences follow the long table, so that the end of a log has them.
 	shown := 0
 	for _, r := range results {
 		differs := r.Err != nil || len(r.Differences) > 0
@@ -223,7 +225,6 @@ func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.
 			shown++
 		}
 	}
-	corpus.WriteTable(os.Stdout, results, f.only == "")
 	written, err := parity.WriteDifferences(f.diffs, results)
 	if err != nil {
 		return err
