@@ -75,7 +75,7 @@ type player struct {
 	dir      string    // working directory for scripts
 	watches  []*stream // open watches, oldest first
 	out      []Exchange
-	updated  map[string]string // the resource version of the last update of each path
+	written  map[string]string // by collection, the resource version of the last write that the watch cache may lack
 }
 
 // Play runs a scenario and returns its exchanges, not yet normalized. It returns an error if the scenario is invalid or
@@ -83,7 +83,7 @@ type player struct {
 func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exchange, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	p := &player{ctx: ctx, target: target, scenario: s, pace: c.Pace, updated: map[string]string{}}
+	p := &player{ctx: ctx, target: target, scenario: s, pace: c.Pace, written: map[string]string{}}
 	scope := newScope(c.files, s)
 	namespace := scope.values["ns"].plain()
 	if err := target.makeNamespace(ctx, namespace); err != nil {
@@ -223,6 +223,9 @@ func (p *player) sendOne(scope *scope, step *Step) error {
 		return err
 	}
 	e := Exchange{Name: scope.display(step.Name), Request: r.summary, only: step.Only, generateName: r.generateName, bookmarks: r.bookmarks()}
+	if p.target != nil {
+		p.awaitCache(r)
+	}
 	switch {
 	case step.Watch != "":
 		w := &stream{name: step.Watch, exchange: e.Name, bookmarks: e.bookmarks}
@@ -234,7 +237,8 @@ func (p *player) sendOne(scope *scope, step *Step) error {
 			e.Response = w.open(p.ctx, p.target, r)
 		}
 	case p.target != nil:
-		e.Response = p.sendInOrder(r)
+		e.Response = p.target.send(p.ctx, r)
+		p.recordWrite(r, e.Response)
 	}
 	p.out = append(p.out, e)
 	return p.save(scope, step, e.Response)

@@ -6,19 +6,67 @@ package parity
 import (
 	"net/http"
 	"net/url"
-	"strings"
+	"path"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+	genericapirequest "k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// sendInOrder sends a request. Before a patch, it waits until the watch cache has the scenario's last update of that path. A server
-// first applies a patch to the cached object, and returns the warnings of that attempt even if the object was stale.
-func (p *player) sendInOrder(r *preparedRequest) Response {
-	path, _, _ := strings.Cut(r.path, "?")
-	if version := p.updated[path]; version != "" && r.method == http.MethodPatch {
-		p.target.sendJSON(p.ctx, http.MethodGet, path+"?resourceVersion="+url.QueryEscape(version), nil)
+// awaitCache waits until the server's watch cache has the scenario's earlier writes, if the response to r can depend on that cache.
+// It ignores failures, because some scenarios break the cache on purpose.
+func (p *player) awaitCache(r *preparedRequest) {
+	collection, name, query := r.resource()
+	switch {
+	case collection == "":
+	case r.method == http.MethodGet && query.Get("resourceVersion") != "":
+		// Such a read returns whatever the cache has. A deletion or a write to etcd reports no version, so a list provides one.
+		none := collection + "?fieldSelector=metadata.name%3Dnone"
+		current := p.target.sendJSON(p.ctx, http.MethodGet, none, nil)
+		if version := current.resourceVersion(); version != "" {
+			p.target.sendJSON(p.ctx, http.MethodGet, none+"&resourceVersionMatch=NotOlderThan&resourceVersion="+url.QueryEscape(version), nil)
+		}
+	case (r.method == http.MethodPut || r.method == http.MethodPatch) && name != "" && p.written[collection] != "":
+		// A server first updates the cached object, and returns the warnings of that attempt even if the object was stale.
+		p.target.sendJSON(p.ctx, http.MethodGet, collection+"/none?resourceVersion="+url.QueryEscape(p.written[collection]), nil)
+		delete(p.written, collection)
 	}
-	response := p.target.send(p.ctx, r)
-	if (r.method == http.MethodPatch || r.method == http.MethodPut) && response.Code == http.StatusOK && len(response.Documents) > 0 {
-		p.updated[path] = response.Documents[0].At("metadata", "resourceVersion").orEmpty()
+}
+
+// recordWrite keeps the resource version of a write for awaitCache.
+func (p *player) recordWrite(r *preparedRequest, response Response) {
+	if !slices.Contains([]string{http.MethodPost, http.MethodPut, http.MethodPatch}, r.method) {
+		return
 	}
-	return response
+	if version := response.resourceVersion(); version != "" {
+		collection, _, _ := r.resource()
+		p.written[collection] = version
+	}
+}
+
+// resource returns the path of the request's collection, which is empty if the request is not for a resource.
+func (r *preparedRequest) resource() (collection, name string, query url.Values) {
+	address, err := url.Parse(r.path)
+	if err != nil {
+		return "", "", nil
+	}
+	parser := genericapirequest.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
+	// The parser would log the invalid parameters of some scenarios, so it gets only the path.
+	info, err := parser.NewRequestInfo(&http.Request{Method: r.method, URL: &url.URL{Path: address.Path}})
+	if err != nil || info.Resource == "" {
+		return "", "", nil
+	}
+	collection = path.Join("/", info.APIPrefix, info.APIGroup, info.APIVersion)
+	if info.Namespace != "" && info.Resource != "namespaces" {
+		collection = path.Join(collection, "namespaces", info.Namespace)
+	}
+	return path.Join(collection, info.Resource), info.Name, address.Query()
+}
+
+// resourceVersion returns the version of the object or list in a successful response, or "".
+func (r *Response) resourceVersion() string {
+	if r.Code >= http.StatusMultipleChoices || len(r.Documents) == 0 {
+		return ""
+	}
+	return r.Documents[0].At("metadata", "resourceVersion").orEmpty()
 }

@@ -4,6 +4,7 @@
 package parity
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -16,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// requestLog records all requests but the one that creates the scenario's namespace.
+// requestLog records all requests but creates.
 type requestLog []string
 
 func (l *requestLog) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -29,27 +30,56 @@ func (l *requestLog) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-func TestPatchWaitsForTheCache(t *testing.T) {
+func TestRequestsWaitForTheCache(t *testing.T) {
 	t.Parallel()
-	corpus, err := Load(fstest.MapFS{
-		"rows.yaml":      {Data: []byte("[{section: S, rows: {a: A}}]")},
-		"explained.yaml": {Data: []byte("[]")},
-		"corpus/x/y/z.yaml": {Data: []byte(`
-shows: x
-rows: [a]
-steps:
-- {name: first, do: PUT /x, body: {}}
-- {name: another object, do: PATCH /y, type: merge, body: {}}
-- {name: second, do: PATCH /x, type: merge, body: {}}
-`)},
-	})
-	require.NoError(t, err)
-	var got requestLog
-	_, err = corpus.Play(t.Context(), corpus.Scenarios[0], &Target{User: func(string, ...string) (*rest.Config, error) {
-		return &rest.Config{Host: "http://server", Transport: &got}, nil
-	}})
-	require.NoError(t, err)
-	if diff := cmp.Diff(requestLog{"PUT /x", "PATCH /y", "GET /x?resourceVersion=7", "PATCH /x"}, got); diff != "" {
-		t.Errorf("requests (-want +got):\n%s", diff)
+	const (
+		ds     = "/apis/apps/v1/namespaces/n/daemonsets"
+		none   = "?fieldSelector=metadata.name%3Dnone"
+		fresh  = none + "&resourceVersionMatch=NotOlderThan&resourceVersion=7"
+		cached = "GET " + ds + "/none?resourceVersion=7"
+	)
+	for name, tc := range map[string]struct{ steps, want requestLog }{
+		"a patch after an update": {
+			steps: requestLog{"PUT " + ds + "/x", "PATCH /api/v1/namespaces/n/secrets/x", "PATCH " + ds + "/x"},
+			want:  requestLog{"PUT " + ds + "/x", "PATCH /api/v1/namespaces/n/secrets/x", cached, "PATCH " + ds + "/x"},
+		},
+		"updates after a create and a subresource": {
+			steps: requestLog{"POST " + ds, "PUT " + ds + "/x/status", "PUT " + ds + "/x"},
+			want:  requestLog{cached, "PUT " + ds + "/x/status", cached, "PUT " + ds + "/x"},
+		},
+		"a read of any version": {
+			steps: requestLog{"GET /api/v1/namespaces/n?resourceVersion=0"},
+			want:  requestLog{"GET /api/v1/namespaces" + none, "GET /api/v1/namespaces" + fresh, "GET /api/v1/namespaces/n?resourceVersion=0"},
+		},
+		"a watch by the legacy path": {
+			steps: requestLog{"GET /apis/apps/v1/watch/namespaces/n/daemonsets?resourceVersion=0"},
+			want:  requestLog{"GET " + ds + none, "GET " + ds + fresh, "GET /apis/apps/v1/watch/namespaces/n/daemonsets?resourceVersion=0"},
+		},
+		"a consistent read, and a path of no resource": {
+			steps: requestLog{"POST " + ds, "GET " + ds, "GET /version?resourceVersion=0"},
+			want:  requestLog{"GET " + ds, "GET /version?resourceVersion=0"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			scenario := "shows: x\nrows: [a]\nsteps:\n"
+			for i, step := range tc.steps {
+				scenario += fmt.Sprintf("- {name: step %d, do: %q}\n", i, step)
+			}
+			corpus, err := Load(fstest.MapFS{
+				"rows.yaml":         {Data: []byte("[{section: S, rows: {a: A}}]")},
+				"explained.yaml":    {Data: []byte("[]")},
+				"corpus/x/y/z.yaml": {Data: []byte(scenario)},
+			})
+			require.NoError(t, err)
+			var got requestLog
+			_, err = corpus.Play(t.Context(), corpus.Scenarios[0], &Target{User: func(string, ...string) (*rest.Config, error) {
+				return &rest.Config{Host: "http://server", Transport: &got}, nil
+			}})
+			require.NoError(t, err)
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("requests (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
