@@ -242,11 +242,12 @@ func TestChangelogHasEveryRelease(t *testing.T) {
 // If kind fails, the commands after it must not reach the cluster of the reader's own kubeconfig.
 func TestDocsGiveKindItsOwnKubeconfig(t *testing.T) {
 	t.Parallel()
-	export := regexp.MustCompile(`(?m)^export .*KUBECONFIG=\$PWD/kind\.kubeconfig`)
+	export := regexp.MustCompile(`(?m)^export .*KUBECONFIG=\$PWD/(bin/)?kind\.kubeconfig`)
+	kind := regexp.MustCompile(`kind (create cluster|load)`)
 	for file, text := range readFiles(t, `\.md$`) {
 		for _, block := range codeBlock.FindAllString(text, -1) {
-			if before, _, found := strings.Cut(block, "kind create cluster"); found && !export.MatchString(before) {
-				t.Errorf("%s creates a kind cluster without exporting KUBECONFIG first:\n%s", file, block)
+			if at := kind.FindStringIndex(block); at != nil && !export.MatchString(block[:at[0]]) {
+				t.Errorf("%s uses a kind cluster without exporting KUBECONFIG first:\n%s", file, block)
 			}
 		}
 	}
