@@ -14,12 +14,14 @@ import (
 )
 
 // awaitCache waits until the server's watch cache has the scenario's earlier writes, if the response to r can depend on that cache.
-// It ignores failures, because some scenarios break the cache on purpose.
+// It ignores failures, because many requests are invalid on purpose.
 func (p *player) awaitCache(r *preparedRequest) {
+	// Corrupt data stops the cache, so it would never reach the current version.
+	mayBeCorrupt := p.scenario.Alone && p.scenario.NeedsEtcd()
 	collection, name, query := r.resource()
 	switch {
 	case collection == "":
-	case r.method == http.MethodGet && query.Get("resourceVersion") != "":
+	case r.method == http.MethodGet && query.Get("resourceVersion") != "" && !mayBeCorrupt:
 		// Such a read returns whatever the cache has. A deletion or a write to etcd reports no version, so a list provides one.
 		none := collection + "?fieldSelector=metadata.name%3Dnone"
 		current := p.target.sendJSON(p.ctx, http.MethodGet, none, nil)

@@ -29,7 +29,6 @@ steps:
   type: apply
   save: {rv: /metadata/resourceVersion}
   body: *apply
-# An update starts from the cached object and bases its warnings on it, so wait for the cache.
 - name: the one without duplicates
   do: GET {daemonsets}/x?resourceVersion={rv}
   only: [/metadata/name]
