@@ -64,6 +64,12 @@ func TestCluster(t *testing.T) {
 			if len(servers) == 0 {
 				t.Error("no APIService is registered")
 			}
+			// The install guides wait for the APIServices with this label.
+			labeled, err := dynamic.NewForConfigOrDie(admin).Resource(apiServices).List(t.Context(), metav1.ListOptions{LabelSelector: "app.kubernetes.io/name=pinnace"})
+			require.NoError(t, err)
+			if len(labeled.Items) != len(servers) {
+				t.Errorf("%d APIServices have the label, want %d", len(labeled.Items), len(servers))
+			}
 			for n := range 2 {
 				if err := e.Stop(t.Context()); err != nil {
 					t.Errorf("Stop %d: %v", n+1, err)

@@ -130,7 +130,7 @@ func (h *Host) Register(ctx context.Context, server Endpoint) error {
 		}
 		service := &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService",
-			"metadata": map[string]any{"name": gv.Version + "." + gv.Group},
+			"metadata": map[string]any{"name": gv.Version + "." + gv.Group, "labels": map[string]any{"app.kubernetes.io/name": name}},
 			"spec": map[string]any{
 				"group": gv.Group, "version": gv.Version, "groupPriorityMinimum": groupPriority(gv.Group),
 				"versionPriority": versionPriority(gv.Group, server.GroupVersions[i+1:]),
