@@ -20,6 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 // All subtests share one kube-apiserver. It uses the certificates from FrontProxy instead of those from package kube.
@@ -124,6 +125,23 @@ func TestCluster(t *testing.T) {
 			t.Errorf("APIServices were not deleted: %v", left)
 		}
 	})
+}
+
+// A random GOAWAY could fail a test's write, so an Environment sends none, even with an external etcd.
+func TestAggregatedServerKeepsItsConnections(t *testing.T) {
+	t.Parallel()
+	got := -1.0
+	e := &Environment{
+		Cluster: &rest.Config{Host: "https://127.0.0.1:1", BearerToken: "unused"},
+		DataDir: t.TempDir(),
+		Args:    []string{"--etcd-servers=http://127.0.0.1:1"},
+		Options: func(o *options.Options) { got = o.ServerRun.GoawayChance },
+	}
+	_, _, err := e.prepareStart()
+	require.NoError(t, err)
+	if got != 0 {
+		t.Errorf("got --goaway-chance=%v, want 0", got)
+	}
 }
 
 func startAggregated(t *testing.T, cluster *rest.Config, e *Environment) {

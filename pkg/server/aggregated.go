@@ -205,6 +205,10 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 
 	if !o.SecureServing.DisableHTTP2Serving {
 		m.serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
+		// A GOAWAY can fail a write, and with embedded etcd there is no other replica to move to.
+		if o.Embedded() && !m.storesNothing() && !o.GoawayChanceIsSet() {
+			m.serving.GoAway.Chance = 0
+		}
 		m.serving.Failover = m.failover.Run
 		config.GoawayChance = 0 // package goaway sends the GOAWAY frames instead of the k8s.io/apiserver filter
 		if frontProxy := config.Authentication.RequestHeaderConfig; frontProxy != nil {

@@ -79,6 +79,7 @@ func TestRequestPath(t *testing.T) {
 		o.AllowPrivileged = true
 		o.Etcd.StorageConfig.Transport.ServerList = []string{etcdURL.String()}
 	}
+	project := func(o *options.Options) { o.DaemonSetNamespaces = []string{"agents"} }
 	projecting := requestPath{
 		Filters:          slices.Concat(aggregated.Filters, []string{"projection/projection.go"}),
 		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.preview"},
@@ -91,8 +92,8 @@ func TestRequestPath(t *testing.T) {
 	}{
 		"standalone":                  {newOptions(t, t.TempDir(), func(o *options.Options) { o.AllowPrivileged = true }), standalone},
 		"standalone, external etcd":   {newOptions(t, t.TempDir(), useExternalEtcd), external},
-		"aggregated":                  {newAggregatedOptions(t, nil), aggregated},
-		"aggregated, with projection": {newAggregatedOptions(t, []string{"agents"}), projecting},
+		"aggregated":                  {newAggregatedOptions(t, func(*options.Options) {}), aggregated},
+		"aggregated, with projection": {newAggregatedOptions(t, project), projecting},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(test.want, observeRequestPath(t, test.options)); diff != "" {
@@ -103,7 +104,7 @@ func TestRequestPath(t *testing.T) {
 }
 
 // newAggregatedOptions returns the options of a server whose host has no objects, and accepts every write.
-func newAggregatedOptions(t *testing.T, daemonSetNamespaces []string) options.CompletedOptions {
+func newAggregatedOptions(t *testing.T, change func(*options.Options)) options.CompletedOptions {
 	t.Helper()
 	host := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
@@ -120,11 +121,11 @@ func newAggregatedOptions(t *testing.T, daemonSetNamespaces []string) options.Co
 	o.DataDir = t.TempDir()
 	o.SecureServing.BindAddress = net.IPv4(127, 0, 0, 1)
 	o.SecureServing.BindPort = 0
-	o.DaemonSetNamespaces = daemonSetNamespaces
 	o.Cluster.GroupSuffix = "pinnace.dev"
 	o.Cluster.Authentication.TolerateInClusterLookupFailure = true
 	o.Cluster.Kubeconfig = writeTempFile(t, fmt.Sprintf(`{apiVersion: v1, kind: Config, current-context: host,
 		clusters: [{name: host, cluster: {server: %q}}], contexts: [{name: host, context: {cluster: host}}]}`, host.URL))
+	change(o)
 	completed, err := o.Complete()
 	require.NoError(t, err)
 	return completed

@@ -123,6 +123,11 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		"max-requests-inflight", "min-request-timeout", "request-timeout", "shutdown-delay-duration",
 		"shutdown-send-retry-after", "shutdown-watch-termination-grace-period", "storage-initialization-timeout",
 		"strict-transport-security-directives")
+	if o.Cluster != nil {
+		o.goawayFlag = serving.Lookup("goaway-chance")
+		o.goawayFlag.Usage = "Fraction of requests, from 0 (off) to 0.02, that make kube-apiserver reconnect, at most once a minute. " +
+			"That spreads the load across replicas, but can fail a write with 503. With embedded etcd, it is off unless set."
+	}
 	pick(serving, o.Features.AddFlags, "enable-priority-and-fairness")
 
 	if o.Authentication != nil {
