@@ -75,7 +75,7 @@ func (c *busyCluster) wantServing(t *testing.T, daemonSet string) {
 
 func (c *busyCluster) testInstall(t *testing.T) {
 	c.helm(t, "install", "pinnace", releasedChart, "--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=",
-		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s}")
+		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s,--goaway-chance=0}")
 	c.awaitServing(t)
 	c.wantServing(t, "installed")
 }

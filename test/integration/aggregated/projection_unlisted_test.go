@@ -48,7 +48,7 @@ func (c *projectionCluster) testEnablingRollout(t *testing.T) {
 	require.NoError(t, h.register(ctx))
 	start := func(args ...string) *replica {
 		r, err := startReplica(ctx, service, installed(t, c.Cluster, append(args, "--service="+hostNamespace+"/"+hostService,
-			"--api-group-suffix=pinnace.dev", "--etcd-servers="+c.EtcdEndpoint(), "--etcd-prefix=/rollout", "--goaway-chance=0")...)...)
+			"--api-group-suffix=pinnace.dev", "--etcd-servers="+c.EtcdEndpoint(), "--etcd-prefix=/rollout")...)...)
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, r.stop()) })
 		return r
