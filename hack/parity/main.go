@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -210,8 +211,8 @@ func record(dir string, results []parity.Result) error {
 	return errors.Join(errs...)
 }
 
-// maxShown is the maximum number of failing scenarios for which a full run prints the differences. The differences are printed
-// right away because a flaky failure may not recur in the next run.
+// maxShown limits the failing scenarios whose differences a full run prints, and the lines of its final error. The differences are
+// printed right away because a flaky failure may not recur in the next run.
 const maxShown = 10
 
 func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.Time) error {
@@ -220,7 +221,7 @@ func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.
 	shown := 0
 	for _, r := range results {
 		differs := r.Err != nil || len(r.Differences) > 0
-		if differs && (f.only != "" || (shown < maxShown && parity.Unexplained([]parity.Result{r}) > 0)) {
+		if differs && (f.only != "" || (shown < maxShown && len(parity.Unexplained(r)) > 0)) {
 			fmt.Println(r.Text())
 			shown++
 		}
@@ -235,8 +236,9 @@ func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.
 			err = errors.Join(err, fmt.Errorf("explained.yaml: %q matches no difference; remove it", id))
 		}
 	}
-	if n := parity.Unexplained(results); n > 0 {
-		err = errors.Join(err, fmt.Errorf("%d unexplained differences", n))
+	if lines := parity.Unexplained(results...); len(lines) > 0 {
+		first := lines[:min(len(lines), maxShown)]
+		err = errors.Join(err, fmt.Errorf("%d unexplained differences, starting with:\n%s", len(lines), strings.Join(first, "\n")))
 	}
 	return err
 }

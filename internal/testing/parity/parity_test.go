@@ -4,6 +4,7 @@
 package parity
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -308,6 +309,39 @@ func TestReport(t *testing.T) {
 		if diff := cmp.Diff(want, titles); diff != "" {
 			t.Errorf("rows (-want +got):\n%s", diff)
 		}
+	}
+}
+
+func TestUnexplainedNamesTheCause(t *testing.T) {
+	t.Parallel()
+	played := Result{
+		Scenario: &Scenario{Name: "x/played"},
+		Ours: []Exchange{
+			{Name: "same"},
+			{Name: "covered"},
+			{Name: "field", Response: Response{Code: 200}},
+			{Name: "text", Response: Response{Code: 503, Text: "no\nservice\n"}},
+			{Name: "cut", Response: Response{Code: 200, Failure: "truncated response"}},
+			{Name: "status", Response: Response{Code: 500, Documents: []*Value{{Kind: Object, Members: []Member{{"message", Text("no etcd")}}}}}},
+		},
+		Differences: map[int][]Difference{
+			1: {{Path: "/a", Explanation: "why"}},
+			2: {{Path: "/a", Explanation: "why"}, {Path: "/b"}},
+			3: {{Path: "code"}},
+			4: {{Path: "failure"}},
+			5: {{Path: "code"}},
+		},
+	}
+	failed := Result{Scenario: &Scenario{Name: "x/failed"}, Err: errors.New("no server")}
+	want := []string{
+		`x/played: field: differs in /b: got 200 ""`,
+		`x/played: text: differs in code: got 503 "no\nservice\n"`,
+		`x/played: cut: differs in failure: got 200 "truncated response"`,
+		`x/played: status: differs in code: got 500 "no etcd"`,
+		"x/failed: no server",
+	}
+	if diff := cmp.Diff(want, Unexplained(played, failed)); diff != "" {
+		t.Errorf("lines (-want +got):\n%s", diff)
 	}
 }
 

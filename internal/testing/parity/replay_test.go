@@ -63,7 +63,7 @@ func TestReplay(t *testing.T) {
 	exchanges := 0
 	for _, r := range results {
 		exchanges += len(r.Ours)
-		if parity.Unexplained([]parity.Result{r}) > 0 {
+		if len(parity.Unexplained(r)) > 0 {
 			t.Error(r.Text())
 		}
 	}

@@ -4,6 +4,7 @@
 package parity
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -164,20 +165,29 @@ func explained(differences []Difference) bool {
 	return !slices.ContainsFunc(differences, func(d Difference) bool { return d.Explanation == "" })
 }
 
-// Unexplained counts the exchanges that have an unexplained difference, plus the scenarios that failed to run.
-func Unexplained(results []Result) int {
-	n := 0
+// Unexplained returns one line for each scenario that failed to run, and for each exchange that has an unexplained difference.
+func Unexplained(results ...Result) []string {
+	const maxDetail = 200
+	var lines []string
 	for _, r := range results {
 		if r.Err != nil {
-			n++
+			lines = append(lines, fmt.Sprintf("%s: %s", r.Scenario.Name, clip(oneLine(r.Err.Error()), maxDetail)))
 		}
-		for _, differences := range r.Differences {
-			if !explained(differences) {
-				n++
+		for i, e := range r.Ours {
+			first := slices.IndexFunc(r.Differences[i], func(d Difference) bool { return d.Explanation == "" })
+			if first < 0 {
+				continue
 			}
+			lines = append(lines, fmt.Sprintf("%s: %s: differs in %s: got %d %q",
+				r.Scenario.Name, e.Name, r.Differences[i][first].Path, e.Response.Code, clip(e.Response.message(), maxDetail)))
 		}
 	}
-	return n
+	return lines
+}
+
+// message returns the response's failure, its text or the message of its Status.
+func (r *Response) message() string {
+	return cmp.Or(r.Failure, r.Text, at(r.Documents, 0).At("message").orEmpty())
 }
 
 // Unused returns the IDs of the explanations that matched no difference.
@@ -268,7 +278,7 @@ func WriteDifferences(dir string, results []Result) (string, error) {
 		if r.Err == nil && len(r.Differences) == 0 {
 			continue
 		}
-		if Unexplained([]Result{r}) > 0 {
+		if len(Unexplained(r)) > 0 {
 			unexplained++
 		} else {
 			explainedOnly++
