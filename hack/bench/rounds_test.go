@@ -55,6 +55,8 @@ func TestFsyncVaried(t *testing.T) {
 func fakeServer(t *testing.T, name string) contender {
 	t.Helper()
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	// Closing any httptest server closes the idle connections of http.DefaultTransport, which can fail an empty response in a parallel test.
+	api.Config.SetKeepAlivesEnabled(false)
 	t.Cleanup(api.Close)
 	return contender{name, func(context.Context, string) (*server, error) {
 		return &server{

@@ -26,6 +26,8 @@ func TestStrictAuditRejectsUnloggedWrites(t *testing.T) {
 			w.WriteHeader(http.StatusInsufficientStorage)
 		}
 	}))
+	// Closing any httptest server closes the idle connections of http.DefaultTransport, which can fail an empty response in a parallel test.
+	sink.Config.SetKeepAlivesEnabled(false)
 	t.Cleanup(sink.Close)
 	s, _ := newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) {
 		o.Audit.WebhookOptions.BatchOptions.Mode = genericoptions.ModeBlockingStrict

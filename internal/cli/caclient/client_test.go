@@ -48,6 +48,8 @@ func fakeServer(t *testing.T, groups string, others http.HandlerFunc) *rest.Conf
 			others(w, r)
 		}
 	}))
+	// Closing any httptest server closes the idle connections of http.DefaultTransport, which can fail an empty response in a parallel test.
+	server.Config.SetKeepAlivesEnabled(false)
 	t.Cleanup(server.Close)
 	return &rest.Config{Host: server.URL}
 }

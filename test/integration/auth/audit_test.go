@@ -83,6 +83,8 @@ func webhook(t *testing.T) (*recorder, string) {
 	t.Helper()
 	r := &recorder{events: map[types.UID]auditv1.Event{}}
 	server := httptest.NewServer(r)
+	// Closing any httptest server closes the idle connections of http.DefaultTransport, which can fail an empty response in a parallel test.
+	server.Config.SetKeepAlivesEnabled(false)
 	t.Cleanup(server.Close)
 	path := filepath.Join(t.TempDir(), "webhook.kubeconfig")
 	ts.WriteFile(t, path, fmt.Sprintf(`{apiVersion: v1, kind: Config, clusters: [{name: a, cluster: {server: %q}}], contexts: [{name: a, context: {cluster: a}}], current-context: a}`, server.URL))
