@@ -79,6 +79,7 @@ type Step struct {
 	For      yaml.Node      `yaml:"for"`
 	ForFiles string         `yaml:"forFiles"`
 	Together int            `yaml:"together"`
+	Until    *Condition     `yaml:"until"`
 
 	Watch  string         `yaml:"watch"`
 	Events string         `yaml:"events"`
@@ -294,10 +295,13 @@ func (s *Step) check() error {
 		return fmt.Errorf("only: %q must be JSON pointers without variables", s.Only)
 	case s.Watch != "" && s.Do == "":
 		return errors.New("watch needs do")
-	case s.hasResponse() && s.Name == "":
+	case s.hasResponse() && s.Name == "" && s.Until == nil:
 		return errors.New("name is required")
 	case kinds[0] == "steps" && s.For.IsZero() && s.ForFiles == "":
 		return errors.New("a group needs for or forFiles")
+	}
+	if err := s.checkUntil(); err != nil {
+		return err
 	}
 	bodies := 0
 	for _, isSet := range []bool{!s.Body.IsZero(), s.Raw != nil, s.Raw64 != nil} {

@@ -221,8 +221,6 @@ func parseYAML(data []byte) ([]*Value, error) {
 	return []*Value{value}, err
 }
 
-const scriptTimeout = time.Minute
-
 func (p *player) run(scope *scope, step *Step) error {
 	script, err := scope.expand(step.Run, true)
 	if err != nil {
@@ -252,7 +250,7 @@ func (p *player) script(namespace, script, input string) (Response, error) {
 	if err := p.target.writeKubeconfig(kubeconfig, namespace); err != nil {
 		return Response{}, err
 	}
-	ctx, cancel := context.WithTimeout(p.ctx, scriptTimeout)
+	ctx, cancel := context.WithTimeout(p.ctx, waitTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-o", "pipefail", "-c", script)
 	cmd.Dir = p.dir
@@ -269,7 +267,7 @@ func (p *player) script(namespace, script, input string) (Response, error) {
 	}
 	out := Response{Code: cmd.ProcessState.ExitCode(), Format: "text", Text: stdout.String()}
 	if ctx.Err() != nil {
-		out.Failure = fmt.Sprintf("the script did not end within %s", scriptTimeout)
+		out.Failure = fmt.Sprintf("the script did not end within %s", waitTimeout)
 	}
 	if stderr.Len() > 0 {
 		out.Text += "--- error output\n" + stderr.String()
@@ -318,7 +316,7 @@ func (p *player) etcd(scope *scope, step *Step) error {
 	if client == nil {
 		return fmt.Errorf("no etcd client for %s", p.target.Name)
 	}
-	ctx, cancel := context.WithTimeout(p.ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(p.ctx, waitTimeout)
 	defer cancel()
 	switch {
 	case step.Etcd.Compact:

@@ -427,6 +427,10 @@ func TestLoadReportsScenarioErrors(t *testing.T) {
 		"a variable in only":      {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, only: ['/{ns}']}]", "must be JSON pointers without variables"},
 		"a name twice":            {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}, {name: a, do: GET /y}]", `the name "a" is used twice`},
 		"two actions in one step": {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, run: y}]", "this is do and run"},
+		"until without a code":    {"shows: x\nrows: [a]\nsteps: [{do: GET /x, until: {contains: a}}]", "until needs code"},
+		"until with a script":     {"shows: x\nrows: [a]\nsteps: [{name: a, run: y, until: {code: 1}}]", "until needs do"},
+		"until with a watch":      {"shows: x\nrows: [a]\nsteps: [{do: GET /x, watch: w, until: {code: 200}}]", "without watch or together"},
+		"a variable in until":     {"shows: x\nrows: [a]\nsteps: [{do: GET /x, until: {code: 200, contains: '{frob}'}}]", "undefined variable {frob}"},
 		"a wrong pointer":         {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: o, set: {b: 1}}}]", `the pointer "b" does not begin with /`},
 		"a missing fixture":       {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: frob}}]", "corpus/fixtures/frob.yaml"},
 	} {

@@ -59,9 +59,8 @@ type Response struct {
 }
 
 const (
-	requestTimeout = 30 * time.Second
-	// eventTimeout bounds the wait for watch events.
-	eventTimeout = 10 * time.Second
+	// waitTimeout bounds a request, a script or the wait for watch events. It is long because only a failing scenario reaches it.
+	waitTimeout = 2 * time.Minute
 	// extraEventsWait is how long to wait for unexpected events before closing a watch.
 	extraEventsWait = 250 * time.Millisecond
 	administrator   = "admin"
@@ -236,11 +235,19 @@ func (p *player) sendOne(scope *scope, step *Step) error {
 		if p.target != nil {
 			e.Response = w.open(p.ctx, p.target, r)
 		}
+	case step.Until != nil:
+		if e.Response, err = p.poll(scope, r, step.Until); err != nil {
+			return err
+		}
+		p.recordWrite(r, e.Response)
 	case p.target != nil:
 		e.Response = p.target.send(p.ctx, r)
 		p.recordWrite(r, e.Response)
 	}
-	p.out = append(p.out, e)
+	// A request without a name only waits for its condition.
+	if step.Name != "" {
+		p.out = append(p.out, e)
+	}
 	return p.save(scope, step, e.Response)
 }
 
@@ -335,7 +342,7 @@ func (p *player) request(scope *scope, step *Step) (*preparedRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &preparedRequest{user: cmp.Or(step.As, administrator), header: http.Header{}, timeout: requestTimeout}
+	r := &preparedRequest{user: cmp.Or(step.As, administrator), header: http.Header{}, timeout: waitTimeout}
 	if step.Timeout != nil {
 		r.timeout = *step.Timeout
 	}

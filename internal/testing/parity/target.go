@@ -295,7 +295,7 @@ func (s *stream) take(ctx context.Context, count int) Response {
 		out.Failure = "the watch was refused"
 		return out
 	}
-	timeout := time.After(eventTimeout)
+	timeout := time.After(waitTimeout)
 	for n := 0; count == 0 || n < count; {
 		select {
 		case event, ok := <-s.events:
@@ -311,7 +311,7 @@ func (s *stream) take(ctx context.Context, count int) Response {
 				n++
 			}
 		case <-timeout:
-			out.Failure = fmt.Sprintf("after %s there were %d events", eventTimeout, n)
+			out.Failure = fmt.Sprintf("after %s there were %d events", waitTimeout, n)
 			return out
 		case <-ctx.Done():
 			out.Failure = ctx.Err().Error()
@@ -390,7 +390,7 @@ func (t *Target) makeNamespace(ctx context.Context, name string) error {
 }
 
 func (t *Target) sendJSON(ctx context.Context, method, path string, body *Value) Response {
-	r := &preparedRequest{method: method, path: path, user: administrator, timeout: requestTimeout, header: http.Header{}}
+	r := &preparedRequest{method: method, path: path, user: administrator, timeout: waitTimeout, header: http.Header{}}
 	r.header.Set("Accept", "application/json")
 	r.header.Set("User-Agent", "parity/1")
 	if body != nil {
@@ -440,7 +440,7 @@ func (t *Target) Clear(ctx context.Context) error {
 // list returns a collection after waiting for the server's watch cache to catch up. The wait can be long if an earlier scenario
 // stored corrupt data.
 func (t *Target) list(ctx context.Context, collection string) (*Value, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for path := collection; ; {
 		response := t.sendJSON(ctx, http.MethodGet, path, nil)

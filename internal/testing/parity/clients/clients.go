@@ -23,7 +23,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const waitTimeout = 20 * time.Second
+// waitTimeout is long because only a failing script reaches it.
+const waitTimeout = 2 * time.Minute
 
 type script struct {
 	config    *rest.Config
