@@ -11,7 +11,10 @@ steps:
 - name: for a user
   do: POST /apis/rbac.authorization.k8s.io/v1/clusterrolebindings
   body: {metadata: {name: "writer-{id}"}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "writer-{id}"}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"clusterrolebindings"'}
 - name: he writes one with {says}
   for:
   - {says: what he has, role: "has-{id}", rules: [{apiGroups: [apps], resources: [daemonsets], verbs: [get]}]}

@@ -11,7 +11,10 @@ steps:
 - name: for a user
   do: POST /apis/rbac.authorization.k8s.io/v1/namespaces/{ns}/rolebindings
   body: {metadata: {name: writer}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: writer}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"rolebindings"'}
 - name: he writes a role with {says}
   for:
   - {says: what he has, role: has, rules: [{apiGroups: [apps], resources: [daemonsets], verbs: [get]}]}
@@ -81,7 +84,10 @@ steps:
 - name: for him
   do: POST /apis/rbac.authorization.k8s.io/v1/namespaces/{ns}/rolebindings
   body: {metadata: {name: trusted}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: trusted}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"escalate"'}
 - name: now he binds more
   as: "u{id}"
   do: POST /apis/rbac.authorization.k8s.io/v1/namespaces/{ns}/rolebindings
@@ -111,7 +117,10 @@ steps:
 - name: which he gets
   do: POST /apis/rbac.authorization.k8s.io/v1/namespaces/{ns}/rolebindings
   body: {metadata: {name: everything}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: everything}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"apiGroups":["*"]'}
 - name: he binds {says} of a group that has no roles
   for:
   - {says: cluster-admin, role: cluster-admin}

@@ -21,7 +21,10 @@ steps:
 - name: give it to a user
   do: POST /apis/rbac.authorization.k8s.io/v1/namespaces/{ns}/rolebindings
   body: {metadata: {name: two}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: two}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"daemonsets/status"'}
 - name: what he may do there
   as: "u{id}"
   do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
@@ -33,7 +36,10 @@ steps:
 - name: a binding to a role that isn't there
   do: POST /apis/rbac.authorization.k8s.io/v1/namespaces/{ns}/rolebindings
   body: {metadata: {name: gone}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: gone}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: gone}
 - name: what he may do now
   as: "u{id}"
   do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews

@@ -13,7 +13,11 @@ steps:
   for: {role: [approves, domain, writes, signs]}
   do: POST /apis/rbac.authorization.k8s.io/v1/clusterrolebindings
   body: {metadata: {name: "{role}-{id}"}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "{role}-{id}"}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "{role}-{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  for: {who: [approves, domain, writes, signs]}
+  as: "{who}-{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: certificatesigningrequests/}
 - name: a request for {signer}
   for:
   - {signer: example.com/robot, csr: robot}

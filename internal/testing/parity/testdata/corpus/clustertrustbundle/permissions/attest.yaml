@@ -16,7 +16,11 @@ steps:
   - {who: exact, signer: example.com/robot, verb: attest}
   - {who: domain, signer: example.com/*, verb: attest}
   - {who: signs, signer: example.com/robot, verb: sign}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  for: {who: [exact, domain, signs]}
+  as: "{who}-{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"signers"'}
 - name: "{who} creates a bundle for {signer}"
   for: {who: [exact, domain, signs], signer: [robot, other]}
   as: "{who}-{id}"

@@ -13,7 +13,9 @@ steps:
       value: '{"apiVersion":"certificates.k8s.io/{version}","kind":"ClusterTrustBundle","metadata":{"name":"{id}{version}","uid":"u"},"spec":{"trustBundle":"text"}}'
   - name: read what is stored as {version}
     do: GET {bundles}/{id}{version}
-  - pause: 200ms
+  # The patch starts from the object in the watch cache.
+  - do: GET {bundles}/{id}{version}?resourceVersion=0
+    until: {code: 200}
   - name: label what is stored as {version}
     do: PATCH {bundles}/{id}{version}
     type: merge

@@ -12,10 +12,19 @@ steps:
   events: crd
   count: 3
 - close: crd
+- do: GET /apis/{id}.example.com/v1/namespaces/{ns}/widgets
+  until: {code: 200}
 - name: create a widget
   do: POST /apis/{id}.example.com/v1/namespaces/{ns}/widgets
   body: {base: widget}
-- pause: 2s
+# kubectl reads these three documents.
+- do: GET /apis
+  accept: application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList
+  until: {code: 200, contains: '"w{id}"'}
+- do: GET /openapi/v3
+  until: {code: 200, contains: "apis/{id}.example.com/v1"}
+- do: GET /openapi/v3/apis/{id}.example.com/v1
+  until: {code: 200, contains: Widget}
 - files: {widget.yaml: {base: widget, set: {/metadata/name: y}}, unknown.yaml: {base: widget, set: {/metadata/name: z, /spec/other: 1}}}
 - name: kubectl {arguments}
   for:

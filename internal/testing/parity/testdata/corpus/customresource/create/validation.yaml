@@ -12,6 +12,8 @@ steps:
   events: crd
   count: 3
 - close: crd
+- do: GET /apis/{id}.example.com/v1/namespaces/{ns}/widgets
+  until: {code: 200}
 - name: create a widget
   do: POST /apis/{id}.example.com/v1/namespaces/{ns}/widgets
   body: {base: widget}

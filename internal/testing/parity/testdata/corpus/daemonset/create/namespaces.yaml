@@ -47,7 +47,9 @@ steps:
   do: DELETE {namespaces}/{id}-going
   only: [/kind, /metadata/name]
 # In aggregated mode, Pinnace sees the namespace change after a short delay.
-- pause: 1100ms
+- do: POST /apis/apps/v1/namespaces/{id}-going/daemonsets?dryRun=All
+  body: {base: daemonset}
+  until: {code: 403, contains: being terminated}
 - name: a DaemonSet in a namespace that goes
   do: POST /apis/apps/v1/namespaces/{id}-going/daemonsets
   body: {base: daemonset}

@@ -35,7 +35,9 @@ steps:
   do: DELETE {namespaces}/{id}-going
   only: [/kind, /metadata/name]
 # In aggregated mode, Pinnace sees the namespace change after a short delay.
-- pause: 1100ms
+- do: POST /api/v1/namespaces/{id}-going/events?dryRun=All
+  body: {base: event, set: {/involvedObject/namespace: "{id}-going"}}
+  until: {code: 403, contains: being terminated}
 - name: "{group}, in a namespace that goes"
   for: [{group: /api/v1, base: event, about: /involvedObject}, {group: /apis/events.k8s.io/v1, base: new-event, about: /regarding}]
   do: POST {group}/namespaces/{id}-going/events

@@ -10,7 +10,10 @@ steps:
   do: POST {rolebindings}
   only: [/kind]
   body: {metadata: {name: core}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: core}, subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: "u{id}"}]}
-- pause: 1s
+- do: POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews
+  as: "u{id}"
+  body: {spec: {namespace: "{ns}"}}
+  until: {code: 201, contains: '"events"'}
 - name: he creates one at {at}
   for: [{at: "{events}", base: event}, {at: "{new-events}", base: new-event}]
   as: "u{id}"

@@ -53,8 +53,8 @@ steps:
   run: kubectl get ds -A -l tier=back --field-selector metadata.namespace={ns}
 - name: what a watch shows
   run: |
-    timeout 20 kubectl get ds a -o name --watch >w 2>/dev/null & w=$!
-    timeout 20 kubectl get ds -l app=z --watch --output-watch-events >e 2>/dev/null & e=$!
+    timeout 120 kubectl get ds a -o name --watch >w 2>/dev/null & w=$!
+    timeout 120 kubectl get ds -l app=z --watch --output-watch-events >e 2>/dev/null & e=$!
     until [ -s w ] && [ -s e ]; do sleep 0.1; done
     kubectl label ds a watched=yes; kubectl set image ds/a c=img:9; kubectl delete ds a
     until [ $(grep -c . w) -ge 4 ] && grep -q DELETED e; do sleep 0.1; done

@@ -35,9 +35,14 @@ steps:
 - name: the second CSR, the cache still knows the old state
   do: GET {csrs}?limit=1&labelSelector=id%3D{id}
   query: {continue: "{csr}"}
-# This key tells the server that all earlier revisions were compacted. The server checks it every 15 seconds.
+# This key tells the server that all earlier revisions were compacted. Each kind's cache checks it every 15 seconds.
 - etcd: {put: compact_rev_key, value: "99999999"}
-- pause: 18s
+- do: GET {daemonsets}?limit=1
+  query: {continue: "{ds}"}
+  until: {code: 410}
+- do: GET {csrs}?limit=1&labelSelector=id%3D{id}
+  query: {continue: "{csr}"}
+  until: {code: 410}
 - name: "{says}, which is forgotten"
   for:
   - {says: a list of a version, q: "resourceVersion={rv}&resourceVersionMatch=Exact"}

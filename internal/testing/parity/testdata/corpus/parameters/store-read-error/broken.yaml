@@ -10,7 +10,7 @@ steps:
   - {says: read from version 0, do: "{daemonsets}/bad?resourceVersion=0"}
   - {says: its status, do: "{daemonsets}/bad/status"}
   do: GET {do}
-- pause: 3s
+# The watch cache stops before the corrupt object, and restarts after 30 seconds. Until then, lists fall back to etcd.
 - name: "{says}, when the cache can't be filled"
   for:
   - {says: a list, do: "{daemonsets}"}
@@ -41,9 +41,10 @@ steps:
   do: GET {daemonsets}/bad
 - name: delete it by force again
   do: DELETE {daemonsets}/bad?ignoreStoreReadErrorWithClusterBreakingPotential=true
-- pause: 3s
+# A list gets 429 while the watch cache restarts.
 - name: a list is answered again
   do: GET {daemonsets}
+  until: {code: 200}
 - name: another can be made
   do: POST {daemonsets}
   body: {base: daemonset, set: {/metadata/name: bad}}
@@ -57,6 +58,6 @@ steps:
   body: {ignoreStoreReadErrorWithClusterBreakingPotential: true}
 - name: is the CSR gone
   do: GET {csrs}/bad-{id}
-- pause: 3s
 - name: a list of CSRs is answered again
   do: GET {csrs}
+  until: {code: 200}

@@ -13,6 +13,7 @@ steps:
 - name: delete it by force
   do: DELETE {roles}/bad?ignoreStoreReadErrorWithClusterBreakingPotential=true
 - etcd: {delete: "/registry/roles/{ns}/bad"}
-- pause: 3s
+# A list gets 429 while the watch cache restarts.
 - name: a list is answered again
   do: GET {roles}
+  until: {code: 200}

@@ -16,7 +16,9 @@ steps:
         /webhooks/0/rules/0: {operations: [CREATE], apiGroups: ["*"], apiVersions: ["*"], resources: ["*"]}
         /webhooks/0/objectSelector: {matchLabels: {selected-by: "{id}"}}
         /webhooks/0/matchConditions: [{name: a, expression: "object.missing == 1"}]
-  - pause: 2s
+  - do: POST {configmaps}?dryRun=All
+    body: {base: configmap, set: {/metadata/labels: {selected-by: "{id}"}}}
+    until: {code: 403}
   - name: create {says} beside a {kind}
     for:
     - {says: a selected ConfigMap, path: "{configmaps}", base: configmap, by: "{id}"}
@@ -29,4 +31,6 @@ steps:
     body: {apiVersion: authentication.k8s.io/v1, kind: TokenReview, metadata: {labels: {selected-by: "{id}"}}, spec: {token: ""}}
   - name: delete the {kind}
     do: DELETE /apis/admissionregistration.k8s.io/v1/{plural}/{id}
-  - pause: 1s
+  - do: POST {configmaps}?dryRun=All
+    body: {base: configmap, set: {/metadata/labels: {selected-by: "{id}"}}}
+    until: {code: 201}
