@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -27,16 +28,13 @@ import (
 func TestDataDirHeldByAnotherProcess(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
+	begin := time.Now().Truncate(time.Second) // the lock file has whole seconds
 	first := startChild(t, "start", dir)
 	first.awaitReady(t)
 
-	begin := time.Now()
 	second := startChild(t, "start", dir)
 	if code := second.exitCode(t); code != 1 {
 		t.Errorf("got exit status %d, want 1", code)
-	}
-	if took := time.Since(begin); took > 15*time.Second {
-		t.Errorf("the second process took %s to exit", took)
 	}
 	prefix := fmt.Sprintf("data directory %s is in use by process %d (%s) since ", dir, first.Process.Pid, os.Args[0])
 	suffix := ": stop that process, or choose another data directory\n"
@@ -45,12 +43,19 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 	}
 
 	// Calling Start in this process must return an *InUseError with the same details that the second process printed.
-	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: 100 * time.Millisecond})
+	var err error
+	synctest.Test(t, func(t *testing.T) { // the fake clock makes the duration independent of the machine's load
+		called := time.Now()
+		_, err = Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: time.Second})
+		if took := time.Since(called); took.Round(time.Second) != time.Second {
+			t.Errorf("Start returned after %s, want the LockTimeout of 1s", took)
+		}
+	})
 	var held *InUseError
 	if !errors.As(err, &held) {
 		t.Fatalf("got error %v, want an InUseError", err)
 	}
-	if held.Dir != dir || held.PID != first.Process.Pid || held.Command != os.Args[0] || time.Since(held.Since) > time.Minute {
+	if held.Dir != dir || held.PID != first.Process.Pid || held.Command != os.Args[0] || held.Since.Before(begin) {
 		t.Errorf("got %+v, want the directory and the first process's details", held)
 	}
 
