@@ -21,7 +21,7 @@ import (
 )
 
 // newOptions returns the options of a standalone server on a free port. The optional function modifies them.
-func newOptions(t *testing.T, dir string, change func(*options.Options)) options.CompletedOptions {
+func newOptions(t testing.TB, dir string, change func(*options.Options)) options.CompletedOptions {
 	t.Helper()
 	o, err := options.NewStandalone()
 	require.NoError(t, err)
@@ -39,7 +39,7 @@ func newOptions(t *testing.T, dir string, change func(*options.Options)) options
 }
 
 // newConfig returns a Config that the caller must close or pass to New.
-func newConfig(t *testing.T, o options.CompletedOptions) *Config {
+func newConfig(t testing.TB, o options.CompletedOptions) *Config {
 	t.Helper()
 	c, err := NewConfig(t.Context(), o)
 	require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	auditinternal "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/audit/policy"
+	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/plugin/pkg/audit/fake"
 	"k8s.io/client-go/rest"
 
@@ -93,6 +95,31 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 		if diff := cmp.Diff(want, got, latency, cmpopts.EquateEmpty(), cmpopts.IgnoreFields(auditinternal.Event{}, "AuditID", "RequestReceivedTimestamp", "StageTimestamp")); diff != "" {
 			t.Errorf("%s %s (-network +in process):\n%s", test.method, test.path, diff)
 		}
+	}
+}
+
+// An idle HTTP/2 connection would delay shutdown by the one-second GOAWAY timeout. BenchmarkStop measures that time.
+func TestLoopbackClientsUseHTTP1(t *testing.T) {
+	t.Parallel()
+	require.Long(t)
+	c := newConfig(t, newOptions(t, t.TempDir(), nil))
+	protocols := &journal{}
+	c.Generic.BuildHandlerChainFunc = func(apis http.Handler, config *genericapiserver.Config) http.Handler {
+		chain := c.buildHandlerChain(apis, config)
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != "/readyz" { // WaitReady closes its connections
+				protocols.record(r.Proto)
+			}
+			chain.ServeHTTP(w, r)
+		})
+	}
+	s, _ := newServerOf(t, c, nil)
+	stop := run(t, s)
+	ready(t, s)
+	require.Until(t, "a loopback request", func() bool { return len(protocols.all()) > 0 })
+	require.NoError(t, stop())
+	if diff := cmp.Diff([]string{"HTTP/1.1"}, slices.Compact(protocols.all())); diff != "" {
+		t.Errorf("protocols (-want +got):\n%s", diff)
 	}
 }
 

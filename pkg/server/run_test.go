@@ -88,12 +88,12 @@ func (w *spyBackend) Close(ctx context.Context) error {
 	return errors.Join(w.closeErr, w.backend.Close(ctx))
 }
 
-func newServer(t *testing.T, change func(*spyBackend)) (*Server, *journal) {
+func newServer(t testing.TB, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	return newServerOf(t, newConfig(t, newOptions(t, t.TempDir(), nil)), change)
 }
 
-func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *journal) {
+func newServerOf(t testing.TB, c *Config, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	j := &journal{}
 	spy := &spyBackend{backend: c.backend, journal: j, address: c.listener.Addr().String()}
@@ -108,7 +108,7 @@ func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *j
 }
 
 // run runs s in the background. The returned function stops the server and returns the result of Run.
-func run(t *testing.T, s *Server) (stop func() error) {
+func run(t testing.TB, s *Server) (stop func() error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
@@ -126,7 +126,7 @@ func run(t *testing.T, s *Server) (stop func() error) {
 	return wait
 }
 
-func ready(t *testing.T, s *Server) {
+func ready(t testing.TB, s *Server) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -358,22 +358,16 @@ func (c *countedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// Loopback clients must not delay shutdown by the one-second HTTP/2 GOAWAY timeout.
-func TestStopIsQuick(t *testing.T) {
-	t.Parallel()
-	require.Long(t)
-	var took time.Duration
-	for range 10 { // try several times, because the machine may be busy
-		s, _ := newServer(t, nil)
-		stop := run(t, s)
-		ready(t, s)
-		begin := time.Now()
-		require.NoError(t, stop())
-		if took = time.Since(begin); took < time.Second {
-			return
-		}
+// BenchmarkStop times the shutdown of a ready server. A second or more means that it waited for a loopback connection.
+func BenchmarkStop(b *testing.B) {
+	for b.Loop() {
+		b.StopTimer()
+		s, _ := newServer(b, nil)
+		stop := run(b, s)
+		ready(b, s)
+		b.StartTimer()
+		require.NoError(b, stop())
 	}
-	t.Errorf("no shutdown took less than 1s; the last took %s", took)
 }
 
 // WaitReady must close its connections, because an open one would delay shutdown by the HTTP/2 GOAWAY timeout.
