@@ -95,7 +95,20 @@ func outlastRotation(r *run) error {
 	if r.device == nil { // the release cannot import
 		return nil
 	}
-	const remaining = 12 * time.Second
+	// The step waits for the expiry, so only a slow machine gets a longer lifetime.
+	for remaining := 12 * time.Second; ; remaining *= 2 {
+		err := outlastKey(r, remaining)
+		if !errors.Is(err, errExpiredEarly) || remaining > r.Patience {
+			return err
+		}
+		r.note("  repeating with a new CA, because %s was too short: %v", remaining, err)
+	}
+}
+
+var errExpiredEarly = errors.New("the previous key expired before the rotation")
+
+// outlastKey runs outlastRotation with a new CA, whose previous key is valid for the remaining time.
+func outlastKey(r *run, remaining time.Duration) error {
 	s := r.newSubordinate()
 	defer s.remove()
 	r.writeSigners("{name: "+s.ca.name+"}",
@@ -108,8 +121,13 @@ func outlastRotation(r *run) error {
 	}
 	var expiry time.Time
 	if err := r.retry(func() error {
-		expiry = time.Now().Add(remaining)
-		return s.importUntil(root, expiry)
+		expiry = time.Now().Add(remaining).Truncate(time.Second) // as in the certificate
+		// If the certificate expires before the server uses it, the command waits until its timeout.
+		err := s.importUntil(root, expiry, "--timeout="+remaining.String())
+		if err != nil && time.Now().After(expiry) {
+			remaining *= 2
+		}
+		return err
 	}); err != nil {
 		return err
 	}
@@ -120,7 +138,10 @@ func outlastRotation(r *run) error {
 	if err := r.retry(func() error { return s.importUntil(root, root.Leaf.NotAfter) }); err != nil {
 		return err
 	}
-	time.Sleep(max(time.Until(expiry), 0) + 3*time.Second) // a key that is due is retired within this time
+	if time.Now().After(expiry) {
+		return errExpiredEarly
+	}
+	time.Sleep(time.Until(expiry) + 3*time.Second) // a key that is due is retired within this time
 
 	if _, err := r.output(r.anyReplica(), "ca", "retire", s.ca.name); !strings.Contains(fmt.Sprint(err), "is in its grace period") {
 		r.report("lockout", fmt.Sprintf(`"ca retire" does not name the machine in its grace period: %v`, err))
@@ -134,7 +155,7 @@ func outlastRotation(r *run) error {
 }
 
 // importUntil switches to a new key whose certificate expires at the given time.
-func (s subordinate) importUntil(root tls.Certificate, expiry time.Time) error {
+func (s subordinate) importUntil(root tls.Certificate, expiry time.Time, flags ...string) error {
 	p := s.anyReplica()
 	content, err := p.observer.do(http.MethodPost, pkiPath+"certificateauthorities/"+s.ca.name+"/csr", "")
 	if err != nil {
@@ -149,5 +170,6 @@ func (s subordinate) importUntil(root tls.Certificate, expiry time.Time) error {
 	s.check(err)
 	chain, err := cert.EncodeCertificates(&x509.Certificate{Raw: der}, root.Leaf)
 	s.check(err)
-	return s.try(p, "ca", "import", s.ca.name, s.write(s.ca.name+"-ca.crt", chain), "--publish-for=0s")
+	args := []string{"ca", "import", s.ca.name, s.write(s.ca.name+"-ca.crt", chain), "--publish-for=0s"}
+	return s.try(p, append(args, flags...)...)
 }
