@@ -107,7 +107,7 @@ func (c *busyCluster) testFailure(t *testing.T, f failure, user *rest.Config) in
 	}
 	result := load.interruptionSince(began)
 	t.Logf("recovered after %s, with %d errors: %v", result.took, len(result.errors), result.errors[:min(len(result.errors), 3)])
-	tolerated := 1 // the request that is in flight can meet a GOAWAY or a change of etcd's leader
+	tolerated := load.inFlightBefore(began) // the requests that are in flight can meet a GOAWAY or a change of etcd's leader
 	if f.part == etcdFollower {
 		tolerated = 0
 	}

@@ -113,6 +113,17 @@ func (load *traffic) awaitSteady(t *testing.T) {
 	})
 }
 
+// inFlightBefore returns how many attempts overlapped in the steady traffic before a fault. That is one, unless the machine is so
+// slow that an attempt outlasts trafficPeriod.
+func (load *traffic) inFlightBefore(fault time.Time) int {
+	steady := slices.DeleteFunc(load.since(time.Time{}), func(a attempt) bool { return a.err != nil || a.ended.IsZero() || a.ended.After(fault) })
+	var longest time.Duration
+	for _, a := range steady[max(len(steady)-steadyAttempts, 0):] {
+		longest = max(longest, a.ended.Sub(a.began))
+	}
+	return 1 + int(longest/trafficPeriod)
+}
+
 // interruption is the effect of a fault on the traffic.
 type interruption struct {
 	// took is the time after which every attempt succeeded within a second.
