@@ -287,7 +287,15 @@ func TestKeyInADevice(t *testing.T) {
 
 	_, enroll := s.createToken("@late", "--signer=example.com/web --dns=late.corp.test")
 	plugIn := s.device.Unplug()
-	s.machine().fails(enroll+" --timeout=2s", "external key is unavailable")
+	// On a slow machine, the command can time out before the server's first response.
+	require.Eventually(t, func() error {
+		refused := s.machine().start(enroll + " --timeout=2s")
+		refused.exits(exitFailure, "")
+		if !strings.Contains(refused.text(), "external key is unavailable") {
+			return fmt.Errorf("the output does not name the cause: %s", refused.text())
+		}
+		return nil
+	})
 	s.ok("ca crl corp", "X509 CRL") // the last ones are still complete
 	s.restart(func() {})
 	s.eventually("doctor", `1 problem.*cannot sign \(key program device: exit status 3\)`)
