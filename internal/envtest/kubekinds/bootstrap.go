@@ -170,7 +170,7 @@ func (k *kinds) newServiceStep() (func(context.Context) error, error) {
 		if config.ServiceIP, err = k.serviceAddress(); err != nil {
 			return err
 		}
-		err = kubernetesservice.New(config, k.client, services).UpdateKubernetesService(reset)
+		err = kubernetesservice.New(config, k.client, copyingServiceInformer{services}).UpdateKubernetesService(reset)
 		reset = reset && err != nil
 		if err != nil && missing == nil && ctx.Err() == nil { // a stored webhook must not keep the server from starting
 			klog.FromContext(ctx).Error(err, "Failed to update the kubernetes Service")
