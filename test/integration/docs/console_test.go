@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/internal/testing/testserver/serverlog"
 )
 
 // runSession runs the steps in one bash process in dir and returns the combined output of each.
@@ -37,7 +38,7 @@ func runSession(t *testing.T, dir string, steps []consoleStep) []string {
 	if err != nil {
 		t.Errorf("the last command of the page failed: %v", err)
 	}
-	outputs := strings.Split(string(printed), end+"\n")
+	outputs := strings.Split(serverlog.WithoutDetectorWarnings(string(printed)), end+"\n")
 	if len(outputs) != len(steps)+1 {
 		t.Fatalf("got the outputs of %d of the %d commands of the page:\n%s", len(outputs)-1, len(steps), printed)
 	}
