@@ -17,16 +17,14 @@ git archive "$release" | tar -xf - -C "$tree"
 # The new baselines replace those of the previous release, so they must include them. Stored data is added instead.
 app=cmd/pinnace/app
 run go run ./hack/apicheck --dir="$tree" hack/apicheck/released-api.gz
+run go run ./hack/apicheck --dir="$tree/client" hack/apicheck/released-client-api.gz
 cp $app/testdata/released-flags.txt "$tree/$app/testdata/"
 run go -C "$tree" test -vet=off -run='^TestReleasedFlags$' ./$app
 
 run go run ./hack/apicheck --record --dir="$tree" hack/apicheck/released-api.gz
+run go run ./hack/apicheck --record --dir="$tree/client" hack/apicheck/released-client-api.gz
 run go -C "$tree" test -vet=off -run='^TestReleasedFlags$' ./$app -record-flags="$PWD/$app/testdata/released-flags.txt"
 
-if [[ -d $tree/client ]]; then # v0.7.0 has no client module
-  run go run ./hack/apicheck --dir="$tree/client" hack/apicheck/released-client-api.gz
-  run go run ./hack/apicheck --record --dir="$tree/client" hack/apicheck/released-client-api.gz
-fi
 run go -C "$tree" build -o pinnace ./cmd/pinnace
 run go test -vet=off -run='^TestFixtures$' ./test/integration/upgrade -record-with="$tree/pinnace" -record-release="${release:0:8}"
 
