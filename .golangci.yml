@@ -65,9 +65,8 @@ linters:
         SPDX-FileCopyrightText: {{ created }} The Pinnace Authors
         SPDX-License-Identifier: Apache-2.0
 
-    # "make verify-vet" runs the other default analyzers.
+    # The default analyzers are those of go vet. Running them here saves analyzing all dependencies a second time.
     govet:
-      disable-all: true
       enable: [inline]
 
     importas:

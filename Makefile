@@ -46,6 +46,7 @@ export CGO_ENABLED ?= $(if $(filter -race,$(GOFLAGS)),1,0)
 # The other test targets use hack/test.sh, which enables cgo for the packages that it tests with the detector.
 ifneq ($(filter -race,$(TEST_FLAGS)),)
 test-custom-server test-envtest test-certlint test-crdparity test-examples test-failures robustness: CGO_ENABLED = 1
+test-envtest-short test-examples-short robustness-short: CGO_ENABLED = 1
 endif
 # Profile for profile-guided optimization in "make build" and "make image". It recompiles all dependencies, so only releases use it.
 PGO ?= off
@@ -114,6 +115,14 @@ test: ## Run the quick tests of both kinds, the generator and the README, or all
 test-all: ## Run all unit and integration tests and the coverage gate, and list skipped tests; TEST_FLAGS=-race detects races
 	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh all $(TEST_FLAGS)
 
+.PHONY: test-gate
+test-gate: ## Run the unit and integration tests that the gate adds to "make test"
+	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh gate $(TEST_FLAGS)
+
+.PHONY: test-race
+test-race: ## Run the tests of the packages that start goroutines with the race detector
+	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh race $(TEST_FLAGS)
+
 .PHONY: test-extended
 test-extended: ## Run the suites that each need a build of their own, and fuzzing
 	$(MAKE) test-install test-custom-server test-crdparity test-envtest conformance conformance-test-cluster fuzz FUZZ_EACH=10s
@@ -134,15 +143,20 @@ test-image: image ## Sign a CSR and apply a DaemonSet with the binary of the con
 test-custom-server: kube-binaries ## Generate a server, test its handlers, and move a CRD to it
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) hack/test-custom-server.sh $(TEST_FLAGS)
 
-.PHONY: test-envtest
+.PHONY: test-envtest test-envtest-short
 test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager's suites through "pinnace envtest"
 	hack/test-envtest.sh $(TEST_FLAGS)
+test-envtest-short: build kube-binaries ## Run a few tests of controller-runtime's envtest and the client module against the binary
+	bin/pinnace envtest --kubectl-path=bin/kube/kubectl -- go -C test/envtest test -vet=off -count=1 . \
+	  -run='^Test(UsersAndKinds|KubebuilderCommandLine|Controllers|ClientMatchesDiscovery)$$' $(TEST_FLAGS)
 
-.PHONY: test-client test-client-versions
-test-client: build ## Test the client module with the oldest client-go and the server's, and run its tutorial
+.PHONY: test-client test-client-versions test-client-short
+test-client: build test-client-short ## Test the client module with the oldest client-go and the server's, and run its tutorial
 	hack/test-client.sh
-test-client-versions: build ## Do the same with client-go v0.35 to v0.38
+test-client-versions: build test-client-short ## Do the same with client-go v0.35 to v0.38
 	hack/test-client.sh all
+test-client-short: ## Run the client module's unit tests with the server's client-go
+	go -C test/envtest test -vet=off github.com/pinnace-io/pinnace/client/...
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
@@ -172,13 +186,14 @@ parity-record: kube-binaries ## Record kube-apiserver's responses to the parity 
 fuzz: ## Run each fuzz target in FUZZ_IN for FUZZ_EACH, saving failing inputs
 	hack/fuzz.sh $(FUZZ_EACH) $(FUZZ_IN)
 
-.PHONY: test-examples
-test-examples: kube-binaries ## Test the example modules
-	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/certificate-issuer test $(TEST_FLAGS) ./...
+.PHONY: test-examples test-examples-short
+test-examples: kube-binaries test-examples-short ## Test the example modules
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/fleet test $(TEST_FLAGS) ./...
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/reports test $(TEST_FLAGS) ./...
 	go -C examples/mtls test $(TEST_FLAGS) ./...
 	go -C examples/node-agent test $(TEST_FLAGS) ./...
+test-examples-short: kube-binaries ## Test only examples/certificate-issuer, which uses all three modes
+	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/certificate-issuer test $(TEST_FLAGS) ./...
 
 .PHONY: conformance
 conformance: kube-binaries ## Run the upstream CSR, DaemonSet, ControllerRevision and CRD tests
@@ -197,10 +212,14 @@ test-failures: build kube-binaries ## Fail each replica and etcd member in each 
 	PATH=$(CURDIR)/bin/.ci-tools/bin:$$PATH PINNACE_TEST_BINARY=$(CURDIR)/bin/pinnace \
 	  go test -vet=off -count=1 -v -timeout=45m ./test/integration/aggregated -run=^TestSingleFailures -all-failures $(TEST_FLAGS)
 
-.PHONY: robustness
+.PHONY: robustness robustness-short
 robustness: build kube-binaries ## Check consistency and trust under crashes, pauses and partitions (TEST_FLAGS='-seed=2 -rounds=5')
 	go -C test/robustness test -vet=off ./history
 	go -C test/robustness test -vet=off -count=1 -v -parallel=6 -timeout=50m . $(TEST_FLAGS)
+robustness-short: build ## Inject each fault of a standalone server once, and run a few steps of the model of trust
+	go -C test/robustness test -vet=off ./history
+	go -C test/robustness test -vet=off -count=1 -v -parallel=2 -timeout=20m . -run='^Test(Trust)?Standalone$$' \
+	  -steps='issue,enroll,revoke,rotate,kill while issuing,restore the oldest backup' $(TEST_FLAGS)
 
 .PHONY: cover
 cover: ## Report unit test coverage of the registries, API types and PKI; fail below the minimum
@@ -335,7 +354,7 @@ update-lint: ## Apply golangci-lint's automatic fixes
 	hack/update-lint.sh
 
 .PHONY: verify-vet
-verify-vet: ## Run go vet on all modules
+verify-vet: ## Run go vet on all modules, including the generated code that verify-lint leaves out
 	hack/verify-vet.sh
 
 # Not part of "verify": one recompiles all dependencies, and the other needs the network.

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Tests the client module with its oldest client-go and with the server's, checks that it raises no version in its users'
+# Tests the client module with its oldest client-go, checks that it raises no version in its users'
 # projects, and runs the code of docs/tutorials/controller.md. Requires bin/pinnace.
 #
 # Usage: hack/test-client.sh [all]    "all" adds the other supported versions of client-go, each of which must be compiled.
@@ -57,7 +57,6 @@ test_tutorial() (
 )
 
 run go -C client test ./...
-run go -C test/envtest test $module/...
 for version in v0.23.0 v0.24.0 v0.25.0; do
   raises_nothing $version
 done

@@ -10,14 +10,14 @@ source "$(dirname "$0")/lib.sh"
 
 # Two specs of controller-runtime expect an informer not to have synced right after its start. -cpu=1 ensures that,
 # however fast the server is.
-go_test=(
-  bin/pinnace envtest --kubectl-path=bin/kube/kubectl --
-  go -C test/envtest test -vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' "$@"
-)
+flags=(-vet=off -count=1 -p=4 -cpu=1 -ldflags='-s -w' "$@")
+on_pinnace=(bin/pinnace envtest --kubectl-path=bin/kube/kubectl --)
+# Gomega's default of one second is too short for a busy machine. Only a failing spec waits for this long.
+export GOMEGA_DEFAULT_EVENTUALLY_TIMEOUT=1m
 
 # Unlike go build, go run keeps the executable in Go's cache.
 run go run -exec=install k8s.io/sample-apiserver bin/sample-apiserver
-run "${go_test[@]}" . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
+run "${on_pinnace[@]}" go -C test/envtest test "${flags[@]}" . github.com/cert-manager/trust-manager/test/integration/{bundle,clusterbundle} \
   sigs.k8s.io/controller-runtime/pkg/{client,cache,manager,controller,builder,envtest,metrics/filters}
 
 # Three specs of this suite listen on one port, and do not wait for the previous listener to close. The second and the
@@ -26,4 +26,4 @@ second='for multi-webhook'
 third='without a manager'
 suite='"$@" -ginkgo.fail-on-empty'
 processes="$suite -ginkgo.skip=\"$second|$third\" && $suite -ginkgo.focus=\"$second\" && $suite -ginkgo.focus=\"$third\""
-run "${go_test[@]}" -exec="sh -c '$processes' sh" sigs.k8s.io/controller-runtime/pkg/webhook
+run "${on_pinnace[@]}" go -C test/envtest test "${flags[@]}" -exec="sh -c '$processes' sh" sigs.k8s.io/controller-runtime/pkg/webhook

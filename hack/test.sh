@@ -4,7 +4,7 @@
 
 # Runs the tests with gotestsum. docs/development/testing.md describes the modes.
 #
-# Usage: hack/test.sh quick|all|cover|PACKAGES [go test flags]
+# Usage: hack/test.sh quick|gate|all|race|cover|PACKAGES [go test flags]
 # FAIL_ON_SKIP=true fails the run if a test is skipped for a missing prerequisite.
 
 source "$(dirname "$0")/lib.sh"
@@ -20,10 +20,12 @@ quick=(
   ./test/integration/{docs,csr,daemonset} ./cmd/registry-gen/... ./pkg/registry/{apps,certificates}/... ./pkg/apis/...
   ./internal/testing/architecture
 )
+# -short skips nothing in these packages, so the gate does not run them a second time.
+whole_in_quick=(./test/integration/{csr,daemonset} ./pkg/registry/{apps,certificates}/... ./pkg/apis/{apps,certificates,podtemplate})
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...)
-# With -race, "all" detects races in this suite, which runs all PKI components together, and in concurrent_packages.
-race_suites=(./test/integration/pki)
+# Packages start in the order given. These go first, so that the others run while they wait.
+longest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./test/... ./internal/testing/parity)
 # ACME, grants and issuance work only inside a server, so the gate also counts these tests, which run one in their process.
 in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
 # These tests run last, one package at a time. Their largest requests take about a second of CPU time each, and beside
@@ -62,6 +64,12 @@ concurrent_packages() {
     grep -Fx -f <(go list ./... | sed "s|^$(go list -m)|.|")
 }
 
+# race_packages adds the suite that runs all PKI components together. The slow packages go first.
+race_packages() {
+  echo ./test/integration/pki ./internal/envtest/kubekinds ./pkg/{etcd,server,envtest,doctor}
+  concurrent_packages
+}
+
 build_binary() {
   [[ -z ${PINNACE_TEST_BINARY:-} ]] || return 0
   # With a fixed path, go build does not link an unchanged binary again.
@@ -79,30 +87,42 @@ test_covered() {
   hack/cover.sh bin/cover.out || status=1
 }
 
+test_bench() {
+  (cd hack/bench && go_test bench ./... "$@" && exit "$status") || status=1
+}
+
+test_race() {
+  # shellcheck disable=SC2046 # import paths have no spaces
+  go_test race -race $(race_packages) "$@"
+}
+
+# test_gate runs all tests that do not call require.FullRun, except in the packages that the quick run has covered.
+test_gate() {
+  export PINNACE_TEST_GATE=true
+  # shellcheck disable=SC2046 # import paths have no spaces
+  go_test gate $(except "${longest[@]}" ./... -- "${whole_in_quick[@]}") "$@" -skip="$alone"
+  go_test alone ./test/integration/apimachinery "$@" -run="$alone"
+  test_bench "$@"
+}
+
 test_all() {
-  local flag plain=() race=false skip=$alone rest concurrent
+  local flag plain=() race=false skip=$alone tested=("${covered[@]}")
   for flag; do
     if [[ $flag == -race ]]; then race=true; else plain+=("$flag"); fi
     if [[ $flag == -skip=* ]]; then skip+="|${flag#*=}"; fi
   done
   set -- ${plain[@]+"${plain[@]}"}
-  # The tests and their tools take less CPU time with fewer collections. testserver.StartProcess restores the default.
-  export GOGC=300
   test_covered "$@"
-  # Packages start in the order given. The slow ones go first, so that the others run while they wait.
-  rest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./test/... ./internal/testing/parity ./... -- "${covered[@]}")
   if $race; then
-    concurrent=$(concurrent_packages)
     # Those that the coverage gate applies to run a second time: with -race, counting statements needs slow atomic operations.
-    # shellcheck disable=SC2206 # import paths have no spaces
-    concurrent=("${race_suites[@]}" ./internal/envtest/kubekinds ./pkg/{etcd,server,envtest,doctor} $concurrent)
-    go_test race -race "${concurrent[@]}" "$@"
-    rest+=("${concurrent[@]}")
+    test_race "$@"
+    # shellcheck disable=SC2207 # import paths have no spaces
+    tested+=($(race_packages))
   fi
   # shellcheck disable=SC2046 # import paths have no spaces
-  go_test rest $(except "${rest[@]}") "$@" -skip="$skip"
+  go_test rest $(except "${longest[@]}" ./... -- "${tested[@]}") "$@" -skip="$skip"
   go_test alone "${alone_packages[@]}" "$@" -run="$alone"
-  (cd hack/bench && go_test bench ./... "$@" && exit "$status") || status=1
+  test_bench "$@"
 }
 
 cpus=$(getconf _NPROCESSORS_ONLN)
@@ -119,9 +139,11 @@ quick)
   go_test quick -short "${quick[@]}" "$@"
   echo 'This was the quick run. "make kube-binaries test-all" adds the other packages and the slow tests.'
   ;;
-all)
+gate | all | race)
   build_binary
-  test_all "$@"
+  # The tests and their tools take less CPU time with fewer collections. testserver.StartProcess restores the default.
+  export GOGC=300
+  "test_$mode" "$@"
   ;;
 cover)
   build_binary

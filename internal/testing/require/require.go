@@ -22,6 +22,15 @@ func Long(t testing.TB) {
 	}
 }
 
+// FullRun skips a test that is too slow for the gate, and so also for "make test". "make test-all" runs it.
+func FullRun(t testing.TB) {
+	t.Helper()
+	Long(t)
+	if os.Getenv("PINNACE_TEST_GATE") != "" {
+		t.Skip(`not applicable: too slow for the gate; run "make test-all"`)
+	}
+}
+
 // Extended skips a test that builds a server of its own, unless "make test-extended" runs it.
 func Extended(t testing.TB) {
 	t.Helper()

@@ -17,7 +17,7 @@ import (
 // TestArgoCD deploys each DaemonSet as apps/v1 and as a source, and expects the same of both.
 func TestArgoCD(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	require.Programs(t, "argocd", "redis-server", "git")
 	c := startProjectionCluster(t)
 	argo := startArgoCD(t, c)

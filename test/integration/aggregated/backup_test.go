@@ -121,7 +121,7 @@ func (r *recoverable) exec(t *testing.T) recovery.ExecFunc {
 }
 
 func TestBackupAndRestore(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	t.Parallel()
 	r, ctx := startRecoverable(t), t.Context()
 	r.startServer(t)

@@ -26,6 +26,7 @@ import (
 
 // TestCertificateCommands runs the client commands in a cluster that serves CSRs both natively and as a renamed group.
 func TestCertificateCommands(t *testing.T) {
+	require.FullRun(t)
 	needCluster(t)
 	dir := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", dir)

@@ -55,6 +55,7 @@ func failures() []failure {
 // installation, so each also shows that the part before it has come back.
 func TestSingleFailures(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	c := startBusyCluster(t)
 	c.objects.kubectl(t, "", "create", "namespace", "agents")
 	c.objects.kubectl(t, "", "create", "clusterrolebinding", "ann", "--clusterrole=cluster-admin", "--user=ann")

@@ -19,6 +19,7 @@ import (
 
 // Through kube-apiserver, one CA gets a key in a device, and the files of another are replaced.
 func TestIntermediates(t *testing.T) {
+	require.FullRun(t)
 	needCluster(t)
 	dir := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", dir)

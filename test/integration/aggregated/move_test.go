@@ -23,6 +23,7 @@ import (
 // shared cluster, whose kube-apiserver therefore acts as the restored control plane. The test is not parallel, because the
 // takeover sees that cluster's CSRs.
 func TestMoveFromTakeover(t *testing.T) {
+	require.FullRun(t)
 	needTakeover(t)
 	const (
 		signer     = "move.example/device"

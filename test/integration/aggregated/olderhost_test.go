@@ -26,6 +26,7 @@ import (
 const olderHostEnv = "PINNACE_TEST_OLDER_KUBE_APISERVER"
 
 func TestOlderHost(t *testing.T) {
+	require.FullRun(t)
 	needCluster(t)
 	cluster := &kube.Cluster{Args: kube.KubeadmArgs(), APIServer: os.Getenv(olderHostEnv)}
 	if cluster.APIServer == "" {

@@ -49,6 +49,7 @@ signers:
 `
 
 func TestEnrollment(t *testing.T) {
+	require.FullRun(t)
 	// A machine must not find the developer's kubeconfig or data directory.
 	for _, name := range []string{"HOME", "XDG_DATA_HOME", "PINNACE_DATA_DIR"} {
 		t.Setenv(name, t.TempDir())

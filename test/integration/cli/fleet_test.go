@@ -17,6 +17,7 @@ import (
 )
 
 func TestFleet(t *testing.T) {
+	require.FullRun(t)
 	ts.SkipIfExternal(t, "the test needs the default signers")
 	// A machine must not find the developer's kubeconfig or data directory.
 	for _, name := range []string{"HOME", "XDG_DATA_HOME", "PINNACE_DATA_DIR"} {

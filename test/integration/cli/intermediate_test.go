@@ -186,6 +186,7 @@ func TestImportRefusals(t *testing.T) {
 }
 
 func TestIntermediateRotates(t *testing.T) {
+	require.FullRun(t)
 	s := newSubordinate(t)
 	s.restart(func() { s.configure("") })
 	s.rotate("--subject=CN=Issuing --key-type=rsa-2048", "nameConstraints=critical,permitted;DNS:corp.test")
@@ -218,6 +219,7 @@ func TestIntermediateRotates(t *testing.T) {
 }
 
 func TestProvidedIntermediateIsReplaced(t *testing.T) {
+	require.FullRun(t)
 	s := newSubordinate(t)
 	replaceFiles := func() { s.write("ca.pem", s.root.Intermediate("Issuing", 30)) }
 	replaceFiles()
@@ -262,6 +264,7 @@ func TestProvidedIntermediateIsReplaced(t *testing.T) {
 }
 
 func TestKeyInADevice(t *testing.T) {
+	require.FullRun(t)
 	s := newSubordinate(t)
 	s.restart(func() { s.configure("externalKey: {program: device, name: first}") })
 	s.ok("doctor", "warning.*outside the device")

@@ -109,6 +109,7 @@ func (s session) wantNewLeafKeys() func() {
 
 func TestReplaceAllOnTwoReplicas(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	etcd := "--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]
 	leader, follower := adminOf(t, t.TempDir()), adminOf(t, t.TempDir())
 	ts.StartProcess(t, leader.dir, etcd)

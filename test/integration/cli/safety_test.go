@@ -14,6 +14,7 @@ import (
 
 // TestRenewalSafety has its own server, because its revocations would appear in the CRL that testRevoke checks.
 func TestRenewalSafety(t *testing.T) {
+	require.FullRun(t)
 	runWithServer(t, map[string]func(*testing.T, session){
 		"revoked next key": testRevokedNextKey, "leaked next key": testLeakedNextKey, "revocation while waiting": testRevocationWhileWaiting,
 		"emergency rotation": testEmergencyRotation, "foreign roots": testForeignRoots, "other signer": testOtherSigner, "slow reload": testSlowReload,

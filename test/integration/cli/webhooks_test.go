@@ -187,6 +187,7 @@ func TestReplaceSuspendsWebhooks(t *testing.T) {
 
 func TestWebhookCannotBlockReplace(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	hooks := startWebhooks(t, func(string, *admissionv1.AdmissionRequest) *metav1.Status { return &metav1.Status{Message: "no"} })
 	etcd := "--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]
 	first, second := adminOf(t, t.TempDir()), adminOf(t, t.TempDir())

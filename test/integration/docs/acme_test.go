@@ -19,7 +19,7 @@ import (
 
 func TestCaddyPage(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	pidFile := filepath.Join(t.TempDir(), "caddy.pid")
 	t.Cleanup(func() {
 		content, _ := os.ReadFile(pidFile) // Caddy removes it when it exits
@@ -52,7 +52,7 @@ certificates | comm -13 before - | tr , '\n' | sort | xargs`
 
 func TestACMEClients(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	ts.SkipIfExternal(t, "the test starts a server with flags")
 	dataDir, url := t.TempDir(), withFreePorts(t, "https://localhost:8443", "8443")
 	ts.StartEnvironment(t, &envtest.Environment{DataDir: dataDir, Args: []string{"--acme-url=" + url}})

@@ -21,7 +21,7 @@ func TestTLSServerPage(t *testing.T) {
 
 func TestTLSClientsPage(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	page{
 		path: nginxPage, from: tlsClientsHeading, tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
 		edit: func(text string) string {

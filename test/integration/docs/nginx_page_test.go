@@ -48,7 +48,7 @@ http {
 
 func TestNginxPage(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	host := t.TempDir()
 	for _, dir := range []string{"etc/nginx/conf.d", "etc/systemd/system"} {
 		require.NoError(t, os.MkdirAll(filepath.Join(host, dir), 0o700))

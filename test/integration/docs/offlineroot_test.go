@@ -11,6 +11,6 @@ import (
 
 func TestOfflineRootPage(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	page{path: "docs/operations/intermediates.md", tools: []string{"openssl", "softhsm2-util", "pkcs11-tool", "flock"}, usesCLI: true}.run(t)
 }

@@ -33,6 +33,7 @@ func runWithTestClusters(t *testing.T, steps ...consoleStep) {
 }
 
 func TestTestClusterPage(t *testing.T) {
+	require.FullRun(t)
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", testClusterPage))
 	require.NoError(t, err)
 	// On a busy machine, wait for the stall instead of a fixed time.
@@ -62,6 +63,7 @@ func TestTestClusterSummary(t *testing.T) {
 }
 
 func TestTestClusterSummaryOfSources(t *testing.T) {
+	require.FullRun(t)
 	runWithTestClusters(t, consoleStep{
 		command: `pinnace test-cluster --aggregated --daemonset-namespaces=agents sh -ec '
 			kubectl create namespace demo
@@ -75,6 +77,7 @@ func TestTestClusterSummaryOfSources(t *testing.T) {
 }
 
 func TestTestClusterSummaryAfterSuccess(t *testing.T) {
+	require.FullRun(t)
 	const badImage = `a pod would fail with InvalidImageName: couldn't parse image name "app:": invalid reference format`
 	runWithTestClusters(t, consoleStep{
 		command: `pinnace test-cluster --nodes=1 sh -ec '
@@ -102,6 +105,7 @@ Assumed, because the test cluster runs no containers:
 }
 
 func TestTestClusterSummaryAfterCleanup(t *testing.T) {
+	require.FullRun(t)
 	chart := filepath.Join(t.TempDir(), "web")
 	runWithTestClusters(t, consoleStep{
 		// These are the steps of "helm install --atomic", without a timeout that a busy machine could reach first.
@@ -126,6 +130,7 @@ Not deleted yet:
 }
 
 func TestTestClusterReportsAssumptions(t *testing.T) {
+	require.FullRun(t)
 	const create = ` kubectl run web --image=a --overrides='{"spec": {"containers": [
 		{"name": "web", "image": "a", "envFrom": [{"secretRef": {"name": "typo"}}]}]}}' >/dev/null; echo $?`
 	const report = `Assumed, because the test cluster runs no containers:
@@ -153,6 +158,7 @@ func TestTestClusterPrintsNoUnrelatedLogs(t *testing.T) {
 }
 
 func TestTestClusterKeepsItsDirectory(t *testing.T) {
+	require.FullRun(t)
 	path := t.TempDir()
 	dir := " --data-dir=" + path
 	runWithTestClusters(t, consoleStep{
@@ -173,7 +179,7 @@ func TestTestClusterKeepsItsDirectory(t *testing.T) {
 // Kubernetes' Python client uses a cluster that serves until it is interrupted.
 func TestTestClusterWithPython(t *testing.T) {
 	t.Parallel()
-	require.Long(t)
+	require.FullRun(t)
 	const python = "/usr/bin/python3" // the one that finds the system's packages
 	if exec.Command(python, "-c", "import kubernetes").Run() != nil {
 		t.Skip("python3-kubernetes not found: install it")

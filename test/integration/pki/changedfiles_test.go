@@ -106,6 +106,7 @@ func TestIntermediateGetsAnotherKeyIdentifier(t *testing.T) {
 
 func TestRestartChangesNoVerdictOnARoot(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	key := newCAKey(t)
 	rename := func(c *x509.Certificate) { c.Subject.CommonName = "Second" }
 	dropCRLs := func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCertSign }

@@ -26,6 +26,7 @@ func (s *restorableServer) stopAndCopy(t *testing.T) *restorableServer {
 
 func TestRestoreOverACopyThatHasRun(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for name, resources := range map[string]string{"plain": "secrets", "encrypted": `"*.pki.pinnace.dev"`} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -167,6 +167,7 @@ func rollBackEtcd(t *testing.T) *site {
 // TestEventsAndGrants checks the manual's table. A grant counts as suspended if it works only once it is resumed.
 func TestEventsAndGrants(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	want := map[string][]string{}
 	row := regexp.MustCompile(`(?m)^\| ([^|]+) \|` + strings.Repeat(` (Active|Suspended|Withdrawn) \|`, 4))
 	for _, cells := range row.FindAllStringSubmatch(string(readFile(t, "../../../docs/operations/grants.md")), -1) {

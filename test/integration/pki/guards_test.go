@@ -181,6 +181,7 @@ const serialAnnotation = "pki.pinnace.dev/serial-number"
 
 func TestEveryGuardAppliesToEveryWay(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
 	acme := &acmeListeners{}
 	s, hooks := startWithWebhooks(t, append(acme.flags(t), "--acme-serving-signer="+deviceSigner,

@@ -94,6 +94,7 @@ func fillWatches(t *testing.T, client kubernetes.Interface) (stop func()) {
 
 func TestMemoryLimit(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	ctx, dir := t.Context(), t.TempDir()
 	p := ts.StartWithMemoryLimit(t, memoryLimitMiB, dir)
 	s := connect(p.Config)

@@ -28,6 +28,7 @@ func awaitNextSecond() { time.Sleep(time.Until(time.Now().Truncate(time.Second).
 // TestMovingAServer follows "Move a server" in docs/operations/backup-restore.md.
 func TestMovingAServer(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for name, lastBackup := range map[string]bool{"with a last backup": true, "without": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -86,6 +87,7 @@ func TestMovingAServer(t *testing.T) {
 
 func TestTwoRestoresInEitherOrder(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for name, test := range map[string]struct {
 		first, second int
 		encrypted     bool
@@ -144,6 +146,7 @@ func TestTwoRestoresInEitherOrder(t *testing.T) {
 
 func TestRestoreOverAnEarlierCopy(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for name, test := range map[string]struct{ encrypted, changed bool }{
 		"untouched": {}, "encrypted": {encrypted: true}, "changed since": {changed: true},
 	} {

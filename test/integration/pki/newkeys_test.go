@@ -169,6 +169,7 @@ func startWithProgram(t *testing.T, script string) (*restorableServer, string) {
 
 func TestKeyPrograms(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	root := offlineroot.New(t, "Root")
 	for name, script := range map[string]string{
 		"one hash": `echo "$3" >> calls; [ "$1" = public-key ] || [ "$3" = ECDSA-SHA384 ] || exit 1`, "a child": "echo >> calls; sleep 3 &",

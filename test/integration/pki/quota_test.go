@@ -44,6 +44,7 @@ func wantInsufficientStorage(t *testing.T, err error, limit string) {
 
 func TestFullDatabase(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for name, flag := range map[string]func(*testing.T) string{
 		"embedded": func(*testing.T) string { return "--etcd-quota-bytes=16777216" },
 		"external": func(t *testing.T) string {

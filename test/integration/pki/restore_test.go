@@ -100,6 +100,7 @@ resources:
 
 func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	const authority = "pinnace-serving"
 	for _, variant := range []string{"twice", "on restart with encryption", "from the database file", "after another server's backup"} {
 		t.Run(variant, func(t *testing.T) {

@@ -62,6 +62,7 @@ func (s *restorableServer) restoreOnNewDisk(t *testing.T, archive string) {
 
 func TestBulkResumeLiftsOneCause(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for _, command := range []string{"acme resume --all", "certificate resume-renewals"} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()

@@ -73,6 +73,7 @@ func snapshotOf(t *testing.T, etcd *clientv3.Client, bump bool) (restore func() 
 
 func TestGoingBackRevivesNothing(t *testing.T) {
 	t.Parallel()
+	require.FullRun(t)
 	for _, way := range []string{"copied directory", "empty directory", "overwrite after that", "lost database", "external etcd"} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
