@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A tag creates a draft release. The image and the chart are pushed only when a maintainer publishes that draft.
-# The jobs have write access, so their actions are pinned by commit: a tag can be moved.
+# A tag that passes all checks creates a draft release. The image and the chart are pushed only when a maintainer publishes that draft.
+# The jobs that have write access pin their actions by commit, because a tag can be moved.
 name: Release
 
 on:
@@ -17,8 +17,20 @@ env:
   VERSION: ${{ github.ref_name }}
 
 jobs:
-  draft:
+  gate:
     if: github.event_name == 'push'
+    permissions:
+      contents: read
+    uses: ./.github/workflows/ci.yaml
+
+  full:
+    if: github.event_name == 'push'
+    permissions:
+      contents: read
+    uses: ./.github/workflows/full.yaml
+
+  draft:
+    needs: [gate, full]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     permissions:
