@@ -205,7 +205,7 @@ conformance-test-cluster: build kube-binaries ## Run the upstream tests that nee
 
 .PHONY: e2e
 e2e: ## Test the installations in kind clusters; SCENARIO selects one
-	go -C test/e2e test -v -count=1 -timeout=3h -scenario='$(SCENARIO)' $(E2E_FLAGS)
+	go -C test/e2e test -v -count=1 -timeout=3h . -scenario='$(SCENARIO)' $(E2E_FLAGS)
 
 .PHONY: test-failures
 test-failures: build kube-binaries ## Fail each replica and etcd member in each way, behind a real kube-apiserver (needs Helm)

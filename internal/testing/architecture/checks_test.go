@@ -138,7 +138,7 @@ func testedPatterns(commands string) []packagePattern {
 	var patterns []packagePattern
 	for _, match := range goTest.FindAllStringSubmatch(commands, -1) {
 		module, args := path.Join(".", match[1], match[2]), match[3]
-		if strings.Contains(args, "-run") {
+		if strings.Contains(" "+args, " -run") {
 			continue
 		}
 		for arg := range strings.FieldsSeq(args) {
@@ -160,7 +160,7 @@ func TestTestedPatterns(t *testing.T) {
 		go -C c test ./... -run=TestOne
 		(cd d && go_test name ./... "$@")
 		go vet ./e
-		go test ./f/...`
+		go test ./f/... example.com/controller-runtime`
 	want := []packagePattern{{"a", "."}, {"a", "./b"}, {"d", "./..."}, {".", "./f/..."}}
 	if diff := cmp.Diff(want, testedPatterns(commands), cmp.AllowUnexported(packagePattern{})); diff != "" {
 		t.Errorf("patterns (-want +got):\n%s", diff)
