@@ -113,15 +113,22 @@ func (load *traffic) awaitSteady(t *testing.T) {
 	})
 }
 
-// inFlightBefore returns how many attempts overlapped in the steady traffic before a fault. That is one, unless the machine is so
-// slow that an attempt outlasts trafficPeriod.
+// inFlightBefore returns the most attempts that overlapped in the steady traffic before a fault. That is one, unless the machine is
+// so slow that an attempt outlasts trafficPeriod.
 func (load *traffic) inFlightBefore(fault time.Time) int {
 	steady := slices.DeleteFunc(load.since(time.Time{}), func(a attempt) bool { return a.err != nil || a.ended.IsZero() || a.ended.After(fault) })
-	var longest time.Duration
-	for _, a := range steady[max(len(steady)-steadyAttempts, 0):] {
-		longest = max(longest, a.ended.Sub(a.began))
+	steady = steady[max(len(steady)-steadyAttempts, 0):]
+	most := 1
+	for _, a := range steady {
+		inFlight := 0
+		for _, other := range steady {
+			if !other.began.After(a.began) && other.ended.After(a.began) {
+				inFlight++
+			}
+		}
+		most = max(most, inFlight)
 	}
-	return 1 + int(longest/trafficPeriod)
+	return most
 }
 
 // interruption is the effect of a fault on the traffic.
