@@ -24,13 +24,18 @@ step() {
   count_cpu "$output.cpu" "$@" > >(tee "$output") || result=FAILED
   [[ $result == ok ]] || echo "$output $*" >>$logs/failures
   printf '=== %s: %s, in %d s and %d s of CPU time, from %d s\n' \
-    "$result" "$*" "$((SECONDS - started))" "$(($(<"$output.cpu")))" "$started" | tee -a $logs/summary
+    "$result" "$*" "$((SECONDS - started))" "$(<"$output.cpu")" "$started" | tee -a $logs/summary
 }
 
-# count_cpu FILE COMMAND... writes the command's CPU seconds to the file, as a sum. The subshell keeps background steps out of it.
+# count_cpu FILE COMMAND... writes the command's CPU seconds to the file. The subshell keeps background steps out of them.
 count_cpu() (
   TIMEFORMAT='%0U + %0S'
-  { time "${@:2}" 2>&1; } 2>"$1"
+  status=0
+  { time "${@:2}" 2>&1; } 2>"$1" || status=$?
+  # If the command was killed, the shell's message comes first.
+  seconds=$(($(tail -n 1 "$1")))
+  echo "$seconds" >"$1"
+  exit "$status"
 )
 
 failure_count() { grep -c '^=== FAILED' $logs/summary || true; }
@@ -65,7 +70,7 @@ print_summary() {
     printf '\n=== The last lines of %s\n' "$command"
     tail -n 60 "$output" | cut -c -400
   done <$logs/failures
-  cpu=$(awk '{ sum += $1 + $3 } END { print sum }' $logs/step.*.cpu)
+  cpu=$(awk '{ sum += $1 } END { print sum }' $logs/step.*.cpu)
   printf '\n=== Summary, after %d s and %d s of CPU time\n' "$SECONDS" "$cpu"
   cat $logs/summary
 }

@@ -12,6 +12,8 @@ source "$(dirname "$0")/lib.sh"
 mode=$1
 shift
 results=$PWD/bin/test/results
+# The gate keeps the results of the quick run before it.
+[[ $mode != gate ]] || results+=/gate
 status=0
 
 # The quick run covers both kinds, the generator and the README. It names few packages, because -short does not skip

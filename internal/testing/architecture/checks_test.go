@@ -5,6 +5,7 @@ package architecture
 
 import (
 	"maps"
+	"os/exec"
 	"path"
 	"regexp"
 	"slices"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const testingPage = "docs/development/testing.md"
@@ -164,6 +167,24 @@ func TestTestedPatterns(t *testing.T) {
 	want := []packagePattern{{"a", "."}, {"a", "./b"}, {"d", "./..."}, {".", "./f/..."}}
 	if diff := cmp.Diff(want, testedPatterns(commands), cmp.AllowUnexported(packagePattern{})); diff != "" {
 		t.Errorf("patterns (-want +got):\n%s", diff)
+	}
+}
+
+// The gate runs these packages only in the quick run, which would skip a slow test.
+func TestQuickRunSkipsNothingThatTheGateLeavesToIt(t *testing.T) {
+	t.Parallel()
+	list := regexp.MustCompile(`(?m)^whole_in_quick=\((.*)\)$`).FindStringSubmatch(readFiles(t, `^test\.sh$`)["hack/test.sh"])
+	if list == nil {
+		t.Fatal("hack/test.sh has no whole_in_quick")
+	}
+	expanded, err := exec.CommandContext(t.Context(), "bash", "-c", "echo "+list[1]).Output()
+	require.NoError(t, err)
+	for file, source := range readFiles(t, `_test\.go$`) {
+		for pattern := range strings.FieldsSeq(string(expanded)) {
+			if (packagePattern{".", pattern}).matches(path.Dir(file)) && strings.Contains(source, "require.Long(") {
+				t.Errorf("%s has a test that the gate does not run; remove %s from whole_in_quick in hack/test.sh", file, pattern)
+			}
+		}
 	}
 }
 

@@ -28,7 +28,7 @@ type ciResult struct {
 	exitCode  int
 }
 
-// runCI runs a copy of .ci/run whose programs do no work. make fails if its last argument is failing.
+// runCI runs a copy of .ci/run whose programs do no work. make is killed if its last argument is failing.
 func runCI(t *testing.T, failing string, args ...string) ciResult {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -41,7 +41,7 @@ func runCI(t *testing.T, failing string, args ...string) ciResult {
 	// The shell writes the stubs, because a program that this process has written can fail to start with ETXTBSY.
 	const stubs = `
 		mkdir stubs
-		echo 'echo "$*" >>calls; test "${*: -1}" != "$FAILING"' >stubs/make
+		echo 'echo "$*" >>calls; test "${*: -1}" != "$FAILING" || kill -KILL $$' >stubs/make
 		echo 'echo false' >stubs/git
 		echo 'exit 0' | tee stubs/actionlint >.ci/install
 		chmod +x stubs/* .ci/install

@@ -69,7 +69,7 @@ steps:
   do: PATCH {namespaces}/{id}-none/status
   type: merge
   body: {metadata: {labels: {pod-security.kubernetes.io/warn: bogus, pod-security.kubernetes.io/enforce-version: bogus}}}
-# No response shows that the server has seen these labels, so there is nothing to poll. The next one is the same before that.
+# No response shows that the server has seen these labels, so there is nothing to poll. A slow server cannot fail the next step.
 - pause: 1100ms
 - name: in a namespace whose labels mean nothing
   do: POST /apis/apps/v1/namespaces/{id}-none/daemonsets
