@@ -22,8 +22,8 @@ quick=(
   ./test/integration/{docs,csr,daemonset} ./cmd/registry-gen/... ./pkg/registry/{apps,certificates}/... ./pkg/apis/...
   ./internal/testing/architecture
 )
-# -short skips nothing in these packages, so the gate does not run them a second time.
-whole_in_quick=(./test/integration/{csr,daemonset} ./pkg/registry/{apps,certificates}/... ./pkg/apis/{apps,certificates,podtemplate})
+# In these packages, -short skips only the tests of the full run, so the gate does not run them a second time.
+whole_in_quick=(./test/integration/{csr,daemonset} ./cmd/registry-gen/... ./pkg/registry/{apps,certificates}/... ./pkg/apis/{apps,certificates,podtemplate})
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...)
 # Packages start in the order given. These go first, so that the others run while they wait.

@@ -22,7 +22,7 @@ import (
 // if any, holds additional lines.
 func newModule(t *testing.T, name string) string {
 	t.Helper()
-	require.Long(t)
+	require.FullRun(t)
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	// Subprocesses compile these sources. Listing them adds their sizes and times to the key of cached test results.

@@ -37,7 +37,7 @@ func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, err bytes.Buffer
 	types := func([]string) (*hub.Types, error) {
-		require.Long(t)
+		require.FullRun(t)
 		return loadOnce()
 	}
 	code = command{stdout: &out, stderr: &err, types: types}.main(args)
@@ -46,7 +46,7 @@ func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 
 // This test uses Main, with the real type loader. It is not parallel, because concurrent calls to hub.Load are a data race.
 func TestGoldenFilesAreUpToDate(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	var out, err bytes.Buffer
 	if code := Main([]string{"--verify", toys}, &out, &err); code != 0 {
 		t.Errorf("exit code %d, want 0\n%s%s", code, &out, &err)
@@ -237,7 +237,7 @@ func TestOrphans(t *testing.T) {
 
 // TestOpenAPI is not parallel, because the upstream generators have global state.
 func TestOpenAPI(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	root := t.TempDir()
 	var out bytes.Buffer
 	if code := Main([]string{"--openapi", "--output-root", root, "../../../../pkg/apis/..."}, &out, &out); code != 0 {

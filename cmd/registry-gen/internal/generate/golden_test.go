@@ -74,7 +74,7 @@ func TestGolden(t *testing.T) {
 }
 
 func TestUpToDate(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	t.Parallel()
 	output, err := generate.Run(input(t, "pkg"))
 	require.NoError(t, err)
@@ -95,7 +95,7 @@ func TestUpToDate(t *testing.T) {
 
 // The generated code compiles, including its interface assertions. hack/verify-vet.sh also runs go vet on it.
 func TestGoldenCompiles(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "build", "./testdata/minimal/...", "./testdata/full/...").CombinedOutput()
 	if err != nil {
@@ -105,7 +105,7 @@ func TestGoldenCompiles(t *testing.T) {
 
 // The package's test files add a View to Handlers, and check that the generated provider then fails.
 func TestGoldenRefusesAnUnwiredView(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "test", "./testdata/full/registry/storage/box").CombinedOutput()
 	if err != nil {

@@ -695,7 +695,7 @@ func TestHandWrittenCodeProblems(t *testing.T) {
 
 // A missing type package must not hide the errors in other packages.
 func TestMissingTypePackage(t *testing.T) {
-	require.Long(t)
+	require.FullRun(t)
 	t.Parallel()
 	files := sources()
 	files[resourceFile] = declare(resourceMarker, scopeMarker, "+pinnace:selectableField=spec.colour")
