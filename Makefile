@@ -68,7 +68,7 @@ help: ## Print this help
 	@awk -v first='$(FIRST_TARGETS)' 'BEGIN {FS = ":.*## "; count = split(first, names, " ")} \
 	  /^##@/ {rest = rest "\n" substr($$0, 5) "\n"} \
 	  /^[a-z][a-z0-9-]*:.*## / {line[$$1] = sprintf("  make %-24s %s\n", $$1, $$2); if (!index(" " first " ", " " $$1 " ")) rest = rest line[$$1]} \
-	  END {print "Start here"; for (i = 1; i <= count; i++) printf "%s", line[names[i]]; printf "%s", rest}' $(MAKEFILE_LIST)
+	  END {print "Start here (\".ci/run\" runs the checks that a pull request must pass)"; for (i = 1; i <= count; i++) printf "%s", line[names[i]]; printf "%s", rest}' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## Build bin/pinnace
@@ -366,10 +366,10 @@ verify-vulnerabilities: ## Check the binaries' reachable code against the Go vul
 
 .PHONY: verify-compat verify-api test-released update-compat update-frozen
 verify-compat: verify-api test-released ## Check the Go API, flags and stored data against the last release
-verify-api:
+verify-api: ## Check only the Go API
 	hack/verify-api.sh
 # "make test-all" includes these tests. Here, one builds the commands itself, so the results must not be cached.
-test-released:
+test-released: ## Check only the flags and stored data
 	go test -vet=off -count=1 -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
 # Not part of "update": the baselines change only after a release.
 update-compat: kube-binaries ## Record the baselines for verify-compat from the last release

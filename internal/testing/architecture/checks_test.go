@@ -94,7 +94,7 @@ func TestEveryCheckRunsInCIOrIsManual(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(sets.List(manualTargets(t)), sets.List(others)); diff != "" {
-		t.Errorf("add each check to .ci/run, or else to %s#manual-checks (-listed as manual +in neither run):\n%s", testingPage, diff)
+		t.Errorf("add each check to .ci/run, in full_run unless it is quick, or else to %s#manual-checks (-listed +in neither run):\n%s", testingPage, diff)
 	}
 }
 
@@ -120,7 +120,7 @@ func TestEveryTestPackageHasATarget(t *testing.T) {
 		}
 	}
 	for _, dir := range sets.List(untested) {
-		t.Errorf("no target of .ci/run or of %s#manual-checks runs all tests in %s", testingPage, dir)
+		t.Errorf("no target runs all tests in %s; add one without -run to the Makefile, and to .ci/run or %s#manual-checks", dir, testingPage)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestQuickRunSkipsNothingThatTheGateLeavesToIt(t *testing.T) {
 	for file, source := range readFiles(t, `_test\.go$`) {
 		for pattern := range strings.FieldsSeq(string(expanded)) {
 			if (packagePattern{".", pattern}).matches(path.Dir(file)) && strings.Contains(source, "require.Long(") {
-				t.Errorf("%s has a test that the gate does not run; remove %s from whole_in_quick in hack/test.sh", file, pattern)
+				t.Errorf("the gate skips a Long test in %s; use require.FullRun, or remove %s from whole_in_quick in hack/test.sh", file, pattern)
 			}
 		}
 	}
