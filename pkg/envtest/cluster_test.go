@@ -127,23 +127,6 @@ func TestCluster(t *testing.T) {
 	})
 }
 
-// A random GOAWAY could fail a test's write, so an Environment sends none, even with an external etcd.
-func TestAggregatedServerKeepsItsConnections(t *testing.T) {
-	t.Parallel()
-	got := -1.0
-	e := &Environment{
-		Cluster: &rest.Config{Host: "https://127.0.0.1:1", BearerToken: "unused"},
-		DataDir: t.TempDir(),
-		Args:    []string{"--etcd-servers=http://127.0.0.1:1"},
-		Options: func(o *options.Options) { got = o.ServerRun.GoawayChance },
-	}
-	_, _, err := e.prepareStart()
-	require.NoError(t, err)
-	if got != 0 {
-		t.Errorf("got --goaway-chance=%v, want 0", got)
-	}
-}
-
 func startAggregated(t *testing.T, cluster *rest.Config, e *Environment) {
 	t.Helper()
 	e.Cluster, e.StartTimeout, e.StopTimeout = cluster, testTimeout, testTimeout

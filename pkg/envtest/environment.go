@@ -247,10 +247,10 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 		if err != nil {
 			return nil, nil, err
 		}
-		// Stop deletes the APIServices first, so no shutdown delay is needed. A random GOAWAY could fail a test's write.
+		// Stop deletes the APIServices first, so no shutdown delay is needed.
 		mode, preset, args = "aggregated", options.NewAggregated, append(args,
 			"--kubeconfig="+hostKubeconfig, "--api-group-suffix="+DefaultGroupSuffix, "--bind-address=127.0.0.1",
-			"--shutdown-delay-duration=0s", "--goaway-chance=0")
+			"--shutdown-delay-duration=0s")
 	}
 	if e.installs() {
 		args = append(args, "--enable-custom-resources")

@@ -50,6 +50,11 @@ func brokenCLI(released []string, root *cobra.Command) []string {
 	return slices.DeleteFunc(slices.Clone(released), func(line string) bool { return slices.Contains(current, line) })
 }
 
+// correctedDefaults maps a released default that gave wrong results to its replacement. The changelog names each.
+var correctedDefaults = map[string]string{
+	`pinnace aggregated --goaway-chance type=float64 default="0.001"`: `pinnace aggregated --goaway-chance type=float64 default="0"`,
+}
+
 func TestReleasedFlags(t *testing.T) {
 	// Set the environment variables that determine the default data directory.
 	t.Setenv("HOME", "/home/user")
@@ -63,6 +68,9 @@ func TestReleasedFlags(t *testing.T) {
 	released, err := os.ReadFile(baseline)
 	require.NoError(t, err)
 	for _, line := range brokenCLI(strings.Split(strings.TrimSpace(string(released)), "\n"), root) {
+		if corrected, found := correctedDefaults[line]; found && len(brokenCLI([]string{corrected}, root)) == 0 {
+			continue
+		}
 		t.Errorf("removed or changed since the last release: %s", line)
 	}
 }

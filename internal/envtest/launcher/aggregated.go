@@ -55,7 +55,6 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	o.SecureServing.BindPort = 0
 	o.Test.Etcd = testsettings.Etcd{NoFsync: p.Options.Test.Etcd.NoFsync, ImmediateProgress: true}
 	// There is no other replica to which clients could move.
-	o.ServerRun.GoawayChance = 0
 	o.ServerRun.ShutdownDelayDuration = 0
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = p.Options.ServerRun.ShutdownWatchTerminationGracePeriod
 	// The host has no priority levels.

@@ -27,8 +27,6 @@ const (
 	// aggregatedShutdownDelay is how long the server keeps serving after shutdown begins. It gives kube-aggregator time to
 	// observe that the pod has left the Service's endpoints.
 	aggregatedShutdownDelay = 10 * time.Second
-	// aggregatedGoawayChance is the default of --goaway-chance.
-	aggregatedGoawayChance = 0.001
 	// longestAPIServicePrefix is the part of the longest APIService name that precedes the group suffix.
 	longestAPIServicePrefix = "v1.certificates."
 )
@@ -71,9 +69,6 @@ func NewAggregated() (*Options, error) {
 	o.Authentication = nil
 	o.Controllers = nil // the host cluster runs these controllers
 	o.SecureServing.BindAddress = net.IPv4zero
-	// kube-aggregator sends all requests over one HTTP/2 connection. An occasional GOAWAY makes it reconnect, which spreads the
-	// requests across replicas.
-	o.ServerRun.GoawayChance = aggregatedGoawayChance
 	o.Admission.Plugins = admission.ClusterPlugins()
 	o.Admission.RecommendedPluginOrder = admission.ClusterOrder()
 	o.Admission.DefaultOffPlugins = nil
@@ -82,9 +77,11 @@ func NewAggregated() (*Options, error) {
 	return o, nil
 }
 
-// GoawayChanceIsSet reports whether ServerRun.GoawayChance was chosen in aggregated mode. Only then does it apply with embedded etcd.
+// GoawayChanceIsSet reports whether ServerRun.GoawayChance was chosen in aggregated mode.
+//
+// Deprecated: The default is 0, and any other value applies. Read ServerRun.GoawayChance instead.
 func (o *Options) GoawayChanceIsSet() bool {
-	return o.ServerRun.GoawayChance != aggregatedGoawayChance || (o.goawayFlag != nil && o.goawayFlag.Changed)
+	return o.ServerRun.GoawayChance != 0 || (o.goawayFlag != nil && o.goawayFlag.Changed)
 }
 
 // ServiceName splits Service into its namespace and name.

@@ -46,7 +46,7 @@ func TestAggregatedFlags(t *testing.T) {
 			"authorization-webhook-cache-unauthorized-ttl=10s",
 			"daemonset-namespaces=[]", "daemonset-recommended-labels=false", "kubeconfig=", "service=pinnace-system/pinnace", "serving-secret=pinnace-serving",
 		},
-		"Serving": {"bind-address=0.0.0.0", "disable-http2-serving=false", "goaway-chance=0.001", "shutdown-delay-duration=10s"},
+		"Serving": {"bind-address=0.0.0.0", "disable-http2-serving=false", "shutdown-delay-duration=10s"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("flags and their defaults (-want +got):\n%s", diff)

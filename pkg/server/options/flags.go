@@ -126,7 +126,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.goawayFlag = serving.Lookup("goaway-chance")
 		o.goawayFlag.Usage = "Fraction of requests, from 0 (off) to 0.02, that make kube-apiserver reconnect, at most once a minute. " +
-			"That spreads the load across replicas, but can fail a write with 503. With embedded etcd, it is off unless set."
+			"That spreads the load across replicas, but fails some writes with 503. Set it only if clients retry them."
 	}
 	pick(serving, o.Features.AddFlags, "enable-priority-and-fairness")
 

@@ -60,8 +60,7 @@ func startReplica(ctx context.Context, service *endpoints, args ...string) (*rep
 	if err != nil {
 		return nil, err
 	}
-	// A random GOAWAY could fail any write of a test. Package goaway tests the rebalancing.
-	if err := o.Parse(append([]string{"--bind-address=127.0.0.1", "--secure-port=0", "--goaway-chance=0"}, args...)); err != nil {
+	if err := o.Parse(append([]string{"--bind-address=127.0.0.1", "--secure-port=0"}, args...)); err != nil {
 		return nil, err
 	}
 	completed, err := o.Complete()
