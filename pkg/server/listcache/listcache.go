@@ -18,7 +18,8 @@ import (
 const (
 	// DefaultSize is the cache size per media type, in bytes. At this size, each of the two cache generations holds 10,000 CSRs.
 	DefaultSize = 64 << 20
-	// idleTimeout is how long the cache keeps its entries after the last list request.
+	// idleTimeout is how long the cache keeps its entries after the last list request. It is also the longest that a generation
+	// stays young, so an entry that nothing reads is dropped within twice that time.
 	idleTimeout = 5 * time.Minute
 	// minGenerationAge is the minimum time before the cache's young generation may become the old generation.
 	minGenerationAge = time.Minute
@@ -118,9 +119,9 @@ type entry struct {
 
 func (k entry) size() int { return len(k.encoded) + overhead }
 
-// cache stores encoded objects in a young and an old generation. When the young generation is full, it becomes the old
-// generation, and the previous old generation is dropped. This evicts the entries that were not used recently. minGenerationAge
-// prevents a list that is larger than the cache from evicting everything.
+// cache stores encoded objects in a young and an old generation. When the young generation is full or has reached its age limit,
+// it becomes the old generation, and the previous old generation is dropped. This evicts the entries that were not used recently.
+// minGenerationAge prevents a list that is larger than the cache from evicting everything.
 type cache struct {
 	kinds map[reflect.Type]bool
 	// limit is the size of a generation in bytes.
@@ -213,17 +214,21 @@ func (c *cache) put(newEntry entry) {
 		return
 	}
 	if c.young == nil || c.size+newEntry.size() > c.limit {
-		c.young, c.old, c.size, c.youngSince = map[identity]entry{}, c.young, 0, time.Now()
+		c.startGeneration()
 	}
 	c.young[newEntry.key.identity] = newEntry
 	c.size += newEntry.size()
+}
+
+func (c *cache) startGeneration() {
+	c.young, c.old, c.size, c.youngSince = map[identity]entry{}, c.young, 0, time.Now()
 }
 
 // activate enables caching for idleTimeout. The caller holds mu.
 func (c *cache) activate() {
 	c.lastUsed = time.Now()
 	if c.idleTimer == nil {
-		c.idleTimer = time.AfterFunc(idleTimeout, c.evictIfIdle)
+		c.idleTimer = time.AfterFunc(idleTimeout, c.evictUnused)
 	}
 }
 
@@ -253,13 +258,18 @@ func (c *cache) fits(size int) bool {
 	return size <= c.freeSpace()
 }
 
-// evictIfIdle empties the cache if there was no list for idleTimeout.
-func (c *cache) evictIfIdle() {
+// evictUnused empties the cache if there was no list for idleTimeout. Otherwise it ends a generation that is too old, because
+// lists keep the cache active, but no longer read the entries of deleted objects.
+func (c *cache) evictUnused() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if left := idleTimeout - time.Since(c.lastUsed); left > 0 {
-		c.idleTimer.Reset(left)
+	idle := time.Since(c.lastUsed)
+	if idle >= idleTimeout {
+		c.young, c.old, c.size, c.idleTimer = nil, nil, 0, nil
 		return
 	}
-	c.young, c.old, c.size, c.idleTimer = nil, nil, 0, nil
+	if time.Since(c.youngSince) >= idleTimeout {
+		c.startGeneration()
+	}
+	c.idleTimer.Reset(idleTimeout - max(idle, time.Since(c.youngSince)))
 }

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 	"weak"
 
@@ -210,7 +211,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 		t.Error("an unused entry was not evicted")
 	}
 	c.lastUsed = time.Now().Add(-idleTimeout)
-	c.evictIfIdle()
+	c.evictUnused()
 	if held() != 0 {
 		t.Errorf("an idle cache holds %d bytes, want 0", held())
 	}
@@ -218,6 +219,32 @@ func TestTheCacheHasALimit(t *testing.T) {
 	if held() != 0 {
 		t.Errorf("a store after idle eviction cached %d bytes, want 0", held())
 	}
+}
+
+// A polling client keeps the cache active, but no longer lists an object that was deleted.
+func TestUnreadEntriesExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCache(nil, DefaultSize)
+		listed := newEntry(1000)
+		var deleted []entry
+		for minute := range 40 {
+			c.mu.Lock()
+			c.activate()
+			if minute == 0 {
+				c.put(listed)
+			}
+			if c.get(listed.key) == nil {
+				t.Errorf("after %d minutes, an entry that is in use was dropped", minute)
+			}
+			if minute >= 10 && c.get(deleted[minute-10].key) != nil {
+				t.Errorf("after %d minutes, the cache has an entry that nothing has read for ten", minute)
+			}
+			deleted = append(deleted, newEntry(1000))
+			c.put(deleted[minute])
+			c.mu.Unlock()
+			time.Sleep(time.Minute + time.Second)
+		}
+	})
 }
 
 // A list that is larger than the cache must not evict existing entries. The items that fit in the free space are cached.
@@ -306,7 +333,7 @@ func TestStalledReader(t *testing.T) {
 				cache.mu.Lock()
 				cache.lastUsed = time.Now().Add(-idleTimeout)
 				cache.mu.Unlock()
-				cache.evictIfIdle()
+				cache.evictUnused()
 				goruntime.GC()
 				if held.Value() != nil {
 					t.Error("the stalled reader pins the first object's bytes")
