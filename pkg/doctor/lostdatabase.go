@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -17,25 +18,23 @@ const (
 	// reviewedAnnotation confirms that lost revocations were repeated. Its value is the object's UID, so that it has no effect
 	// when a tool restores the object into yet another database.
 	reviewedAnnotation = "pki.pinnace.dev/revocations-reviewed"
-	// publicationDelay is the time that a new installation may take between generating a key and storing its CA's object.
+	// publicationDelay is the time that a new installation may take between generating a key and dating its database.
 	publicationDelay = time.Minute
 )
 
-// lostDatabase reports the CAs whose Secrets have outlived etcd's data. The server creates a CertificateAuthority when it first
-// starts with a CA, so the oldest of those objects dates the database.
+// lostDatabase reports the CAs whose Secrets have outlived etcd's data. The oldest CertificateAuthority dates the database.
 func lostDatabase(all []pkiv1alpha1.CertificateAuthority, group string) []Finding {
 	if len(all) == 0 {
 		return nil
 	}
-	oldest := slices.MinFunc(all, func(a, b pkiv1alpha1.CertificateAuthority) int {
-		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
-	})
+	oldest := slices.MinFunc(all, func(a, b pkiv1alpha1.CertificateAuthority) int { return databaseCreated(a).Compare(databaseCreated(b)) })
+	created := databaseCreated(oldest)
 	var names []string
 	for _, authority := range all {
 		if authority.Annotations[reviewedAnnotation] == string(authority.UID) {
 			return nil
 		}
-		if generatedBefore(authority.Status, oldest.CreationTimestamp.Add(-publicationDelay)) {
+		if generatedBefore(authority.Status, created.Add(-publicationDelay)) {
 			names = append(names, authority.Name)
 		}
 	}
@@ -45,10 +44,20 @@ func lostDatabase(all []pkiv1alpha1.CertificateAuthority, group string) []Findin
 	return []Finding{{
 		Status: Problem,
 		Message: fmt.Sprintf("the database dates from %s, but the keys of CA %s are older, so certificates that were revoked before then may be valid again",
-			oldest.CreationTimestamp.UTC().Format(time.RFC3339), summarizeNames(names)),
+			created.UTC().Format(time.RFC3339), summarizeNames(names)),
 		Remedy:  `run "pinnace restore", as in docs/operations/backup-cluster.md#velero-and-lost-volumes, or revoke them again and confirm that`,
 		Command: fmt.Sprintf("kubectl annotate --overwrite certificateauthorities.%s %s %s=%s", group, oldest.Name, reviewedAnnotation, oldest.UID),
 	}}
+}
+
+// databaseCreated returns the earliest time at which an object shows its database to have existed. Releases up to v0.8.0 set no
+// annotation, and "pinnace restore" can bring objects that are older than it.
+func databaseCreated(authority pkiv1alpha1.CertificateAuthority) time.Time {
+	recorded, err := time.Parse(time.RFC3339, authority.Annotations[keyring.DatabaseCreatedAnnotation])
+	if err != nil || recorded.After(authority.CreationTimestamp.Time) {
+		return authority.CreationTimestamp.Time
+	}
+	return recorded
 }
 
 // generatedBefore is false for a CA that the user has provided, which can be of any age.

@@ -36,6 +36,11 @@ func TestCAsOlderThanTheirDatabase(t *testing.T) {
 	}
 	provided := storedAfter(time.Hour, "")
 	provided.Status.Generated = false
+	inDatabaseOf := func(delay time.Duration) pkiv1alpha1.CertificateAuthority {
+		authority := storedAfter(time.Hour, "")
+		authority.Annotations["pki.pinnace.dev/database-created"] = generated.Add(delay).Format(time.RFC3339)
+		return authority
+	}
 	type authorities = []pkiv1alpha1.CertificateAuthority
 	for name, test := range map[string]struct {
 		all  authorities
@@ -43,6 +48,9 @@ func TestCAsOlderThanTheirDatabase(t *testing.T) {
 	}{
 		"a new installation":               {authorities{storedAfter(30*time.Second, "")}, false},
 		"only the Secrets are restored":    {authorities{storedAfter(time.Hour, "")}, true},
+		"admission delayed the object":     {authorities{inDatabaseOf(0)}, false},
+		"a dated database is lost":         {authorities{inDatabaseOf(time.Hour)}, true},
+		"restored into a newer database":   {authorities{inDatabaseOf(2 * time.Hour), storedAfter(0, "")}, false},
 		"confirmed":                        {authorities{storedAfter(time.Hour, "new")}, false},
 		"confirmed in an earlier database": {authorities{storedAfter(time.Hour, "old")}, true},
 		"one object was deleted":           {authorities{storedAfter(time.Hour, ""), storedAfter(0, "")}, false},

@@ -92,7 +92,9 @@ type Config struct {
 	enrollment *grants.Service
 	// steadyClock is nil if certificates is.
 	steadyClock clock.PassiveClock
-	delegation  delegation
+	// databaseCreated is zero if it is unknown.
+	databaseCreated time.Time
+	delegation      delegation
 	// The fields of these are nil in a server without the feature.
 	testKinds  testkinds.Parts
 	projection projection.Parts

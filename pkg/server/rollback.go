@@ -35,6 +35,7 @@ func (c *Config) openSteadyClock(ctx context.Context, hold rollback.Hold) error 
 		return err
 	}
 	c.steadyClock, c.tasks = steady, append(c.tasks, steady.Run)
+	c.databaseCreated = steady.DatabaseCreated()
 	return nil
 }
 

@@ -5,6 +5,7 @@ package controllers
 
 import (
 	"context"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,6 +41,8 @@ type AggregatedConfig struct {
 	SignersFile string
 	Signing     signing.Options
 	Authorities AuthoritiesConfig
+	// DatabaseCreated is when a server first used the database, or zero if that is unknown.
+	DatabaseCreated time.Time
 }
 
 // NewAggregated creates the controllers for this server's CSRs, and for the host's CSRs and PodCertificateRequests.
@@ -73,7 +76,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 		return nil, err
 	}
 	pods := podsigner.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
-	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation}
+	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation, DatabaseCreated: c.DatabaseCreated}
 	if !c.isTakeover() {
 		native, err := c.newNativeSigner(host, signers)
 		if err != nil {

@@ -35,6 +35,8 @@ type Clock struct {
 	system clock.PassiveClock
 	kv     clientv3.KV
 	key    string
+	// created is when a server first used the database, or zero if that is unknown.
+	created time.Time
 
 	mu   sync.Mutex
 	last reading
@@ -50,6 +52,12 @@ type reading struct {
 	Lead time.Duration `json:"lead,omitempty"`
 }
 
+// record is the value of the etcd key.
+type record struct {
+	reading
+	Created time.Time `json:"created,omitzero"`
+}
+
 // Open continues from the time that a server has last stored at an etcd key. The caller must start Run.
 func Open(ctx context.Context, system clock.PassiveClock, kv clientv3.KV, key string) (*Clock, error) {
 	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
@@ -59,9 +67,13 @@ func Open(ctx context.Context, system clock.PassiveClock, kv clientv3.KV, key st
 		return nil, fmt.Errorf("reading the time of the last run from etcd: %w", err)
 	}
 	c := &Clock{system: system, kv: kv, key: key, readAt: time.Now()}
+	var last record
 	if len(stored.Kvs) > 0 {
-		_ = json.Unmarshal(stored.Kvs[0].Value, &c.last) // without a time, the system clock applies
+		_ = json.Unmarshal(stored.Kvs[0].Value, &last) // without a time, the system clock applies
+	} else {
+		last.Created = system.Now()
 	}
+	c.last, c.created = last.reading, last.Created
 	c.save(ctx)
 	if system.Since(c.Now()) > tolerance {
 		klog.FromContext(ctx).Info("The system clock is ahead of the last run; what has expired since then is deleted up to a week later",
@@ -69,6 +81,9 @@ func Open(ctx context.Context, system clock.PassiveClock, kv clientv3.KV, key st
 	}
 	return c, nil
 }
+
+// DatabaseCreated returns when a server first found no stored time. It is zero if that server was v0.8.0 or earlier.
+func (c *Clock) DatabaseCreated() time.Time { return c.created }
 
 // Now implements clock.PassiveClock.
 func (c *Clock) Now() time.Time {
@@ -113,7 +128,7 @@ func (c *Clock) Run(ctx context.Context) {
 func (c *Clock) save(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()
-	content, err := json.Marshal(c.read())
+	content, err := json.Marshal(record{reading: c.read(), Created: c.created})
 	if err == nil {
 		_, err = c.kv.Put(ctx, c.key, string(content))
 	}

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -74,6 +75,8 @@ type Controller struct {
 	LastUse func(context.Context, *x509.Certificate) (time.Time, error)
 	// Problem, if set, returns what else the status of a CA must report.
 	Problem func(authority string) error
+	// DatabaseCreated is the value of keyring.DatabaseCreatedAnnotation. If it is zero, the objects have no such annotation.
+	DatabaseCreated time.Time
 	// SteadyClock, if set, decides the steps that nobody has requested and that cannot be undone.
 	Clock, SteadyClock clock.PassiveClock
 }
@@ -169,6 +172,7 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 // reconcile performs the rotation steps that are due and updates the CA's status. It returns the time of the next step, if any.
 func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority, leakedKeyIDs []string) (due time.Time, err error) {
 	if object.UID == "" {
+		c.setDatabaseCreated(object)
 		if object, err = c.API.CertificateAuthorities().Create(ctx, object, metav1.CreateOptions{}); err != nil {
 			return time.Time{}, err
 		}
@@ -191,8 +195,15 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	}
 	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
 	id := r.Ring.Replacement
+	annotations := maps.Clone(object.Annotations)
 	if authority.Name == signers.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
 		metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.ReplacementAnnotation, id)
+	}
+	// A tool that restores objects can bring the annotation from another database.
+	if _, found := annotations[keyring.DatabaseCreatedAnnotation]; found {
+		c.setDatabaseCreated(object)
+	}
+	if !maps.Equal(annotations, object.Annotations) {
 		if object, err = c.API.CertificateAuthorities().Update(ctx, object, metav1.UpdateOptions{}); err != nil {
 			return time.Time{}, errors.Join(stepErr, err)
 		}
@@ -214,6 +225,14 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 		_, err = c.API.CertificateAuthorities().UpdateStatus(ctx, object, metav1.UpdateOptions{})
 	}
 	return due, errors.Join(stepErr, err)
+}
+
+func (c Controller) setDatabaseCreated(object *pkiv1alpha1.CertificateAuthority) {
+	if c.DatabaseCreated.IsZero() {
+		delete(object.Annotations, keyring.DatabaseCreatedAnnotation)
+		return
+	}
+	metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.DatabaseCreatedAnnotation, c.DatabaseCreated.UTC().Format(time.RFC3339))
 }
 
 func (c Controller) unusedAuthorities() ([]string, error) {
