@@ -27,6 +27,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/delegatedauth"
+	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
@@ -56,6 +57,7 @@ func newAggregatedMode(c *Config) (mode, error) {
 	if err != nil {
 		return nil, err
 	}
+	cluster.Wrap(hostapi.WithRetries)
 	return aggregatedMode{Config: c, cluster: cluster}, nil
 }
 
@@ -205,10 +207,6 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 
 	if !o.SecureServing.DisableHTTP2Serving {
 		m.serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
-		// A GOAWAY can fail a write, and with embedded etcd there is no other replica to move to.
-		if o.Embedded() && !m.storesNothing() && !o.GoawayChanceIsSet() {
-			m.serving.GoAway.Chance = 0
-		}
 		m.serving.Failover = m.failover.Run
 		config.GoawayChance = 0 // package goaway sends the GOAWAY frames instead of the k8s.io/apiserver filter
 		if frontProxy := config.Authentication.RequestHeaderConfig; frontProxy != nil {
@@ -239,6 +237,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	}
 	if s := m.certificates; s != nil {
 		config.Authorities, config.Signing.Compromised = s.Authorities(), s.Compromised
+		config.DatabaseCreated = m.databaseCreated
 	}
 	config.Namespace, config.Service = m.options.Cluster.ServiceName()
 	if config.GroupVersion, err = m.servedAs(native); err != nil {

@@ -23,6 +23,7 @@ import (
 	metricsfeatures "k8s.io/component-base/metrics/features"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
@@ -124,6 +125,9 @@ func (c serverCommand) command() *cobra.Command {
 		if os.Getenv(testsettings.SubprocessEnv) != "" {
 			o.Test.NoEmptyLists = true
 			o.Test.Etcd.ImmediateProgress = true
+		} else if o.Cluster != nil {
+			// A test's host has no other kube-apiserver, and a debugger may pause it.
+			err = errors.Join(err, hostapi.ShortenHealthCheck())
 		}
 		completed, completeErr := o.Complete()
 		if completeErr == nil {

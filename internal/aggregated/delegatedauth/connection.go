@@ -6,42 +6,35 @@ package delegatedauth
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"sync/atomic"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/util/connrotation"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 )
 
 const (
-	pingPeriod = 2 * time.Second
-	// pingTimeout is for the open connection, and redialTimeout for the new one after it.
-	pingTimeout   = 3 * time.Second
-	redialTimeout = 8 * time.Second
-	// maxSilence equals the default timeout of an access review.
-	maxSilence = 10 * time.Second
+	pingPeriod  = 2 * time.Second
+	pingTimeout = 8 * time.Second
 )
 
 // ConnectionCheck is a readiness check that fails while kube-apiserver does not respond. A replica can authorize nothing then, and
-// another one may still have a connection.
+// another one may still have a connection. The check shares its connection with the access reviews.
 type ConnectionCheck struct {
-	client  *http.Client
-	dialer  *connrotation.Dialer
-	url     string
+	client     *http.Client
+	url        string
+	maxSilence time.Duration
+	// failure is set from maxSilence after a response until the next one.
 	failure atomic.Pointer[error]
 }
 
 // NewConnectionCheck returns a check that passes until Run finds otherwise.
 func (c Config) NewConnectionCheck() (*ConnectionCheck, error) {
-	dialer := connrotation.NewDialer(new(net.Dialer).DialContext)
-	config := rest.CopyConfig(c.ClientConfig)
-	config.Dial = dialer.DialContext
-	client, err := rest.HTTPClientFor(config)
+	client, err := rest.HTTPClientFor(c.ClientConfig)
 	if err != nil {
 		return nil, err
 	}
@@ -49,8 +42,14 @@ func (c Config) NewConnectionCheck() (*ConnectionCheck, error) {
 	if err != nil {
 		return nil, err
 	}
-	// API Priority and Fairness never queues this path.
-	return &ConnectionCheck{client: client, dialer: dialer, url: host.JoinPath("livez").String() + "?exclude=etcd"}, nil
+	return &ConnectionCheck{
+		client: client,
+		// API Priority and Fairness never queues this path.
+		url: host.JoinPath("livez").String() + "?exclude=etcd",
+		// Every replica can be connected to the one kube-apiserver that has failed. They must stay ready until client-go has closed
+		// that connection, also if the next one reaches the same kube-apiserver.
+		maxSilence: pingPeriod + hostapi.HealthCheckDuration() + pingTimeout + pingPeriod,
+	}, nil
 }
 
 // Name implements healthz.HealthChecker.
@@ -66,23 +65,22 @@ func (c *ConnectionCheck) Check(*http.Request) error {
 
 // Run pings kube-apiserver until ctx is done.
 func (c *ConnectionCheck) Run(ctx context.Context) {
-	defer c.dialer.CloseAll()
-	for responded := time.Now(); sleep.For(ctx, pingPeriod); {
-		err := c.ping(ctx, pingTimeout)
-		if err != nil {
-			// Every replica can be connected to the one kube-apiserver that has failed.
-			c.dialer.CloseAll()
-			err = c.ping(ctx, redialTimeout)
+	responded := time.Now()
+	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
+		// End a ping when the silence has become too long, so that the check does not fail later than that.
+		timeout := pingTimeout
+		if left := c.maxSilence - time.Since(responded); left > 0 {
+			timeout = min(timeout, left)
 		}
-		switch {
+		switch err := c.ping(ctx, timeout); {
 		case err == nil:
 			responded = time.Now()
 			c.failure.Store(nil)
-		case ctx.Err() == nil && c.failure.Load() == nil && time.Since(responded) > maxSilence:
+		case ctx.Err() == nil && c.failure.Load() == nil && time.Since(responded) >= c.maxSilence:
 			klog.FromContext(ctx).Error(err, "Cannot reach kube-apiserver, so the server is not ready")
 			c.failure.Store(new(fmt.Errorf("kube-apiserver has not responded since %s", responded.UTC().Format(time.RFC3339))))
 		}
-	}
+	}, pingPeriod)
 }
 
 // ping accepts any status code, because the host's own health is the same for every replica.

@@ -28,28 +28,38 @@ func (h *unhealthyHost) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestConnectionCheck(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		host := &unhealthyHost{}
-		check, err := Config{ClientConfig: &rest.Config{Host: "https://host.test", Transport: host}}.NewConnectionCheck()
-		require.NoError(t, err)
-		go check.Run(t.Context())
-		for _, step := range []struct {
-			name            string
-			delay, duration time.Duration
-			ready           bool
-		}{
-			{"unhealthy", 0, time.Minute, true},
-			{"restarting", -1, 7 * time.Second, true},
-			{"slow", 7 * time.Second, time.Minute, true},
-			{"dropped packets", time.Hour, 25 * time.Second, false},
-			{"recovered", 0, 13 * time.Second, true},
-			{"refused connections", -1, 13 * time.Second, false},
-		} {
-			host.delay.Store(int64(step.delay))
-			time.Sleep(step.duration)
-			if err := check.Check(nil); (err == nil) != step.ready {
-				t.Errorf("%s: got %v, want ready: %t", step.name, err, step.ready)
-			}
+	for healthCheck, seconds := range map[time.Duration][2]string{8 * time.Second: {"2", "6"}, 45 * time.Second: {}} {
+		t.Run(healthCheck.String(), func(t *testing.T) {
+			t.Setenv("HTTP2_READ_IDLE_TIMEOUT_SECONDS", seconds[0])
+			t.Setenv("HTTP2_PING_TIMEOUT_SECONDS", seconds[1])
+			synctest.Test(t, func(t *testing.T) { testConnectionCheck(t, healthCheck) })
+		})
+	}
+}
+
+func testConnectionCheck(t *testing.T, healthCheck time.Duration) {
+	host := &unhealthyHost{}
+	check, err := Config{ClientConfig: &rest.Config{Host: "https://host.test", Transport: host}}.NewConnectionCheck()
+	require.NoError(t, err)
+	go check.Run(t.Context())
+	for _, step := range []struct {
+		name            string
+		delay, duration time.Duration
+		ready           bool
+	}{
+		{"unhealthy", 0, time.Minute, true},
+		{"restarting", -1, 7 * time.Second, true},
+		{"slow", 7 * time.Second, time.Minute, true},
+		{"fast again", 0, 10 * time.Second, true},
+		{"frozen until one redial has failed", time.Hour, healthCheck + 9*time.Second, true},
+		{"dropped packets", time.Hour, 4 * time.Second, false},
+		{"recovered", 0, 11 * time.Second, true},
+		{"refused connections", -1, healthCheck + 15*time.Second, false},
+	} {
+		host.delay.Store(int64(step.delay))
+		time.Sleep(step.duration)
+		if err := check.Check(nil); (err == nil) != step.ready {
+			t.Errorf("%s: got %v, want ready: %t", step.name, err, step.ready)
 		}
-	})
+	}
 }

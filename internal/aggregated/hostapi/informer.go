@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package hostapi lets Pinnace run in aggregated mode with a kube-apiserver that lacks some of the APIs that Pinnace
-// reads.
+// Package hostapi adapts the clients of aggregated mode to their host: one that lacks some of the APIs that Pinnace reads, or
+// that loses one of its kube-apiservers.
 package hostapi
 
 import (
