@@ -55,8 +55,9 @@ const (
 
 	// syncTimeout limits each sync and the loading of the signing key, so that an unresponsive API server cannot block them.
 	syncTimeout = time.Minute
-	hostQPS     = 50
-	hostBurst   = 100
+	// A new leader reads every copy, and a changed source waits behind those reads.
+	hostQPS   = 200
+	hostBurst = 400
 )
 
 // Config configures a Projector.

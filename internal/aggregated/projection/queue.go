@@ -34,9 +34,11 @@ type queue struct {
 }
 
 func newQueue(name string) *queue {
+	fair := workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[cache.ObjectName]{Name: name, Queue: newNamespaceQueue()})
+	delaying := workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[cache.ObjectName]{Name: name, Queue: fair})
 	return &queue{TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(
 		workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetryDelay, maxRetryDelay),
-		workqueue.TypedRateLimitingQueueConfig[cache.ObjectName]{Name: name})}
+		workqueue.TypedRateLimitingQueueConfig[cache.ObjectName]{DelayingQueue: delaying})}
 }
 
 // watch adds an informer that calls onChange for each added, updated or deleted object.
