@@ -101,13 +101,13 @@ func (tc *testCluster) expect(t *testing.T, q target, want string) (report docto
 	return report
 }
 
-// applyRemedies runs the commands that a report suggests for its problems.
+// applyRemedies runs the commands that a report suggests for its problems, and for missing priority levels.
 func (tc *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 	t.Helper()
 	assets, err := kube.Assets()
 	require.NoError(t, err)
 	for _, f := range report.Findings {
-		if f.Status != doctor.Problem || f.Command == "" || strings.Contains(f.Command, " logs ") {
+		if (f.Status != doctor.Problem && f.Check != "flow-control") || f.Command == "" || strings.Contains(f.Command, " logs ") {
 			continue
 		}
 		command := exec.CommandContext(t.Context(), "sh", "-c", f.Command)
@@ -193,12 +193,14 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 		`warning  permissions   .* may not patch flowschemas/status: .* → .*`,
 		`problem  permissions   .* may not get, create, update, patch secrets/pinnace-serving: .*, and does not start → .*`,
 		`problem  permissions   .* may not get, patch apiservices/v1\.apps\.pinnace\.dev, apiservices/v1\.certificates\.pinnace\.dev and apiservices/v1alpha1\.pki\.pinnace\.dev: .* → .*`,
+		`warning  flow-control  .* has no priority level of its own for subjectaccessreviews, .* → .*`,
 	))
-	if report.Problems != 6 || report.Warnings != 2 || report.Skipped != 0 {
+	if report.Problems != 6 || report.Warnings != 3 || report.Skipped != 0 {
 		t.Errorf("the report counts %d problems, %d warnings, %d skipped", report.Problems, report.Warnings, report.Skipped)
 	}
 	tc.applyRemedies(t, report)
-	tc.expect(t, target{}, healthy(`ok       permissions   service account pinnace-system:pinnace has the \d\d permissions that Pinnace needs`))
+	tc.expect(t, target{}, healthy(`ok       permissions   service account pinnace-system:pinnace has the \d\d permissions that Pinnace needs`,
+		`ok       flow-control  Pinnace's requests have their own priority levels`))
 
 	t.Run("user with the permissions listed in the help text", func(t *testing.T) {
 		visitor, err := tc.cluster.User("visitor")
@@ -211,6 +213,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"services", "secrets"}, ResourceNames: []string{"pinnace", "pinnace-serving"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"admissionregistration.k8s.io"}, Resources: []string{"*"}, Verbs: []string{"list"}},
+			rbacv1.PolicyRule{APIGroups: []string{"flowcontrol.apiserver.k8s.io"}, Resources: []string{"flowschemas"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{"batch"}, Resources: []string{"cronjobs"}, ResourceNames: []string{"pinnace-backup"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
 		)

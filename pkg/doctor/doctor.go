@@ -101,6 +101,7 @@ func checks() []check {
 		{"certificate", certificate},
 		{"front-proxy", frontProxy},
 		{"permissions", permissions},
+		{"flow-control", priorityLevels},
 		{"policies", policies},
 		{"discovery", discovery},
 		{"etcd", bundledEtcd},

@@ -45,8 +45,8 @@ Each check reports ok, warning, problem, or skipped if it could not run. Users
 other than cluster administrators need these permissions:
 
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
-            namespaces, admission policies and their bindings, and Pinnace's
-            resources, with any native copies of them
+            namespaces, FlowSchemas, admission policies and their bindings,
+            and Pinnace's resources, with any native copies of them
     get     Pinnace's Service, Secrets and signer ConfigMap, the backup CronJob
             and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, those
             copies, and the ConfigMap

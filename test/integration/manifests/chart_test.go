@@ -139,6 +139,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 		"crl":                    {"--set=crl.enabled=true"},
 		"standalone-crl":         {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
 		"monitored":              {"--set=serviceMonitor.enabled=true"},
+		"priority-levels":        {demoValues, "--set=priorityLevels.enabled=true"},
 		"signers":                {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
 		"native-signers": {
 			"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices","nativeRequests":true}]}`,
@@ -146,7 +147,8 @@ func TestChartMatchesOverlays(t *testing.T) {
 	}
 	dirs, err := filepath.Glob(artifacts + "/overlays/*")
 	require.NoError(t, err)
-	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/native-signers", "testdata/crl", "testdata/standalone-crl")
+	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/native-signers", "testdata/crl", "testdata/standalone-crl",
+		"testdata/priority-levels")
 	if len(dirs) != len(values) {
 		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
 	}
@@ -177,6 +179,7 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"signersConfig.podSigners[0].dnsNames={web.a.svc}":   "dnsNames",
 		"mode=takeover,daemonSetNamespaces={demo}":           "requires mode=renamed",
 		"mode=standalone,serviceMonitor.enabled=true":        "requires aggregated mode",
+		"mode=standalone,priorityLevels.enabled=true":        "requires aggregated mode",
 		"signersConfig.signers[0].signerName=a.example/b":    "must be one of signersConfig.authorities",
 		"mode=standalone,defaultSigner=false":                "requires aggregated mode",
 		"crl.enabled=true,crl.nodePort=30080":                "crl.nodePort requires",

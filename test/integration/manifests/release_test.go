@@ -175,6 +175,18 @@ func TestReleases(t *testing.T) {
 		c.run(t, "helm upgrade"+release+" --set=daemonSetNamespaces={deleted}")
 		c.run(t, "helm uninstall pinnace -n=deleted")
 	})
+	t.Run("repeated after a failure", func(t *testing.T) {
+		const install = "helm upgrade --install pinnace -n=repeated " + chart + " --set=daemonSetNamespaces={later}"
+		c.run(t, "kubectl create namespace repeated")
+		c.run(t, "kubectl wait --for=create --timeout=2m -n=repeated serviceaccount/default")
+		c.refuses(t, "", install, `"later" not found`)
+		c.run(t, "kubectl create namespace later")
+		c.run(t, install)
+		if signers := c.run(t, "kubectl get configmap pinnace-signers -n=repeated -o=yaml"); !strings.Contains(signers, "pinnace.dev/client") {
+			t.Errorf("the release lacks the default signers: %s", signers)
+		}
+		c.run(t, "helm uninstall pinnace -n=repeated")
+	})
 	t.Run("downgrade", func(t *testing.T) {
 		c.run(t, "helm install pinnace -n=downgrade --create-namespace "+chart)
 		c.run(t, "helm upgrade pinnace -n=downgrade --set=etcd.generateCertificates=false "+olderChart)
