@@ -31,18 +31,24 @@ FUZZ_EACH ?= 30s
 FUZZ_IN ?= cmd pkg internal
 # Stripping symbols makes the binary a third smaller and does not affect stack traces.
 LDFLAGS ?= -s -w
+# The user's own Go settings win over the defaults here, also those of "go env -w".
+go_setting = $(or $($(1)),$(shell sed -n 's/^$(1)=//p' "$$(go env GOENV)" 2>/dev/null))
+user_flags := $(or $(GOFLAGS),$(shell go env GOFLAGS))
+comma := ,
 # gRPC tracing uses templates, which stop the linker from dropping unused methods, another third of the binary.
-TAGS ?= grpcnotrace
+TAGS ?= $(subst $() ,$(comma),$(sort grpcnotrace $(subst $(comma), ,$(patsubst -tags=%,%,$(filter -tags=%,$(user_flags))))))
 # Debug information takes time to compile, and the linker drops it. For a debugger, run "make build DWARF=true LDFLAGS=".
 DWARF ?= false
 # All targets compile with the same flags, so that they share compiled packages. With -trimpath, so do copies of the repository.
-override GOFLAGS := $(filter-out -trimpath -tags=% -gcflags=all=-dwarf=%,$(or $(GOFLAGS),$(shell go env GOFLAGS)))
-override GOFLAGS := -gcflags=all=-dwarf=$(DWARF) $(GOFLAGS) -trimpath -tags=$(TAGS)
+override GOFLAGS := $(filter-out -trimpath -tags=% -gcflags=all=-dwarf=%,$(user_flags))
+override GOFLAGS := -gcflags=all=-dwarf=$(DWARF) -trimpath $(GOFLAGS) -tags=$(TAGS)
 # The compiler, linker and vet are faster with less garbage collection. Exporting GOGC would also affect "make run" and the benchmarks.
 override GOFLAGS += $(if $(findstring -toolexec,$(GOFLAGS)),,'-toolexec=env GOGC=400 GOMEMLIMIT=3GiB')
 export GOFLAGS
-# Without cgo, binaries are static, so "make image" can use the same compiled packages. Only the race detector needs cgo.
-export CGO_ENABLED ?= $(if $(filter -race,$(GOFLAGS)),1,0)
+# Without cgo, binaries are static, so "make image" can use the same compiled packages.
+# The race detector and the sanitizers need cgo, and without it Go leaves out BoringCrypto.
+needs_cgo := $(filter -race -msan -asan boringcrypto,$(GOFLAGS) $(subst $(comma), ,$(call go_setting,GOEXPERIMENT)))
+export CGO_ENABLED := $(or $(call go_setting,CGO_ENABLED),$(if $(needs_cgo),1,0))
 # The other test targets use hack/test.sh, which enables cgo for the packages that it tests with the detector.
 ifneq ($(filter -race,$(TEST_FLAGS)),)
 test-custom-server test-envtest test-certlint test-crdparity test-examples test-failures robustness: CGO_ENABLED = 1
@@ -208,7 +214,7 @@ e2e: ## Test the installations in kind clusters; SCENARIO selects one
 	go -C test/e2e test -v -count=1 -timeout=3h . -scenario='$(SCENARIO)' $(E2E_FLAGS)
 
 .PHONY: test-failures
-test-failures: build kube-binaries ## Fail each replica and etcd member in each way, behind a real kube-apiserver (needs Helm)
+test-failures: build kube-binaries ## Fail each replica, etcd member and kube-apiserver in each way (needs Helm)
 	PATH=$(CURDIR)/bin/.ci-tools/bin:$$PATH PINNACE_TEST_BINARY=$(CURDIR)/bin/pinnace \
 	  go test -vet=off -count=1 -v -timeout=45m ./test/integration/aggregated -run=^TestSingleFailures -all-failures $(TEST_FLAGS)
 
@@ -270,8 +276,14 @@ bench-host: bench-tool kube-binaries ## Measure aggregated mode behind hosts of 
 	bin/bench host --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-failures
-bench-failures: ## Time the recovery from each failure of test-failures (12 minutes)
+bench-failures: ## Time the recovery from each failure of test-failures (15 minutes)
 	$(MAKE) test-failures TEST_FLAGS=-recovery-page=$(CURDIR)/docs/reference/performance.md
+
+.PHONY: bench-availability
+bench-availability: build kube-binaries ## Count the requests that fail during bursts, rollouts and restarts (35 minutes; needs Helm)
+	PATH=$(CURDIR)/bin/.ci-tools/bin:$$PATH PINNACE_TEST_BINARY=$(CURDIR)/bin/pinnace go test -vet=off -count=1 -v -timeout=0 \
+	  ./test/integration/aggregated -run='^TestBusyControlPlane$$/^(install|disruptions)$$' \
+	  -disrupt-for=30m -availability-page=$(CURDIR)/docs/reference/performance.md $(TEST_FLAGS)
 
 .PHONY: bench-envtest
 bench-envtest: bench-tool kube-binaries ## Compare test environments with controller-runtime's (14 minutes)

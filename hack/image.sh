@@ -26,10 +26,20 @@ compile_in_docker() {
 go list -m >/dev/null 2>&1 || compile_in_docker 'the Go version in go.mod is not installed'
 # The engine can run on another platform than this script.
 platform=${DOCKER_DEFAULT_PLATFORM:-$(docker version --format='{{.Server.Os}}/{{.Server.Arch}}' 2>/dev/null || true)}
-[[ $platform =~ ^linux/([a-z0-9]+) ]] || compile_in_docker 'the engine does not report its platform'
-export GOOS=linux GOARCH=${BASH_REMATCH[1]} CGO_ENABLED=0
+[[ $platform =~ ^linux/([a-z0-9_]+) ]] || compile_in_docker 'the engine does not report its platform'
+# Docker also accepts the kernel's names.
+case ${BASH_REMATCH[1]} in
+x86_64) architecture=amd64 ;;
+aarch64) architecture=arm64 ;;
+*) architecture=${BASH_REMATCH[1]} ;;
+esac
+grep -qx "linux/$architecture" <<<"$(go tool dist list)" || compile_in_docker "Go has another name for the platform $platform"
+export GOOS=linux GOARCH=$architecture CGO_ENABLED=0
+[[ ,$(go env GOEXPERIMENT), != *,boringcrypto,* ]] || echo "Warning: the image's binary is static, so it has no BoringCrypto" >&2
 
-context=$(mktemp -d)
+# A confined Docker, such as Ubuntu's snap, cannot read the temporary directory.
+mkdir -p bin
+context=$(mktemp -d "$PWD/bin/image.XXXXXX")
 trap 'rm -rf "$context"' EXIT
 echo "Building the image's binary for $GOOS/$GOARCH" >&2
 # These flags override any in GOFLAGS that would need a dynamic linker.

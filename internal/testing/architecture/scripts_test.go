@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -65,6 +66,61 @@ func TestBuildShowsProgressAndErrors(t *testing.T) {
 	for _, want := range []string{"demo: compiling package 1 of at most ", "undefined: missing"} {
 		if err == nil || !strings.Contains(string(got), want) {
 			t.Errorf("got the error %v, want a failure with %q:\n%s", err, want, got)
+		}
+	}
+}
+
+func TestMakeKeepsGoSettings(t *testing.T) {
+	t.Parallel()
+	readFiles(t, `^Makefile$`)
+	for name, test := range map[string]struct{ file, variable, want string }{
+		"none":                         {want: `-tags=grpcnotrace\b.* CGO_ENABLED=0`},
+		"cgo in the file":              {file: "CGO_ENABLED=1", want: "CGO_ENABLED=1"},
+		"the environment has priority": {file: "CGO_ENABLED=1", variable: "CGO_ENABLED=0", want: "CGO_ENABLED=0"},
+		"BoringCrypto in the file":     {file: "GOEXPERIMENT=boringcrypto", want: "CGO_ENABLED=1"},
+		"BoringCrypto in a list":       {variable: "GOEXPERIMENT=jsonv2,boringcrypto", want: "CGO_ENABLED=1"},
+		"tags":                         {file: "GOFLAGS=-tags=netgo,osusergo", want: `-tags=grpcnotrace,netgo,osusergo\b`},
+		"no trimpath":                  {variable: "GOFLAGS=-trimpath=false", want: "-trimpath .*-trimpath=false"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "env")
+			require.NoError(t, os.WriteFile(file, []byte(test.file+"\n"), 0o600))
+			command := exec.CommandContext(t.Context(), "make", "-s", "-C", "../../..", "go-env")
+			command.Env = append(strings.Fields(test.variable), "GOENV="+file, "GOTOOLCHAIN=local", "PATH="+os.Getenv("PATH"), "HOME="+t.TempDir())
+			out, err := command.CombinedOutput()
+			if got := strings.ReplaceAll(string(out), `\`, ""); err != nil || !regexp.MustCompile(test.want).MatchString(got) {
+				t.Errorf("got %q and the error %v, want a match for %q", got, err, test.want)
+			}
+		})
+	}
+}
+
+func TestImagePlatformAndContext(t *testing.T) {
+	t.Parallel()
+	realGo, err := exec.LookPath("go")
+	require.NoError(t, err)
+	image := script(t, "image.sh")
+	root := filepath.Dir(filepath.Dir(image))
+	programs := t.TempDir()
+	for name, body := range map[string]string{
+		"go": `case "$1 $2" in
+			"build -v") while [ "$1" != -o ]; do shift; done; echo "$GOARCH" >"$2" ;;
+			*) exec "` + realGo + `" "$@" ;;
+			esac`,
+		"docker": `for context; do :; done; echo "built $(cat "$context/pinnace" 2>/dev/null) in $context"`,
+	} {
+		require.NoError(t, os.WriteFile(filepath.Join(programs, name), []byte("#!/bin/sh\n"+body+"\n"), 0o700))
+	}
+	for platform, want := range map[string]string{
+		"linux/x86_64":   "built amd64 in " + root + "/bin/",
+		"linux/aarch64":  "built arm64 in " + root + "/bin/",
+		"linux/arm64/v8": "built arm64 in " + root + "/bin/",
+		"linux/armhf":    "built  in .",
+	} {
+		command := exec.CommandContext(t.Context(), image, "test")
+		command.Env = append(command.Environ(), "PATH="+programs+":"+os.Getenv("PATH"), "DOCKER_DEFAULT_PLATFORM="+platform, "GO_IMAGE=")
+		if got, err := command.CombinedOutput(); err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("%s: got the error %v, want %q:\n%s", platform, err, want, got)
 		}
 	}
 }
