@@ -59,6 +59,10 @@ func (c *Cluster) prepareServer() (err error) {
 	if c.proxy, err = makeFrontProxy(filepath.Join(c.Dir, "front-proxy")); err != nil {
 		return err
 	}
+	return c.prepareAddress()
+}
+
+func (c *Cluster) prepareAddress() (err error) {
 	if c.port, err = c.freePort(); err != nil {
 		return err
 	}
@@ -66,6 +70,27 @@ func (c *Cluster) prepareServer() (err error) {
 	c.kubeconfig = filepath.Join(c.Dir, "admin.kubeconfig")
 	return c.bundle.WriteKubeconfig(c.kubeconfig, c.host)
 }
+
+// StartPeer starts another kube-apiserver of the same cluster, with the same flags. Stop it before the cluster.
+func (c *Cluster) StartPeer(ctx context.Context) (_ *Cluster, err error) {
+	peer := &Cluster{Assets: c.Assets, APIServer: c.APIServer, Args: c.Args, bundle: c.bundle, proxy: c.proxy, endpoint: c.endpoint}
+	if peer.Dir, err = os.MkdirTemp(c.Dir, "peer-"); err != nil {
+		return nil, err
+	}
+	if err = peer.prepareAddress(); err == nil {
+		err = peer.StartServer(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, peer.Stop(context.WithoutCancel(ctx)))
+	}
+	return peer, nil
+}
+
+// Host returns the URL of kube-apiserver.
+func (c *Cluster) Host() string { return c.host }
+
+// SignalServer sends a signal to the process of kube-apiserver.
+func (c *Cluster) SignalServer(signal os.Signal) error { return c.server.cmd.Process.Signal(signal) }
 
 // StartServer restarts kube-apiserver after StopServer, at the same address, and waits until it is ready.
 func (c *Cluster) StartServer(ctx context.Context) error {

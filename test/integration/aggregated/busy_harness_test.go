@@ -34,11 +34,13 @@ type busyCluster struct {
 	objects *projectionCluster
 	kubelet *kubelet
 	binary  string
+	// apiServers routes the connections of Pinnace's pods.
+	apiServers balancer
 	// serviceAddress is the cluster IP and port of Pinnace's Service.
 	serviceAddress atomic.Pointer[string]
 }
 
-func startBusyCluster(t *testing.T) *busyCluster {
+func startBusyCluster(t *testing.T, etcdMembers int) *busyCluster {
 	t.Helper()
 	needCluster(t)
 	c := &busyCluster{binary: ts.Binary(t)}
@@ -47,13 +49,14 @@ func startBusyCluster(t *testing.T) *busyCluster {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = c.service.listener.Close() })
 
-	c.etcd = &kube.Cluster{EtcdOnly: true, EtcdMembers: 3}
+	c.etcd = &kube.Cluster{EtcdOnly: true, EtcdMembers: etcdMembers}
 	require.NoError(t, c.etcd.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, c.etcd.Stop(cleanupContext(t))) })
 	c.cluster = &kube.Cluster{Args: kube.KubeadmArgs("--shutdown-send-retry-after=true",
 		"--service-cluster-ip-range=127.100.0.0/24", "--egress-selector-config-file="+c.startNetwork(t))}
 	require.NoError(t, c.cluster.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, c.cluster.Stop(cleanupContext(t))) })
+	c.apiServers.use(c.cluster)
 	c.config, err = c.cluster.User("admin", "system:masters")
 	require.NoError(t, err)
 	c.objects = &projectionCluster{Cluster: c.cluster, admin: c.config}
@@ -116,6 +119,14 @@ func (c *busyCluster) helm(t *testing.T, args ...string) {
 	t.Helper()
 	_, err := helm(t.Context(), c.cluster, nil, append(args, "--namespace="+releaseNamespace, "--wait", "--timeout="+require.Timeout.String())...)
 	require.NoError(t, err)
+}
+
+// install installs the current chart on the cluster's external etcd.
+func (c *busyCluster) install(t *testing.T, args ...string) {
+	t.Helper()
+	c.helm(t, append([]string{"upgrade", "--install", "pinnace", chart, "--create-namespace",
+		"--set=etcd.external.servers={" + c.etcd.EtcdEndpoint() + "},etcd.external.clientSecret="}, args...)...)
+	c.awaitServing(t)
 }
 
 // upgrade upgrades the release to the current chart.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -26,7 +27,7 @@ const (
 // TestBusyCluster follows one Helm release in a cluster that runs other software. Each phase depends on the earlier ones.
 func TestBusyCluster(t *testing.T) {
 	t.Parallel()
-	c := startBusyCluster(t)
+	c := startBusyCluster(t, 3)
 	for _, phase := range []struct {
 		name string
 		run  func(*testing.T)
@@ -75,7 +76,7 @@ func (c *busyCluster) wantServing(t *testing.T, daemonSet string) {
 
 func (c *busyCluster) testInstall(t *testing.T) {
 	c.helm(t, "install", "pinnace", releasedChart, "--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=",
-		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s,--goaway-chance=0}")
+		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s}")
 	c.awaitServing(t)
 	c.wantServing(t, "installed")
 }
@@ -83,10 +84,14 @@ func (c *busyCluster) testInstall(t *testing.T) {
 func (c *busyCluster) testUpgrade(t *testing.T) {
 	source := c.objects.source(t, "installed")
 	pods := source.do(call{path: source.podsPath()}).field("items")
-	// Both charts have the same image here, so the annotation is what replaces the pods.
-	c.upgrade(t, "--set=podAnnotations.release=next")
+	// Both charts have the same image here, so the flag is what replaces the pods.
+	c.upgrade(t, "--set=extraArgs={--shutdown-delay-duration=2s,"+documentedAuditFlag(t)+"}")
 	c.awaitReadyPods(t, 2)
 	c.wantServing(t, "upgraded")
+	mustSend(t, c.config, creation(renamedCSRsPath, string(clientCSRs(t)("audited"))))
+	for resource, name := range map[string]string{"daemonsets": "upgraded", "certificatesigningrequests": "audited"} {
+		c.awaitLog(t, `"verb":"create"`, `"username":"admin"`, `"resource":"`+resource+`"`, `"name":"`+name+`"`)
+	}
 	source.awaitCopyPolicy()
 	if diff := cmp.Diff(pods, source.do(call{path: source.podsPath()}).field("items")); diff != "" {
 		t.Errorf("the upgrade changed the daemon pods (-before +after):\n%s", diff)
@@ -101,14 +106,22 @@ func (c *busyCluster) testUpgrade(t *testing.T) {
 	}
 }
 
+// documentedAuditFlag returns the flag with which the manual turns on the audit log.
+func documentedAuditFlag(t *testing.T) string {
+	t.Helper()
+	setting := regexp.MustCompile(`extraArgs: \[(.*?)\]`).FindStringSubmatch(manualSection(t, "aggregated.md", "Auditing"))
+	if setting == nil {
+		t.Fatal("the manual gives no extraArgs for auditing")
+	}
+	return setting[1]
+}
+
 // testRestart replaces the pods while the host refuses every write that they can make in it.
 func (c *busyCluster) testRestart(t *testing.T) {
 	c.apply(t, "failing-webhook.yaml")
 	probe := creation("/api/v1/namespaces/"+releaseNamespace+"/secrets?dryRun=All", "{metadata: {name: probe}}")
 	c.awaitCode(t, http.StatusInternalServerError, probe)
-	c.objects.kubectl(t, "", "rollout", "restart", "--namespace="+releaseNamespace, "deployment/pinnace")
-	c.objects.kubectl(t, "", "rollout", "status", "--namespace="+releaseNamespace, "deployment/pinnace", "--timeout="+require.Timeout.String())
-	c.awaitReadyPods(t, 2)
+	c.restartPods(t)
 	c.awaitCommand(t, requestCertificate, 0, "Issued certificate")
 	source := c.objects.source(t, "restarted")
 	source.create("")

@@ -48,6 +48,8 @@ func failures() []failure {
 		{etcdLeader, "Frozen", victims.freezeMember, 60, true},
 		{etcdLeader, "Replaced by a learner", victims.replaceWithLearner, 0, false},
 		{sharedNode, "Drained", victims.drain, 0, true},
+		{usedAPIServer, "Killed", victims.killAPIServer, 20, true},
+		{usedAPIServer, "Frozen", victims.freezeAPIServer, 20, true},
 	}
 }
 
@@ -56,12 +58,11 @@ func failures() []failure {
 func TestSingleFailures(t *testing.T) {
 	t.Parallel()
 	require.FullRun(t)
-	c := startBusyCluster(t)
+	c := startBusyCluster(t, 3)
 	c.objects.kubectl(t, "", "create", "namespace", "agents")
 	c.objects.kubectl(t, "", "create", "clusterrolebinding", "ann", "--clusterrole=cluster-admin", "--user=ann")
-	// The random GOAWAY would hide a client that stays on a failed replica. The log shows which replica leads.
-	c.helm(t, "install", "pinnace", chart, "--create-namespace", "--set=daemonSetNamespaces={agents},extraArgs={--goaway-chance=0,--v=2}",
-		"--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=")
+	// The log shows which replica leads.
+	c.install(t, "--set=daemonSetNamespaces={agents},extraArgs={--v=2}")
 	// Unlike system:masters, this user needs access reviews.
 	user, err := c.cluster.User("ann")
 	require.NoError(t, err)
@@ -71,6 +72,7 @@ func TestSingleFailures(t *testing.T) {
 			t.Run(f.part+"/"+f.how, func(t *testing.T) { results = append(results, c.testFailure(t, f, user)) })
 		}
 	}
+	t.Run("a slow kube-apiserver", c.testSlowAPIServer)
 	if *recoveryPage != "" {
 		writeRecoveryTable(t, results)
 	}
@@ -82,37 +84,55 @@ func (c *busyCluster) testFailure(t *testing.T, f failure, user *rest.Config) in
 	c.awaitServing(t)
 	watched, unrelated := c.newNamespace(t), c.namespaceWithObjects(t)
 	client := discovery.NewDiscoveryClientForConfigOrDie(user)
-	load := startTraffic(t, client.RESTClient(), fmt.Sprintf(revisionsIn, watched))
-	load.awaitSteady(t)
+	revisions, sources := fmt.Sprintf(revisionsIn, watched), fmt.Sprintf(daemonSetsIn, "agents")
+	loads := []*traffic{startTraffic(t, revisions, writeAndList(client.RESTClient(), revisions))}
+	if f.part == usedAPIServer {
+		// The leader's Leases and watches are on the failed connections too.
+		loads = append(loads, startTraffic(t, renamedCSRsPath, signCSR(t, client.RESTClient())),
+			startTraffic(t, sources, projectDaemonSet(client.RESTClient(), sources)))
+	}
+	awaitSteady := func() {
+		for _, load := range loads {
+			load.awaitSteady(t)
+		}
+	}
+	awaitSteady()
 	collections := listableCollections(t, client)
 	watchReacted := watchFor(t, user, fmt.Sprintf(daemonSetsIn, watched), "during-the-fault")
 
 	c.service.pin(nil)
-	began := time.Now()
+	log, began := c.kubelet.logs(), time.Now()
 	f.begin(chosen, t)
-	load.awaitSteady(t)
+	awaitSteady()
 
 	c.awaitServing(t)
 	c.listWithoutWaiting(t, user, collections)
 	c.awaitCode(t, http.StatusCreated, creation(fmt.Sprintf(daemonSetsIn, watched), "{metadata: {generateName: during-the-fault-}"+daemonSetSpecSuffix))
 	require.Until(t, "an event, or the end of the watch", watchReacted.Load)
 	c.wantServing(t, watched)
-	c.checkHost(t, outageRow(t, "One replica, etcd member or node"), unrelated)
+	c.checkHost(t, outageRow(t, "One replica, etcd member, kube-apiserver or node"), unrelated)
 
 	if *recoveryPage != "" {
 		time.Sleep(time.Until(began.Add(minMeasurement)))
 	}
-	load.stop()
-	if lost := load.lost(c.awaitCode(t, http.StatusOK, call{path: load.collection})); len(lost) > 0 {
-		t.Errorf("these acknowledged writes are lost: %q", lost)
+	var result interruption
+	for _, load := range loads {
+		load.stop()
+		if lost := load.lost(c.awaitCode(t, http.StatusOK, call{path: load.collection})); len(lost) > 0 {
+			t.Errorf("these acknowledged writes are lost: %q", lost)
+		}
+		got := load.interruptionSince(began)
+		t.Logf("%s recovered after %s, with %d errors: %v", load.collection, got.took, len(got.errors), got.errors[:min(len(got.errors), 3)])
+		result = interruption{took: max(result.took, got.took), errors: append(result.errors, got.errors...)}
 	}
-	result := load.interruptionSince(began)
-	t.Logf("recovered after %s, with %d errors: %v", result.took, len(result.errors), result.errors[:min(len(result.errors), 3)])
-	tolerated := load.inFlightBefore(began) // the requests that are in flight can meet a GOAWAY or a change of etcd's leader
-	if f.part == etcdFollower {
+	if f.part == usedAPIServer {
+		c.expectNoUnreadyReplica(t, log)
+	}
+	tolerated := loads[0].inFlightBefore(began) // the requests that are in flight can meet a drain or a change of etcd's leader
+	if f.part == etcdFollower || f.part == usedAPIServer {
 		tolerated = 0
 	}
-	if f.target == 0 && len(result.errors) > tolerated {
+	if (f.target == 0 || f.part == usedAPIServer) && len(result.errors) > tolerated {
 		t.Errorf("%d requests failed, want at most %d", len(result.errors), tolerated)
 	}
 	return result

@@ -21,20 +21,27 @@ const (
 	etcdFollower     = "An etcd follower"
 	etcdLeader       = "etcd's leader"
 	sharedNode       = "A node with that connection and a follower"
+	usedAPIServer    = "One of two kube-apiservers, with Pinnace's connections"
 )
 
-// victims are the replica and the etcd member that a fault can affect. Each fault returns once the Service has noticed it, and
+// victims are the parts that a fault can affect. Each fault returns once the Service has noticed it, and
 // lasts until the end of the test.
 type victims struct {
 	cluster *busyCluster
 	replica *container
 	member  *kube.Member
+	// apiServer is set only for usedAPIServer.
+	apiServer *kube.Cluster
 }
 
 // chooseVictims also moves kube-apiserver's connections to the replica that does not lead.
 func (c *busyCluster) chooseVictims(t *testing.T, part string) victims {
 	t.Helper()
 	v := victims{cluster: c}
+	if part == usedAPIServer {
+		v.apiServer = c.addAPIServer(t)
+		c.moveReplicas(t, v.apiServer)
+	}
 	var leader, other *container
 	// klog's header has the process ID.
 	acquired := regexp.MustCompile(`(\d+) leaderelection.go:\d+\] "Successfully acquired lease".*pinnace-certificates`)

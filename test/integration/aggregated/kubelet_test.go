@@ -203,12 +203,12 @@ func (k *kubelet) prepare(ctx context.Context, pod *corev1.Pod, c *container) ([
 	if err != nil {
 		return nil, err
 	}
-	if account.Host, err = c.toHost.relay(ctx, account.Host); err != nil {
+	if account.Host, err = c.toHost.relay(ctx, k.cluster.apiServers.next); err != nil {
 		return nil, err
 	}
 	servers := strings.Split(flagValue(args, "etcd-servers", ""), ",")
-	for i := range servers {
-		if servers[i], err = c.toEtcd.relay(ctx, servers[i]); err != nil {
+	for i, server := range servers {
+		if servers[i], err = c.toEtcd.relay(ctx, func() string { return server }); err != nil {
 			return nil, err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,11 +16,15 @@ import (
 )
 
 // link carries a pod's connections to one of its dependencies. While it is cut, they stay open and nothing arrives.
-type link struct{ cut atomic.Bool }
+type link struct {
+	cut atomic.Bool
+	// accepted counts the connections so far, and open has those that have not ended.
+	accepted atomic.Int32
+	open     sync.Map
+}
 
-// relay returns a URL that leads to the given one until ctx is done.
-func (l *link) relay(ctx context.Context, url string) (string, error) {
-	scheme, address, _ := strings.Cut(url, "://")
+// relay returns a URL that leads to the target's until ctx is done. It calls target for each connection.
+func (l *link) relay(ctx context.Context, target func() string) (string, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err
@@ -31,16 +36,30 @@ func (l *link) relay(ctx context.Context, url string) (string, error) {
 			if err != nil {
 				return
 			}
+			l.accepted.Add(1)
+			_, address, _ := strings.Cut(target(), "://")
 			server, err := net.Dial("tcp", address)
 			if err != nil {
 				_ = client.Close()
 				continue
 			}
+			l.open.Store(client, true)
 			go l.copy(ctx, client, server)
-			go l.copy(ctx, server, client)
+			go func() {
+				defer l.open.Delete(client)
+				l.copy(ctx, server, client)
+			}()
 		}
 	}()
+	scheme, _, _ := strings.Cut(target(), "://")
 	return scheme + "://" + listener.Addr().String(), nil
+}
+
+// disconnect closes the open connections.
+func (l *link) disconnect() {
+	for connection := range l.open.Range {
+		_ = connection.(net.Conn).Close()
+	}
 }
 
 func (l *link) copy(ctx context.Context, to io.WriteCloser, from io.Reader) {

@@ -19,14 +19,24 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
+// manualSection returns the text below a second-level heading of a page in docs/operations.
+func manualSection(t *testing.T, page, heading string) string {
+	t.Helper()
+	content, err := os.ReadFile("../../../docs/operations/" + page)
+	require.NoError(t, err)
+	_, section, found := strings.Cut(string(content), "\n## "+heading+"\n")
+	if !found {
+		t.Fatalf("%s has no heading %q", page, heading)
+	}
+	section, _, _ = strings.Cut(section, "\n## ")
+	return section
+}
+
 // outageRow returns a row of the outage table in the manual. It maps each column's heading to whether its cell says that this works.
 func outageRow(t *testing.T, unavailable string) map[string]bool {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/operations/aggregated.md")
-	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## Outages\n")
 	var headings []string
-	for line := range strings.Lines(section) {
+	for line := range strings.Lines(manualSection(t, "aggregated.md", "Outages")) {
 		cells := strings.Split(strings.Trim(line, "| \n"), " | ")
 		if cells[0] == "Unavailable" {
 			headings = cells

@@ -11,8 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
+	utilrand "k8s.io/apimachinery/pkg/util/rand"
 
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -24,9 +23,12 @@ const (
 	steadyAttempts = 12
 )
 
-// traffic writes and then lists an object at a fixed rate, without retries, and without waiting for earlier requests.
+// operation writes an object of a given name, and can then wait for an effect. It reports whether the write was acknowledged.
+type operation func(ctx context.Context, name string) (written bool, _ error)
+
+// traffic starts an operation at a fixed rate, without waiting for earlier ones.
 type traffic struct {
-	client     rest.Interface
+	operation  operation
 	collection string
 	// stop cancels the attempts in flight, and waits for them.
 	stop func()
@@ -41,34 +43,29 @@ type attempt struct {
 	err          error
 }
 
-func startTraffic(t *testing.T, client rest.Interface, collection string) *traffic {
+func startTraffic(t *testing.T, collection string, op operation) *traffic {
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
-	load := &traffic{client: client, collection: collection, stop: func() {
+	load := &traffic{operation: op, collection: collection, stop: func() {
 		cancel()
 		running.Wait()
 	}}
 	t.Cleanup(load.stop)
+	prefix := utilrand.String(5) + "-"
 	running.Go(func() {
 		for n := 0; sleep.For(ctx, trafficPeriod); n++ {
-			running.Go(func() { load.attempt(ctx, fmt.Sprint("write-", n)) })
+			running.Go(func() { load.attempt(ctx, fmt.Sprint(prefix, n)) })
 		}
 	})
 	return load
 }
 
-// attempt has the object's name in both requests, so that no cached access review applies.
 func (load *traffic) attempt(ctx context.Context, name string) {
 	a := &attempt{began: time.Now()}
 	load.mu.Lock()
 	load.attempts = append(load.attempts, a)
 	load.mu.Unlock()
-	body := []byte(`{"apiVersion": "apps.pinnace.dev/v1", "kind": "ControllerRevision", "metadata": {"name": "` + name + `"}, "revision": 1, "data": {"a": "b"}}`)
-	err := load.client.Patch(types.ApplyPatchType).AbsPath(load.collection, name).Param("fieldManager", "test").Body(body).MaxRetries(0).Do(ctx).Error()
-	written := err == nil
-	if written {
-		err = load.client.Get().AbsPath(load.collection).Param("fieldSelector", "metadata.name="+name).MaxRetries(0).Do(ctx).Error()
-	}
+	written, err := load.operation(ctx, name)
 	load.mu.Lock()
 	defer load.mu.Unlock()
 	if written {
