@@ -69,6 +69,6 @@ func uninstallOverlay(overlay string) func(*shell) {
 // checkUninstalled checks that no Pinnace objects remain. It also deletes namespaces, because a leftover APIService or finalizer
 // would make that deletion hang.
 func checkUninstalled(sh *shell) {
-	sh.expect(`kubectl get apiservices,clusterroles,clusterrolebindings,roles,rolebindings -A -l app.kubernetes.io/name=pinnace -o name`, "")
+	sh.expect(`kubectl get apiservices,flowschemas,prioritylevelconfigurations,clusterroles,clusterrolebindings,roles,rolebindings -A -l app.kubernetes.io/name=pinnace -o name`, "")
 	sh.run(`kubectl create namespace empty; kubectl delete namespace empty demo --ignore-not-found`)
 }

@@ -24,7 +24,8 @@ func installPreviousChart(sh *shell) {
 	sh.run(`kind load docker-image pinnace:previous
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -`)
 	sh.run(`kubectl create namespace demo`)
-	install := strings.Replace(sh.docs(helmPage, "Renamed groups", 1), chartPath, "previous/"+chartPath, 1)
+	// The previous chart has no priority levels.
+	install := strings.NewReplacer(chartPath, "previous/"+chartPath, " --set=priorityLevels.enabled=true", "").Replace(sh.docs(helmPage, "Renamed groups", 1))
 	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo}'`)
 	sh.retry(`kubectl apply -f artifacts/examples/renamed-daemonset.yaml`)
 	sh.run(`kubectl wait` + sleeper + `--for=condition=Ready --timeout=2m`)
