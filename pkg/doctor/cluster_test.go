@@ -217,7 +217,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 			rbacv1.PolicyRule{APIGroups: []string{"batch"}, Resources: []string{"cronjobs"}, ResourceNames: []string{"pinnace-backup"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
 		)
-		tc.expect(t, target{as: visitor}, healthy(`ok       permissions   .*`))
+		tc.expect(t, target{as: visitor}, healthy(`ok       permissions   .*`, `ok       flow-control  .*`))
 	})
 	t.Run("user without permissions", func(t *testing.T) {
 		unprivileged, err := tc.cluster.User("stranger")
