@@ -199,8 +199,10 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	if authority.Name == signers.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
 		metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.ReplacementAnnotation, id)
 	}
-	// A tool that restores objects can bring the annotation from another database.
-	if _, found := annotations[keyring.DatabaseCreatedAnnotation]; found {
+	// A tool that creates objects again can bring the annotation from another database. An object that is older than this database has
+	// come with its data, from "pinnace restore".
+	restored := object.CreationTimestamp.Time.Before(c.DatabaseCreated.Truncate(time.Second))
+	if _, found := annotations[keyring.DatabaseCreatedAnnotation]; found && !restored {
 		c.setDatabaseCreated(object)
 	}
 	if !maps.Equal(annotations, object.Annotations) {

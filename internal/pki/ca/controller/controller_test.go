@@ -143,6 +143,11 @@ func TestObjectsDateTheirDatabase(t *testing.T) {
 	f.DatabaseCreated = time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
 	expect("created", "2020-01-01T00:00:00Z")
 	f.DatabaseCreated = f.DatabaseCreated.AddDate(1, 0, 0)
+	expect("restored with its data", "2020-01-01T00:00:00Z")
+	copied := f.get(t, "web")
+	copied.CreationTimestamp = metav1.NewTime(f.DatabaseCreated)
+	_, err := f.API.CertificateAuthorities().Update(t.Context(), copied, metav1.UpdateOptions{})
+	require.NoError(t, err)
 	expect("copied into another database", "2021-01-01T00:00:00Z")
 	f.DatabaseCreated = time.Time{}
 	expect("copied into a database without a date", "")
