@@ -125,6 +125,8 @@ func (c *busyCluster) testDisruptions(t *testing.T) {
 	requests.expectDocumentedFailures(t)
 	t.Logf("seed %d:\n%s", *disruptionSeed, requests.table())
 	if *availabilityPage != "" && !t.Failed() {
+		// The native kinds' writers are the unrelated service accounts of a renamed burst.
+		t.Logf("bursts: target \"no native write over 3 s\", met: %t", requests.counts[requestClass{phase: burstPhase}].slowest <= 3*time.Second)
 		writeResults(t, *availabilityPage, "bench-availability", requests.table(), fmt.Sprintf("Seed: %d. Rounds: %d, in %.0f minutes.", *disruptionSeed, rounds, disruptFor.Minutes()))
 	}
 }

@@ -4,6 +4,7 @@
 package aggregated
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 )
 
@@ -95,7 +97,9 @@ func (l *requestLog) expectDocumentedFailures(t *testing.T) {
 	for class, counts := range l.counts {
 		for _, failure := range counts.failures {
 			t.Logf("%s: %v", class.phase, failure)
-			if !slices.ContainsFunc(messages[class.phase], func(text string) bool { return strings.Contains(failure.Error(), text) }) {
+			// A restart may end the client's own connection. A response with the same words would be about one of Pinnace's.
+			_, responded := errors.AsType[*apierrors.StatusError](failure)
+			if (responded && class.phase == restartPhase) || !slices.ContainsFunc(messages[class.phase], func(text string) bool { return strings.Contains(failure.Error(), text) }) {
 				t.Errorf("%s: the manual does not name the cause of %v", class.phase, failure)
 			}
 		}
