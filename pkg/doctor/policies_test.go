@@ -301,6 +301,6 @@ func (tc *testCluster) testPolicies(t *testing.T) {
 		`problem  policies      MutatingAdmissionPolicy "priority" `+
 		`.* list, watch its parameters, priorityclasses.scheduling.k8s.io cluster-wide: `)
 	tc.applyRemedies(t, report)
-	tc.expect(t, target{}, `\nok       permissions .*\n`+
+	tc.expect(t, target{}, `\nok       permissions .*\nok       flow-control .*\n`+
 		`ok       policies      Pinnace may read the parameters of \w+ "limits" and \w+ "priority"\n`)
 }
