@@ -8,6 +8,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -22,6 +24,7 @@ import (
 const (
 	sourceUIDLabel   = "projection.pinnace.dev/source-uid"
 	sourceAnnotation = "projection.pinnace.dev/source"
+	maxPending       = 30 * time.Second
 )
 
 // projectedDaemonSets reports the sources that are not projected, and the copies that have no source.
@@ -46,13 +49,21 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 	}
 	err := eachObject(ctx, insp, resource, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
 		sources.Insert(source.Namespace + "/" + source.Name)
+		if waited := pendingFor(source, time.Now().Add(insp.clockOffset)); waited > maxPending {
+			out = append(out, Finding{
+				Status:  Problem,
+				Message: fmt.Sprintf("DaemonSet %s/%s is not projected: its last change has waited for %s", source.Namespace, source.Name, waited.Round(time.Second)),
+				Remedy:  "check Pinnace's log; a policy or a webhook may refuse its writes to " + resource.GroupResource().String() + "/status",
+			})
+			return nil
+		}
 		for _, c := range source.Status.Conditions {
 			switch {
 			case c.Type != privileged.ConditionProjected, c.Reason == "NamespaceNotEnabled" && !copied.Has(string(source.UID)):
 			case c.Status == corev1.ConditionTrue:
 				healthy++
 			default:
-				out = append(out, stuckSource(source, c))
+				out = append(out, stuckSource(resource.GroupResource(), source, c))
 			}
 		}
 		return nil
@@ -83,7 +94,18 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 	return out, nil
 }
 
-func stuckSource(source *appsv1.DaemonSet, projected appsv1.DaemonSetCondition) Finding {
+// pendingFor returns how long the controller has not responded to a change, or 0. A server reports such a change in the condition
+// Projected, unless it cannot write the source either.
+func pendingFor(source *appsv1.DaemonSet, now time.Time) time.Duration {
+	for _, c := range source.Status.Conditions {
+		if c.Type == "Ready" && c.Reason == "Pending" && strings.HasPrefix(c.Message, "Waiting for Pinnace") && source.DeletionTimestamp == nil {
+			return now.Sub(c.LastTransitionTime.Time)
+		}
+	}
+	return 0
+}
+
+func stuckSource(resource schema.GroupResource, source *appsv1.DaemonSet, projected appsv1.DaemonSetCondition) Finding {
 	finding := Finding{
 		Status: Problem,
 		// Users can write conditions, so the text is quoted.
@@ -93,6 +115,12 @@ func stuckSource(source *appsv1.DaemonSet, projected appsv1.DaemonSetCondition) 
 	switch projected.Reason {
 	case "CopyFailed":
 		finding.Remedy = "change the source, or the policy, quota or permission that the message names; Pinnace then retries"
+		if source.DeletionTimestamp != nil {
+			finding.Remedy = "the source is being deleted, and its pods stop once the cluster allows that. To keep them instead, run"
+			finding.Command = fmt.Sprintf("kubectl delete --cascade=orphan -n %s %s/%s", source.Namespace, resource, source.Name)
+		}
+	case "CopyDelayed":
+		finding.Remedy = "check Pinnace's log, and the cluster's admission webhooks for daemonsets.apps"
 	case "NamespaceNotEnabled":
 		finding.Status = Warning
 		finding.Remedy = "its copy still runs; enable the namespace again, or delete the source"

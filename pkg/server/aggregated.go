@@ -290,11 +290,11 @@ func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespa
 	if err != nil {
 		return err
 	}
-	if len(namespaces) == 0 {
-		c.tasks = append(c.tasks, c.projection.Run)
+	c.tasks = append(c.tasks, c.projection.Run)
+	if c.projection.Lead == nil {
 		return nil
 	}
-	return c.addLeaderElected("daemonsets", c.projection.Run)
+	return c.addLeaderElected("daemonsets", c.projection.Lead)
 }
 
 // loadKubeconfig loads the file at path, or the in-cluster configuration if path is empty.

@@ -12,12 +12,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/kubernetes/scheme"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/cache"
 	eventrecord "k8s.io/client-go/tools/record"
 	"k8s.io/klog/v2"
+)
+
+// While a copy cannot be written, these delays limit the rate at which changes to the source and the copy cause attempts.
+const (
+	failingSourceDelay = 250 * time.Millisecond
+	failingCopyDelay   = time.Second
 )
 
 // controller holds the state that this replica keeps while it is the leader.
@@ -30,11 +36,25 @@ type controller struct {
 	// these copies are recreated if they disappear. Any other missing copy is not recreated, because a user may have deleted both
 	// DaemonSets on purpose before a restore from a backup brought the source back.
 	confirmedCopies sync.Map
+	// failures maps each source whose copy could not be written in its last sync to a failure.
+	failures sync.Map
+}
+
+type failure struct {
+	// since is when the first of the consecutive attempts failed, and version is the source's after the last one.
+	since   time.Time
+	version string
+}
+
+func (c *controller) lastFailure(name cache.ObjectName) (failure, bool) {
+	stored, _ := c.failures.Load(name)
+	last, found := stored.(failure)
+	return last, found
 }
 
 // Run projects DaemonSets until ctx is done. It should run on one replica at a time, and may be called again.
 func (p *Projector) Run(ctx context.Context) {
-	klog.FromContext(ctx).Info("Projecting DaemonSets", "namespaces", sets.List(p.namespaces))
+	klog.FromContext(ctx).Info("Projecting DaemonSets", "namespaces", p.namespaces)
 	broadcaster := eventrecord.NewBroadcaster(eventrecord.WithContext(context.WithoutCancel(ctx)))
 	defer broadcaster.Shutdown()
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: p.host.CoreV1().Events("")})
@@ -45,20 +65,46 @@ func (p *Projector) Run(ctx context.Context) {
 		events:    broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: Name}),
 	}
 	defer c.problems.reset()
-	c.queue.watch(p.sources.metadata, p.sources.resource, metav1.NamespaceAll, c.enqueue)
-	for namespace := range p.namespaces {
-		c.queue.watch(p.hostMetadata, appsv1.SchemeGroupVersion.WithResource(daemonSets), namespace, c.enqueue)
+	sources := c.queue.watch(p.sources.metadata, p.sources.resource, metav1.NamespaceAll, c.sourceChanged)
+	for _, namespace := range p.namespaces.toWatch() {
+		c.queue.watch(p.hostMetadata, appsv1.SchemeGroupVersion.WithResource(daemonSets), namespace, func(native metav1.Object) {
+			c.nativeChanged(native, sources)
+		})
 	}
-	c.queue.run(ctx, c.sync)
+	c.queue.run(ctx, func(ctx context.Context, name cache.ObjectName) error {
+		err := c.sync(ctx, name)
+		if err == nil {
+			c.failures.Delete(name)
+		}
+		return err
+	})
 }
 
-func (c *controller) enqueue(object metav1.Object) {
-	name := cache.MetaObjectToName(object)
-	if c.queue.NumRequeues(name) > 0 {
-		// The last sync failed, so delay this one. Each new error is written to the status of the source DaemonSet, which
-		// triggers another sync and could cause a busy loop.
-		c.queue.AddAfter(name, time.Second)
-	} else {
+func (c *controller) sourceChanged(source metav1.Object) {
+	name, version := cache.MetaObjectToName(source), source.GetResourceVersion()
+	if _, failing := c.lastFailure(name); !failing {
+		c.queue.Add(name)
+		return
+	}
+	// The report of a failure must not end the backoff. Its event can arrive before the response that has its version.
+	time.AfterFunc(failingSourceDelay, func() {
+		last, _ := c.lastFailure(name)
+		if order, err := resourceversion.CompareResourceVersion(version, last.version); err != nil || order > 0 {
+			c.queue.Add(name)
+		}
+	})
+}
+
+func (c *controller) nativeChanged(native metav1.Object, sources cache.Store) {
+	name := cache.MetaObjectToName(native)
+	_, hasSource, _ := sources.GetByKey(name.String()) // an informer's store returns no error
+	_, failing := c.lastFailure(name)
+	switch {
+	case !hasSource && native.GetLabels()[sourceUIDLabel] == "" && !c.problems.has(name):
+		// It is an ordinary DaemonSet. A source that is not cached yet has an event of its own.
+	case failing:
+		c.queue.AddAfter(name, failingCopyDelay)
+	default:
 		c.queue.Add(name)
 	}
 }

@@ -80,9 +80,13 @@ func (p *Projector) carryOut(ctx context.Context, planned deletionPlan) error {
 	if native.ResourceVersion != "" {
 		preconditions.ResourceVersion = &native.ResourceVersion
 	}
-	return p.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
+	err := p.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
 		PropagationPolicy: &planned.policy, Preconditions: preconditions, DryRun: p.dryRun,
 	})
+	if apierrors.IsNotFound(err) && isAbout(err, daemonSets) {
+		return nil
+	}
+	return err
 }
 
 // deleteCopy deletes or detaches the native copy. It returns true once there is no copy left to wait for.
@@ -101,9 +105,6 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		return false, nil
 	}
 	err = c.carryOut(ctx, planned)
-	if planned.remove != nil && apierrors.IsNotFound(err) {
-		return true, nil
-	}
 	if err != nil && planned.optional && !isRace(err) {
 		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached, needsRepair+": "+copyFailed(err).message)
 		return true, nil
@@ -115,7 +116,8 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached,
 			fmt.Sprintf("%s was deleted, but this DaemonSet keeps running, because %s", c.sources.qualifiedName(source.Name), planned.stays))
 	}
-	return planned.remove == nil, nil
+	// The deletion's precondition shows that no finalizer was added.
+	return planned.remove == nil || (planned.policy == metav1.DeletePropagationBackground && len(native.Finalizers) == 0), nil
 }
 
 // goesWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or

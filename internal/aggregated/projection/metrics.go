@@ -49,6 +49,12 @@ func (p *problemCounts) set(name cache.ObjectName, reason string) {
 	p.reasons[name] = reason
 }
 
+func (p *problemCounts) has(name cache.ObjectName) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.reasons[name] != ""
+}
+
 // reset is called once the workers have stopped, because the next leader reports the same problems.
 func (p *problemCounts) reset() {
 	for name := range p.reasons {

@@ -5,12 +5,32 @@ package projection
 
 import (
 	"context"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
 )
+
+// AllNamespaces in a list of namespaces enables projection everywhere. Only test servers accept it.
+const AllNamespaces = "*"
+
+// namespaceList holds the namespaces in which projection is enabled.
+type namespaceList []string
+
+func (l namespaceList) has(namespace string) bool {
+	return slices.Contains(l, namespace) || slices.Contains(l, AllNamespaces)
+}
+
+// toWatch returns the namespaces whose native DaemonSets the controller must watch.
+func (l namespaceList) toWatch() []string {
+	if slices.Contains(l, AllNamespaces) {
+		return []string{metav1.NamespaceAll}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(l)))
+}
 
 // getNamespace reads a namespace from the host, because a cache could still have an earlier one of that name. It returns nil if
 // the namespace does not exist. A request reads it only once.

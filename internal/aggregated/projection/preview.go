@@ -7,53 +7,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"sync"
-	"sync/atomic"
-	"time"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
 )
-
-// previewTimeout limits the time for which one request waits for the host's verdict.
-const previewTimeout = 3 * time.Second
-
-// requestState is shared by the attempts of one request. Admission runs again after a conflict, and for each object of a collection.
-type requestState struct {
-	namespace atomic.Pointer[corev1.Namespace]
-	deadline  atomic.Pointer[time.Time]
-	// tried holds the names of the sources whose dry run has been sent.
-	tried sync.Map
-}
-
-type requestStateKey struct{}
-
-func withRequestState(ctx context.Context) context.Context {
-	return context.WithValue(ctx, requestStateKey{}, &requestState{})
-}
-
-// requestStateFrom returns a new state outside a request.
-func requestStateFrom(ctx context.Context) *requestState {
-	if state, found := ctx.Value(requestStateKey{}).(*requestState); found {
-		return state
-	}
-	return &requestState{}
-}
-
-// withDeadline leaves at least half of a request's remaining time for the write itself.
-func (s *requestState) withDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
-	timeout := previewTimeout
-	if end, limited := ctx.Deadline(); limited {
-		timeout = min(timeout, time.Until(end)/2)
-	}
-	s.deadline.CompareAndSwap(nil, new(time.Now().Add(timeout)))
-	return context.WithDeadline(ctx, *s.deadline.Load())
-}
 
 // preview tells the author of a write what will happen to the pods. It is the last step of validating admission, so it also sees
 // dry runs, but no write that is refused. It only warns, because programs rely on storing a source before it can run.
@@ -78,11 +42,14 @@ func (p preview) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	}
 	source, _ := a.GetObject().(*appsv1.DaemonSet)
 	old, _ := a.GetOldObject().(*appsv1.DaemonSet)
-	if !p.namespaces.Has(a.GetNamespace()) {
+	if !p.namespaces.has(a.GetNamespace()) {
 		warnNotEnabled(ctx, source, old)
 		return nil
 	}
-	if a.GetSubresource() != "" {
+	if isController(ctx) {
+		return nil
+	}
+	if a.GetSubresource() != "" && source.DeletionTimestamp == nil {
 		p.statusWrite(ctx, source, old)
 		return nil
 	}
@@ -91,35 +58,56 @@ func (p preview) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	if _, tried := state.tried.Load(name); tried {
 		return nil
 	}
-	ctx, cancel := state.withDeadline(ctx)
+	ctx, cancel := state.withVerdictLimit(ctx)
 	defer cancel()
 	switch options, deleting := a.GetOperationOptions().(*metav1.DeleteOptions); {
 	case deleting && old != nil:
-		warnOfError(ctx, fmt.Sprintf("the deletion of %q will not complete", name), p.deletion(ctx, old, options))
+		p.deletion(ctx, old, requestedPolicy(old, options))
 	case source == nil:
-	case source.DeletionTimestamp == nil:
+	case source.DeletionTimestamp == nil || old == nil:
 		warnOfError(ctx, notProjected, p.write(ctx, source.DeepCopy(), cmp.Or(old, &appsv1.DaemonSet{})))
-	case wasProjected(old) && !wasProjected(source):
-		warn(ctx, fmt.Sprintf("if the native DaemonSet %q still exists, it and its pods keep running, because the finalizer was removed", name))
+	default:
+		p.terminatingWrite(ctx, source, old, a.GetSubresource() != "")
 	}
 	return nil
 }
 
+// terminatingWrite previews an update of a source that is being deleted.
+func (p preview) terminatingWrite(ctx context.Context, source, old *appsv1.DaemonSet, statusOnly bool) {
+	// The first attempt of an update starts from the watch cache, which may not have seen the source go.
+	if stored, err := p.sources.get(ctx, cache.MetaObjectToName(source)); err == nil && (stored == nil || stored.UID != old.UID) {
+		return
+	}
+	if !statusOnly && isLostChange(source, old) {
+		warnNotProjected(ctx, beingDeleted+". "+keepPods)
+	}
+	r, _ := p.key.verify(old)
+	switch {
+	case wasProjected(old) && !wasProjected(source):
+		warn(ctx, fmt.Sprintf("if the native DaemonSet %q still exists, it and its pods keep running, because the finalizer was removed", source.Name))
+	case awaitsOnlyController(source) && !awaitsOnlyController(old) && r.Deletion == metav1.DeletePropagationBackground:
+		// Removing its last finalizer deletes a native DaemonSet.
+		p.deletion(ctx, old, r.Deletion)
+	}
+}
+
+// isLostChange is false for an update of a terminating source that only takes part in its deletion. An update that changes nothing is
+// lost too, because its author expects the DaemonSet to run.
+func isLostChange(source, old *appsv1.DaemonSet) bool {
+	return source.Generation != old.Generation ||
+		(slices.Equal(source.Finalizers, old.Finalizers) && apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences))
+}
+
 // statusWrite repeats the stored verdict, because such a write can change labels and annotations. It sends no request.
 func (p preview) statusWrite(ctx context.Context, source, old *appsv1.DaemonSet) {
-	if isController(ctx) || source.DeletionTimestamp != nil || requestsAdoption(source, old) {
+	if requestsAdoption(source, old) {
 		return
 	}
 	if _, valid := p.key.verify(old); !valid {
 		warnNotProjected(ctx, p.notAuthorized(source).message)
 		return
 	}
-	repeatProblem(ctx, old)
-}
-
-// repeatProblem warns if the controller has reported that it cannot project a source.
-func repeatProblem(ctx context.Context, stored *appsv1.DaemonSet) {
-	if projected := findCondition(&stored.Status, conditionProjected); projected != nil && projected.Status == corev1.ConditionFalse {
+	if projected := findCondition(&old.Status, conditionProjected); projected != nil && projected.Status == corev1.ConditionFalse {
 		warnNotProjected(ctx, projected.Message)
 	}
 }
@@ -140,11 +128,11 @@ func (p preview) write(ctx context.Context, source, old *appsv1.DaemonSet) error
 		return err
 	}
 	oldRecord, _ := p.key.verify(old)
-	if before, err := p.key.copyRevision(old, oldRecord); err == nil && before == revision && !adopting {
-		repeatProblem(ctx, old)
+	projected := cmp.Or(findCondition(&old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
+	// A repeated write gets a new verdict until the copy has it, because a policy may have changed.
+	if oldRecord.Applied == revision && projected.Status != corev1.ConditionFalse && !adopting {
 		return nil
 	}
-	projected := cmp.Or(findCondition(&old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
 	mayRecreate := projected.Reason != reasonCopyMissing
 	planned, err := p.planCopy(ctx, source, r, mayRecreate)
 	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
@@ -164,40 +152,59 @@ func (p preview) write(ctx context.Context, source, old *appsv1.DaemonSet) error
 	if planned.next == nil {
 		return err
 	}
-	requestStateFrom(ctx).tried.Store(source.Name, true)
 	planned.next.ResourceVersion = "" // a change of the status must not hide the verdict
 	_, err = p.writeNative(ctx, planned.next, Name)
+	requestStateFrom(ctx).noteVerdict(source.Name, err)
 	return err
 }
 
-func (p preview) deletion(ctx context.Context, source *appsv1.DaemonSet, options *metav1.DeleteOptions) error {
+// deletion previews a deletion, and makes the response wait for it if that can free the name.
+func (p preview) deletion(ctx context.Context, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) {
+	// The namespace controller deletes the copy, and nobody can use the name again.
+	if namespace, err := p.getNamespace(ctx, source.Namespace); err == nil && (namespace == nil || namespace.DeletionTimestamp != nil) {
+		return
+	}
+	held, err := p.deleteCopy(ctx, source, policy)
+	if err != nil && !isRace(err) {
+		warnOfError(ctx, fmt.Sprintf("the deletion of %q will not complete", source.Name), fmt.Errorf("%w. %s", err, keepPods))
+	} else if !held {
+		requestStateFrom(ctx).awaited.Store(source.Name, true)
+	}
+}
+
+// deleteCopy returns the host's verdict on a deletion. held is true if finalizers will keep the copy.
+func (p preview) deleteCopy(ctx context.Context, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) (held bool, _ error) {
 	r, _ := p.key.verify(source)
 	native, err := p.getNative(ctx, source.Namespace, source.Name)
 	if apierrors.IsForbidden(err) && r.Applied == "" && r.Pending == "" {
-		return nil // the controller does not look for a copy that it has never written
+		return false, nil // the controller does not look for a copy that it has never written
 	}
 	if native == nil {
-		return err
+		return false, err
 	}
 	if !r.owns(source, native) {
 		r = p.refreshed(ctx, source, r)
 	}
-	r.setDeletion(requestedPolicy(source, options))
+	r.setDeletion(policy)
 	native.ResourceVersion = ""
 	planned := planDeletion(source, native, r)
 	if planned.stays != "" {
-		warn(ctx, fmt.Sprintf("the native DaemonSet %q and its pods keep running, because %s", source.Name, planned.stays))
+		text := fmt.Sprintf("the native DaemonSet %q and its pods keep running, because %s", source.Name, planned.stays)
+		if planned.detach != nil {
+			text += `. Pruning, as by "kubectl apply --prune", still deletes it unless your manifests have it as apps/v1`
+		}
+		warn(ctx, text)
 	}
 	if planned.detach != nil && planned.detach.stale {
 		warn(ctx, fmt.Sprintf("the native DaemonSet %q has fields that its last apps/v1 manifest lacks; apply that again to remove them", source.Name))
 	}
-	requestStateFrom(ctx).tried.Store(source.Name, true)
 	err = p.carryOut(ctx, planned)
+	requestStateFrom(ctx).noteVerdict(source.Name, err)
 	if planned.optional {
 		warnOfError(ctx, needsRepair, err)
-		return nil
+		return false, nil
 	}
-	return err
+	return planned.remove != nil && len(native.Finalizers) > 0, err
 }
 
 // refreshed returns r with the revisions that are stored now. The controller may have written the copy since the request began.

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -17,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/client-go/kubernetes/fake"
@@ -38,9 +35,9 @@ func TestPreviewAsksOnce(t *testing.T) {
 		source := signedSource(t, record{})
 		host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})
 		host.PrependReactor("create", daemonSets, func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, response })
-		p := newPreview(&Projector{key: testKey, previewHost: host, sources: &sourceClient{}, namespaces: sets.New(source.Namespace)})
+		p := newPreview(&Projector{key: testKey, previewHost: host, sources: &sourceClient{}, namespaces: namespaceList{source.Namespace}})
 		var got recordedWarnings
-		ctx := withRequestState(warning.WithWarningRecorder(t.Context(), &got))
+		ctx, _ := withRequestState(warning.WithWarningRecorder(t.Context(), &got), nil)
 		creation := admission.NewAttributesRecord(source, nil, schema.GroupVersionKind{}, source.Namespace, source.Name,
 			p.sources.resource, "", admission.Create, nil, false, nil)
 		for range 2 {
@@ -51,25 +48,6 @@ func TestPreviewAsksOnce(t *testing.T) {
 			t.Errorf("got the warnings %q after %d requests, want %q after 3", got, len(host.Actions()), want)
 		}
 	}
-}
-
-func TestPreviewLeavesTimeForTheWrite(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		for timeout, want := range map[time.Duration]time.Duration{time.Minute: previewTimeout, 2 * time.Second: time.Second} {
-			request, cancel := context.WithTimeout(t.Context(), timeout)
-			defer cancel()
-			var state requestState
-			began := time.Now()
-			for range 3 {
-				attempt, cancel := state.withDeadline(request)
-				<-attempt.Done()
-				cancel()
-			}
-			if got := time.Since(began); got != want {
-				t.Errorf("a request with %s waited %s, want %s", timeout, got, want)
-			}
-		}
-	})
 }
 
 func TestStatusWriteRepeatsTheVerdict(t *testing.T) {
@@ -86,7 +64,7 @@ func TestStatusWriteRepeatsTheVerdict(t *testing.T) {
 		"unsigned":      {unsigned, []string{adoptAnnotation}},
 	} {
 		host := fake.NewClientset()
-		p := newPreview(&Projector{key: testKey, previewHost: host, sources: &sourceClient{}, namespaces: sets.New(test.stored.Namespace)})
+		p := newPreview(&Projector{key: testKey, previewHost: host, sources: &sourceClient{}, namespaces: namespaceList{test.stored.Namespace}})
 		source := test.stored.DeepCopy()
 		source.Labels = map[string]string{"team": "a"}
 		update := admission.NewAttributesRecord(source, test.stored, schema.GroupVersionKind{}, source.Namespace, source.Name,

@@ -10,6 +10,8 @@
 //  2. preview.go tries that write as a dry run, and returns the host's verdict as warnings.
 //  3. storage.go stores a signed record (record.go) with the source.
 //  4. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the preview.
+//
+// The response to a deletion waits for the last step (deletionwait.go), and overdue.go reports a change that does not reach it.
 package projection
 
 import (
@@ -20,10 +22,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/endpoints/responsewriter"
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/kubernetes"
@@ -64,7 +66,7 @@ const (
 type Config struct {
 	// GroupVersion is the group and version under which this server serves apps/v1.
 	GroupVersion schema.GroupVersion
-	// Namespaces lists the namespaces in which DaemonSets are projected.
+	// Namespaces lists the namespaces in which DaemonSets are projected, and can have AllNamespaces.
 	Namespaces []string
 	// RecommendedLabels makes copies keep the labels app.kubernetes.io/instance and app.kubernetes.io/managed-by.
 	RecommendedLabels bool
@@ -86,8 +88,8 @@ type Parts struct {
 	Check, Preview admission.Interface
 	// Decorate changes only the storage of the sources.
 	Decorate func(generic.StorageDecorator) generic.StorageDecorator
-	// Run is the controller. With namespaces, only the leader may run it.
-	Run func(context.Context)
+	// Run must run on every replica. Lead is the controller, which only the leader may run. It is nil without namespaces.
+	Run, Lead func(context.Context)
 }
 
 // New returns the parts for a configuration. With namespaces, it loads the signing key, or generates it.
@@ -105,14 +107,17 @@ func New(ctx context.Context, c Config) (Parts, error) {
 		return Parts{}, fmt.Errorf("--daemonset-namespaces: %w", err)
 	}
 	filter := func(next http.Handler, config *genericapiserver.Config) http.Handler {
-		return deferWrites(p.withHostDecision(next), config)
+		return deferWrites(p.withHostDecision(next, config), config)
 	}
-	return Parts{Filter: filter, Check: permissionCheck{p}, Preview: newPreview(p), Decorate: p.withSigning, Run: p.Run}, nil
+	watcher := &storageWatcher{resource: p.sources.resource.GroupResource()}
+	decorate := func(d generic.StorageDecorator) generic.StorageDecorator { return p.withSigning(watcher.decorate(d)) }
+	run := func(ctx context.Context) { p.reportOverdue(ctx, watcher) }
+	return Parts{Filter: filter, Check: permissionCheck{p}, Preview: newPreview(p), Decorate: decorate, Run: run, Lead: p.Run}, nil
 }
 
 // Projector maintains a native copy of each source DaemonSet.
 type Projector struct {
-	namespaces   sets.Set[string]
+	namespaces   namespaceList
 	key          signingKey
 	sources      *sourceClient
 	host         kubernetes.Interface
@@ -126,7 +131,7 @@ type Projector struct {
 }
 
 func newProjector(ctx context.Context, c Config) (_ *Projector, err error) {
-	p := &Projector{namespaces: sets.New(c.Namespaces...), keepRecommendedLabels: c.RecommendedLabels, authorizer: c.Authorizer}
+	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels, authorizer: c.Authorizer}
 	if p.sources, err = newSourceClient(c.Loopback, c.GroupVersion); err != nil {
 		return nil, err
 	}
@@ -153,13 +158,20 @@ func newProjector(ctx context.Context, c Config) (_ *Projector, err error) {
 }
 
 // withHostDecision leaves the decision about privileged containers to the host, in the namespaces in which it validates a copy.
-// It also gives those requests their state.
-func (p *Projector) withHostDecision(next http.Handler) http.Handler {
+// It also gives those requests their state, and delays their responses for the deletions that they have started.
+func (p *Projector) withHostDecision(next http.Handler, config *genericapiserver.Config) http.Handler {
+	slots := make(chan struct{}, maxLongWaits)
+	// A terminating replica gives up its Lease at once, and must not wait beyond the time for which it serves.
+	shutdown, afterShutdown := config.ShutdownInitiatedNotify(), min(failoverTime, config.ShutdownDelayDuration)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, found := request.RequestInfoFrom(r.Context())
-		if found && info.APIGroup == p.sources.resource.Group && info.Resource == daemonSets && p.namespaces.Has(info.Namespace) {
-			r = r.WithContext(withRequestState(privileged.Allow(r.Context())))
+		if !found || r.Method == http.MethodGet || info.APIGroup != p.sources.resource.Group || info.Resource != daemonSets || !p.namespaces.has(info.Namespace) {
+			next.ServeHTTP(w, r)
+			return
 		}
-		next.ServeHTTP(w, r)
+		ctx, state := withRequestState(privileged.Allow(r.Context()), slots)
+		defer state.end()
+		delayed := &delayedResponse{ResponseWriter: w, wait: func() { state.awaitDeletions(ctx, shutdown, afterShutdown) }}
+		next.ServeHTTP(responsewriter.WrapForHTTP1Or2(delayed), r.WithContext(ctx))
 	})
 }

@@ -5,6 +5,7 @@ package projection
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -19,7 +20,7 @@ import (
 )
 
 const (
-	workers       = 4
+	workers       = maxLongWaits
 	minRetryDelay = 20 * time.Millisecond
 	maxRetryDelay = 30 * time.Second
 	// resyncPeriod is how often all objects are synced again, so that SourceMissing Events are re-emitted before they expire.
@@ -41,8 +42,8 @@ func newQueue(name string) *queue {
 		workqueue.TypedRateLimitingQueueConfig[cache.ObjectName]{DelayingQueue: delaying})}
 }
 
-// watch adds an informer that calls onChange for each added, updated or deleted object.
-func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionResource, namespace string, onChange func(metav1.Object)) {
+// watch adds an informer that calls onChange for each added, updated or deleted object, and returns its cache.
+func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionResource, namespace string, onChange func(metav1.Object)) cache.Store {
 	informer := metadatainformer.NewFilteredMetadataInformer(client, resource, namespace, resyncPeriod, nil, nil).Informer()
 	handle := func(obj any) {
 		if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
@@ -58,11 +59,16 @@ func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionRes
 		AddFunc: handle, UpdateFunc: func(_, obj any) { handle(obj) }, DeleteFunc: handle,
 	})
 	q.informers = append(q.informers, informer)
+	return informer.GetStore()
 }
 
 func trimMetadata(obj any) (any, error) {
 	if object, ok := obj.(*metav1.PartialObjectMetadata); ok {
+		uid := object.Labels[sourceUIDLabel]
 		object.Labels, object.Annotations, object.ManagedFields = nil, nil, nil
+		if uid != "" {
+			object.Labels = map[string]string{sourceUIDLabel: uid}
+		}
 	}
 	return obj, nil
 }
@@ -109,4 +115,12 @@ func (q *queue) processNext(ctx context.Context, syncOne func(context.Context, c
 }
 
 // isRace reports whether err means that another client wrote the object first. A retry resolves such an error.
-func isRace(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
+func isRace(err error) bool {
+	return (apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err)) && isAbout(err, daemonSets)
+}
+
+// isAbout tells the storage's error about a resource from an admission webhook's refusal, which can have any status code.
+func isAbout(err error, resource string) bool {
+	status, found := errors.AsType[*apierrors.StatusError](err)
+	return found && status.Status().Details != nil && status.Status().Details.Kind == resource
+}

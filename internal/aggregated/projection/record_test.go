@@ -10,7 +10,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/yaml"
 
@@ -122,7 +121,7 @@ func TestAnnotationsAreCopiedOnlyOnceSigned(t *testing.T) {
 	source.Annotations["owner"] = "unchecked"
 	released, err := testKey.revision(source)
 	require.NoError(t, err)
-	store := signingStorage{Projector: &Projector{key: testKey, namespaces: sets.New(source.Namespace)}}
+	store := signingStorage{Projector: &Projector{key: testKey, namespaces: namespaceList{source.Namespace}}}
 	write := func(patch, want string) {
 		t.Helper()
 		old := source.DeepCopy()

@@ -6,7 +6,6 @@ package projection
 import (
 	"context"
 	"net/http"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -61,7 +60,7 @@ func retryAfter(delay time.Duration) int { return int(delay.Seconds())/clientRet
 func (c Config) isUnsignedWrite(r *http.Request) bool {
 	info, found := request.RequestInfoFrom(r.Context())
 	return found && r.Method != http.MethodGet && info.APIGroup == c.GroupVersion.Group && info.Resource == daemonSets &&
-		!slices.Contains(c.Namespaces, info.Namespace) && !serveruser.In(r.Context())
+		!namespaceList(c.Namespaces).has(info.Namespace) && !serveruser.In(r.Context())
 }
 
 // hasRoleBinding reports whether Pinnace may create copies in the request's namespace in particular, which shows that it is being

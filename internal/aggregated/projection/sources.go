@@ -5,7 +5,6 @@ package projection
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -80,10 +79,8 @@ func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) er
 	delete(desired.Annotations, recordAnnotation)
 	err := c.update(ctx, source, desired)
 	// A policy or webhook that needs a missing namespace also causes NotFound. The source then still has its finalizer.
-	if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsNotFound(err) {
-		if details := status.Status().Details; details == nil || details.Kind != "namespaces" {
-			return nil
-		}
+	if apierrors.IsNotFound(err) && !isAbout(err, "namespaces") {
+		return nil
 	}
 	return err
 }

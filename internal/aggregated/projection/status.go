@@ -39,6 +39,7 @@ const (
 	reasonSourceOutdated      = "SourceOutdated"
 	reasonCopyMissing         = "CopyMissing"
 	reasonCopyFailed          = "CopyFailed"
+	reasonCopyDelayed         = "CopyDelayed"
 )
 
 // These reasons are used in Events on the native copy.
@@ -115,8 +116,15 @@ func setOutcome(source *appsv1.DaemonSet, o outcome) bool {
 // setPending withdraws the verdict on an earlier version of a source. It must be stored by the write that changes the source,
 // because kstatus takes an object without an observed generation and without a Ready condition as finished.
 func setPending(status *appsv1.DaemonSetStatus) {
-	setCondition(status, conditionReady, false, outcome{reason: reasonPending, message: pendingMessage})
+	if setCondition(status, conditionReady, false, outcome{reason: reasonPending, message: pendingMessage}) {
+		findCondition(status, conditionReady).LastTransitionTime = metav1.Now() // doctor reads from this how long a change has waited
+	}
 	removeCondition(status, conditionStalled)
+}
+
+func isPending(status *appsv1.DaemonSetStatus) bool {
+	ready := findCondition(status, conditionReady)
+	return ready != nil && ready.Status == corev1.ConditionFalse && ready.Message == pendingMessage
 }
 
 // rollout judges the mirrored counters by kstatus's rule for apps/v1, which also waits for the pods of the OnDelete strategy.

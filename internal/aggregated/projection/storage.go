@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -63,12 +64,16 @@ func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 			return nil, nil, err
 		}
 		source := updated.(*appsv1.DaemonSet).DeepCopy()
-		if isController(ctx) && s.namespaces.Has(source.Namespace) {
+		if isController(ctx) && s.namespaces.has(source.Namespace) {
 			return controllerWrite(source, old), ttl, nil
 		}
 		return source, ttl, s.prepareWrite(ctx, source, old)
 	}
-	return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, updateAndSign, cached)
+	if err := s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, updateAndSign, cached); err != nil {
+		return err
+	}
+	requestStateFrom(ctx).noteWrite(s.Interface, key, out.(*appsv1.DaemonSet))
+	return nil
 }
 
 func isController(ctx context.Context) bool {
@@ -91,7 +96,7 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old)
-	if !s.namespaces.Has(source.Namespace) {
+	if !s.namespaces.has(source.Namespace) {
 		if !deleting && (source.Generation != old.Generation || adopting) {
 			setNotEnabled(source)
 		}
@@ -103,13 +108,24 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 		return err
 	}
 	changed := before != after || !s.key.sameAnnotations(source, old)
-	if !deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil) {
+	if deservesRetry(ctx, old) || (!deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil)) {
 		setPending(&source.Status)
 	}
 	if changed && !apiequality.Semantic.DeepEqual(source.Spec.Template, old.Spec.Template) {
 		source.Status.UpdatedNumberScheduled = 0
 	}
 	return s.updateRecord(ctx, source, old, changed)
+}
+
+// minRetryInterval limits the retries that a client can cause by repeating a write.
+const minRetryInterval = 5 * time.Second
+
+// deservesRetry reports whether the request's dry run has shown that a stored refusal no longer applies. A change of the status then
+// ends the controller's backoff.
+func deservesRetry(ctx context.Context, stored *appsv1.DaemonSet) bool {
+	_, accepted := requestStateFrom(ctx).accepted.Load(stored.Name)
+	ready := findCondition(&stored.Status, conditionReady)
+	return accepted && ready != nil && ready.Reason == reasonCopyFailed && time.Since(ready.LastTransitionTime.Time) >= minRetryInterval
 }
 
 // updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty. changed

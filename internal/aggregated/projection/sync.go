@@ -19,6 +19,9 @@ import (
 // changes, deployment tools create the source first, and then delete the native DaemonSet that it replaces.
 const replacementPeriod = 10 * time.Second
 
+// conflictPeriod is how long conflicts count as routine. Behind a slow webhook, the status writes of a rollout can cause them without end.
+const conflictPeriod = 8 * time.Second
+
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	source, err := c.sources.get(ctx, name)
 	switch {
@@ -27,7 +30,7 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	case source == nil:
 		c.confirmedCopies.Delete(name)
 		return c.reportMissingSource(ctx, name)
-	case !c.namespaces.Has(name.Namespace):
+	case !c.namespaces.has(name.Namespace):
 		return syncDisabled(ctx, c.sources, source)
 	case source.DeletionTimestamp != nil:
 		c.confirmedCopies.Delete(name)
@@ -158,16 +161,28 @@ func (c *controller) report(ctx context.Context, source, desired *appsv1.DaemonS
 
 // reportFailure records an error from the host cluster in the Projected condition, and returns it so that the sync is retried.
 func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.DaemonSet, err error) error {
-	if isRace(err) {
-		return err
+	name := cache.MetaObjectToName(source)
+	last, failing := c.lastFailure(name)
+	if !failing {
+		last.since = time.Now()
 	}
-	return errors.Join(err, c.report(ctx, source, desired, copyFailed(err)))
+	c.failures.Store(name, last)
+	if isRace(err) {
+		if time.Since(last.since) < conflictPeriod {
+			return err
+		}
+		err = fmt.Errorf("the native DaemonSet changes faster than the cluster admits a write to it: %w", err)
+	}
+	reportErr := c.report(ctx, source, desired, copyFailed(err))
+	last.version = source.ResourceVersion
+	c.failures.Store(name, last)
+	return errors.Join(err, reportErr)
 }
 
 // reportMissingSource emits an Event for a native copy whose source DaemonSet does not exist. The copy is never deleted, because
 // Pinnace's etcd may have been emptied or restored from a backup.
 func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectName) error {
-	if !c.namespaces.Has(name.Namespace) {
+	if !c.namespaces.has(name.Namespace) {
 		return nil
 	}
 	native, err := c.getNative(ctx, name.Namespace, name.Name)

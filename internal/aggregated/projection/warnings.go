@@ -18,6 +18,8 @@ import (
 const (
 	notProjected = "not projected"
 	needsRepair  = "the native DaemonSet needs the repair in docs/upgrading.md#repair-a-former-copy"
+	beingDeleted = "this DaemonSet is being deleted, so the change does not reach its pods"
+	keepPods     = `To keep the pods of a copy that is not deleted yet, run "kubectl delete --cascade=orphan" on the source`
 )
 
 // warn replaces control characters, such as the line breaks in a webhook's refusal. With them, the warning would be dropped.
@@ -46,7 +48,11 @@ func warnNotEnabled(ctx context.Context, source, old *appsv1.DaemonSet) {
 	case source == nil && wasProjected(old):
 		warn(ctx, fmt.Sprintf("if there is a native DaemonSet %q, it and its pods keep running, "+
 			"because the namespace is no longer listed in Pinnace's --daemonset-namespaces", old.Name))
-	case source == nil, source.DeletionTimestamp != nil:
+	case source == nil:
+	case source.DeletionTimestamp != nil:
+		if wasProjected(old) && isLostChange(source, old) {
+			warnNotProjected(ctx, beingDeleted)
+		}
 	case old == nil, source.Generation != old.Generation, requestsAdoption(source, old):
 		warnNotProjected(ctx, namespaceNotEnabled().message)
 	}

@@ -4,11 +4,8 @@
 package aggregated
 
 import (
-	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"sync"
 	"testing"
@@ -17,11 +14,8 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	flowcontrolv1 "k8s.io/api/flowcontrol/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -87,48 +81,9 @@ func (c *busyCluster) testBurstInFullLevel(t *testing.T) {
 		spec: {limited: {nominalConcurrencyShares: 100, borrowingLimitPercent: null}}}`))
 }
 
-// slowDown makes admission wait for these operations on native DaemonSets in a namespace, until the test ends.
-func (c *projectionCluster) slowDown(t *testing.T, namespace, operations string, delay time.Duration) {
-	t.Helper()
-	var called sync.Once
-	inEffect := make(chan struct{})
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var review admissionv1.AdmissionReview
-		if err := json.NewDecoder(r.Body).Decode(&review); err != nil {
-			return // the request was canceled
-		}
-		called.Do(func() { close(inEffect) })
-		if review.Request.Name != "probe" {
-			sleep.For(r.Context(), delay)
-		}
-		review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}
-		_ = json.NewEncoder(w).Encode(review)
-	}))
-	t.Cleanup(server.Close)
-	const configurations = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
-	name := mustSend(t, c.admin, creation(configurations, fmt.Sprintf(`{metadata: {generateName: slow-}, webhooks: [{
-		name: slow.example.com, admissionReviewVersions: [v1], sideEffects: None, clientConfig: {url: %q, caBundle: %s},
-		namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %s}},
-		rules: [{apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: [%s]}]}]}`,
-		server.URL, base64.StdEncoding.EncodeToString(caPEM(server)), namespace, operations))).text("metadata.name")
-	t.Cleanup(func() {
-		require.NoError(t, kubernetes.NewForConfigOrDie(c.admin).AdmissionregistrationV1().ValidatingWebhookConfigurations().
-			Delete(cleanupContext(t), name, metav1.DeleteOptions{}))
-	})
-	require.Until(t, "a call of the webhook", func() bool {
-		mustSend(t, c.admin, creation(nativeDaemonSetsPath(namespace)+"?dryRun=All", string(podlessDaemonSet("probe"))))
-		select {
-		case <-inEffect:
-			return true
-		default:
-			return false
-		}
-	})
-}
-
 // testBurstBehindSlowWebhook checks that the other namespaces do not wait for the copies of a burst.
 func (c *busyCluster) testBurstBehindSlowWebhook(t *testing.T) {
-	c.objects.slowDown(t, "slow", "CREATE", 2*time.Second)
+	c.objects.source(t, "burst").in("slow").addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Create: 2 * time.Second}))
 	expectBurstToSucceed(t, c.serviceAccount(t, "slow-burst", c.cluster.Host), "slow")
 	other := c.objects.source(t, "beside-the-burst")
 	other.create("")

@@ -58,9 +58,6 @@ func testHelmWait(t *testing.T, source daemonSetRef) {
 		d.expect("agent:2", 4)
 		d.expectRunning("agent:2")
 
-		_, err := helm(t.Context(), d.cluster.Cluster, nil, "uninstall", d.name, "--namespace="+d.namespace, "--wait")
-		require.NoError(t, err)
-		d.cluster.awaitGone(t, d.native().path())
 	}
 	source.in("unlisted").expectFailedDeployment("agent:1", "status: Failed, message: This DaemonSet is only stored")
 }

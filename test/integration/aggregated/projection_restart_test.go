@@ -20,7 +20,7 @@ import (
 // map and then changes the object, which makes the backup outdated.
 func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]string) {
 	sources := []daemonSetRef{c.source(t, "agent").in("deleted-disabled"), c.source(t, "agent").in("deleted-uninstalled")}
-	for _, name := range []string{"untouched", "edited", "deleted-unchecked", "outdated", "outdated-deleted", "resurrected"} {
+	for _, name := range []string{"untouched", "edited", "deleted-unchecked", "outdated", "outdated-deleted", "resurrected", "leaderless-deleted", "leaderless-changed"} {
 		sources = append(sources, c.source(t, name))
 	}
 	for _, source := range sources {

@@ -70,7 +70,7 @@ func TestProjection(t *testing.T) {
 			"other-controller":   testOtherController,
 			"prepare":            func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
 		})
-		// These need the host's verdict within a deadline, so they do not compete with the others.
+		// These need the host's verdict, for which only a few requests may wait long.
 		c.runAll(t, map[string]func(*testing.T, daemonSetRef){
 			"rejected": testRejectedCopy,
 			"warned":   testHostWarnings,
@@ -79,7 +79,9 @@ func TestProjection(t *testing.T) {
 			"repaired": testRepairOfFormerCopy,
 		})
 		t.Run("twins", c.testTwins)
+		t.Run("life cycle", func(t *testing.T) { c.runAll(t, lifeCycleTests()) })
 	})
+	phase("without a leader", c.testWithoutLeader)
 	phase("disabled", c.testDisabled)
 	phase("restored", func(t *testing.T) { c.testRestored(t, backup) })
 	phase("empty", c.testEmptyEtcd)

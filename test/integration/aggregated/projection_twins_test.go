@@ -13,12 +13,15 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	admissionv1 "k8s.io/api/admission/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -41,6 +44,8 @@ type twinRun struct {
 	image  string
 	// refused is true while the subject's last manifest is one that the host refuses.
 	refused bool
+	// protected makes the webhook refuse deletions.
+	protected *atomic.Bool
 }
 
 func (c *projectionCluster) testTwins(t *testing.T) {
@@ -49,30 +54,50 @@ func (c *projectionCluster) testTwins(t *testing.T) {
 		tests["twin-"+tool] = func(t *testing.T, source daemonSetRef) {
 			r := &twinRun{
 				t: t, random: rand.New(rand.NewPCG(*twinSeed, uint64(i))), tool: tool, chart: t.TempDir(),
-				subject: source.in("demo"), control: c.source(t, source.name+"-control").in("demo").native(),
+				subject: source.in("demo"), control: c.source(t, source.name+"-control").in("demo").native(), protected: &atomic.Bool{},
 			}
+			r.subject.addWebhook(r.admit)
 			r.play()
 		}
 	}
 	c.runAll(t, tests)
 }
 
+// admit takes longer for a deletion than a tool takes to start.
+func (r *twinRun) admit(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+	switch {
+	case request.Operation != admissionv1.Delete:
+		return 100 * time.Millisecond, nil
+	case r.protected.Load():
+		return 0, &metav1.Status{Message: "this DaemonSet is protected"}
+	default:
+		return time.Second, nil
+	}
+}
+
+// play compares the twins after each turn. The steps of a turn follow each other without waiting.
 func (r *twinRun) play() {
 	steps := map[string]func(){
-		"edit": r.edit, "invert": r.invert, "refuse": r.refuse, "restart": r.restart, "move in": r.moveIn, "move out": r.moveOut, "delete": r.delete,
+		"edit": r.edit, "invert": r.invert, "refuse": r.refuse, "restart": r.restart, "move-in": r.moveIn, "move-out": r.moveOut,
+		"reinstall": r.reinstall, "recreate": r.recreate, "protect": r.protect, "delete": r.delete,
 	}
-	names := []string{"edit"}
-	for range *twinRounds {
-		projected := []string{"edit", "refuse", "restart"}
-		r.random.Shuffle(len(projected), reflect.Swapper(projected))
-		names = slices.Concat(names, projected, []string{"move out", "invert", "move in"})
-		if r.random.IntN(3) == 0 {
-			names = append(names, "delete", "edit")
+	shuffled := func(names ...string) []string {
+		r.random.Shuffle(len(names), reflect.Swapper(names))
+		return names
+	}
+	turns := []string{"edit"}
+	for round := range *twinRounds {
+		projected := shuffled("edit", "refuse", "restart")
+		if round%2 == 0 {
+			projected = append(projected, strings.Join(shuffled("edit", "refuse", "reinstall", "recreate"), " "), "edit", "protect")
 		}
+		turns = slices.Concat(turns, projected, []string{"move-out", "invert", "move-in"})
 	}
-	for _, name := range append(names, "delete") {
-		r.t.Logf("-twin-seed=%d: %s", *twinSeed, name)
-		steps[name]()
+	for _, turn := range append(turns, "delete") {
+		for name := range strings.FieldsSeq(turn) {
+			r.t.Logf("-twin-seed=%d: %s", *twinSeed, name)
+			steps[name]()
+		}
 		r.compare()
 	}
 }
@@ -102,12 +127,24 @@ func (r *twinRun) deploy(d daemonSetRef, helmFlags ...string) (string, error) {
 		os.WriteFile(filepath.Join(r.chart, "Chart.yaml"), []byte("apiVersion: v2\nname: agent\nversion: 1.0.0\n"), 0o600),
 		os.WriteFile(file, []byte(r.manifest(d)), 0o600),
 	))
-	args := []string{d.cluster.Kubectl(), "apply", "--validate=false", "-f=" + file, fmt.Sprint("--server-side=", r.tool == "server-side")}
 	if r.tool == "helm" {
-		args = append([]string{"helm", "upgrade", "--install", "--disable-openapi-validation", d.name, r.chart}, helmFlags...)
+		return r.run("helm", append([]string{"upgrade", "--install", "--disable-openapi-validation", d.name, r.chart}, helmFlags...)...)
 	}
-	cmd := exec.CommandContext(r.t.Context(), args[0], append(args[1:], "--namespace=demo", "--kubeconfig="+d.cluster.Kubeconfig())...)
-	cmd.Env = []string{"HOME=" + filepath.Join(d.cluster.Dir, "home-"+r.tool)}
+	return r.run(d.cluster.Kubectl(), "apply", "--validate=false", "-f="+file, fmt.Sprint("--server-side=", r.tool == "server-side"))
+}
+
+// uninstall does not wait, and neither does Helm by default.
+func (r *twinRun) uninstall(d daemonSetRef) (string, error) {
+	if r.tool == "helm" {
+		return r.run("helm", "uninstall", d.name)
+	}
+	return r.run(d.cluster.Kubectl(), "delete", "--wait=false", "daemonsets."+d.group+"/"+d.name)
+}
+
+func (r *twinRun) run(program string, args ...string) (string, error) {
+	cluster := r.subject.cluster
+	cmd := exec.CommandContext(r.t.Context(), program, append(args, "--namespace=demo", "--kubeconfig="+cluster.Kubeconfig())...)
+	cmd.Env = []string{"HOME=" + filepath.Join(cluster.Dir, "home-"+r.tool)}
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }
@@ -140,10 +177,58 @@ func (r *twinRun) refuse() {
 	if out, err := attempt.deploy(r.control); err == nil {
 		r.t.Fatalf("the policy admitted the native DaemonSet: %s", out)
 	}
-	if out, err := attempt.deploy(r.subject); err != nil || !regexp.MustCompile("pin the image|did not say in time").MatchString(out) {
+	if out, err := attempt.deploy(r.subject); err != nil || !strings.Contains(out, "pin the image") {
 		r.t.Errorf("got error %v and the output %q, want the host's refusal as a warning", err, out)
 	}
 	r.refused = true
+}
+
+// reinstall uninstalls each DaemonSet, and deploys it again at once.
+func (r *twinRun) reinstall() {
+	for _, d := range []daemonSetRef{r.control, r.subject} {
+		out, err := r.uninstall(d)
+		if err == nil {
+			out, err = r.deploy(d)
+		}
+		if err != nil || strings.Contains(out, "not projected") {
+			r.t.Fatalf("reinstalling %s: %v: %s", d.path(), err, out)
+		}
+	}
+	r.refused = false
+}
+
+// recreate is like reinstall, with the requests of a controller. It leaves the last DaemonSet to the tool.
+func (r *twinRun) recreate() {
+	for _, d := range []daemonSetRef{r.control, r.subject} {
+		for _, write := range []call{creation(d.collection(), d.manifest("")), d.applyCall(d.manifest(""))} {
+			d.expectWarnings(d.deleteCall(""))
+			if a := d.do(write); a.code != http.StatusCreated {
+				r.t.Fatalf("%s %s: got %d, want 201: %s", write.method, write.path, a.code, a.raw)
+			}
+		}
+		d.expectWarnings(d.deleteCall(""))
+	}
+	r.deployBoth()
+}
+
+// protect deletes both DaemonSets while the host refuses that, and then changes them. It follows the warning to keep the pods.
+func (r *twinRun) protect() {
+	r.protected.Store(true)
+	defer r.protected.Store(false)
+	r.control.expectError(r.control.cluster.admin, r.control.deleteCall(""), http.StatusBadRequest, "is protected")
+	r.subject.expectWarnings(r.subject.deleteCall(""), "is protected")
+	r.image = fmt.Sprint("agent:", 100+r.random.IntN(100))
+	if out, _ := r.deploy(r.subject); !strings.Contains(out, "does not reach its pods") || !strings.Contains(out, "delete --cascade=orphan") {
+		r.t.Fatalf("a change to a terminating source printed %q, want a warning", out)
+	}
+	uid := r.subject.native().get().UID
+	r.subject.delete("Orphan")
+	r.subject.cluster.awaitGone(r.t, r.subject.path())
+	r.deployBoth()
+	r.subject.patch(adoptPatch)
+	if r.subject.native().get().UID != uid {
+		r.t.Error("the copy was replaced")
+	}
 }
 
 func (r *twinRun) restart() {

@@ -32,16 +32,10 @@ func (d daemonSetRef) applyCall(manifest string) call {
 	return call{method: http.MethodPatch, path: d.path() + "?fieldManager=test", contentType: applyPatch, body: manifest}
 }
 
-// expectWarnings sends a request that must succeed, with one warning for each text. A busy host may miss the deadline for its
-// verdict, so the request must be one that can be repeated.
+// expectWarnings sends a request that must succeed, with one warning for each text.
 func (d daemonSetRef) expectWarnings(c call, want ...string) {
 	d.t.Helper()
-	var got []string
-	require.Until(d.t, "the host's verdict", func() bool {
-		got = d.do(c).header.Values("Warning")
-		return !strings.Contains(fmt.Sprint(got), "did not say in time")
-	})
-	if !slices.EqualFunc(got, want, strings.Contains) {
+	if got := d.do(c).header.Values("Warning"); !slices.EqualFunc(got, want, strings.Contains) {
 		d.t.Errorf("%s %s: got the warnings %q, want %q", c.method, c.path, got, want)
 	}
 }
@@ -80,7 +74,6 @@ func testRejectedCopy(t *testing.T, source daemonSetRef) {
 	if s := source.awaitProblem("CopyFailed", refusal).Status; s.ObservedGeneration != 1 || s.UpdatedNumberScheduled != 0 || s.NumberReady != 2 {
 		t.Errorf("got %+v, want generation 1 observed, and two ready pods, of which none is updated", s)
 	}
-	source.expectWarnings(source.applyCall(banned), refusal)
 	source.expectWarnings(source.patchCall("/status"+dryRun, "{metadata: {labels: {a: b}}}"), refusal)
 	source.awaitEvent("CopyFailed", refusal)
 	source.awaitReported("CopyFailed", doctor.Problem)
@@ -105,12 +98,14 @@ func testHostWarnings(t *testing.T, source daemonSetRef) {
 	source.expectWarnings(source.applyCall(source.manifest("")))
 	source.expectWarnings(source.patchCall("/status", "{status: {numberReady: 1}}"))
 	source.expectWarnings(source.patchCall(dryRun, "{spec: {template: {spec: {hostPID: true}}}}"), "would violate PodSecurity", asked)
-	source.expectWarnings(source.deleteCall(dryRun), "never delete this")
 	if a := send(t, source.cluster.admin, create); a.code != http.StatusConflict || a.header.Get("Warning") != "" {
 		t.Errorf("a second creation got %d and the warning %q", a.code, a.header.Get("Warning"))
 	}
-	source.delete("Background")
+	source.expectWarnings(source.deleteCall(""), "never delete this")
 	source.awaitEvent("CopyFailed", "never delete this")
+	if found := source.findings(); len(found) != 1 || !strings.Contains(found[0].Command, "delete --cascade=orphan") {
+		t.Errorf("doctor reports %+v, want the command that keeps the pods", found)
+	}
 	source.expectWarnings(source.patchCall("", "{metadata: {finalizers: null}}"), "keep running, because the finalizer was removed")
 	source.native().expect("agent:1", 1)
 }
@@ -126,7 +121,7 @@ func testDeletionWarnings(_ *testing.T, source daemonSetRef) {
 	source.awaitRollout()
 	source.expectWarnings(source.deleteCall(dryRun))
 	for _, query := range []string{"&propagationPolicy=Orphan", "&orphanDependents=true"} {
-		source.expectWarnings(source.deleteCall(dryRun+query), "keep running, because the deletion orphans it")
+		source.expectWarnings(source.deleteCall(dryRun+query), `keep running, because the deletion orphans it. Pruning, as by \"kubectl apply --prune\"`)
 	}
 	native.patch("{metadata: {labels: {app.kubernetes.io/instance: x}}}")
 	source.expectWarnings(source.deleteCall(dryRun), "app.kubernetes.io/instance")

@@ -33,7 +33,7 @@ func (s *scriptedWatches) Watch(context.Context, string, storage.ListOptions) (w
 	return next, nil
 }
 
-func TestCleanupWatcherOutlastsFailures(t *testing.T) {
+func TestStorageWatcherOutlastsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source := func(name string, finalizers ...string) *appsv1.DaemonSet {
 			return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Finalizers: finalizers}}
@@ -49,8 +49,12 @@ func TestCleanupWatcherOutlastsFailures(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		var got []string
-		watcher := cleanupWatcher{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
-		watcher.run(ctx, func(name cache.ObjectName) { got = append(got, name.String()) })
+		watcher := storageWatcher{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
+		watcher.run(ctx, func(_ watch.EventType, source *appsv1.DaemonSet) {
+			if needsCleanup(source) {
+				got = append(got, cache.MetaObjectToName(source).String())
+			}
+		})
 		if diff := cmp.Diff([]string{"default/existing", "default/changed"}, got); diff != "" {
 			t.Errorf("sources (-want +got):\n%s", diff)
 		}

@@ -1,0 +1,203 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	admissionv1 "k8s.io/api/admission/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/doctor"
+)
+
+// lifeCycleTests wait for slow webhooks. Fewer than eight of their requests wait at once, so that all may wait long.
+func lifeCycleTests() map[string]func(*testing.T, daemonSetRef) {
+	return map[string]func(*testing.T, daemonSetRef){
+		"collection":     testDeletingCollection,
+		"last-finalizer": testRemovingLastFinalizer,
+		"held":           testDeletionsThatDoNotWait,
+		"slow-verdict":   testSlowVerdict,
+		"corrected":      testCorrectedPolicy,
+		"churning":       testRollbackDuringRollout,
+		"varying":        testVaryingRefusal,
+	}
+}
+
+func testDeletingCollection(t *testing.T, source daemonSetRef) {
+	source.addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Delete: 500 * time.Millisecond}))
+	var all []daemonSetRef
+	for i := range 3 {
+		d := source.cluster.source(t, fmt.Sprint(source.name, "-", i))
+		d.create("labels: {group: collection}")
+		d.awaitRollout()
+		all = append(all, d)
+	}
+	source.expectWarnings(call{method: http.MethodDelete, path: source.collection() + "?labelSelector=group=collection"})
+	for _, d := range all {
+		d.expectAbsent()
+		d.native().expectAbsent()
+	}
+}
+
+func testRemovingLastFinalizer(_ *testing.T, source daemonSetRef) {
+	source.addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Delete: 500 * time.Millisecond}))
+	for _, d := range source.twins() {
+		d.create("finalizers: [example.com/hold]")
+		d.awaitPods(2, 2, finished)
+		d.expectWarnings(d.deleteCall(""))
+		if d.group == renamedApps {
+			d.expectWarnings(d.patchCall("", "{spec: {minReadySeconds: 1}}"), "is being deleted")
+			d.expectWarnings(d.patchCall("/status", "{status: {numberReady: 1}}"))
+		}
+		d.expectWarnings(call{method: http.MethodPatch, path: d.path(), contentType: "application/json-patch+json",
+			body: `[{"op": "remove", "path": "/metadata/finalizers/0"}]`})
+		d.expectAbsent()
+	}
+}
+
+// A native DaemonSet outlasts these deletions too. A response that waited would end with a warning.
+func testDeletionsThatDoNotWait(_ *testing.T, source daemonSetRef) {
+	source.start()
+	source.native().patch("{metadata: {finalizers: [example.com/hold]}}")
+	for _, query := range []string{dryRun, "", "?propagationPolicy=Foreground"} {
+		source.expectWarnings(source.deleteCall(query))
+		source.get()
+	}
+	source.native().await("the deletion", func(ds *appsv1.DaemonSet) bool { return ds.DeletionTimestamp != nil })
+	source.native().patch("{metadata: {finalizers: null}}")
+	source.cluster.awaitGone(source.t, source.path())
+}
+
+func testSlowVerdict(_ *testing.T, source daemonSetRef) {
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		switch {
+		case request.Operation == admissionv1.Update:
+			return 10 * time.Second, &metav1.Status{Message: "too late", Code: http.StatusConflict}
+		case request.Operation == admissionv1.Delete:
+			return 9 * time.Second, nil
+		default:
+			return 4 * time.Second, nil
+		}
+	})
+	source.expectWarnings(source.applyCall(source.manifest("")))
+	source.awaitRollout()
+	source.expectWarnings(source.patchCall(dryRun, "{spec: {minReadySeconds: 1}}"), "too late")
+	source.expectWarnings(source.deleteCall(""))
+	source.expectAbsent()
+}
+
+func testCorrectedPolicy(t *testing.T, source daemonSetRef) {
+	var corrected atomic.Bool
+	var attempts atomic.Int32
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if corrected.Load() {
+			return 0, nil
+		}
+		attempts.Add(1)
+		return 0, &metav1.Status{Message: "unknown registry"}
+	})
+	apply := source.applyCall(source.manifest(""))
+	source.expectWarnings(apply, "unknown registry")
+	source.expectWarnings(apply, "unknown registry")
+	require.Until(t, "a long backoff", func() bool { return attempts.Load() >= 12 })
+	corrected.Store(true)
+	a := source.do(apply)
+	// The change of the status ends the backoff.
+	if warning := a.header.Get("Warning"); warning != "" || bytes.Count(a.raw, []byte(`"reason":"CopyFailed"`)) > 1 {
+		t.Errorf("got the warning %q, want none, and a pending source: %s", warning, a.raw)
+	}
+	source.awaitRollout()
+}
+
+// The copy's status changes during each call of the webhook, so that every update conflicts.
+func testRollbackDuringRollout(t *testing.T, source daemonSetRef) {
+	source.start()
+	var settled atomic.Bool
+	source.addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Update: 2 * time.Second}))
+	rollout := make(chan struct{})
+	go func() {
+		defer close(rollout)
+		for n := 1; !settled.Load() && sleep.For(t.Context(), 300*time.Millisecond); n++ {
+			send(t, source.cluster.admin, source.native().patchCall("/status", fmt.Sprintf("{status: {collisionCount: %d}}", n)))
+		}
+	}()
+	source.setImage("agent:0")
+	source.awaitProblem("CopyFailed", "changes faster than the cluster admits")
+	source.awaitReported("CopyFailed", doctor.Problem)
+	settled.Store(true)
+	<-rollout
+	source.awaitRollout()
+	source.native().expect("agent:0", 2)
+}
+
+func testVaryingRefusal(t *testing.T, source daemonSetRef) {
+	attempts := make(chan time.Time, 1000)
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		attempts <- time.Now()
+		return 0, &metav1.Status{Message: "refused in request " + string(request.UID)}
+	})
+	source.create("")
+	// Without a backoff, no pause is this long. A busy machine only lengthens them.
+	for count, last := 0, <-attempts; ; count++ {
+		next := <-attempts
+		if next.Sub(last) > 4*time.Second {
+			break
+		}
+		if last = next; count == 20 {
+			t.Fatal("the attempts do not slow down")
+		}
+	}
+	source.remove()
+}
+
+// testWithoutLeader serves while another identity holds the Lease.
+func (c *projectionCluster) testWithoutLeader(t *testing.T) {
+	const lease = "/apis/coordination.k8s.io/v1/namespaces/pinnace-system/leases/pinnace-daemonsets"
+	mustSend(t, c.admin, merge(lease, "{spec: {holderIdentity: nobody, leaseDurationSeconds: 3600}}"))
+	c.serve(t, enableProjection)
+	deleted, changed := c.source(t, "leaderless-deleted"), c.source(t, "leaderless-changed")
+	configMaps := fmt.Sprintf(configMapsIn, "agents")
+	ownedBy := func(owner string) string {
+		uid := mustSend(t, c.admin, creation(configMaps, "{metadata: {name: "+owner+"}}")).text("metadata.uid")
+		return fmt.Sprintf("ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: %s, uid: %q}]", owner, uid)
+	}
+	changed.setImage("agent:3")
+	deleted.expectWarnings(deleted.deleteCall(""), "is still being deleted")
+	deleted.expectWarnings(deleted.applyCall(deleted.manifest("")), "does not reach its pods")
+
+	// More sources than the garbage collector has workers.
+	owner := ownedBy("sources")
+	for i := range 40 {
+		c.source(t, fmt.Sprint("collected-", i)).create("labels: {group: collected}, " + owner)
+	}
+	mustSend(t, c.admin, creation(configMaps, "{metadata: {name: dependent, "+ownedBy("unrelated")+"}}"))
+	mustSend(t, c.admin, call{method: http.MethodDelete, path: configMaps + "/sources"})
+	collected := changed.collection() + "?labelSelector=group=collected"
+	c.await(t, collected, "the garbage collector", func(a reply) bool { return strings.Count(string(a.raw), `"deletionTimestamp"`) == 40 })
+	mustSend(t, c.admin, call{method: http.MethodDelete, path: configMaps + "/unrelated"})
+	c.awaitGone(t, configMaps+"/dependent")
+
+	for d, message := range map[daemonSetRef]string{changed: "has not written", deleted: "has not deleted"} {
+		d.await(message, func(ds *appsv1.DaemonSet) bool { return strings.Contains(projectedCondition(ds).Message, message) })
+		if found := d.findings(); len(found) != 1 || found[0].Status != doctor.Problem || !strings.Contains(found[0].Message, "CopyDelayed") {
+			t.Errorf("doctor reports %+v, want a problem for CopyDelayed", found)
+		}
+	}
+
+	mustSend(t, c.admin, merge(lease, `{spec: {holderIdentity: ""}}`))
+	changed.awaitRollout()
+	changed.remove()
+	c.awaitGone(t, deleted.path())
+	c.await(t, collected, "the deletion", func(a reply) bool { return a.field("items.0") == nil })
+}
