@@ -266,6 +266,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	// Tests of controllers skip fsync, as in controller-runtime. The zero value stays the production server.
 	o.Test.Etcd.NoFsync = e.temporary && (e.Kinds != nil || e.installs())
 	o.Test.NoEmptyLists = true
+	o.Test.AllowAllNamespaces = true
 	o.Test.Etcd.ImmediateProgress = true
 	if e.Kinds != nil {
 		if e.Program != "" || e.Cluster != nil {

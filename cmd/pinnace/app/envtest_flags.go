@@ -31,7 +31,8 @@ func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
 // addAggregatedFlags defines the flags with which a test server hosts Pinnace.
 func addAggregatedFlags(flags *pflag.FlagSet) {
 	flags.Bool("aggregated", false, "Add what the Helm chart adds to a cluster: the renamed API groups, the default signers and the roles for users.")
-	flags.StringSlice("daemonset-namespaces", nil, "With --aggregated, create these namespaces, and give their renamed DaemonSets simulated pods.")
+	flags.StringSlice("daemonset-namespaces", nil, "With --aggregated, create these namespaces, and give their renamed DaemonSets simulated pods. "+
+		"With '*', they get pods in every namespace, also in those created later.")
 }
 
 const emulatedVersionUsage = "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35."

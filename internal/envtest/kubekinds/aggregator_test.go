@@ -148,11 +148,28 @@ func TestAggregatedKeepsItsData(t *testing.T) {
 	c.must("GET", core+"configmaps/roots", "")
 }
 
+// This test is not parallel, for the same reason.
+func TestAggregatedProjectsEverywhere(t *testing.T) {
+	c := start(t, &envtest.Environment{Kinds: allkinds.Kinds{Aggregated: true}, Args: []string{"--daemonset-namespaces=*"}})
+	for _, namespace := range []string{"first", "second"} {
+		in := strings.NewReplacer("/default/", "/"+namespace+"/")
+		sources, copies := in.Replace(renamedDaemonSets), in.Replace(apps+"daemonsets")
+		c.must("POST", "/api/v1/namespaces", "metadata: {name: "+namespace+"}")
+		c.must("POST", sources, workload("agent", ""))
+		c.await("GET", sources+"/agent", "", `"numberAvailable":3`)
+		c.await("PATCH", copies+"/agent?dryRun=All", "spec: {minReadySeconds: 5}", "is a copy")
+		c.must("DELETE", sources+"/agent", "")
+		c.must("POST", sources, workload("agent", ""))
+		c.must("DELETE", "/api/v1/namespaces/"+namespace, "")
+		c.awaitGone("/api/v1/namespaces/" + namespace)
+	}
+}
+
 func TestAggregatedFlagErrors(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
 		"--daemonset-namespaces=agents":          "need --aggregated",
-		"--aggregated --daemonset-namespaces=*":  "is not a namespace name",
+		"--aggregated --daemonset-namespaces=a*": "is not a namespace name",
 		"--aggregated --api-group-suffix=k8s.io": "must be a domain of your own",
 	} {
 		e := &envtest.Environment{Kinds: allkinds.Kinds{}, Args: strings.Fields(args)}

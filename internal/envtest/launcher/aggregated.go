@@ -54,6 +54,7 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	o.SecureServing.BindAddress = net.IPv4(127, 0, 0, 1)
 	o.SecureServing.BindPort = 0
 	o.Test.Etcd = testsettings.Etcd{NoFsync: p.Options.Test.Etcd.NoFsync, ImmediateProgress: true}
+	o.Test.AllowAllNamespaces = true
 	// There is no other replica to which clients could move.
 	o.ServerRun.ShutdownDelayDuration = 0
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = p.Options.ServerRun.ShutdownWatchTerminationGracePeriod

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -49,14 +50,17 @@ func (h *Host) installChartObjects(ctx context.Context, projected []string) erro
 	if len(projected) > 0 {
 		files = append(files, "policy.yaml")
 	}
+	selection := "operator: In\n        values: [\"" + strings.Join(projected, `", "`) + `"]`
 	for _, namespace := range projected {
-		if err := h.createNamespace(ctx, namespace); err != nil {
+		if namespace == projection.AllNamespaces {
+			selection = "operator: Exists"
+		} else if err := h.createNamespace(ctx, namespace); err != nil {
 			return err
 		}
 	}
 	settings := strings.NewReplacer(
 		"."+ChartSuffix+"]", "."+h.options.GroupSuffix+"]",
-		"[demo]", `["`+strings.Join(projected, `", "`)+`"]`,
+		"operator: In\n        values: [demo]", selection,
 	)
 	for _, file := range files {
 		content, err := manifests.ReadFile("manifests/" + file)

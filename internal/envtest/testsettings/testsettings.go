@@ -14,10 +14,12 @@ type Server struct {
 	Authorizer Authorizer
 	// NoEmptyLists makes a list of Pods or CRDs fail if the kind is not served. With an empty list, a test could pass without them.
 	NoEmptyLists bool
+	// AllowAllNamespaces permits --daemonset-namespaces=*. In a real cluster, that would need the permissions of an administrator.
+	AllowAllNamespaces bool
 }
 
-// SubprocessEnv sets NoEmptyLists and ImmediateProgress in a subprocess. It is no flag, because a test may run the binary of an
-// earlier release.
+// SubprocessEnv sets NoEmptyLists, AllowAllNamespaces and ImmediateProgress in a subprocess. It is no flag, because a test may run
+// the binary of an earlier release.
 const SubprocessEnv = "PINNACE_ENVTEST_SUBPROCESS"
 
 // Authorizer is an authorization mode of kube-apiserver.

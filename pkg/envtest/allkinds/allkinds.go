@@ -26,7 +26,8 @@ type Kinds struct {
 	ClusterNodes int
 	// Aggregated adds what the Helm chart adds to a cluster: the renamed groups beside the native ones, the default signers
 	// and the roles for users. Args can then have --api-group-suffix, and --daemonset-namespaces, which creates those
-	// namespaces, and three simulated nodes if there are none. --signers-config applies to the renamed groups.
+	// namespaces, and three simulated nodes if there are none. With "*", DaemonSets run in every namespace.
+	// --signers-config applies to the renamed groups.
 	Aggregated bool
 }
 

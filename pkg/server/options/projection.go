@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/validation"
+
+	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 )
 
 func (o *Options) addProjectionFlags(flags *pflag.FlagSet) {
@@ -20,17 +22,21 @@ func (o *Options) addProjectionFlags(flags *pflag.FlagSet) {
 			"Requires --api-group-suffix and a RoleBinding in each namespace. In other namespaces, DaemonSets are only stored.")
 }
 
-func validateProjection(cluster *Cluster, namespaces []string) []error {
+func validateProjection(cluster *Cluster, namespaces []string, allowAll bool) []error {
 	var errs []error
 	if len(namespaces) > 0 && (cluster == nil || cluster.GroupSuffix == "") {
 		errs = append(errs, errors.New("--daemonset-namespaces requires aggregated mode with --api-group-suffix"))
 	}
-	return append(errs, validateProjectedNamespaces(namespaces)...)
+	return append(errs, validateProjectedNamespaces(namespaces, allowAll)...)
 }
 
-func validateProjectedNamespaces(namespaces []string) (errs []error) {
+func validateProjectedNamespaces(namespaces []string, allowAll bool) (errs []error) {
 	for _, namespace := range namespaces {
-		if len(validation.ValidateNamespaceName(namespace, false)) > 0 {
+		switch {
+		case namespace == projection.AllNamespaces && allowAll:
+		case namespace == projection.AllNamespaces:
+			errs = append(errs, errors.New(`--daemonset-namespaces: "*" is not a namespace name, and only test servers accept it; list each namespace`))
+		case len(validation.ValidateNamespaceName(namespace, false)) > 0:
 			errs = append(errs, fmt.Errorf("--daemonset-namespaces: %q is not a namespace name; list each namespace, without spaces or wildcards", namespace))
 		}
 	}

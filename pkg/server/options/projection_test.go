@@ -23,7 +23,7 @@ func TestValidateProjection(t *testing.T) {
 		"wildcard":   {renamed, []string{"*"}, `"*" is not a namespace name`},
 		"empty name": {renamed, []string{"a", ""}, `"" is not a namespace name`},
 	} {
-		err := errors.Join(validateProjection(test.cluster, test.namespaces)...)
+		err := errors.Join(validateProjection(test.cluster, test.namespaces, false)...)
 		if (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%s: got %v, want %q", name, err, test.want)
 		}

@@ -53,7 +53,7 @@ func (o *Options) validateTestKinds() []error {
 	errs := o.testKinds.Validate()
 	if aggregated := o.testKinds.Aggregated(); aggregated != nil {
 		errs = append(errs, validateGroupSuffix(aggregated.GroupSuffix)...)
-		errs = append(errs, validateProjectedNamespaces(aggregated.DaemonSetNamespaces)...)
+		errs = append(errs, validateProjectedNamespaces(aggregated.DaemonSetNamespaces, true)...)
 	}
 	return errs
 }

@@ -39,7 +39,7 @@ func (o *Options) validate() []error {
 	}
 	errs = append(errs, o.Cluster.validate()...)
 	errs = append(errs, validateControllers(o)...)
-	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces)...)
+	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces, o.Test.AllowAllNamespaces)...)
 	errs = append(errs, o.validateImport()...)
 	errs = append(errs, o.validateTestKinds()...)
 	errs = append(errs, validateSigners(o.SignersConfigFile)...)
