@@ -24,6 +24,7 @@ import (
 const (
 	sourceUIDLabel   = "projection.pinnace.dev/source-uid"
 	sourceAnnotation = "projection.pinnace.dev/source"
+	recordAnnotation = "projection.pinnace.dev/record"
 	maxPending       = 30 * time.Second
 )
 
@@ -115,7 +116,7 @@ func stuckSource(resource schema.GroupResource, source *appsv1.DaemonSet, projec
 	switch projected.Reason {
 	case "CopyFailed":
 		finding.Remedy = "change the source, or the policy, quota or permission that the message names; Pinnace then retries"
-		if source.DeletionTimestamp != nil {
+		if source.DeletionTimestamp != nil && !strings.Contains(source.Annotations[recordAnnotation], `"deletion":"Orphan"`) {
 			finding.Remedy = "the source is being deleted, and its pods stop once the cluster allows that. To keep them instead, run"
 			finding.Command = fmt.Sprintf("kubectl delete --cascade=orphan -n %s %s/%s", source.Namespace, resource, source.Name)
 		}

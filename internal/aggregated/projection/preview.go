@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
 )
@@ -54,20 +56,17 @@ func (p preview) Validate(ctx context.Context, a admission.Attributes, _ admissi
 		return nil
 	}
 	state := requestStateFrom(ctx)
-	name := cmp.Or(source, old, &appsv1.DaemonSet{}).Name
-	if _, tried := state.tried.Load(name); tried {
-		return nil
-	}
+	_, tried := state.tried.Load(cmp.Or(source, old, &appsv1.DaemonSet{}).Name)
 	ctx, cancel := state.withVerdictLimit(ctx)
 	defer cancel()
 	switch options, deleting := a.GetOperationOptions().(*metav1.DeleteOptions); {
+	case source != nil && old != nil && source.DeletionTimestamp != nil:
+		p.terminatingWrite(ctx, source, old, a.GetSubresource() != "")
+	case tried:
 	case deleting && old != nil:
 		p.deletion(ctx, old, requestedPolicy(old, options))
-	case source == nil:
-	case source.DeletionTimestamp == nil || old == nil:
+	case source != nil:
 		warnOfError(ctx, notProjected, p.write(ctx, source.DeepCopy(), cmp.Or(old, &appsv1.DaemonSet{})))
-	default:
-		p.terminatingWrite(ctx, source, old, a.GetSubresource() != "")
 	}
 	return nil
 }
@@ -82,10 +81,11 @@ func (p preview) terminatingWrite(ctx context.Context, source, old *appsv1.Daemo
 		warnNotProjected(ctx, beingDeleted+". "+keepPods)
 	}
 	r, _ := p.key.verify(old)
+	_, tried := requestStateFrom(ctx).tried.Load(source.Name)
 	switch {
 	case wasProjected(old) && !wasProjected(source):
 		warn(ctx, fmt.Sprintf("if the native DaemonSet %q still exists, it and its pods keep running, because the finalizer was removed", source.Name))
-	case awaitsOnlyController(source) && !awaitsOnlyController(old) && r.Deletion == metav1.DeletePropagationBackground:
+	case !tried && awaitsOnlyController(source) && !awaitsOnlyController(old) && r.Deletion == metav1.DeletePropagationBackground:
 		// Removing its last finalizer deletes a native DaemonSet.
 		p.deletion(ctx, old, r.Deletion)
 	}
@@ -94,7 +94,10 @@ func (p preview) terminatingWrite(ctx context.Context, source, old *appsv1.Daemo
 // isLostChange is false for an update of a terminating source that only takes part in its deletion. An update that changes nothing is
 // lost too, because its author expects the DaemonSet to run.
 func isLostChange(source, old *appsv1.DaemonSet) bool {
-	return source.Generation != old.Generation ||
+	gainsOwner := slices.ContainsFunc(source.OwnerReferences, func(owner metav1.OwnerReference) bool {
+		return !slices.ContainsFunc(old.OwnerReferences, func(before metav1.OwnerReference) bool { return before.UID == owner.UID })
+	})
+	return source.Generation != old.Generation || gainsOwner ||
 		(slices.Equal(source.Finalizers, old.Finalizers) && apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences))
 }
 
@@ -107,9 +110,28 @@ func (p preview) statusWrite(ctx context.Context, source, old *appsv1.DaemonSet)
 		warnNotProjected(ctx, p.notAuthorized(source).message)
 		return
 	}
-	if projected := findCondition(&old.Status, conditionProjected); projected != nil && projected.Status == corev1.ConditionFalse {
+	repeatProblem(ctx, old)
+}
+
+// repeatProblem warns if the stored source says that it is not projected.
+func repeatProblem(ctx context.Context, stored *appsv1.DaemonSet) {
+	if projected := findCondition(&stored.Status, conditionProjected); projected != nil && projected.Status == corev1.ConditionFalse {
 		warnNotProjected(ctx, projected.Message)
 	}
+}
+
+// needsNewVerdict is for a write that repeats the stored revision. Until the copy has that revision, a policy may have changed.
+func needsNewVerdict(ctx context.Context, source, old *appsv1.DaemonSet, hasRevision bool) bool {
+	if !slices.Equal(source.Finalizers, old.Finalizers) {
+		return false // another controller's write, which should not wait
+	}
+	if projected := findCondition(&old.Status, conditionProjected); projected != nil && projected.Status == corev1.ConditionFalse {
+		// A dry run cannot show that these two causes have ended.
+		return projected.Reason != reasonCopyDelayed && !strings.HasPrefix(projected.Message, changesTooFast)
+	}
+	// The controller is writing the copy, and would change the resource version that an update carries before the dry run returns.
+	info, _ := request.RequestInfoFrom(ctx)
+	return !hasRevision && (info == nil || info.Verb != "update")
 }
 
 // write previews a creation, for which old is empty, or an update. It changes source to what storage will make of it.
@@ -128,11 +150,15 @@ func (p preview) write(ctx context.Context, source, old *appsv1.DaemonSet) error
 		return err
 	}
 	oldRecord, _ := p.key.verify(old)
-	projected := cmp.Or(findCondition(&old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
-	// A repeated write gets a new verdict until the copy has it, because a policy may have changed.
-	if oldRecord.Applied == revision && projected.Status != corev1.ConditionFalse && !adopting {
+	oldRevision, err := p.key.copyRevision(old, oldRecord)
+	if err != nil {
+		return err
+	}
+	if revision == oldRevision && !adopting && !needsNewVerdict(ctx, source, old, oldRecord.Applied == revision && oldRecord.Pending == "") {
+		repeatProblem(ctx, old)
 		return nil
 	}
+	projected := cmp.Or(findCondition(&old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
 	mayRecreate := projected.Reason != reasonCopyMissing
 	planned, err := p.planCopy(ctx, source, r, mayRecreate)
 	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
@@ -165,11 +191,17 @@ func (p preview) deletion(ctx context.Context, source *appsv1.DaemonSet, policy 
 		return
 	}
 	held, err := p.deleteCopy(ctx, source, policy)
-	if err != nil && !isRace(err) {
-		warnOfError(ctx, fmt.Sprintf("the deletion of %q will not complete", source.Name), fmt.Errorf("%w. %s", err, keepPods))
-	} else if !held {
-		requestStateFrom(ctx).awaited.Store(source.Name, true)
+	if err == nil || isRace(err) {
+		if !held {
+			requestStateFrom(ctx).awaited.Store(source.Name, true)
+		}
+		return
 	}
+	text := describeError(ctx, fmt.Sprintf("the deletion of %q will not complete", source.Name), err)
+	if text != noVerdict && policy != metav1.DeletePropagationOrphan {
+		text += ". " + keepPods
+	}
+	warn(ctx, text)
 }
 
 // deleteCopy returns the host's verdict on a deletion. held is true if finalizers will keep the copy.

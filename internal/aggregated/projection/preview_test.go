@@ -5,6 +5,9 @@ package projection
 
 import (
 	"context"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -16,8 +19,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -73,6 +78,98 @@ func TestStatusWriteRepeatsTheVerdict(t *testing.T) {
 		require.NoError(t, p.Validate(warning.WithWarningRecorder(t.Context(), &got), update, nil))
 		if !slices.EqualFunc(got, test.want, strings.Contains) || len(host.Actions()) > 0 {
 			t.Errorf("%s: got the warnings %q after %d requests, want %q after none", name, got, len(host.Actions()), test.want)
+		}
+	}
+}
+
+// previewUpdate returns the warnings for an update, and whether a dry run was sent. The host has no copy, and accepts one.
+func previewUpdate(ctx context.Context, t *testing.T, source, stored *appsv1.DaemonSet) (_ recordedWarnings, sent bool) {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", runtime.ContentTypeJSON)
+		_ = json.NewEncoder(w).Encode(stored)
+	}))
+	defer server.Close()
+	sources, err := newSourceClient(&rest.Config{Host: server.URL}, appsv1.SchemeGroupVersion)
+	require.NoError(t, err)
+	host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: stored.Namespace}})
+	p := newPreview(&Projector{key: testKey, previewHost: host, sources: sources, namespaces: namespaceList{stored.Namespace}})
+	update := admission.NewAttributesRecord(source, stored, schema.GroupVersionKind{}, source.Namespace, source.Name,
+		sources.resource, "", admission.Update, nil, false, nil)
+	var got recordedWarnings
+	require.NoError(t, p.Validate(warning.WithWarningRecorder(ctx, &got), update, nil))
+	return got, slices.ContainsFunc(host.Actions(), func(a clienttesting.Action) bool { return a.Matches("create", daemonSets) })
+}
+
+func TestRepeatedWrite(t *testing.T) {
+	revision, err := testKey.revision(signedSource(t, record{}))
+	require.NoError(t, err)
+	refused := outcome{reason: reasonCopyFailed, message: "refused"}
+	pending := record{Pending: revision}
+	for name, test := range map[string]struct {
+		record     record
+		outcome    outcome
+		verb       string
+		finalizers []string
+		wantDryRun bool
+		want       []string
+	}{
+		"projected":                {record: record{Applied: revision}, verb: "patch"},
+		"pending":                  {record: pending, verb: "patch", wantDryRun: true},
+		"pending, by an update":    {record: pending, verb: "update"},
+		"pending, new finalizer":   {record: pending, verb: "patch", finalizers: []string{"example.com/a"}},
+		"another revision pending": {record: record{Applied: revision, Pending: "other"}, verb: "patch", wantDryRun: true},
+		"refused":                  {record: pending, outcome: refused, verb: "update", wantDryRun: true},
+		"refused, new finalizer":   {record: pending, outcome: refused, verb: "patch", finalizers: []string{"example.com/a"}, want: []string{"refused"}},
+		"delayed":                  {record: pending, outcome: outcome{reason: reasonCopyDelayed, message: "no leader"}, verb: "patch", want: []string{"no leader"}},
+		"conflicting":              {record: pending, outcome: outcome{reason: reasonCopyFailed, message: changesTooFast}, verb: "patch", want: []string{changesTooFast}},
+	} {
+		stored := signedSource(t, test.record)
+		if test.outcome.reason != "" {
+			setOutcome(stored, test.outcome)
+		}
+		source := stored.DeepCopy()
+		source.Finalizers = append(source.Finalizers, test.finalizers...)
+		got, sent := previewUpdate(request.WithRequestInfo(t.Context(), &request.RequestInfo{Verb: test.verb}), t, source, stored)
+		if !slices.EqualFunc(got, test.want, strings.Contains) || sent != test.wantDryRun {
+			t.Errorf("%s: got the warnings %q and dry run %t, want %q and %t", name, got, sent, test.want, test.wantDryRun)
+		}
+	}
+}
+
+func TestWriteToTerminatingSource(t *testing.T) {
+	stored := signedSource(t, record{})
+	stored.DeletionTimestamp = new(metav1.Now())
+	stored.OwnerReferences = []metav1.OwnerReference{{UID: "first"}}
+	for name, test := range map[string]struct {
+		owners []metav1.OwnerReference
+		want   []string
+	}{
+		"no change":     {stored.OwnerReferences, []string{beingDeleted}},
+		"another owner": {[]metav1.OwnerReference{{UID: "second"}}, []string{beingDeleted}},
+		"owner removed": {nil, nil},
+	} {
+		source := stored.DeepCopy()
+		source.OwnerReferences = test.owners
+		// The request's first attempt saw a source that was not terminating yet.
+		ctx, state := withRequestState(t.Context(), nil)
+		state.noteVerdict(source.Name, nil)
+		if got, _ := previewUpdate(ctx, t, source, stored); !slices.EqualFunc(got, test.want, strings.Contains) {
+			t.Errorf("%s: got the warnings %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestRefusedDeletionAdvice(t *testing.T) {
+	refusal := apierrors.NewBadRequest(strings.Repeat("a long refusal ", 100))
+	for policy, want := range map[metav1.DeletionPropagation]bool{metav1.DeletePropagationBackground: true, metav1.DeletePropagationOrphan: false} {
+		source := signedSource(t, record{Applied: "revision"})
+		host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})
+		host.PrependReactor("get", daemonSets, func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, refusal })
+		var got recordedWarnings
+		newPreview(&Projector{key: testKey, previewHost: host}).deletion(warning.WithWarningRecorder(t.Context(), &got), source, policy)
+		if len(got) != 1 || strings.HasSuffix(got[0], keepPods) != want {
+			t.Errorf("%s: got the warnings %q, want one, with the advice to orphan: %t", policy, got, want)
 		}
 	}
 }

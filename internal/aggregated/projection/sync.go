@@ -22,6 +22,8 @@ const replacementPeriod = 10 * time.Second
 // conflictPeriod is how long conflicts count as routine. Behind a slow webhook, the status writes of a rollout can cause them without end.
 const conflictPeriod = 8 * time.Second
 
+const changesTooFast = "the native DaemonSet changes faster than the cluster admits a write to it"
+
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	source, err := c.sources.get(ctx, name)
 	switch {
@@ -171,7 +173,7 @@ func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.
 		if time.Since(last.since) < conflictPeriod {
 			return err
 		}
-		err = fmt.Errorf("the native DaemonSet changes faster than the cluster admits a write to it: %w", err)
+		err = fmt.Errorf("%s: %w", changesTooFast, err)
 	}
 	reportErr := c.report(ctx, source, desired, copyFailed(err))
 	last.version = source.ResourceVersion

@@ -19,6 +19,7 @@ const (
 	notProjected = "not projected"
 	needsRepair  = "the native DaemonSet needs the repair in docs/upgrading.md#repair-a-former-copy"
 	beingDeleted = "this DaemonSet is being deleted, so the change does not reach its pods"
+	noVerdict    = "the cluster did not say in time whether it accepts this for the native DaemonSet; check the source's Projected condition"
 	keepPods     = `To keep the pods of a copy that is not deleted yet, run "kubectl delete --cascade=orphan" on the source`
 )
 
@@ -32,14 +33,17 @@ func warnNotProjected(ctx context.Context, cause string) { warn(ctx, notProjecte
 
 // warnOfError reports the result of a preview. effect is what follows from a refusal.
 func warnOfError(ctx context.Context, effect string, err error) {
-	_, responded := errors.AsType[*apierrors.StatusError](err)
-	switch {
-	case err == nil, isRace(err):
-	case !responded, ctx.Err() != nil, apierrors.IsTimeout(err), apierrors.IsTooManyRequests(err):
-		warn(ctx, "the cluster did not say in time whether it accepts this for the native DaemonSet; check the source's Projected condition")
-	default:
-		warn(ctx, effect+": "+copyFailed(err).message)
+	if err != nil && !isRace(err) {
+		warn(ctx, describeError(ctx, effect, err))
 	}
+}
+
+func describeError(ctx context.Context, effect string, err error) string {
+	_, responded := errors.AsType[*apierrors.StatusError](err)
+	if !responded || ctx.Err() != nil || apierrors.IsTimeout(err) || apierrors.IsTooManyRequests(err) {
+		return noVerdict
+	}
+	return effect + ": " + copyFailed(err).message
 }
 
 // warnNotEnabled is for a namespace without projection. source is nil for a deletion, and old for a creation.

@@ -154,7 +154,8 @@ func testVaryingRefusal(t *testing.T, source daemonSetRef) {
 		if next.Sub(last) > 4*time.Second {
 			break
 		}
-		if last = next; count == 20 {
+		last = next
+		if count == 20 {
 			t.Fatal("the attempts do not slow down")
 		}
 	}
