@@ -92,5 +92,5 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 }
 
 func NewTypeConverter(scheme *runtime.Scheme) managedfields.TypeConverter {
-	return managedfields.NewDeducedTypeConverter()
+	return newTypeConverter()
 }
