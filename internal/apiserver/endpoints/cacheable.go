@@ -54,7 +54,8 @@ func groupCacheSize(s runtime.ObjectCreater, apis []API) int {
 	return gctuner.CacheSize(listcache.DefaultSize) / max(groups, 1)
 }
 
-// cacheableVersions returns an empty object for each version of each cacheable kind in a.ListedAsStored.
+// cacheableVersions returns an empty object in the hub version of each cacheable kind in a.ListedAsStored. Other versions come from
+// an author's conversion, whose result can depend on more than its input.
 func cacheableVersions(s runtime.ObjectCreater, a API) (objects []runtime.Object) {
 	if hasOtherLists(s, a) {
 		return nil
@@ -64,12 +65,8 @@ func cacheableVersions(s runtime.ObjectCreater, a API) (objects []runtime.Object
 		if !slices.Contains(a.ListedAsStored, r.Plural) || r.CRD != nil || !isCacheable(r) {
 			continue
 		}
-		for _, gv := range a.GroupVersions() {
-			object, objectErr := s.New(gv.WithKind(r.Kind))
-			list, listErr := s.New(gv.WithKind(r.Kind + "List"))
-			if objectErr == nil && listErr == nil && hasPlainJSON(object, list) && !HasAuthorsEncoder(list) {
-				objects = append(objects, object)
-			}
+		if object, list := r.New(), r.NewList(); hasPlainJSON(object, list) && !HasAuthorsEncoder(list) {
+			objects = append(objects, object)
 		}
 	}
 	return objects

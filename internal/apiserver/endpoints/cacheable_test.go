@@ -77,6 +77,16 @@ type listWithOwnFieldJSON struct {
 	Items           []Widget                `json:"items"`
 }
 
+type olderWidget Widget
+
+type olderWidgetList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata"`
+	Items           []olderWidget `json:"items"`
+}
+
+func (w *olderWidget) DeepCopyObject() runtime.Object           { return w }
+func (l *olderWidgetList) DeepCopyObject() runtime.Object       { return l }
 func (l *listWithOwnFieldJSON) DeepCopyObject() runtime.Object  { return l }
 func (w *Widget) DeepCopyObject() runtime.Object                { return w }
 func (l *WidgetList) DeepCopyObject() runtime.Object            { return l }
@@ -112,7 +122,11 @@ func TestCacheableVersions(t *testing.T) {
 		types := runtime.NewScheme()
 		types.AddKnownTypes(v1, &Widget{})
 		types.AddKnownTypeWithName(v1.WithKind("WidgetList"), test.list)
-		group := resource.Group{Name: v1.Group, Version: v1.Version, Resources: []resource.Resource{{
+		older := schema.GroupVersion{Group: v1.Group, Version: "v1beta1"}
+		types.AddKnownTypeWithName(older.WithKind("Widget"), &olderWidget{})
+		types.AddKnownTypeWithName(older.WithKind("WidgetList"), &olderWidgetList{})
+		versions := []resource.Version{{Name: v1.Version}, {Name: older.Version}}
+		group := resource.Group{Name: v1.Group, Version: v1.Version, Versions: versions, Resources: []resource.Resource{{
 			Kind: "Widget", Plural: "widgets", Subresources: test.subresources, Transient: test.transient,
 			New:     func() runtime.Object { return &Widget{} },
 			NewList: func() runtime.Object { return test.list },
