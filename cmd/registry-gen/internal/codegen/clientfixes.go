@@ -4,7 +4,11 @@
 package codegen
 
 import (
+	"go/build"
 	"go/token"
+	"io"
+	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -44,6 +48,23 @@ func (g *Generator) correctListers(listers string) {
 			g.files[file] = resourceCall.ReplaceAll(text, []byte("${1}.SchemeGroupVersion.WithResource${2}.GroupResource()"))
 		}
 	}
+}
+
+// renameConstrainedFiles is for kinds such as Test and Windows. Go would leave fake_test.go and fake_windows.go out of a build.
+func (g *Generator) renameConstrainedFiles(clientset string) {
+	for _, file := range slices.Collect(maps.Keys(g.files)) {
+		if strings.HasPrefix(g.Tree.ImportPath(file), clientset+"/") && isConstrained(path.Base(file)) {
+			g.files[strings.TrimSuffix(file, ".go")+"_client.go"] = g.files[file]
+			delete(g.files, file)
+		}
+	}
+}
+
+// isConstrained reports whether a file's name limits it to tests or to one platform.
+func isConstrained(name string) bool {
+	noPlatform := build.Context{OpenFile: func(string) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader("package p")), nil }}
+	matches, _ := noPlatform.MatchFile("", name) // fails only if the file cannot be read
+	return !matches || strings.HasSuffix(name, "_test.go")
 }
 
 // pointerAppender matches a method of an apply configuration that takes pointers, and captures the type that they point to.

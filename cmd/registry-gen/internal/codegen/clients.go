@@ -60,6 +60,7 @@ func (g *Generator) generateClients() error {
 	if err := g.addClientHandlers(served); err != nil {
 		return err
 	}
+	g.renameConstrainedFiles(clientArgs.OutputPkg)
 	_, toModelNames := g.modelNameReplacers()
 	for file, text := range g.files {
 		if strings.HasPrefix(g.Tree.ImportPath(file), applyArgs.OutputPkg+"/") {

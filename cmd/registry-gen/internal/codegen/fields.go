@@ -78,7 +78,7 @@ func (g *Generator) check(problems *problem.List) {
 		}
 	}
 	for t := range g.reachable {
-		if g.local[t.Name.Package] == nil || definesSchema(t) {
+		if g.local[t.Name.Package] == nil || definesSchema(t) || isGeneric(t) {
 			continue
 		}
 		if t.Kind == types.Alias {
@@ -147,7 +147,12 @@ func (g *Generator) checkField(member types.Member, earlier []types.Member) erro
 	return cmp.Or(g.checkType(member.Type), checkListKeys(member), checkDefault(member.Type, member.CommentLines))
 }
 
+func isGeneric(t *types.Type) bool { return named(t) && strings.Contains(t.Name.Name, "[") }
+
 func (g *Generator) checkType(t *types.Type) error {
+	if isGeneric(t) {
+		return fmt.Errorf("the generic type %s is not supported in an API; declare a type without parameters", t.Name.Name)
+	}
 	switch t.Kind {
 	case types.Builtin, types.Alias:
 		return nil
