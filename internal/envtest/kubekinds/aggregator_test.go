@@ -113,6 +113,11 @@ func testOrphansAfterAnOutage(c client) {
 	c.must("DELETE", owner+"?propagationPolicy=Orphan", "")
 	c.must("DELETE", core+"configmaps/unrelated", "")
 	c.awaitGone(core + "secrets/unrelated")
+	for _, policy := range []string{"Foreground", "Orphan"} {
+		c.must("POST", core+"configmaps", "metadata: {name: unrelated}")
+		c.must("DELETE", core+"configmaps/unrelated?propagationPolicy="+policy, "")
+		c.awaitGone(core + "configmaps/unrelated")
+	}
 	c.must("GET", owner, "")
 
 	c.must("PATCH", apiService, "spec: {service: {name: pinnace}}")
