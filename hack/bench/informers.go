@@ -12,7 +12,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -47,16 +46,6 @@ func (s *session) withInformers(ctx context.Context, contentType string, work fu
 func (i *informers) startDaemonSets(ctx context.Context, n int) error {
 	return i.start(ctx, n, &appsv1.DaemonSet{}, func(c *kubernetes.Clientset, _ int) *cache.ListWatch {
 		return cache.NewFilteredListWatchFromClient(c.AppsV1().RESTClient(), "daemonsets", metav1.NamespaceAll, i.adjust)
-	})
-}
-
-// startNamedCSRs starts an informer for each of the first n CSRs, as a kubelet does for its own, and waits until they have synced.
-func (i *informers) startNamedCSRs(ctx context.Context, n int) error {
-	return i.start(ctx, n, &certificatesv1.CertificateSigningRequest{}, func(c *kubernetes.Clientset, number int) *cache.ListWatch {
-		return cache.NewFilteredListWatchFromClient(c.CertificatesV1().RESTClient(), "certificatesigningrequests", metav1.NamespaceAll,
-			func(options *metav1.ListOptions) {
-				options.FieldSelector = "metadata.name=" + existingCSRs().name(number)
-			})
 	})
 }
 

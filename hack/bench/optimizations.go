@@ -31,8 +31,6 @@ func optimizations() []optimization {
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
 		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
-		{"GC tuner", "cmd/pinnace/app/serve.go", "gctuner.Start()", ""},
-		{"GC tuner of test servers", "internal/envtest/launcher/inprocess.go", "gctuner.StartForTests()", ""},
 	}
 }
 
@@ -78,15 +76,14 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 	return []trial{
 		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache"}},
 		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
-		{"5,000 informers of one CSR each", informersWait, pinnace, []string{"GC tuner"}},
-		{"200 informers follow changes", informersFollow, pinnace, []string{"Shared watches"}},
+		{"Clients poll, protobuf", clientsPoll, pinnace, []string{"List cache"}},
+		{"200 informers follow changes", informersFollow, pinnace, []string{"List cache", "Shared watches"}},
 		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter"}},
 		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests"}},
 		{"Issuing to 256 clients", issueThroughCSRs(nodes, 256), issuing, []string{"In-process requests"}},
 		{"Issuing beside 30,000 issued CSRs", issueWhenIdle, filled(from.issued, 30_000, csrKeys, recordKeys), []string{"Interning"}},
 		{"Issuing beside 30,000 pending CSRs", issueWhenIdle, filled(from.pending, 30_000, csrKeys), []string{"Interning"}},
 		{"Listing 200,000 records", listRecords, filled(from.issued, 200_000, recordKeys), []string{"Derived page counts"}},
-		{"A test cluster starts a DaemonSet", startAndRollOut, testCluster, []string{"GC tuner of test servers"}},
 	}
 }
 
@@ -106,7 +103,7 @@ func measureOptimizations(ctx context.Context, args []string) (err error) {
 	}
 	switch {
 	case !slices.ContainsFunc(trials(seeds{}, nil), func(t trial) bool { return len(t.selected(only)) > 0 }):
-		return fmt.Errorf("--only: no row matches %q; the rows are those of \"Optimizations\" in docs/reference/performance.md", *pattern)
+		return fmt.Errorf("--only: no row matches %q; the rows are those of docs/development/optimizations.md", *pattern)
 	case *rounds < 1:
 		return errors.New("--rounds must be greater than 0")
 	case *document != "" && (*pattern != "" || *rounds < 3):

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -98,22 +99,21 @@ func informersFollow(ctx context.Context, s *session) error {
 	})
 }
 
-// informersWait measures clients that each wait for their own CSR, while every CSR changes once. That spans several garbage
-// collections, so the memory does not depend on the time of one.
-func informersWait(ctx context.Context, s *session) error {
-	const clients = 5000
-	if err := s.fill(ctx, existingCSRs(), clients); err != nil {
+// clientsPoll repeats a list in protobuf, as clients without an informer do, while the objects change.
+func clientsPoll(ctx context.Context, s *session) error {
+	const (
+		objects = 1000
+		lists   = 200
+		clients = 4
+		changes = 90
+	)
+	if err := s.fill(ctx, daemonSets(present), objects); err != nil {
 		return err
 	}
-	return s.withInformers(ctx, protobufType, func(ctx context.Context, i *informers) error {
-		return s.wholeCost(func() error {
-			if err := i.startNamedCSRs(ctx, clients); err != nil {
-				return err
-			}
-			if err := s.user.closedLoop(ctx, 16, s.annotations(existingCSRs(), clients, clients)); err != nil {
-				return err
-			}
-			return i.awaitUpdates(ctx, clients)
+	poll := request{method: http.MethodGet, path: daemonSets(present).path, accept: protobufType}
+	return s.wholeCost(func() error {
+		return s.during(ctx, s.annotations(daemonSets(present), objects, changes), func(ctx context.Context) error {
+			return s.user.closedLoop(ctx, clients, slices.Repeat([]request{poll}, lists))
 		})
 	})
 }
@@ -199,26 +199,4 @@ func (c *client) readPages(ctx context.Context, path string) error {
 			return nil
 		}
 	}
-}
-
-const testClusterNodes = 3
-
-func testCluster(name, program string) contender {
-	return contender{name, func(ctx context.Context, _ string) (*server, error) {
-		cluster, err := startTestCluster(ctx, program, testClusterNodes)
-		if err != nil {
-			return nil, err
-		}
-		return &server{processes: cluster.processes, kubeconfig: cluster.kubeconfig, close: func(context.Context) error { return cluster.stop() }}, nil
-	}}
-}
-
-// startAndRollOut counts the CPU time since the process started, because startup is most of a test's cost.
-func startAndRollOut(ctx context.Context, s *session) error {
-	if err := rollOutDaemonSet(ctx, s.server.kubeconfig, testClusterNodes); err != nil {
-		return err
-	}
-	used, err := cpuTime(s.server.processes)
-	s.record(cpuPerRequest, float64(used.Microseconds()))
-	return errors.Join(err, s.recordMemory())
 }

@@ -17,8 +17,9 @@ import (
 )
 
 const (
-	waitsCommand = "bench waits"
-	envtestWaits = "bin/envtestwaits"
+	waitsCommand     = "bench waits"
+	envtestWaits     = "bin/envtestwaits"
+	testClusterNodes = 3
 )
 
 // waitServer is a test server and its results.

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -208,7 +209,7 @@ func (c serverCommand) serve(ctx context.Context, o options.CompletedOptions, ou
 		case err != nil:
 			stop(err)
 		default:
-			gctuner.Start()
+			debug.FreeOSMemory() // the garbage of the startup
 			c.printReady(out, s, kubeconfig, time.Since(started))
 			gctuner.ReleaseWhenIdle(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && parent.Err() != nil {

@@ -20,7 +20,7 @@ type InProcess struct {
 	Options options.CompletedOptions
 	// Groups are served in addition to those of Options.
 	Groups []registry.Group
-	// OwnsProcess lets the server tune the garbage collector, which affects the whole process. It must be false in the
+	// OwnsProcess lets the server force garbage collections, which affect the whole process. It must be false in the
 	// process of a user's test.
 	OwnsProcess bool
 	// Configure, if set, changes the configuration before the server is built.
@@ -39,9 +39,6 @@ func (p InProcess) Start(ctx context.Context) (*Server, error) {
 }
 
 func (p InProcess) start(ctx context.Context) (*Server, error) {
-	if p.OwnsProcess {
-		gctuner.StartForTests()
-	}
 	instance, err := p.build(ctx)
 	if err != nil {
 		return nil, err

@@ -7,10 +7,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
-	"runtime/metrics"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,44 +60,4 @@ func TestFailedPublishReleasesTheDataDirectory(t *testing.T) {
 		_, err := p.Start(t.Context())
 		wantError(t, err, failure)
 	}
-}
-
-func gcPercent() uint64 {
-	sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
-	metrics.Read(sample)
-	return sample[0].Value.Uint64()
-}
-
-// The tuning cannot be undone, so each run of this test needs its own process.
-func TestOnlyTheOwnerOfAProcessTunesItsCollector(t *testing.T) {
-	const inChild = "PINNACE_TEST_OWNS_PROCESS"
-	if os.Getenv(inChild) == "" {
-		t.Parallel()
-		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
-		child.Env = append(os.Environ(), inChild+"=true", "GOGC=")
-		if output, err := child.CombinedOutput(); err != nil {
-			t.Errorf("%v\n%s", err, output)
-		}
-		return
-	}
-	serve := func(ownsProcess bool) {
-		s, err := InProcess{Options: standalone(t), OwnsProcess: ownsProcess}.Start(t.Context())
-		require.NoError(t, err)
-		_, err = s.AwaitReady(t.Context())
-		runtime.GC()
-		require.NoError(t, errors.Join(err, s.Stop(t.Context(), NoTimeout)))
-	}
-	const defaultPercent = 100
-	serve(false)
-	if got := gcPercent(); got != defaultPercent {
-		t.Fatalf("GOGC is %d after a server that does not own the process, want %d", got, defaultPercent)
-	}
-	// With a large heap, the tuner chooses a value well below the default.
-	ballast := make([]byte, 128<<20)
-	serve(true)
-	require.Until(t, "the owner to change GOGC", func() bool {
-		runtime.GC()
-		return gcPercent() != defaultPercent
-	})
-	runtime.KeepAlive(ballast)
 }

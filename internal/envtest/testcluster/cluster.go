@@ -42,7 +42,6 @@ type Cluster struct {
 }
 
 // Start returns once the cluster is ready. The cluster then runs until Stop, even if ctx is done.
-// It tunes the garbage collector of the process.
 func Start(ctx context.Context, o options.CompletedOptions, progress io.Writer) (*Cluster, error) {
 	started, err := launcher.InProcess{Options: o, OwnsProcess: true}.Start(ctx)
 	if err != nil {

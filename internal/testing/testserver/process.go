@@ -43,7 +43,7 @@ func StartBinary(t *testing.T, program, dataDir string, args ...string) *Process
 	t.Helper()
 	p := &Process{DataDir: dataDir, Stderr: &bytes.Buffer{}, Exited: make(chan error, 1)}
 	p.Command = exec.Command(program, append([]string{"standalone", "--data-dir=" + dataDir, "--secure-port=0"}, args...)...)
-	// GOGC would turn off the server's own tuning, on which its memory use depends.
+	// The server's memory use depends on GOGC, which most runs raise.
 	p.Command.Env = append(os.Environ(), "GOGC=")
 	p.Command.Stderr = p.Stderr
 	stdout, err := p.Command.StdoutPipe()
