@@ -2,15 +2,16 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Writes release archives and SHA256SUMS to dist/ (or DIST_DIR), replacing those of the previous run.
+# Writes release archives, the JSON Schemas and SHA256SUMS to dist/ (or DIST_DIR), replacing those of the previous run.
 #
 # Usage: hack/dist.sh [all | OS/ARCH...]    The default is the host platform.
 
 source "$(dirname "$0")/lib.sh"
 
 supported=(linux/amd64 linux/arm64 darwin/amd64 darwin/arm64)
+host=$(go env GOHOSTOS)/$(go env GOHOSTARCH)
 case $* in
-'') set -- "$(go env GOHOSTOS)/$(go env GOHOSTARCH)" ;;
+'') set -- "$host" ;;
 all) set -- "${supported[@]}" ;;
 esac
 for platform; do
@@ -42,11 +43,15 @@ for platform; do
   chmod a+rX "$work"/*
   tar -czf "$work/pinnace_${VERSION}_${platform/\//_}.tar.gz" --numeric-owner "${owner[@]}" -C "$work" \
     pinnace pinnace.service LICENSE THIRD_PARTY_LICENSES README.md CHANGELOG.md
+  [[ $platform != "$host" ]] || "$work/pinnace" schemas "$work/schemas"
 done
+[[ -d $work/schemas ]] || GOOS='' GOARCH='' go run ./cmd/pinnace schemas "$work/schemas"
+chmod -R a+rX "$work/schemas"
+tar -czf "$work/pinnace-schemas_$VERSION.tar.gz" --numeric-owner "${owner[@]}" -C "$work" schemas
 
 mkdir -p "$dist"
 cd "$dist"
-rm -f pinnace_*.tar.gz
+rm -f pinnace_*.tar.gz pinnace-schemas_*.tar.gz
 mv "$work"/*.tar.gz .
 echo "wrote to $dist:"
-checksum pinnace_*.tar.gz | tee SHA256SUMS
+checksum pinnace_*.tar.gz pinnace-schemas_*.tar.gz | tee SHA256SUMS

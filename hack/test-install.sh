@@ -30,6 +30,7 @@ trap cleanup EXIT
 test_archive() {
   DIST_DIR=$work/dist hack/dist.sh
   (cd "$work/dist" && checksum -c SHA256SUMS && run tar -xzf pinnace_*.tar.gz)
+  run tar -tzf "$work"/dist/pinnace-schemas_*.tar.gz schemas/apps.pinnace.dev/daemonset_v1.json
   run grep -m1 'k8s.io/apiserver@.*/LICENSE' "$work/dist/THIRD_PARTY_LICENSES"
   hack/smoke-test.sh "$work/dist/pinnace" "$(hack/version.sh version)"
 }

@@ -125,6 +125,7 @@ revokes certificates, also through enrollment tokens and ACME.`,
 	if !o.OmitBuiltinAPIs {
 		addToGroup(root, credentialGroup, newCertificate(o), newCA(o), newToken(o), newACME(o))
 		addToGroup(root, maintenanceGroup, newWebhook(o))
+		addToGroup(root, testGroup, newSchemas())
 	}
 	root.AddCommand(newVersion(o))
 	// Hidden commands, which other programs run.

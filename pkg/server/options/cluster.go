@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/path"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -27,8 +28,6 @@ const (
 	// aggregatedShutdownDelay is how long the server keeps serving after shutdown begins. It gives kube-aggregator time to
 	// observe that the pod has left the Service's endpoints.
 	aggregatedShutdownDelay = 10 * time.Second
-	// longestAPIServicePrefix is the part of the longest APIService name that precedes the group suffix.
-	longestAPIServicePrefix = "v1.certificates."
 )
 
 // Cluster configures aggregated mode, in which the host cluster's kube-apiserver provides authentication, authorization,
@@ -113,7 +112,7 @@ func (c *Cluster) validate() []error {
 	if c == nil {
 		return nil
 	}
-	errs := validateGroupSuffix(c.GroupSuffix)
+	errs := kubegroups.ValidateSuffix(c.GroupSuffix)
 	namespace, name := c.ServiceName()
 	if len(validation.ValidateNamespaceName(namespace, false)) > 0 || len(utilvalidation.IsDNS1035Label(name)) > 0 {
 		errs = append(errs, fmt.Errorf("--service %q must be a namespace and a name, such as %s", c.Service, DefaultService))
@@ -122,24 +121,6 @@ func (c *Cluster) validate() []error {
 		errs = append(errs, fmt.Errorf("--serving-secret %q is not a valid Secret name", c.ServingSecret))
 	}
 	return append(errs, c.validateDelegation()...)
-}
-
-func validateGroupSuffix(suffix string) (errs []error) {
-	if suffix == "" {
-		return nil
-	}
-	messages := utilvalidation.IsDNS1123Subdomain(suffix)
-	if len(messages) == 0 {
-		messages = utilvalidation.IsDNS1123Subdomain(longestAPIServicePrefix + suffix)
-	}
-	for _, message := range messages {
-		errs = append(errs, fmt.Errorf("--api-group-suffix %q: %s", suffix, message))
-	}
-	if !strings.Contains(suffix, ".") || reservedSuffix(suffix) {
-		errs = append(errs, fmt.Errorf("--api-group-suffix %q must be a domain of your own, such as pinnace.dev: names without a dot, and k8s.io and "+
-			"kubernetes.io, belong to Kubernetes", suffix))
-	}
-	return errs
 }
 
 // validateDelegation checks the delegation options, most of which k8s.io/apiserver does not validate.
@@ -161,16 +142,6 @@ func (c *Cluster) validateDelegation() []error {
 		errs = append(errs, fmt.Errorf("--authorization-always-allow-paths: %w", err))
 	}
 	return append(errs, withFlag("--authorization-*", c.Authorization.Validate())...)
-}
-
-// reservedSuffix reports whether a domain is reserved for Kubernetes API groups (KEP-1111).
-func reservedSuffix(suffix string) bool {
-	for _, domain := range []string{"k8s.io", "kubernetes.io"} {
-		if suffix == domain || strings.HasSuffix(suffix, "."+domain) {
-			return true
-		}
-	}
-	return false
 }
 
 func (c *Cluster) complete() (*Cluster, error) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/standaloneapis"
 )
 
@@ -52,7 +53,7 @@ func (o *Options) validateTestKinds() []error {
 	}
 	errs := o.testKinds.Validate()
 	if aggregated := o.testKinds.Aggregated(); aggregated != nil {
-		errs = append(errs, validateGroupSuffix(aggregated.GroupSuffix)...)
+		errs = append(errs, kubegroups.ValidateSuffix(aggregated.GroupSuffix)...)
 		errs = append(errs, validateProjectedNamespaces(aggregated.DaemonSetNamespaces, true)...)
 	}
 	return errs
