@@ -26,6 +26,7 @@ func newCertificate(o Options) *cobra.Command {
 		newCertificateList(o), withResourcePrefix(certificatePrefix, newCertificateRevoke(o)),
 		newCertificateResumeRenewals(o))
 	command.Aliases = []string{"cert"}
+	command.SuggestFor = []string{"csr"}
 	return command
 }
 

@@ -24,9 +24,9 @@ import (
 const minWrapWidth = 80
 
 type doctorFlags struct {
-	kubeconfig, service, secret, suffix, output string
-	timeout                                     time.Duration
-	server                                      *doctor.Server
+	kubeconfig, context, service, secret, suffix, output string
+	timeout                                              time.Duration
+	server                                               *doctor.Server
 }
 
 func newDoctor(o Options) *cobra.Command {
@@ -62,6 +62,7 @@ invalid command line.`,
 	set := command.Flags()
 	set.StringVar(&flags.kubeconfig, "kubeconfig", "",
 		"Kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
+	set.StringVar(&flags.context, "context", "", "The kubeconfig context to use.")
 	set.StringVar(&flags.service, "service", flags.service,
 		"The server's --service, as namespace/name.")
 	set.StringVar(&flags.secret, "serving-secret", flags.secret,
@@ -98,7 +99,7 @@ func (f doctorFlags) run(ctx context.Context, out io.Writer) error {
 
 // restConfig loads the file named by --kubeconfig. If the flag is not set, it loads the files that kubectl would use.
 func (f doctorFlags) restConfig(ctx context.Context) (*rest.Config, error) {
-	file, err := loadClusterKubeconfig(ctx, f.kubeconfig, "")
+	file, err := loadClusterKubeconfig(ctx, f.kubeconfig, f.context)
 	if err != nil {
 		return nil, err
 	}

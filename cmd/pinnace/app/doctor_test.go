@@ -69,6 +69,7 @@ func TestDoctor(t *testing.T) {
 		"a problem, as JSON": {
 			args: []string{"--kubeconfig=" + faulty, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 5 checks skipped\n$`,
 		},
+		"missing context": {args: []string{"--kubeconfig=" + quiet, "--context=other"}, code: 2, stderr: `^error: .*context.*other`},
 		"missing kubeconfig": {
 			args: []string{"--kubeconfig=/missing"}, code: 2, stderr: `^error: .*/missing.*\nsee: pinnace doctor --help\n$`,
 		},

@@ -5,8 +5,10 @@ package options
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/api/resource"
 	cliflag "k8s.io/component-base/cli/flag"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
@@ -65,6 +67,8 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		"Directory for the server's data. It holds embedded etcd and, in standalone mode, the certificates and the admin kubeconfig. Created if it does not exist.")
 	storage.Int64Var(&o.QuotaBytes, "etcd-quota-bytes", o.QuotaBytes,
 		"Storage quota of embedded etcd, in bytes. Above it, only revoking, deleting and CA rotation are accepted. Also assumed for an external etcd that does not report its quota.")
+	quota := storage.Lookup("etcd-quota-bytes")
+	quota.Value = byteCount{quota.Value}
 	storage.StringSliceVar(&o.Etcd.StorageConfig.Transport.ServerList, "etcd-servers", o.Etcd.StorageConfig.Transport.ServerList,
 		"External etcd endpoints to use instead of embedded etcd. A comma-separated list of scheme://host:port.")
 	pick(storage, o.Etcd.AddFlags,
@@ -180,4 +184,18 @@ func pick(flags *pflag.FlagSet, addAll func(*pflag.FlagSet), names ...string) {
 			flags.AddFlag(flag)
 		}
 	}
+}
+
+// byteCount is an integer flag whose error converts a quantity, which users know from Kubernetes' manifests.
+type byteCount struct{ pflag.Value }
+
+// Set implements pflag.Value.
+func (b byteCount) Set(text string) error {
+	if b.Value.Set(text) == nil {
+		return nil
+	}
+	if quantity, err := resource.ParseQuantity(text); err == nil && strings.ContainsAny(text, "kKMGT") {
+		return fmt.Errorf("must be a number of bytes; %s is %d", text, quantity.Value())
+	}
+	return fmt.Errorf("must be a number of bytes, such as %d", int64(DefaultQuota))
 }
