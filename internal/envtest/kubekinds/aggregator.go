@@ -5,6 +5,7 @@ package kubekinds
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -36,11 +37,22 @@ func (a *aggregator) filter(local http.Handler) http.Handler {
 	a.local = local
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if a.mayProxy(r) {
+			defer ignoreAbortAfterDisconnect(r)
 			a.upstream.GenericAPIServer.UnprotectedHandler().ServeHTTP(w, r)
 		} else {
 			local.ServeHTTP(w, r)
 		}
 	})
+}
+
+// ignoreAbortAfterDisconnect must be deferred. The proxy aborts when a client closes a watch, which the server would log as an error.
+func ignoreAbortAfterDisconnect(r *http.Request) {
+	if !errors.Is(r.Context().Err(), context.Canceled) {
+		return
+	}
+	if reason := recover(); reason != nil && reason != http.ErrAbortHandler { //nolint:errorlint // net/http compares it this way too
+		panic(reason)
+	}
 }
 
 func (a *aggregator) mayProxy(r *http.Request) bool {
@@ -86,7 +98,7 @@ func (k *kinds) openAggregator(main *genericapiserver.GenericAPIServer, storage 
 
 	upstream, err := (&aggregatorserver.Config{GenericConfig: config, ExtraConfig: aggregatorserver.ExtraConfig{
 		ProxyClientCertFile: k.options.proxyClient.CertFile, ProxyClientKeyFile: k.options.proxyClient.KeyFile,
-		ServiceResolver: k.services, RejectForwardingRedirects: k.options.rejectRedirects,
+		ServiceResolver: k.extensionServices(), RejectForwardingRedirects: k.options.rejectRedirects,
 	}}).Complete().NewWithDelegate(localDelegate{genericapiserver.NewEmptyDelegateWithCustomHandler(k.aggregator.local)})
 	if err != nil {
 		return fmt.Errorf("creating the aggregator for --proxy-client-cert-file: %w", err)

@@ -25,6 +25,26 @@ func (k *kinds) newServiceResolver() (webhook.ServiceResolver, error) {
 	return aggregatorserver.NewEndpointServiceResolver(services, endpoints), err
 }
 
+// extensionServices finds the Services of extension API servers.
+func (k *kinds) extensionServices() webhook.ServiceResolver {
+	if aggregated := k.options.Aggregated(); aggregated != nil && aggregated.Resolve != nil {
+		return withAggregated{others: k.services, resolve: aggregated.Resolve}
+	}
+	return k.services
+}
+
+type withAggregated struct {
+	others  webhook.ServiceResolver
+	resolve func(namespace, name string) *url.URL
+}
+
+func (r withAggregated) ResolveEndpoint(namespace, name string, port int32) (*url.URL, error) {
+	if address := r.resolve(namespace, name); address != nil {
+		return address, nil
+	}
+	return r.others.ResolveEndpoint(namespace, name, port)
+}
+
 // These tell the user what else can be done about a webhook that nothing answers for.
 const (
 	admissionAdvice  = "to skip such admission webhooks, pass --skip-service-webhooks; "

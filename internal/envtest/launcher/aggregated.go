@@ -9,7 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"path/filepath"
+	"slices"
+	"sync"
 
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -33,11 +36,11 @@ func (p InProcess) startWithAggregated(ctx context.Context) (*Server, error) {
 	if err := p.enableAggregationLayer(filepath.Join(o.DataDir, "front-proxy")); err != nil {
 		return nil, err
 	}
-	host, err := p.start(ctx)
-	if err != nil {
+	pair := &serverPair{options: o, listening: make(chan struct{}), ready: make(chan struct{})}
+	p.Options.TestKinds().Aggregated().Resolve = pair.resolve
+	if pair.host, err = p.start(ctx); err != nil {
 		return nil, err
 	}
-	pair := &serverPair{host: host, options: o, ready: make(chan struct{})}
 	return launch(ctx, pair.run, pair.awaitReady), nil
 }
 
@@ -60,13 +63,31 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = p.Options.ServerRun.ShutdownWatchTerminationGracePeriod
 	// The host has no priority levels.
 	o.Features.EnablePriorityAndFairness = false
-	o.SignersConfigFile = p.Options.SignersConfigFile
+	shareOptions(p.Options, o)
 	if o.SignersConfigFile == "" {
 		if o.SignersConfigFile, err = writeChartSigners(o.DataDir); err != nil {
 			return options.CompletedOptions{}, err
 		}
 	}
 	return o.Complete()
+}
+
+// shareOptions gives the aggregated server the options that decide which requests it accepts, and what happens to its objects.
+func shareOptions(host options.CompletedOptions, o *options.Options) {
+	o.AllowPrivileged = host.AllowPrivileged
+	o.QuotaBytes = host.QuotaBytes
+	o.Cluster.AnyProxy = host.Authentication.AnyProxy
+	o.SignersConfigFile = host.SignersConfigFile
+	for _, plugin := range host.Admission.DisablePlugins {
+		if slices.Contains(o.Admission.RecommendedPluginOrder, plugin) {
+			o.Admission.DisablePlugins = append(o.Admission.DisablePlugins, plugin)
+		}
+	}
+	// Only one server can listen on these addresses, and clients use the CAs of the aggregated one.
+	o.Certificates = host.Certificates
+	host.Certificates.CRLAddress = ""
+	host.Certificates.ACME.URL = ""
+	host.Certificates.ACME.Address = ""
 }
 
 // enableAggregationLayer gives the host a front proxy, unless the test has configured one.
@@ -87,7 +108,9 @@ func (p InProcess) enableAggregationLayer(dir string) error {
 	client.KeyFile = flags["proxy-client-key-file"]
 	trust.ClientCAFile = flags["requestheader-client-ca-file"]
 	trust.AllowedNames = []string{frontProxyName}
-	trust.UIDHeaders = []string{flags["requestheader-uid-headers"]}
+	if len(trust.UIDHeaders) == 0 {
+		trust.UIDHeaders = []string{flags["requestheader-uid-headers"]}
+	}
 	return nil
 }
 
@@ -97,9 +120,24 @@ type serverPair struct {
 	// aggregated is nil until it has been started with options.
 	aggregated *Server
 	options    options.CompletedOptions
+	// address is that of the aggregated server, or nil if it did not start. It can be read once listening is closed.
+	address   *url.URL
+	listening chan struct{}
 	// endpoint is the host's. It can be read once ready is closed.
 	endpoint Endpoint
 	ready    chan struct{}
+}
+
+// resolve keeps the host from calling the port of an earlier run, which the APIServices in a kept data directory still have.
+func (s *serverPair) resolve(namespace, service string) *url.URL {
+	if namespace+"/"+service != s.options.Cluster.Service {
+		return nil
+	}
+	<-s.listening
+	if s.address == nil {
+		return nil
+	}
+	return new(*s.address)
 }
 
 // run leaves the APIServices in place. In a data directory that is kept, namespace deletion must still wait for their objects.
@@ -130,6 +168,8 @@ func (s *serverPair) awaitReady(ctx context.Context) (Endpoint, error) {
 }
 
 func (s *serverPair) startAggregated(ctx context.Context) (err error) {
+	announce := sync.OnceFunc(func() { close(s.listening) })
+	defer announce()
 	if s.endpoint, err = s.host.AwaitReady(ctx); err != nil {
 		return err
 	}
@@ -155,7 +195,14 @@ func (s *serverPair) startAggregated(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return host.Register(ctx, endpoint)
+	if s.address, err = url.Parse(endpoint.URL); err != nil {
+		return err
+	}
+	announce()
+	if err := host.Register(ctx, endpoint); err != nil {
+		return err
+	}
+	return host.awaitOpenAPI(ctx, endpoint.GroupVersions)
 }
 
 // AdminConfig returns the administrator's client config from an admin kubeconfig, whichever user is in its current context.

@@ -20,6 +20,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
@@ -47,6 +48,9 @@ type Host struct {
 
 // NewHost takes an admin client config, and the options of the server that will run behind it.
 func NewHost(cluster *rest.Config, o *options.Cluster) (*Host, error) {
+	// With the feature gate ClientsPreferCBOR, the discovery client would ask for an encoding that it cannot read.
+	cluster = rest.CopyConfig(cluster)
+	cluster.ContentType = runtime.ContentTypeJSON
 	client, err := kubernetes.NewForConfig(cluster)
 	if err != nil {
 		return nil, fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
@@ -206,6 +210,19 @@ func (h *Host) discovered(groupVersions []string) error {
 		if _, err := h.discovery.ServerResourcesForGroupVersion(served); err != nil {
 			return fmt.Errorf("%s: %w", served, err)
 		}
+	}
+	return nil
+}
+
+// awaitOpenAPI waits for the schemas that kubectl needs. The aggregator reads them a second after an APIService has changed.
+func (h *Host) awaitOpenAPI(ctx context.Context, groupVersions []string) error {
+	err := wait.PollUntilContextCancel(ctx, 50*time.Millisecond, true, func(context.Context) (bool, error) {
+		paths, err := h.discovery.OpenAPIV3().Paths()
+		missing := slices.ContainsFunc(groupVersions, func(served string) bool { return paths["apis/"+served] == nil })
+		return err == nil && !missing, nil
+	})
+	if err != nil {
+		return fmt.Errorf("waiting for the OpenAPI documents of %v: %w", groupVersions, err)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ package testkinds
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -66,6 +67,8 @@ type Aggregated struct {
 	// GroupSuffix is empty for the default.
 	GroupSuffix         string
 	DaemonSetNamespaces []string
+	// Resolve waits for the server, and returns its address. It returns nil for another Service, or if the server does not start.
+	Resolve func(namespace, service string) *url.URL
 }
 
 // Server is what the kinds need from the server.

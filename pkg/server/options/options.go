@@ -183,6 +183,9 @@ func setGates() error {
 			return fmt.Errorf("adding the logging feature gates: %w", err)
 		}
 	}
+	if _, exists := gates.GetAll()[features.ShardedListAndWatch]; !exists {
+		return nil // an earlier server emulates a version without it
+	}
 	// Query a copy, because --emulated-version warns when it changes a gate that has been queried.
 	if gates.DeepCopy().Enabled(features.ShardedListAndWatch) || gates.ExplicitlySet(features.ShardedListAndWatch) {
 		return nil

@@ -73,6 +73,16 @@ func TestTestClusterSummaryOfSources(t *testing.T) {
     This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.
 0
 `,
+	}, consoleStep{
+		command: `pinnace test-cluster --aggregated sh -ec '
+			kubectl explain daemonsets.spec --api-version=apps.pinnace.dev/v1
+			kubectl create namespace demo
+			kubectl create -k artifacts/examples/kustomize/renamed' >/dev/null; echo $?`,
+		output: `Not ready in the test cluster:
+  DaemonSet.apps.pinnace.dev demo/agent: not projected
+    This DaemonSet is only stored. To run its pods, add --daemonset-namespaces=demo.
+0
+`,
 	})
 }
 

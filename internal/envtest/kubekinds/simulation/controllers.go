@@ -109,6 +109,8 @@ func workloadControllers() constructors {
 			return deployment.NewDeploymentController(ctx, p.apps().Deployments(), p.apps().ReplicaSets(), p.core().Pods(), p.Client)
 		},
 		"replicaset-controller": func(ctx context.Context, p parts) (controller, error) {
+			// For every server but the first in a process, this would log that its metrics are already registered.
+			ctx = klog.NewContext(ctx, klog.Logger{})
 			return replicaset.NewReplicaSetController(ctx, p.apps().ReplicaSets(), p.core().Pods(), p.Client, replicaset.BurstReplicas), nil
 		},
 		"statefulset-controller": func(ctx context.Context, p parts) (controller, error) {
