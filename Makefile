@@ -154,7 +154,7 @@ test-envtest: build kube-binaries ## Run controller-runtime's and trust-manager'
 	hack/test-envtest.sh $(TEST_FLAGS)
 test-envtest-short: build kube-binaries ## Run a few tests of controller-runtime's envtest and the client module against the binary
 	bin/pinnace envtest --kubectl-path=bin/kube/kubectl -- go -C test/envtest test -vet=off -count=1 . \
-	  -run='^Test(UsersAndKinds|KubebuilderCommandLine|Controllers|ClientMatchesDiscovery)$$' $(TEST_FLAGS)
+	  -run='^Test(UsersAndKinds|KubebuilderCommandLine|Controllers|ClientMatchesDiscovery|SameCalls)$$' $(TEST_FLAGS)
 
 .PHONY: test-client test-client-versions test-client-short
 test-client: build test-client-short ## Test the client module with the oldest client-go and the server's, and run its tutorial
@@ -231,7 +231,7 @@ robustness-short: build ## Inject each fault of a standalone server once, and ru
 cover: ## Report unit test coverage of the registries, API types and PKI; fail below the minimum
 	@hack/test.sh cover $(TEST_FLAGS)
 
-##@ Benchmarks (run on an idle machine; all but the last two update the performance page)
+##@ Benchmarks (run on an idle machine; all but the last two update their tables in the manual)
 
 .PHONY: bench-tool
 bench-tool: build
@@ -244,10 +244,10 @@ bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update
 
 .PHONY: bench-issuance
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca (20 minutes)
-	bin/bench issuance --write=docs/reference/performance.md $(BENCH_FLAGS)
-	bin/bench records --write=docs/reference/performance.md
-	bin/bench acme --write=docs/reference/performance.md
-	bin/bench device --write=docs/reference/performance.md
+	bin/bench issuance --write=docs/reference/performance-ca.md $(BENCH_FLAGS)
+	bin/bench records --write=docs/reference/performance-ca.md
+	bin/bench acme --write=docs/reference/performance-ca.md
+	bin/bench device --write=docs/reference/performance-ca.md
 
 .PHONY: bench-memory
 bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB (5 minutes)
@@ -255,16 +255,16 @@ bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs f
 
 .PHONY: bench-revocation
 bench-revocation: bench-tool kube-binaries ## Revoke keys and series among 1,000 and 1,000,000 records (6 minutes)
-	bin/bench revocation --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench revocation --write=docs/reference/performance-ca.md $(BENCH_FLAGS)
 
 .PHONY: bench-fleet
 bench-fleet: bench-tool kube-binaries ## Keep 1,000 and 10,000 machines renewed, beside step-ca (8 minutes)
-	bin/bench fleet --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench fleet --write=docs/reference/performance-ca.md $(BENCH_FLAGS)
 
 .PHONY: bench-crd
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace (8 minutes)
 	hack/build-bench-server.sh
-	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench crd --write=docs/reference/performance-framework.md $(BENCH_FLAGS)
 
 .PHONY: bench-sample
 bench-sample: bench-tool kube-binaries ## Compare a generated server with k8s.io/sample-apiserver (6 minutes)
@@ -293,11 +293,11 @@ bench-envtest: bench-tool kube-binaries ## Compare test environments with contro
 
 .PHONY: bench-test-cluster
 bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs (6 minutes)
-	bin/bench test-cluster --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench test-cluster --write=docs/reference/performance-framework.md $(BENCH_FLAGS)
 
 .PHONY: bench-optimizations
 bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it (20 minutes)
-	bin/bench optimizations --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench optimizations --write=docs/development/optimizations.md $(BENCH_FLAGS)
 
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)

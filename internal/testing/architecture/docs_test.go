@@ -68,6 +68,9 @@ func headingAnchors(markdown string) []string {
 		seen[slug]++
 		anchors = append(anchors, anchor)
 	}
+	for _, explicit := range regexp.MustCompile(`<a id="([^"]+)">`).FindAllStringSubmatch(markdown, -1) {
+		anchors = append(anchors, explicit[1])
+	}
 	return anchors
 }
 
@@ -150,7 +153,7 @@ func TestDocsNamedInCode(t *testing.T) {
 	}
 }
 
-// Users keep their own copies of the alert rules, so links in released rules must keep working.
+// Users keep their own copies of the alert rules and the chart's values, so links in released files must keep working.
 func TestDocsNamedInReleasedAlerts(t *testing.T) {
 	t.Parallel()
 	for _, target := range []string{
@@ -158,6 +161,11 @@ func TestDocsNamedInReleasedAlerts(t *testing.T) {
 		"monitoring.md#dashboard",
 		"monitoring.md#scrape",
 		"operations.md#several-servers-over-one-etcd",
+		"operations/helm.md#admission-policies-with-parameters",
+		"operations/helm.md#argo-cd-and-helm-template",
+		"operations/helm.md#connections",
+		"operations/helm.md#host-network",
+		"operations/helm.md#serving-certificate-from-cert-manager",
 		"reference/signers.md#pod-certificates",
 		"signers.md#authorities",
 		"signers.md#expressions",

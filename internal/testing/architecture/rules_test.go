@@ -31,9 +31,12 @@ func readLayers(t *testing.T) layers {
 	}
 	_, section, _ := strings.Cut(string(page), "\n## Packages\n")
 	section, _, _ = strings.Cut(section, "\n#")
-	rows := layers{}
-	for row, cells := range regexp.MustCompile(`(?m)^\|[^|]*\|([^|]*)\|`).FindAllStringSubmatch(section, -1) {
-		for _, dir := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cells[1], -1) {
+	rows, row := layers{}, -1
+	for _, cells := range regexp.MustCompile(`(?m)^\|([^|]*)\|([^|]*)\|`).FindAllStringSubmatch(section, -1) {
+		if strings.TrimSpace(cells[1]) != "" { // a row without a name continues the layer
+			row++
+		}
+		for _, dir := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cells[2], -1) {
 			if _, err := fs.Stat(repository(), dir[1]); err != nil {
 				t.Errorf("%s: %v", layersPage, err)
 			}
