@@ -54,6 +54,8 @@ func planDeletion(source, native *appsv1.DaemonSet, r record) deletionPlan {
 		return deletionPlan{}
 	case !r.owns(source, native):
 		return deletionPlan{stays: "it is not known to be a copy of this version of the source"}
+	case r.Deletion == metav1.DeletePropagationOrphan && native.DeletionTimestamp != nil:
+		return deletionPlan{remove: native, policy: r.Deletion} // it is too late to keep the DaemonSet, but not its pods
 	case r.Deletion == metav1.DeletePropagationOrphan:
 		return deletionPlan{stays: "the deletion orphans it", detach: handOver(source, native, r)}
 	}
@@ -73,7 +75,7 @@ func (p *Projector) carryOut(ctx context.Context, planned deletionPlan) error {
 		return err
 	}
 	native := planned.remove
-	if native == nil || native.DeletionTimestamp != nil {
+	if native == nil || (native.DeletionTimestamp != nil && planned.policy != metav1.DeletePropagationOrphan) {
 		return nil
 	}
 	preconditions := &metav1.Preconditions{UID: &native.UID}
@@ -109,6 +111,9 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached, needsRepair+": "+copyFailed(err).message)
 		return true, nil
 	}
+	if err != nil && planned.remove != nil && planned.policy != metav1.DeletePropagationOrphan {
+		return false, fmt.Errorf("deleting the native DaemonSet, whose pods stop once that succeeds: %w", err)
+	}
 	if err != nil {
 		return false, err
 	}
@@ -116,8 +121,11 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached,
 			fmt.Sprintf("%s was deleted, but this DaemonSet keeps running, because %s", c.sources.qualifiedName(source.Name), planned.stays))
 	}
+	if planned.remove == nil || planned.policy == metav1.DeletePropagationOrphan {
+		return true, nil
+	}
 	// The deletion's precondition shows that no finalizer was added.
-	return planned.remove == nil || (planned.policy == metav1.DeletePropagationBackground && len(native.Finalizers) == 0), nil
+	return planned.policy == metav1.DeletePropagationBackground && len(native.Finalizers) == 0, nil
 }
 
 // goesWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or

@@ -191,17 +191,19 @@ func (p preview) deletion(ctx context.Context, source *appsv1.DaemonSet, policy 
 		return
 	}
 	held, err := p.deleteCopy(ctx, source, policy)
-	if err == nil || isRace(err) {
-		if !held {
-			requestStateFrom(ctx).awaited.Store(source.Name, true)
-		}
-		return
+	var text string
+	if err != nil && !isRace(err) {
+		text = describeError(ctx, fmt.Sprintf("the deletion of %q will not complete", source.Name), err)
 	}
-	text := describeError(ctx, fmt.Sprintf("the deletion of %q will not complete", source.Name), err)
-	if text != noVerdict && policy != metav1.DeletePropagationOrphan {
+	switch refused := text != "" && text != noVerdict; {
+	case refused && policy != metav1.DeletePropagationOrphan:
 		text += ". " + keepPods
+	case !refused && !held:
+		requestStateFrom(ctx).awaited.Store(source.Name, true)
 	}
-	warn(ctx, text)
+	if text != "" {
+		warn(ctx, text)
+	}
 }
 
 // deleteCopy returns the host's verdict on a deletion. held is true if finalizers will keep the copy.
@@ -217,19 +219,11 @@ func (p preview) deleteCopy(ctx context.Context, source *appsv1.DaemonSet, polic
 	if !r.owns(source, native) {
 		r = p.refreshed(ctx, source, r)
 	}
+	mayBeInFlight := r.Deletion != "" && r.Deletion != metav1.DeletePropagationOrphan && policy == metav1.DeletePropagationOrphan
 	r.setDeletion(policy)
 	native.ResourceVersion = ""
 	planned := planDeletion(source, native, r)
-	if planned.stays != "" {
-		text := fmt.Sprintf("the native DaemonSet %q and its pods keep running, because %s", source.Name, planned.stays)
-		if planned.detach != nil {
-			text += `. Pruning, as by "kubectl apply --prune", still deletes it unless your manifests have it as apps/v1`
-		}
-		warn(ctx, text)
-	}
-	if planned.detach != nil && planned.detach.stale {
-		warn(ctx, fmt.Sprintf("the native DaemonSet %q has fields that its last apps/v1 manifest lacks; apply that again to remove them", source.Name))
-	}
+	warnOfSurvivors(ctx, source.Name, planned, mayBeInFlight)
 	err = p.carryOut(ctx, planned)
 	requestStateFrom(ctx).noteVerdict(source.Name, err)
 	if planned.optional {

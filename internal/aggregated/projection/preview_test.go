@@ -173,3 +173,36 @@ func TestRefusedDeletionAdvice(t *testing.T) {
 		}
 	}
 }
+
+// A second deletion can orphan the pods of a native DaemonSet that a finalizer holds, but cannot stop one that is in flight.
+func TestOrphaningAfterADeletion(t *testing.T) {
+	for want, copyDeleted := range map[string]*metav1.Time{"unless the cluster is already carrying out": nil, "is already being deleted": new(metav1.Now())} {
+		source := signedSource(t, record{})
+		source.DeletionTimestamp = new(metav1.Now())
+		require.NoError(t, testKey.sign(source, record{Applied: "revision", Deletion: metav1.DeletePropagationBackground}))
+		host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}}, &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{
+			Namespace: source.Namespace, Name: source.Name, DeletionTimestamp: copyDeleted, Finalizers: []string{"example.com/hold"},
+			Labels: map[string]string{sourceUIDLabel: string(source.UID)}, Annotations: map[string]string{revisionAnnotation: "revision"},
+		}})
+		var got recordedWarnings
+		newPreview(&Projector{key: testKey, previewHost: host}).deletion(warning.WithWarningRecorder(t.Context(), &got), source, metav1.DeletePropagationOrphan)
+		orphaned := slices.ContainsFunc(host.Actions(), func(a clienttesting.Action) bool {
+			deletion, ok := a.(clienttesting.DeleteAction)
+			return ok && *deletion.GetDeleteOptions().PropagationPolicy == metav1.DeletePropagationOrphan
+		})
+		if len(got) != 1 || !strings.Contains(got[0], want) || orphaned != (copyDeleted != nil) {
+			t.Errorf("got the warnings %q and an orphaning deletion: %t, want %q", got, orphaned, want)
+		}
+	}
+}
+
+func TestDeletionWithoutVerdictIsAwaited(t *testing.T) {
+	source := signedSource(t, record{Applied: "revision"})
+	host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})
+	host.PrependReactor("get", daemonSets, func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, context.DeadlineExceeded })
+	ctx, state := withRequestState(t.Context(), nil)
+	newPreview(&Projector{key: testKey, previewHost: host}).deletion(ctx, source, metav1.DeletePropagationBackground)
+	if _, awaited := state.awaited.Load(source.Name); !awaited {
+		t.Error("the response would not say that the name is still taken")
+	}
+}

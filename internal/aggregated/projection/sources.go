@@ -4,6 +4,7 @@
 package projection
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -31,6 +32,7 @@ func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClie
 	metav1.AddToGroupVersion(scheme, gv)
 	config := rest.AddUserAgent(rest.CopyConfig(loopback), Name)
 	config.APIPath, config.GroupVersion = "/apis", &gv
+	config.ContentType = cmp.Or(config.ContentType, runtime.ContentTypeJSON) // a feature gate can make CBOR the default
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
 	client, err := rest.RESTClientFor(config)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/warning"
 )
 
@@ -44,6 +45,27 @@ func describeError(ctx context.Context, effect string, err error) string {
 		return noVerdict
 	}
 	return effect + ": " + copyFailed(err).message
+}
+
+// warnOfSurvivors says what keeps running after a deletion. mayBeInFlight is true if the controller may be deleting the copy now.
+func warnOfSurvivors(ctx context.Context, name string, planned deletionPlan, mayBeInFlight bool) {
+	if planned.policy == metav1.DeletePropagationOrphan {
+		warn(ctx, fmt.Sprintf("the native DaemonSet %q is already being deleted; only the pods that it still has keep running", name))
+	}
+	if planned.stays == "" {
+		return
+	}
+	text := fmt.Sprintf("the native DaemonSet %q and its pods keep running, because %s", name, planned.stays)
+	if planned.detach != nil && mayBeInFlight {
+		text += ", unless the cluster is already carrying out the earlier deletion. Check that it exists once the source is gone"
+	}
+	if planned.detach != nil {
+		text += `. Pruning, as by "kubectl apply --prune", still deletes it unless your manifests have it as apps/v1`
+	}
+	warn(ctx, text)
+	if planned.detach != nil && planned.detach.stale {
+		warn(ctx, fmt.Sprintf("the native DaemonSet %q has fields that its last apps/v1 manifest lacks; apply that again to remove them", name))
+	}
 }
 
 // warnNotEnabled is for a namespace without projection. source is nil for a deletion, and old for a creation.

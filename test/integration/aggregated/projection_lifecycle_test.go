@@ -27,6 +27,7 @@ func lifeCycleTests() map[string]func(*testing.T, daemonSetRef) {
 		"collection":     testDeletingCollection,
 		"last-finalizer": testRemovingLastFinalizer,
 		"held":           testDeletionsThatDoNotWait,
+		"orphan-later":   testOrphaningAHeldDaemonSet,
 		"slow-verdict":   testSlowVerdict,
 		"corrected":      testCorrectedPolicy,
 		"churning":       testRollbackDuringRollout,
@@ -77,6 +78,25 @@ func testDeletionsThatDoNotWait(_ *testing.T, source daemonSetRef) {
 	source.native().await("the deletion", func(ds *appsv1.DaemonSet) bool { return ds.DeletionTimestamp != nil })
 	source.native().patch("{metadata: {finalizers: null}}")
 	source.cluster.awaitGone(source.t, source.path())
+}
+
+func testOrphaningAHeldDaemonSet(t *testing.T, source daemonSetRef) {
+	for _, d := range source.twins() {
+		d.create("")
+		d.awaitPods(2, 2, finished)
+		pods, native := d.podUIDs(), d.native()
+		native.patch("{metadata: {finalizers: [example.com/hold]}}")
+		d.do(d.deleteCall(""))
+		native.await("the deletion", func(ds *appsv1.DaemonSet) bool { return ds.DeletionTimestamp != nil })
+		d.do(d.deleteCall("?propagationPolicy=Orphan"))
+		require.Until(t, "the pods to lose their owner", func() bool {
+			return !bytes.Contains(d.do(call{method: http.MethodGet, path: d.podsPath()}).raw, []byte(`"ownerReferences"`))
+		})
+		native.patch("{metadata: {finalizers: null}}")
+		d.cluster.awaitGone(t, native.path())
+		d.cluster.awaitGone(t, d.path())
+		d.expectPods(pods)
+	}
 }
 
 func testSlowVerdict(_ *testing.T, source daemonSetRef) {
