@@ -20,6 +20,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apiserver/pkg/storage/value"
 	clienttesting "k8s.io/client-go/testing"
@@ -56,6 +57,33 @@ func TestOnlyAMissingCustomOwnerIsDeleted(t *testing.T) {
 				err := f.process(t.Context(), f.graph.get("dependent"))
 				if deleted := accepted.Preconditions != nil; !errors.Is(err, test.want) || deleted != (test.want == nil) {
 					t.Errorf("deleted: %t, error: %v; want error %v", deleted, err, test.want)
+				}
+			})
+		})
+	}
+}
+
+// An orphan that kept its reference would be deleted, so only an outage may keep a kind from being listed.
+func TestOrphaningSkipsOnlyUnavailableExtensionServers(t *testing.T) {
+	for name, test := range map[string]struct {
+		response error
+		waits    bool
+	}{
+		"unavailable":  {apierrors.NewServiceUnavailable("down"), false},
+		"frozen":       {context.DeadlineExceeded, false},
+		"kind is gone": {apierrors.NewNotFound(resourceOf("Proxied").GroupResource(), ""), false},
+		"busy":         {apierrors.NewTooManyRequests("busy", 0), true},
+		"failing":      {apierrors.NewInternalError(errors.New("failed")), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newRaceFixture(t)
+				proxied := &kind{resource: resourceOf("Proxied"), namespaced: true, definition: &customkinds.Definition{Proxied: true}}
+				f.custom.sources = map[schema.GroupResource]*source{proxied.resource.GroupResource(): {kind: proxied}}
+				f.client.PrependReactor("list", proxied.resource.Resource, func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, test.response })
+				owner := newObject(f.sources[0].kind, f.store("Owner", "owner", metav1.FinalizerOrphanDependents))
+				if err := f.process(t.Context(), owner); (err != nil) != test.waits {
+					t.Errorf("got the error %v, want a wait: %t", err, test.waits)
 				}
 			})
 		})

@@ -116,7 +116,9 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			return nil, err
 		}
 	}
-	c.addProxiedDependents(ctx, owner, dependents)
+	if err := c.addProxiedDependents(ctx, owner, dependents); err != nil {
+		return nil, err
+	}
 	synced, err := c.addCustomDependents(ctx, owner, dependents)
 	if err != nil {
 		return nil, err
@@ -152,7 +154,7 @@ func (c *Collector) addListedDependents(ctx context.Context, source *source, own
 
 // addProxiedDependents skips an extension API server that is unavailable. As in Kubernetes, its outage then delays only the owners
 // of the objects that the graph has seen.
-func (c *Collector) addProxiedDependents(ctx context.Context, owner *object, dependents map[types.UID]*object) {
+func (c *Collector) addProxiedDependents(ctx context.Context, owner *object, dependents map[types.UID]*object) error {
 	unavailable := map[string]bool{}
 	for _, source := range c.custom.proxied() {
 		if unavailable[source.kind.Group] {
@@ -161,8 +163,14 @@ func (c *Collector) addProxiedDependents(ctx context.Context, owner *object, dep
 		listing, cancel := context.WithTimeout(ctx, proxiedListTimeout)
 		err := c.addListedDependents(listing, source, owner, dependents)
 		cancel()
-		unavailable[source.kind.Group] = err != nil
+		switch {
+		case apierrors.IsServiceUnavailable(err), errors.Is(err, context.DeadlineExceeded):
+			unavailable[source.kind.Group] = true
+		case err != nil && !apierrors.IsNotFound(err):
+			return err
+		}
 	}
+	return nil
 }
 
 // collect deletes an object if all its owners are gone. If only some are gone, it removes the references to those owners.
