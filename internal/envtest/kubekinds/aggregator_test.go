@@ -173,7 +173,7 @@ func TestAggregatedProjectsEverywhere(t *testing.T) {
 func TestAggregatedFlagErrors(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
-		"--daemonset-namespaces=agents":          "need --aggregated",
+		"--daemonset-namespaces=agents":          "--daemonset-namespaces needs --aggregated",
 		"--aggregated --daemonset-namespaces=a*": "is not a namespace name",
 		"--aggregated --api-group-suffix=k8s.io": "must be a domain of your own",
 	} {

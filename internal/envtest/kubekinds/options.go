@@ -121,8 +121,11 @@ func (o *Options) Validate() (errs []error) {
 	if err := o.validateCluster(); err != nil {
 		errs = append(errs, err)
 	}
-	if !o.hostsAggregated && (o.aggregated.GroupSuffix != "" || len(o.aggregated.DaemonSetNamespaces) > 0) {
-		errs = append(errs, errors.New("--api-group-suffix and --daemonset-namespaces need --aggregated"))
+	if !o.hostsAggregated && o.aggregated.GroupSuffix != "" {
+		errs = append(errs, errors.New("--api-group-suffix needs --aggregated"))
+	}
+	if !o.hostsAggregated && len(o.aggregated.DaemonSetNamespaces) > 0 {
+		errs = append(errs, errors.New("--daemonset-namespaces needs --aggregated"))
 	}
 	if _, err := o.parseServiceRanges(); err != nil {
 		errs = append(errs, fmt.Errorf("--service-cluster-ip-range: %w", err))

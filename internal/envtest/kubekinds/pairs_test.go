@@ -81,7 +81,7 @@ func (p pair) args(t *testing.T) []string {
 	if strings.Contains(text, "ETCD") {
 		text = strings.ReplaceAll(text, "ETCD", ts.StartEtcd(t).Endpoints()[0])
 	}
-	args := []string{"--aggregated"}
+	var args []string
 	for flag := range strings.FieldsSeq(text) {
 		args = append(args, "--"+flag)
 	}
@@ -89,7 +89,7 @@ func (p pair) args(t *testing.T) []string {
 }
 
 // verify uses a renamed kind, and then checks the effect of the flags.
-func (p pair) verify(c client) {
+func (p pair) verify(c client, args []string) {
 	sources := renamedDaemonSets
 	if p.suffix != "" {
 		sources = strings.Replace(sources, launcher.ChartSuffix, p.suffix, 1)
@@ -105,11 +105,23 @@ func (p pair) verify(c client) {
 	if p.check != nil {
 		p.check(c)
 	}
+	if p.checkFlags != nil {
+		p.checkFlags(c, args)
+	}
 }
 
 const inChild = "PINNACE_TEST_PAIR"
 
-var loggedError = regexp.MustCompile(`(?m)^E\d{4} .*`)
+// loggedError leaves out multi-line errors. Those are from kube-aggregator's OpenAPI downloads, which fail if a busy machine starts the
+// aggregated server slowly.
+var loggedError = regexp.MustCompile(`(?m)^E\d{4} .*[^<\n]$`)
+
+func (p pair) checkLog(t *testing.T, log []byte) {
+	t.Helper()
+	if logged := loggedError.FindAllString(serverlog.WithoutMachineWarnings(string(log)), -1); p.quiet && logged != nil {
+		t.Errorf("errors in the log:\n%s", strings.Join(logged, "\n"))
+	}
+}
 
 // inPackage starts a server twice in one data directory. It needs its own process, because some flags are process-wide.
 func (p pair) inPackage(t *testing.T) {
@@ -120,18 +132,19 @@ func (p pair) inPackage(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, output)
 		}
-		if logged := loggedError.FindAllString(serverlog.WithoutMachineWarnings(string(output)), -1); p.quiet && logged != nil {
-			t.Errorf("errors in the log:\n%s", strings.Join(logged, "\n"))
-		}
+		p.checkLog(t, output)
 		return
 	}
 	args, dir := p.args(t), filepath.Join(t.TempDir(), "data")
 	for range 2 {
-		e := &envtest.Environment{DataDir: dir, Args: args}
+		e := &envtest.Environment{Kinds: allkinds.Kinds{Aggregated: true}, DataDir: dir, Args: args}
 		c := start(t, e)
-		p.verify(c)
+		p.verify(c, args)
 		closeWatch(c)
 		require.NoError(t, e.Stop(t.Context()))
+	}
+	if p.inGate { // a later server without the flags
+		pair{}.verify(start(t, &envtest.Environment{Kinds: allkinds.Kinds{Aggregated: true}}), nil)
 	}
 }
 
@@ -145,13 +158,23 @@ func closeWatch(c client) {
 }
 
 func (p pair) inTestCluster(t *testing.T) {
-	command := p.command(t, "test-cluster")
+	dir := "--data-dir=" + t.TempDir()
+	if p.quiet {
+		for range 2 {
+			restart := p.command(t, "test-cluster", dir, "--verbose")
+			restart.Args = append(restart.Args, "true")
+			log, err := restart.CombinedOutput()
+			require.NoError(t, err)
+			p.checkLog(t, log)
+		}
+	}
+	command := p.command(t, "test-cluster", dir)
 	stdout, err := command.StdoutPipe()
 	require.NoError(t, err)
 	startUntilCleanup(t, command)
 	path, err := bufio.NewReader(stdout).ReadString('\n')
 	require.NoError(t, err)
-	p.verify(clientOf(t, strings.TrimSpace(path)))
+	p.verify(clientOf(t, strings.TrimSpace(path)), command.Args)
 }
 
 func (p pair) inEnvtest(t *testing.T) {
@@ -166,10 +189,11 @@ func (p pair) inEnvtest(t *testing.T) {
 	})
 	c := clientOf(t, links[0])
 	c.must("GET", "/healthz", "") // waits as controller-runtime does
-	p.verify(c)
+	p.verify(c, command.Args)
 }
 
 func (p pair) command(t *testing.T, args ...string) *exec.Cmd {
+	args = append(args, "--aggregated")
 	for _, flag := range p.args(t) {
 		args = append(args, "--server-flag="+flag)
 	}

@@ -5,6 +5,8 @@ package kubekinds_test
 
 import (
 	"crypto/elliptic"
+	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,6 +27,8 @@ type pair struct {
 	flags  string
 	suffix string
 	check  func(client)
+	// checkFlags also gets the flags, with their dashes and ports.
+	checkFlags func(c client, args []string)
 	// onlyIn lists the subtests whose servers accept the flags, if not all do.
 	onlyIn []string
 	inGate bool
@@ -35,9 +39,10 @@ type pair struct {
 // unpaired matches the flags that every pair sets, and those that only tune another flag's client or output.
 var unpaired = regexp.MustCompile(`^(aggregated|data-dir|secure-port|etcd-(cafile|certfile|keyfile)|audit-(webhook|log)-.+|log-(text|json)-.+)$`)
 
+const authorities = "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"
+
 func pairs() map[string]pair {
 	privileged := strings.Replace(workload("privileged", ""), `image:`, `securityContext: {privileged: true}, image:`, 1)
-	const authorities = "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"
 	version := func(minor string) func(client) {
 		return func(c client) { c.want("GET", "/version", "", `"emulationMinor": "`+minor+`"`) }
 	}
@@ -57,11 +62,11 @@ func pairs() map[string]pair {
 		"no-controllers": {flags: "controllers= daemonset-namespaces=default"},
 		"gates":          {flags: "feature-gates=AllAlpha=true,AllBeta=true runtime-config=api/all=true daemonset-namespaces=default"},
 		"no-beta":        {flags: "feature-gates=AllBeta=false runtime-config=api/beta=false daemonset-namespaces=default"},
-		"signers": {flags: "signers-config=DIR/signers.yaml", check: func(c client) {
+		"signers": {flags: "signers-config=DIR/signers.yaml controllers=", check: func(c client) {
 			c.await("GET", authorities+"/own", "", `"uid"`)
 		}},
 		"ca": {flags: `crl-address=127.0.0.1:PORT crl-lifetime=2h certificate-record-retention=1h key-program-dir=DIR
-			acme-url=https://localhost acme-address=127.0.0.1:PORT acme-serving-signer=pinnace.dev/serving`},
+			acme-url=https://localhost acme-address=127.0.0.1:PORT acme-serving-signer=pinnace.dev/serving`, checkFlags: checkCRLAddress},
 		"storage": {flags: `etcd-quota-bytes=500000000 etcd-prefix=/other etcd-compaction-interval=1m delete-collection-workers=2 event-ttl=1m
 			encryption-provider-config=DIR/encryption.yaml encryption-provider-config-automatic-reload=true enable-custom-resources=true`},
 		"backups":       {flags: "backup-dir=DIR/backups backup-interval=1h backup-retention=1"},
@@ -80,8 +85,8 @@ func pairs() map[string]pair {
 			allow-any-proxy-name=true aggregator-reject-forwarding-redirect=false enable-aggregator-routing=true`},
 		"proxy-names": {flags: `proxy-client-cert-file=DIR/proxy.crt proxy-client-key-file=DIR/proxy.key requestheader-client-ca-file=DIR/proxy-ca.crt
 			requestheader-allowed-names=front-proxy-client`},
-		"proxy-headers": {flags: `requestheader-username-headers=X-User,X-Remote-User requestheader-group-headers=X-Group,X-Remote-Group
-			requestheader-extra-headers-prefix=X-Extra-,X-Remote-Extra- requestheader-uid-headers=X-Uid,X-Remote-Uid`},
+		"proxy-headers": {flags: `requestheader-username-headers=X-User requestheader-group-headers=X-Group
+			requestheader-extra-headers-prefix=X-Extra- requestheader-uid-headers=X-Uid`},
 		"service-accounts": {flags: `service-account-issuer=https://issuer.example.test service-account-key-file=DIR/signing.key
 			service-account-signing-key-file=DIR/signing.key service-account-max-token-expiration=2h service-account-extend-token-expiration=false`},
 		"services": {flags: `service-cluster-ip-range=fd00::/112,10.1.0.0/24 service-node-port-range=20000-20010 kubernetes-service-node-port=20001
@@ -94,6 +99,17 @@ func pairs() map[string]pair {
 		"observability": {flags: `audit-log-path=DIR/audit.log audit-policy-file=DIR/audit.yaml profiling=true contention-profiling=true
 			debug-socket-path=DIR/debug tracing-config-file=DIR/tracing.yaml v=2 vmodule=none=3 log-flush-frequency=1s logging-format=text`},
 	}
+}
+
+// checkCRLAddress fails if the listener belongs to the host, which has CAs of the same names.
+func checkCRLAddress(c client, args []string) {
+	address := regexp.MustCompile(`--crl-address=(\S+)`).FindStringSubmatch(strings.Join(args, " "))[1]
+	c.await("GET", authorities+"/pinnace-peer", "", `"id":`)
+	keyID := regexp.MustCompile(`"id":"(\w+)"`).FindSubmatch(c.must("GET", authorities+"/pinnace-peer", "").Raw)[1]
+	require.Until(c, "the CRL of the renamed CA", func() bool {
+		response, err := http.Get(fmt.Sprintf("http://%s/%s.crl", address, keyID))
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+	})
 }
 
 func writePairFiles(t *testing.T, dir string) {

@@ -36,8 +36,12 @@ func (p InProcess) startWithAggregated(ctx context.Context) (*Server, error) {
 	if err := p.enableAggregationLayer(filepath.Join(o.DataDir, "front-proxy")); err != nil {
 		return nil, err
 	}
-	pair := &serverPair{options: o, listening: make(chan struct{}), ready: make(chan struct{})}
+	pair := &serverPair{options: o, needed: make(chan struct{}, 1), listening: make(chan struct{}), ready: make(chan struct{})}
 	p.Options.TestKinds().Aggregated().Resolve = pair.resolve
+	if p.Publish == nil {
+		p.Publish = func(string) error { return nil } // the aggregated server can need the kubeconfig before the host is ready
+	}
+	pair.hostKubeconfig = p.Options.KubeconfigPath()
 	if pair.host, err = p.start(ctx); err != nil {
 		return nil, err
 	}
@@ -97,6 +101,11 @@ func (p InProcess) enableAggregationLayer(dir string) error {
 	if (client.CertFile == "") != (trust.ClientCAFile == "") {
 		return errors.New("with --aggregated, set both --proxy-client-cert-file and --requestheader-client-ca-file, or neither")
 	}
+	// kube-aggregator sends these headers whatever the flags say, and the aggregated server accepts only those of the flags.
+	trust.UsernameHeaders = including(trust.UsernameHeaders, "X-Remote-User")
+	trust.GroupHeaders = including(trust.GroupHeaders, "X-Remote-Group")
+	trust.ExtraHeaderPrefixes = including(trust.ExtraHeaderPrefixes, "X-Remote-Extra-")
+	trust.UIDHeaders = including(trust.UIDHeaders, "X-Remote-Uid")
 	if client.CertFile != "" {
 		return nil
 	}
@@ -108,15 +117,22 @@ func (p InProcess) enableAggregationLayer(dir string) error {
 	client.KeyFile = flags["proxy-client-key-file"]
 	trust.ClientCAFile = flags["requestheader-client-ca-file"]
 	trust.AllowedNames = []string{frontProxyName}
-	if len(trust.UIDHeaders) == 0 {
-		trust.UIDHeaders = []string{flags["requestheader-uid-headers"]}
-	}
 	return nil
+}
+
+func including(headers []string, header string) []string {
+	if slices.Contains(headers, header) {
+		return headers
+	}
+	return append(slices.Clone(headers), header)
 }
 
 // serverPair is a running host, and the aggregated server behind it.
 type serverPair struct {
-	host *Server
+	host           *Server
+	hostKubeconfig string
+	// needed has an element once the host has called the aggregated server.
+	needed chan struct{}
 	// aggregated is nil until it has been started with options.
 	aggregated *Server
 	options    options.CompletedOptions
@@ -132,6 +148,10 @@ type serverPair struct {
 func (s *serverPair) resolve(namespace, service string) *url.URL {
 	if namespace+"/"+service != s.options.Cluster.Service {
 		return nil
+	}
+	select {
+	case s.needed <- struct{}{}:
+	default:
 	}
 	<-s.listening
 	if s.address == nil {
@@ -170,10 +190,21 @@ func (s *serverPair) awaitReady(ctx context.Context) (Endpoint, error) {
 func (s *serverPair) startAggregated(ctx context.Context) (err error) {
 	announce := sync.OnceFunc(func() { close(s.listening) })
 	defer announce()
-	if s.endpoint, err = s.host.AwaitReady(ctx); err != nil {
-		return err
+	hostReady := make(chan error, 1)
+	go func() {
+		var err error
+		s.endpoint, err = s.host.AwaitReady(ctx)
+		hostReady <- err
+	}()
+	select {
+	case <-s.needed: // a host with stored APIServices is ready only once it has called them
+	case err := <-hostReady:
+		if err != nil {
+			return err
+		}
+		hostReady <- nil
 	}
-	admin, err := AdminConfig(s.endpoint.Kubeconfig)
+	admin, err := AdminConfig(s.hostKubeconfig)
 	if err != nil {
 		return err
 	}
@@ -199,6 +230,11 @@ func (s *serverPair) startAggregated(ctx context.Context) (err error) {
 		return err
 	}
 	announce()
+	if err := <-hostReady; err != nil {
+		return err
+	}
+	// resolve ignores the port. Changing it would make the host read the OpenAPI documents again, perhaps during shutdown.
+	endpoint.URL = cmp.Or(host.registeredURL(ctx, endpoint.GroupVersions[0]), endpoint.URL)
 	if err := host.Register(ctx, endpoint); err != nil {
 		return err
 	}

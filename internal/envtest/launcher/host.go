@@ -150,6 +150,20 @@ func (h *Host) Register(ctx context.Context, server Endpoint) error {
 	return h.awaitDiscovery(ctx, server.GroupVersions)
 }
 
+// registeredURL returns the address in the APIService of an earlier run, or "".
+func (h *Host) registeredURL(ctx context.Context, groupVersion string) string {
+	group, version, _ := strings.Cut(groupVersion, "/")
+	service, err := h.untyped.Resource(apiServices()).Get(ctx, version+"."+group, metav1.GetOptions{})
+	if err != nil {
+		return ""
+	}
+	port, found, _ := unstructured.NestedInt64(service.Object, "spec", "service", "port")
+	if !found {
+		return ""
+	}
+	return fmt.Sprint("https://localhost:", port)
+}
+
 // groupPriority returns the groupPriorityMinimum of an APIService. certificates.k8s.io gets the same priority as in
 // kube-apiserver, and other groups sort after the built-in groups.
 func groupPriority(group string) int64 {

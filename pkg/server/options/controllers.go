@@ -62,7 +62,8 @@ func validateControllers(o *Options) []error {
 	if o.Cluster != nil && len(o.Controllers) > 0 {
 		errs = append(errs, errors.New("in aggregated mode Controllers must be empty: the cluster runs the controllers"))
 	}
-	if o.Cluster == nil && o.SignersConfigFile != "" &&
+	hostsAggregated := o.testKinds != nil && o.testKinds.Aggregated() != nil // that server has its own controllers
+	if o.Cluster == nil && o.SignersConfigFile != "" && !hostsAggregated &&
 		!o.RunsController(certificateapproval.Name) && !o.RunsController(certificatesigning.Name) && !o.RunsController(certificatecleaning.Name) {
 		errs = append(errs, errors.New("--signers-config has no effect because --controllers disables all CSR controllers"))
 	}
