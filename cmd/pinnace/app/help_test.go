@@ -33,7 +33,7 @@ func TestCobraConventions(t *testing.T) {
 		"bump-revision --help":                    `bump-revision, renumber`,
 		"standlone":                               `^error: unknown command .*; did you mean standalone\?\n`,
 		"standlone --data-dir=d":                  `^error: unknown command .*; did you mean standalone\?\n`,
-		"csr":                                     `did you mean .*certificate`,
+		"csr":                                     `did you mean certificate\?`,
 		"schemas":                                 `^error: name one directory`,
 		"schemas d --api-group-suffix=k8s.io":     `must be a domain of your own`,
 		"schemas d --api-group-suffix=../a.b":     `^error: --api-group-suffix "\.\./a\.b": `,

@@ -147,7 +147,7 @@ func flagError(cmd *cobra.Command, err error) error {
 // noArgs rejects positional arguments, and suggests a subcommand with a similar name.
 func noArgs(cmd *cobra.Command, args []string) error {
 	if err := cobra.NoArgs(cmd, args); err != nil {
-		return usageError{fmt.Errorf("%w%s", err, didYouMean(cmd.SuggestionsFor(args[0])))}
+		return usageError{fmt.Errorf("%w%s", err, didYouMean(suggestCommands(cmd, args[0])))}
 	}
 	return nil
 }

@@ -34,6 +34,19 @@ func suggestFlag(flags *pflag.FlagSet, typed string) string {
 	return didYouMean(names.SuggestionsFor("--" + typed))
 }
 
+// suggestCommands prefers the subcommands that are meant by a word to those that are only spelled like it.
+func suggestCommands(cmd *cobra.Command, typed string) (meant []string) {
+	for _, sub := range cmd.Commands() {
+		if sub.IsAvailableCommand() && slices.Contains(sub.SuggestFor, typed) {
+			meant = append(meant, sub.Name())
+		}
+	}
+	if meant == nil {
+		return cmd.SuggestionsFor(typed)
+	}
+	return meant
+}
+
 // configFileHint returns a hint for a kube-apiserver flag that Pinnace replaces with a configuration file. It returns "" for
 // other flags.
 func configFileHint(flags *pflag.FlagSet, typed string) string {
