@@ -134,6 +134,7 @@ generate_clients() {
     --apply-configuration-package=$module/applyconfiguration --output-dir=. --output-pkg=$module
   # scheme.go replaces these files, because it supports other group suffixes.
   rm clientset/scheme/{doc,register}.go
+  rm clientset/fake/doc.go # suffix.go has the package comment
   edit clientset/fake/clientset_generated.go 's/ObjectReaction(o)/ObjectReaction(anySuffix{o})/'
   generate lister-gen --output-dir=listers --output-pkg=$module/listers "${types[@]}"
   generate informer-gen --single-directory --versioned-clientset-package=$module/clientset --listers-package=$module/listers \

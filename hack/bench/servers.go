@@ -36,8 +36,6 @@ type server struct {
 	issuer issuer
 	// user returns a client config with a certificate for the given user. It is nil if the server has no Kubernetes API.
 	user func(name string, groups ...string) (*rest.Config, error)
-	// kubeconfig is set only for a test cluster, whose users have no other access.
-	kubeconfig string
 	// etcd is the URL of the server's external etcd, if it has one.
 	etcd string
 	// webApps is set if the server has the kind that "bench crd" measures. Such a server may lack the built-in APIs.

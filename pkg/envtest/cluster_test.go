@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 // All subtests share one kube-apiserver. It uses the certificates from FrontProxy instead of those from package kube.

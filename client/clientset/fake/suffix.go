@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
+// Package fake has a clientset that keeps its objects in memory, for tests.
 package fake
 
 import (

@@ -18,15 +18,17 @@ type healthCheckSetting struct {
 // client-go pings an HTTP/2 connection after the first time without a frame, and closes it if the second passes without a reply.
 // The faster times add up to less than the timeout of an access review, so that a review is repeated instead of failing. Most of
 // that is left for the reply, so that a slow kube-apiserver keeps its connections.
-var (
-	readIdleTimeout = healthCheckSetting{variable: "HTTP2_READ_IDLE_TIMEOUT_SECONDS", upstream: 30, faster: 2}
-	pingTimeout     = healthCheckSetting{variable: "HTTP2_PING_TIMEOUT_SECONDS", upstream: 15, faster: 6}
-)
+func healthCheckSettings() []healthCheckSetting {
+	return []healthCheckSetting{
+		{variable: "HTTP2_READ_IDLE_TIMEOUT_SECONDS", upstream: 30, faster: 2},
+		{variable: "HTTP2_PING_TIMEOUT_SECONDS", upstream: 15, faster: 6},
+	}
+}
 
 // ShortenHealthCheck makes the process leave a frozen kube-apiserver sooner, unless the user has chosen the times. It must run before
 // any client exists. Only the environment also reaches the clients that k8s.io/apiserver creates.
 func ShortenHealthCheck() error {
-	for _, setting := range []healthCheckSetting{readIdleTimeout, pingTimeout} {
+	for _, setting := range healthCheckSettings() {
 		if os.Getenv(setting.variable) != "" {
 			continue
 		}
@@ -38,8 +40,11 @@ func ShortenHealthCheck() error {
 }
 
 // HealthCheckDuration returns how long client-go keeps using a connection on which nothing arrives.
-func HealthCheckDuration() time.Duration {
-	return readIdleTimeout.inEffect() + pingTimeout.inEffect()
+func HealthCheckDuration() (total time.Duration) {
+	for _, setting := range healthCheckSettings() {
+		total += setting.inEffect()
+	}
+	return total
 }
 
 func (s healthCheckSetting) inEffect() time.Duration {

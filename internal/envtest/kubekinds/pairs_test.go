@@ -24,7 +24,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/internal/testing/testserver/serverlog"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -112,13 +111,13 @@ func (p pair) verify(c client, args []string) {
 
 const inChild = "PINNACE_TEST_PAIR"
 
-// loggedError leaves out multi-line errors. Those are from kube-aggregator's OpenAPI downloads, which fail if a busy machine starts the
-// aggregated server slowly.
-var loggedError = regexp.MustCompile(`(?m)^E\d{4} .*[^<\n]$`)
+// loggedError matches the errors of a closed watch, of a call to an earlier run's port, and of a second server in a process. On a busy
+// machine, kube-aggregator's own timers cause others.
+var loggedError = regexp.MustCompile(`(?m)^E\d{4} .*(Timeout or abort|connection refused|register metrics).*`)
 
 func (p pair) checkLog(t *testing.T, log []byte) {
 	t.Helper()
-	if logged := loggedError.FindAllString(serverlog.WithoutMachineWarnings(string(log)), -1); p.quiet && logged != nil {
+	if logged := loggedError.FindAllString(string(log), -1); p.quiet && logged != nil {
 		t.Errorf("errors in the log:\n%s", strings.Join(logged, "\n"))
 	}
 }

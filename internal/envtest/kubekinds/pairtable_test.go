@@ -32,7 +32,7 @@ type pair struct {
 	// onlyIn lists the subtests whose servers accept the flags, if not all do.
 	onlyIn []string
 	inGate bool
-	// quiet forbids errors in the log.
+	// quiet adds a restart of the test cluster, and forbids loggedError.
 	quiet bool
 }
 

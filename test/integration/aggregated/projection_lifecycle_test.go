@@ -101,10 +101,10 @@ func testOrphaningAHeldDaemonSet(t *testing.T, source daemonSetRef) {
 
 func testSlowVerdict(_ *testing.T, source daemonSetRef) {
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		switch {
-		case request.Operation == admissionv1.Update:
+		switch request.Operation {
+		case admissionv1.Update:
 			return 10 * time.Second, &metav1.Status{Message: "too late", Code: http.StatusConflict}
-		case request.Operation == admissionv1.Delete:
+		case admissionv1.Delete:
 			return 9 * time.Second, nil
 		default:
 			return 4 * time.Second, nil
