@@ -4,6 +4,7 @@
 package delegatedauth
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -65,27 +66,28 @@ func (c *ConnectionCheck) Check(*http.Request) error {
 
 // Run pings kube-apiserver until ctx is done.
 func (c *ConnectionCheck) Run(ctx context.Context) {
-	responded := time.Now()
+	var lastPing atomic.Pointer[error]
+	lastPing.Store(new(error))
+	// The timer fails the check on time, also while a ping is in flight.
+	silence := time.AfterFunc(c.maxSilence, func() {
+		err := fmt.Errorf("kube-apiserver has not responded since %s", time.Now().Add(-c.maxSilence).UTC().Format(time.RFC3339))
+		klog.FromContext(ctx).Error(cmp.Or(*lastPing.Load(), err), "Cannot reach kube-apiserver, so the server is not ready")
+		c.failure.Store(&err)
+	})
+	defer silence.Stop()
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
-		// End a ping when the silence has become too long, so that the check does not fail later than that.
-		timeout := pingTimeout
-		if left := c.maxSilence - time.Since(responded); left > 0 {
-			timeout = min(timeout, left)
-		}
-		switch err := c.ping(ctx, timeout); {
-		case err == nil:
-			responded = time.Now()
+		err := c.ping(ctx)
+		lastPing.Store(&err)
+		if err == nil {
+			silence.Reset(c.maxSilence)
 			c.failure.Store(nil)
-		case ctx.Err() == nil && c.failure.Load() == nil && time.Since(responded) >= c.maxSilence:
-			klog.FromContext(ctx).Error(err, "Cannot reach kube-apiserver, so the server is not ready")
-			c.failure.Store(new(fmt.Errorf("kube-apiserver has not responded since %s", responded.UTC().Format(time.RFC3339))))
 		}
 	}, pingPeriod)
 }
 
 // ping accepts any status code, because the host's own health is the same for every replica.
-func (c *ConnectionCheck) ping(ctx context.Context, timeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+func (c *ConnectionCheck) ping(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url, nil)
 	if err != nil {

@@ -63,3 +63,21 @@ func testConnectionCheck(t *testing.T, healthCheck time.Duration) {
 		}
 	}
 }
+
+// A ping can begin just before or after the silence has become too long.
+func TestConnectionCheckFailsOnTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		host := &unhealthyHost{}
+		host.delay.Store(-1)
+		check, err := Config{ClientConfig: &rest.Config{Host: "https://host.test", Transport: host}}.NewConnectionCheck()
+		require.NoError(t, err)
+		check.maxSilence = 5 * pingPeriod
+		go check.Run(t.Context())
+		time.Sleep(check.maxSilence - time.Second)
+		host.delay.Store(int64(time.Hour))
+		time.Sleep(2 * time.Second)
+		if check.Check(nil) == nil {
+			t.Error("the check waits for a ping, although the host has been silent for too long")
+		}
+	})
+}
