@@ -191,18 +191,19 @@ func (p preview) deletion(ctx context.Context, source *appsv1.DaemonSet, policy 
 		return
 	}
 	held, err := p.deleteCopy(ctx, source, policy)
-	var text string
-	if err != nil && !isRace(err) {
-		text = describeError(ctx, fmt.Sprintf("the deletion of %q will not complete", source.Name), err)
-	}
-	switch refused := text != "" && text != noVerdict; {
-	case refused && policy != metav1.DeletePropagationOrphan:
-		text += ". " + keepPods
-	case !refused && !held:
-		requestStateFrom(ctx).awaited.Store(source.Name, true)
-	}
-	if text != "" {
+	if isRefusal(ctx, err) {
+		text := fmt.Sprintf("the deletion of %q will not complete: %s", source.Name, copyFailed(err).message)
+		if policy != metav1.DeletePropagationOrphan {
+			text += ". " + keepPods
+		}
 		warn(ctx, text)
+		return
+	}
+	if err != nil && !isRace(err) {
+		warn(ctx, noVerdict)
+	}
+	if !held {
+		requestStateFrom(ctx).awaited.Store(source.Name, true)
 	}
 }
 

@@ -34,17 +34,19 @@ func warnNotProjected(ctx context.Context, cause string) { warn(ctx, notProjecte
 
 // warnOfError reports the result of a preview. effect is what follows from a refusal.
 func warnOfError(ctx context.Context, effect string, err error) {
-	if err != nil && !isRace(err) {
-		warn(ctx, describeError(ctx, effect, err))
+	switch {
+	case err == nil, isRace(err):
+	case isRefusal(ctx, err):
+		warn(ctx, effect+": "+copyFailed(err).message)
+	default:
+		warn(ctx, noVerdict)
 	}
 }
 
-func describeError(ctx context.Context, effect string, err error) string {
+// isRefusal reports whether err is the host's verdict, and not a race or a request that the host did not get to.
+func isRefusal(ctx context.Context, err error) bool {
 	_, responded := errors.AsType[*apierrors.StatusError](err)
-	if !responded || ctx.Err() != nil || apierrors.IsTimeout(err) || apierrors.IsTooManyRequests(err) {
-		return noVerdict
-	}
-	return effect + ": " + copyFailed(err).message
+	return responded && ctx.Err() == nil && !isRace(err) && !apierrors.IsTimeout(err) && !apierrors.IsTooManyRequests(err)
 }
 
 // warnOfSurvivors says what keeps running after a deletion. mayBeInFlight is true if the controller may be deleting the copy now.
