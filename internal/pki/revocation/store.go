@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sort"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -103,10 +104,9 @@ func (s store) listRanges(
 // rangeEnd splits the keys by the first byte of the serial number in their names. For each page, etcd counts all keys up
 // to the end of the range, which would otherwise take quadratic time.
 func (s store) rangeEnd(from string) string {
-	for first := range 256 {
-		if end := fmt.Sprintf("%s%02x", s.prefix, first); end > from {
-			return end
-		}
+	boundary := func(first int) string { return fmt.Sprintf("%s%02x", s.prefix, first) }
+	if first := sort.Search(256, func(first int) bool { return boundary(first) > from }); first < 256 {
+		return boundary(first)
 	}
 	return clientv3.GetPrefixRangeEnd(s.prefix)
 }
