@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
@@ -79,9 +79,14 @@ func projectDaemonSet(client rest.Interface, collection string) operation {
 	}
 }
 
+// pollFor backs off. At a fixed rate, the polls of hundreds of waiting operations would keep a busy machine from catching up.
 func pollFor(ctx context.Context, client rest.Interface, path, text string) error {
-	return wait.PollUntilContextCancel(ctx, 200*time.Millisecond, false, func(ctx context.Context) (bool, error) {
+	began := time.Now()
+	for sleep.For(ctx, max(200*time.Millisecond, time.Since(began)/2)) {
 		object, err := client.Get().AbsPath(path).DoRaw(ctx)
-		return strings.Contains(string(object), text), err
-	})
+		if err != nil || strings.Contains(string(object), text) {
+			return err
+		}
+	}
+	return ctx.Err()
 }
