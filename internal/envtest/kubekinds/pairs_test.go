@@ -34,6 +34,7 @@ func TestAggregatedPairs(t *testing.T) {
 	require.Long(t)
 	for name, p := range pairs() {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			if !p.inGate {
 				require.FullRun(t)
 			}
