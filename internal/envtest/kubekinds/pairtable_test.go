@@ -53,6 +53,10 @@ func pairs() map[string]pair {
 		"1.35": {flags: "emulated-version=1.35 daemonset-namespaces=default", inGate: true, check: version("35")},
 		"1.34": {flags: "emulated-version=1.34 daemonset-namespaces=* min-compatibility-version=1.34", check: version("34")},
 		"1.36": {flags: "emulated-version=1.36 emulation-forward-compatible=true runtime-config-emulation-forward-compatible=true", check: version("36")},
+		// A server with projection stores such a DaemonSet without the flag.
+		"privileged": {flags: "allow-privileged=true", check: func(c client) {
+			c.must("POST", renamedDaemonSets+"?dryRun=All", privileged)
+		}},
 		"unprivileged": {flags: "allow-privileged=false", quiet: true, check: func(c client) {
 			c.want("POST", renamedDaemonSets, privileged, "disallowed by cluster policy")
 		}},
