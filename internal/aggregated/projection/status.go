@@ -49,6 +49,7 @@ const (
 	reasonSourceMissing = "SourceMissing"
 )
 
+// pendingMessage is stored, and replicas and the doctor of other releases recognize it by its text.
 const pendingMessage = "Waiting for Pinnace to write the native DaemonSet."
 
 type outcome struct {

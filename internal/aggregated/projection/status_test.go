@@ -6,6 +6,8 @@ package projection
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -24,6 +26,16 @@ func verdict(t *testing.T, apiVersion string, ds *appsv1.DaemonSet) kstatus.Stat
 	result, err := kstatus.Compute(object)
 	require.NoError(t, err)
 	return result.Status
+}
+
+// Other releases read this condition, so it must not change.
+func TestPendingConditionIsStable(t *testing.T) {
+	var status appsv1.DaemonSetStatus
+	setPending(&status)
+	want := []appsv1.DaemonSetCondition{{Type: "Ready", Status: "False", Reason: "Pending", Message: "Waiting for Pinnace to write the native DaemonSet."}}
+	if diff := cmp.Diff(want, status.Conditions, cmpopts.IgnoreFields(appsv1.DaemonSetCondition{}, "LastTransitionTime")); diff != "" {
+		t.Errorf("conditions (-want +got):\n%s", diff)
+	}
 }
 
 // Each bit of the case number chooses one of two values for a field.
