@@ -63,7 +63,7 @@ type Backend interface {
 	// An unreachable cluster causes no error here: the health checks fail while the client reconnects.
 	Err() <-chan error
 
-	// Version returns etcd's version, such as "3.7.3", or "" if it is not known yet.
+	// Version returns etcd's version, such as "3.7.5", or "" if it is not known yet.
 	Version() string
 
 	// String names the backend in logs and errors, such as "etcd in /var/lib/pinnace/etcd".

@@ -113,8 +113,8 @@ func TestExternalLifecycle(t *testing.T) {
 	require.NoError(t, x.Pending())
 	require.NoError(t, x.HealthChecks()[0].Check(request))
 	require.NoError(t, x.ReadyChecks()[0].Check(request))
-	if got := x.Version(); got != "3.7.3" {
-		t.Errorf("got version %s, want 3.7.3", got)
+	if got := x.Version(); got != "3.7.5" {
+		t.Errorf("got version %s, want 3.7.5", got)
 	}
 	if got, err := x.Monitors()[0].Monitor(ctx); err != nil || got.Size < 16<<10 {
 		t.Errorf("Monitor returned %+v and error %v, want at least 16 KiB", got, err)
@@ -122,7 +122,7 @@ func TestExternalLifecycle(t *testing.T) {
 	if got, err := x.Quota(ctx); err != nil || got != DefaultQuotaBackendBytes {
 		t.Errorf("got quota %d and error %v, want the default quota", got, err)
 	}
-	for _, want := range []string{`"Waiting for etcd" logger="etcd" endpoints=["` + address.String() + `"] err=`, `"etcd is ready" logger="etcd" endpoints=["` + address.String() + `"] version="3.7.3"`} {
+	for _, want := range []string{`"Waiting for etcd" logger="etcd" endpoints=["` + address.String() + `"] err=`, `"etcd is ready" logger="etcd" endpoints=["` + address.String() + `"] version="3.7.5"`} {
 		if !strings.Contains(log.String(), want) {
 			t.Errorf("got\n%swant\n%s", log, want)
 		}

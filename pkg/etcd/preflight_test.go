@@ -441,11 +441,11 @@ func TestDamagedDatabase(t *testing.T) {
 		},
 		"a newer etcd has written it": {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("3.9.0")) },
-			"data directory %[1]s was written by etcd 3.9, this is etcd 3.7.3: use a newer Pinnace, or downgrade the data with that version's \"etcdutl migrate\"",
+			"data directory %[1]s was written by etcd 3.9, this is etcd 3.7.5: use a newer Pinnace, or downgrade the data with that version's \"etcdutl migrate\"",
 		},
 		"a far newer etcd has written it": {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("4.0.0")) },
-			"data directory %[1]s was written by etcd 4.0, this is etcd 3.7.3: ",
+			"data directory %[1]s was written by etcd 4.0, this is etcd 3.7.5: ",
 		},
 		"an invalid version": {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("new")) },

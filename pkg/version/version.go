@@ -21,7 +21,7 @@ const (
 
 	// These versions are used in test binaries, whose build information lists no modules. A test checks them against go.mod.
 	kubernetesVersion = "v1.37.3"
-	etcdVersion       = "v3.7.3"
+	etcdVersion       = "v3.7.5"
 )
 
 // These are set with -ldflags=-X by hack/version.sh. They take precedence over the build information, which has no
@@ -36,7 +36,7 @@ type Info struct {
 	Commit string `json:"commit,omitempty"`
 	// Kubernetes is the kube-apiserver version that Pinnace matches, such as "v1.37.3".
 	Kubernetes string `json:"kubernetes"`
-	// Etcd is the version of the embedded etcd, such as "v3.7.3".
+	// Etcd is the version of the embedded etcd, such as "v3.7.5".
 	Etcd string `json:"etcd"`
 	// Go is the compiler version. Platform is GOOS/GOARCH.
 	Go       string `json:"go"`

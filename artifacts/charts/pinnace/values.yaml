@@ -87,7 +87,7 @@ etcd:
   # Set to false if you apply the output of "helm template", which has new certificates each time. For Argo CD, see artifacts/argocd.
   generateCertificates: true
   # Defaults to the version that Pinnace embeds. Before you change it, see docs/operations/etcd.md#upgrades.
-  image: quay.io/coreos/etcd:v3.7.3
+  image: quay.io/coreos/etcd:v3.7.5
   imagePullPolicy: ""
   # The size limit of the database. 0 means etcd's default, 2 GiB. Keep it under 40% of persistence.size.
   quotaBytes: 0

@@ -100,7 +100,7 @@ spec:
       containers:
       - name: etcd
         # The same version as Pinnace's embedded etcd.
-        image: quay.io/coreos/etcd:v3.7.3
+        image: quay.io/coreos/etcd:v3.7.5
         command:
         - /usr/local/bin/etcd
         args:
