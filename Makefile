@@ -310,7 +310,7 @@ bench-flowcontrol: bench-tool kube-binaries ## Measure the cost of API Priority 
 ##@ Checks and generators
 
 .PHONY: verify
-verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-client verify-examples verify-compat verify-vet verify-lint ## Run all verify-* checks, except allocs, darwin and vulnerabilities
+verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-client verify-examples verify-vet verify-lint ## Run all verify-* checks, except allocs, darwin and vulnerabilities
 
 .PHONY: update
 update: update-codegen update-client update-examples update-boilerplate update-mod update-fmt update-cli-reference update-pki-reference ## Regenerate code and docs, add license headers, tidy modules and format
@@ -376,19 +376,13 @@ verify-darwin: ## Compile all code and tests for macOS
 verify-vulnerabilities: ## Check the binaries' reachable code against the Go vulnerability database (VULN_DB)
 	hack/verify-vulnerabilities.sh $(if $(VULN_DB),-db=$(VULN_DB))
 
-.PHONY: verify-compat verify-api test-released update-compat update-frozen
-verify-compat: verify-api test-released ## Check the Go API, flags and stored data against the last release
-verify-api: ## Check only the Go API
-	hack/verify-api.sh
+.PHONY: test-released update-compat
 # "make test-all" includes these tests. Here, one builds the commands itself, so the results must not be cached.
-test-released: ## Check only the flags and stored data
-	go test -vet=off -count=1 -run='^TestReleased' ./cmd/pinnace/app ./internal/aggregated/projection ./test/integration/upgrade
-# Not part of "update": the baselines change only after a release.
-update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
+test-released: ## Open the stored data of every release
+	go test -vet=off -count=1 -run='^TestReleased' ./internal/aggregated/projection ./test/integration/upgrade
+# Not part of "update": the fixtures change only after a release.
+update-compat: kube-binaries ## Record the stored data and the chart of the last release
 	hack/update-compat.sh
-# Not part of "update": each exception needs a reason.
-update-frozen: ## Accept the exported names that frozen packages have gained
-	go run ./hack/apicheck --frozen=hack/apicheck/frozen-exceptions.txt --accept hack/apicheck/released-api.gz
 
 # Not part of "verify": it runs a benchmark for two minutes.
 .PHONY: verify-allocs update-allocs

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Records the baselines for "make verify-compat" from the released commit, never from the working tree. After a release,
+# Records the fixtures of test/integration/upgrade from the released commit, never from the working tree. After a release,
 # add it to hack/releases.txt and run "make update-compat". Requires the git history and "make kube-binaries".
 
 source "$(dirname "$0")/lib.sh"
@@ -13,17 +13,6 @@ git cat-file -e "$release^{commit}" || stale "Commit $release is not in this clo
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 git archive "$release" | tar -xf - -C "$tree"
-
-# The new baselines replace those of the previous release, so they must include them. Stored data is added instead.
-app=cmd/pinnace/app
-run go run ./hack/apicheck --dir="$tree" hack/apicheck/released-api.gz
-run go run ./hack/apicheck --dir="$tree/client" hack/apicheck/released-client-api.gz
-cp $app/testdata/released-flags.txt "$tree/$app/testdata/"
-run go -C "$tree" test -vet=off -run='^TestReleasedFlags$' ./$app
-
-run go run ./hack/apicheck --record --dir="$tree" hack/apicheck/released-api.gz
-run go run ./hack/apicheck --record --dir="$tree/client" hack/apicheck/released-client-api.gz
-run go -C "$tree" test -vet=off -run='^TestReleasedFlags$' ./$app -record-flags="$PWD/$app/testdata/released-flags.txt"
 
 run go -C "$tree" build -o pinnace ./cmd/pinnace
 run go test -vet=off -run='^TestFixtures$' ./test/integration/upgrade -record-with="$tree/pinnace" -record-release="${release:0:8}"

@@ -52,8 +52,7 @@
 //   - [github.com/pinnace-io/pinnace/pkg/generated/clientset/fake] is an in-memory clientset.
 //   - [github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1/fake] has its clients.
 //
-// # Frozen packages
+// # Other packages
 //
-// The packages that this page does not link to are parts of the server. Their exported names keep working, but they
-// get no new ones. "make verify-compat" reads the links, and enforces that.
+// The packages that this page does not link to are parts of the server, and can change in any release.
 package pkg

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package admission registers the admission plugins. Each plugin is a subpackage.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package admission

@@ -3,6 +3,4 @@
 
 // Package authn authenticates requests to a standalone server. It combines the authenticators of k8s.io/apiserver in
 // kube-apiserver's order: front proxy headers, client certificate, static token, bootstrap token, JWT, and finally anonymous.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package authn

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package authz authorizes requests to a standalone server, and checks the approve and sign permissions on signers.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package authz

@@ -3,6 +3,4 @@
 
 // Package doctor diagnoses an aggregated Pinnace installation through the host cluster's API, and reports each problem with a
 // remedy. It changes nothing in the cluster.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package doctor

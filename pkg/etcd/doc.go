@@ -35,6 +35,4 @@
 // In-process calls bypass etcd's authentication, TLS and gRPC interceptors, including their metrics. The in-process
 // adapter does not support RangeStream, so the storage layer paginates large lists. The number of remaining keys is usually
 // derived from the previous page, instead of being counted.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package etcd

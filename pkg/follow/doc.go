@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package follow watches configuration files and reloads them when they change.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package follow

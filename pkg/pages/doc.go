@@ -3,7 +3,5 @@
 
 // Package pages used to drop clean file-backed pages from the process's resident set.
 //
-// This package is frozen: its exported names keep working, but it gets no new ones.
-//
 // Deprecated: Its functions do nothing. The kernel reclaims such pages by itself.
 package pages

@@ -31,6 +31,4 @@
 //
 // Certificates follow RFC 5280. They have random 128-bit serial numbers, subject and authority key identifiers (RFC 7093,
 // section 2, method 1), basic constraints, and only the key usages that apply to ECDSA.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package pki

@@ -3,7 +3,5 @@
 
 // Package stack used to pre-grow goroutine stacks.
 //
-// This package is frozen: its exported names keep working, but it gets no new ones.
-//
 // Deprecated: Its functions do nothing. Remove the calls.
 package stack

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package version reports the versions of Pinnace, Kubernetes and etcd in this binary.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package version

@@ -3,6 +3,4 @@
 
 // Package certificateapproval is an admission plugin that matches kube-apiserver's CertificateApproval plugin. To approve or deny
 // a CertificateSigningRequest, a user must have the "approve" permission on its signer (KEP-1513).
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificateapproval

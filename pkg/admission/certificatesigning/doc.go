@@ -4,6 +4,4 @@
 // Package certificatesigning is an admission plugin for updates to the status of a CertificateSigningRequest. To change the
 // certificate or the conditions, a user needs the "sign" permission on the CSR's signer (KEP-1513). The plugin matches
 // kube-apiserver's CertificateSigning plugin.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificatesigning

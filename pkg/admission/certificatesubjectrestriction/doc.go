@@ -3,6 +3,4 @@
 
 // Package certificatesubjectrestriction rejects CSRs for API server client certificates in the system:masters group.
 // It matches kube-apiserver's CertificateSubjectRestriction plugin.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificatesubjectrestriction

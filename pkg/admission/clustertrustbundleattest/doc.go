@@ -3,6 +3,4 @@
 
 // Package clustertrustbundleattest requires the "attest" permission on a signer to create or change its ClusterTrustBundles
 // (KEP-3257). It matches kube-apiserver's ClusterTrustBundleAttest plugin.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package clustertrustbundleattest

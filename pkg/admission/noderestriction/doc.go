@@ -3,6 +3,4 @@
 
 // Package noderestriction lets a node create CSRs only for its own name, and write only its own Lease. It matches
 // kube-apiserver's NodeRestriction plugin for the kinds that Pinnace serves.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package noderestriction

@@ -4,6 +4,4 @@
 // Package podsecurity applies the Pod Security Standards (KEP-2579) with k8s.io/pod-security-admission. It validates a
 // namespace's pod-security.kubernetes.io labels, and warns about DaemonSets whose pods would violate them. It never
 // rejects a DaemonSet: enforcement applies to Pods, which only test servers have.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package podsecurity

@@ -3,8 +3,6 @@
 
 // Package authentication declares the review resources of the authentication.k8s.io API group.
 //
-// This package is frozen: its exported names keep working, but it gets no new ones.
-//
 // +pinnace:group=authentication.k8s.io
 // +pinnace:version=v1
 // +pinnace:standaloneOnly

@@ -3,8 +3,6 @@
 
 // Package authorization declares and validates the review resources of the authorization.k8s.io API group.
 //
-// This package is frozen: its exported names keep working, but it gets no new ones.
-//
 // +pinnace:group=authorization.k8s.io
 // +pinnace:version=v1
 // +pinnace:standaloneOnly

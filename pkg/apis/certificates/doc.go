@@ -6,8 +6,6 @@
 //
 // Run "registry-gen --help" for the markers and the code that they generate.
 //
-// This package is frozen: its exported names keep working, but it gets no new ones.
-//
 // +pinnace:group=certificates.k8s.io
 // +pinnace:version=v1
 // +pinnace:conversions

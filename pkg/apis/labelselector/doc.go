@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package labelselector checks limits on a label selector before labels.Parse parses it.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package labelselector

@@ -3,6 +3,4 @@
 
 // Package objectmeta validates object metadata as kube-apiserver does for built-in kinds: the rules of
 // k8s.io/apimachinery, plus the rule for finalizer names.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package objectmeta

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package oldversion registers API versions that kube-apiserver still decodes but no longer serves.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package oldversion

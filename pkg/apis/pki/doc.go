@@ -3,8 +3,6 @@
 
 // Package pki declares the resources of the pki.pinnace.dev API group, which is served together with CSRs.
 //
-// This package is frozen: its exported names keep working, but it gets no new ones.
-//
 // +pinnace:group=pki.pinnace.dev
 // +pinnace:version=v1alpha1
 package pki

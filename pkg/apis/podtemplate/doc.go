@@ -12,6 +12,4 @@
 // functions, so it stays correct if the layouts diverge.
 //
 // NewInternal provides the internal types of the other served kinds, for request bodies that use the internal version.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package podtemplate

@@ -6,6 +6,4 @@
 //
 // [Read] decodes a file, [WithDefaults] applies defaults to it, and [Validate] checks it. Decoding is strict, because a
 // misspelled limit would otherwise be ignored. Package signing compiles the CEL expressions.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package signers

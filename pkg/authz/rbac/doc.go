@@ -4,6 +4,4 @@
 // Package rbac provides the RBAC authorizer, privilege escalation checks and bootstrap roles for standalone mode. It is an
 // adapter for plugin/pkg/auth/authorizer/rbac and pkg/registry/rbac in k8s.io/kubernetes, so its decisions match
 // kube-apiserver's.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package rbac

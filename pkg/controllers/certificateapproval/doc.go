@@ -3,6 +3,4 @@
 
 // Package certificateapproval approves CertificateSigningRequests that match an approval rule of the signers configuration. Rules with a
 // subresource use a SubjectAccessReview, as kube-controller-manager's approver does.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificateapproval

@@ -10,6 +10,4 @@
 //
 // CSRs are deleted one at a time. After each delete, the cleaner pauses for as long as the delete took, so it slows down on a
 // busy server. The pause shrinks as the number of CSRs approaches the limit. Above the limit, deletes run concurrently.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificatecleaning

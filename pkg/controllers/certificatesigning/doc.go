@@ -3,6 +3,4 @@
 
 // Package certificatesigning issues certificates for approved CertificateSigningRequests, or sets the Failed condition, as
 // kube-controller-manager's signers do. It leaves CSRs for unconfigured signer names to external signers.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificatesigning

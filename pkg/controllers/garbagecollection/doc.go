@@ -15,6 +15,4 @@
 //   - Cycles of blocking owner references are broken.
 //   - An owner is assumed to exist if its kind is not served, or is namespaced while the dependent is cluster-scoped. The one
 //     exception is a custom object that the collector has seen, and that is no longer stored.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package garbagecollection

@@ -7,6 +7,4 @@
 //
 // The controller needs no leader election. It checks the namespace's UID before each delete, and sets preconditions on the
 // delete. Its namespace updates are conditional on the resourceVersion.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package namespace

@@ -3,6 +3,4 @@
 
 // Package roleaggregation sets the rules of each ClusterRole that has an aggregationRule to the union of the rules of
 // the ClusterRoles it selects, as kube-controller-manager does.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package roleaggregation

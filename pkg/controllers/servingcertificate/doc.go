@@ -11,6 +11,4 @@
 //   - get, patch and watch on the APIServices
 //
 // All these permissions can be restricted with resourceNames. Without the watch permission, the controller polls every minute.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package servingcertificate

@@ -3,6 +3,4 @@
 
 // Package systemnamespaces creates the default, kube-system, kube-public and kube-node-lease namespaces, as
 // k8s.io/kubernetes/pkg/controlplane/controller/systemnamespaces does.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package systemnamespaces

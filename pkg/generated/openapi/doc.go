@@ -3,6 +3,4 @@
 
 // Package openapi holds the OpenAPI definitions of the served resources, the types they reference, and the common
 // API machinery types. "make update-codegen" generates it.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package openapi

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package expiry exports the expiration times of the server's certificates as one metric, in standalone and aggregated mode.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package expiry

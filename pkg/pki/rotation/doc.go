@@ -31,6 +31,4 @@
 // To force a rotation, delete the Secret while replicas are running. They recreate it with a next CA, and the existing CAs
 // stay trusted. To distrust a leaked key immediately, stop all replicas, delete the Secret, and remove the caBundle of
 // the APIServices.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package rotation

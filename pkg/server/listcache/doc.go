@@ -3,6 +3,4 @@
 
 // Package listcache caches the encoded form of objects for list responses and watch events. Encoding is most of the cost of a
 // list, objects in the watch cache are immutable, and relisting informers all request the same objects. See ADR 0015.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package listcache

@@ -6,6 +6,4 @@
 //
 // The estimates model k8s.io/apimachinery/pkg/util/strategicpatch, gopkg.in/evanphx/json-patch.v4 and
 // sigs.k8s.io/structured-merge-diff/v6, and must be reviewed when those change.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package patchcost

@@ -6,6 +6,4 @@
 //
 // If an identical watch is open, Storage subscribes the request to the shared storage watch. It returns a placeholder whose
 // channel is closed, so that the k8s.io/apiserver handler writes only the response headers. Request.Serve then writes the events.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package sharedwatch

@@ -210,19 +210,9 @@ func locals() []string {
 	return []string{"adapter", "c", "ctx", "deps", "err", "existing", "getter", "key", "name", "obj", "ok", "options", "p", "predicate", "r", "storage", "store", "typed", "validate"}
 }
 
-// frozenNote returns the last paragraph of the package comments for a group. Only Pinnace's own groups have one.
-func (r Renderer) frozenNote(groupPath string) string {
-	if !strings.HasPrefix(groupPath, r.Support+"/") {
-		return ""
-	}
-	return "\n//\n// This package is frozen: its exported names keep working, but it gets no new ones."
-}
-
 // file executes a template, adds the header and imports, and formats the result.
 func (r Renderer) file(name string, data any, known imports) ([]byte, error) {
-	funcs := functions()
-	funcs["frozenNote"] = r.frozenNote
-	parsed, err := template.New(name).Funcs(funcs).ParseFS(templates, "templates/*.tmpl")
+	parsed, err := template.New(name).Funcs(functions()).ParseFS(templates, "templates/*.tmpl")
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,4 @@
 
 // Package localsubjectaccessreview implements LocalSubjectAccessReview, which checks whether a user can perform an action in a
 // namespace.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package localsubjectaccessreview

@@ -3,6 +3,4 @@
 
 // Package selfsubjectaccessreview implements SelfSubjectAccessReview, which checks whether the authenticated user can perform
 // an action.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package selfsubjectaccessreview

@@ -3,6 +3,4 @@
 
 // Package selfsubjectrulesreview implements SelfSubjectRulesReview, which lists the authenticated user's permissions in a
 // namespace.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package selfsubjectrulesreview

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package subjectaccessreview implements SubjectAccessReview, which checks whether a user can perform an action.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package subjectaccessreview

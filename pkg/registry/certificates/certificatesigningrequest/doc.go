@@ -12,6 +12,4 @@
 //
 // Changes to other fields are ignored, or rejected by the validation in pkg/apis/certificates.
 // The rules are those of pkg/registry/certificates/certificates in k8s.io/kubernetes.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificatesigningrequest

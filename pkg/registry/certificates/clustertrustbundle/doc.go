@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package clustertrustbundle implements the strategy and the table columns of ClusterTrustBundles.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package clustertrustbundle

@@ -3,6 +3,4 @@
 
 // Package namespace implements the REST strategies for Namespaces, including the status and finalize subresources and two-phase
 // deletion. It matches pkg/registry/core/namespace in k8s.io/kubernetes.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package namespace

@@ -3,6 +3,4 @@
 
 // Package event implements the REST strategy for events.k8s.io Events. They share storage, table columns and selectors with
 // core/v1 Events.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package event

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package acmeaccount implements the strategy for ACMEAccounts.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package acmeaccount

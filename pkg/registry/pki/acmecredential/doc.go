@@ -3,6 +3,4 @@
 
 // Package acmecredential implements the strategy for ACMECredentials. The server's endpoint also checks the signer and the
 // creator's permissions.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package acmecredential

@@ -3,6 +3,4 @@
 
 // Package certificaterevocation implements the REST strategy for CertificateRevocations. The server's endpoint looks up
 // the certificate, authorizes the request, and sets the name and the status before this strategy runs.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package certificaterevocation

@@ -3,6 +3,4 @@
 
 // Package enrollmenttoken implements the REST strategy and table columns for EnrollmentTokens. The server's endpoint also checks
 // the expiration time, the signer and the creator's permissions.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package enrollmenttoken

@@ -3,6 +3,4 @@
 
 // Package clusterrolebinding implements the REST strategy and table columns for ClusterRoleBindings. Privilege escalation
 // checks are in pkg/authz/rbac.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package clusterrolebinding

@@ -2,6 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package role implements the REST strategy for Roles. Privilege escalation checks are in pkg/authz/rbac.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package role

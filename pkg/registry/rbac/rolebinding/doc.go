@@ -3,6 +3,4 @@
 
 // Package rolebinding implements the REST strategy and table columns for RoleBindings. Privilege escalation checks are in
 // pkg/authz/rbac.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package rolebinding

@@ -5,8 +5,6 @@
 
 // Package storage serves localsubjectaccessreviews, which are not persisted. It adapts the strategy in package
 // localsubjectaccessreview to k8s.io/apiserver.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package storage
 
 import (

@@ -5,8 +5,6 @@
 
 // Package storage serves configmaps from the store. It adapts the strategies in package
 // configmap to k8s.io/apiserver.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package storage
 
 import (

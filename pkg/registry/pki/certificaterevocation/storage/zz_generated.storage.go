@@ -5,8 +5,6 @@
 
 // Package storage serves certificaterevocations from the store. It adapts the strategies in package
 // certificaterevocation to k8s.io/apiserver.
-//
-// This package is frozen: its exported names keep working, but it gets no new ones.
 package storage
 
 import (
