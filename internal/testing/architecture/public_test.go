@@ -32,7 +32,7 @@ func listedPackages(page, start string) []string {
 	return listed
 }
 
-// A package that pkg/doc.go lists is exempt from the freeze, so the list must follow the imports of the renderer.
+// Users' modules import these packages, so the list in pkg/doc.go must follow the imports of the renderer.
 func TestPackagesForGeneratedCode(t *testing.T) {
 	t.Parallel()
 	sources := readFiles(t, `\.go$`)
