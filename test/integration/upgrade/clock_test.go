@@ -32,6 +32,8 @@ type clockRecord struct {
 	Time  time.Time     `json:"time"`
 	Doubt time.Duration `json:"doubt,omitempty"`
 	Lead  time.Duration `json:"lead,omitempty"`
+	// Created is the date of the database.
+	Created time.Time `json:"created,omitzero"`
 }
 
 func (r *recorder) readClock(t *testing.T) clockRecord {
@@ -92,6 +94,9 @@ func TestReleasedClock(t *testing.T) {
 		if released.Lead.Round(time.Hour) != outage || released.Doubt == 0 {
 			t.Fatalf("the released record is %+v, want a lead of %s and a doubt", released, outage)
 		}
+		if dated := releasesWithDatabaseDate.includes(t, release); released.Created.IsZero() == dated {
+			t.Fatalf("the released record is %+v, want a date of the database: %t", released, dated)
+		}
 
 		started := time.Now()
 		env := startStandalone(t, r.dir, "", bootstrapAuthFlag)
@@ -117,6 +122,10 @@ func TestReleasedClock(t *testing.T) {
 		}
 		if got.Lead != released.Lead || got.Doubt != released.Doubt+elapsed {
 			t.Errorf("the record is %+v, want the lead %s and the doubt %s", got, released.Lead, released.Doubt+elapsed)
+		}
+		// A later date would make doctor report that the database was lost.
+		if !got.Created.Equal(released.Created) {
+			t.Errorf("the date of the database is %s, want %s", got.Created, released.Created)
 		}
 	})
 }

@@ -40,6 +40,8 @@ const (
 	releasesWithLineages
 	// releasesWithMarkers also have ACME markers, the lists of keys that projection has copied, and the settings of test clusters.
 	releasesWithMarkers
+	// releasesWithDatabaseDate also have the time at which the database was created. The release before them added no data.
+	releasesWithDatabaseDate = releasesWithMarkers + 2
 )
 
 func (s since) includes(t *testing.T, release string) bool {
