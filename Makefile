@@ -378,10 +378,10 @@ verify-vulnerabilities: ## Check the binaries' reachable code against the Go vul
 
 .PHONY: test-released update-compat
 # "make test-all" includes these tests. Here, one builds the commands itself, so the results must not be cached.
-test-released: ## Open the stored data of every release
-	go test -vet=off -count=1 -run='^TestReleased' ./internal/aggregated/projection ./test/integration/upgrade
+test-released: ## Check the last release's programs, commands and flags, and the stored data of every release
+	go test -vet=off -count=1 -run='^TestReleased' ./test/compat ./cmd/pinnace/app ./cmd/registry-gen/internal/command ./internal/aggregated/projection ./test/integration/upgrade
 # Not part of "update": the fixtures change only after a release.
-update-compat: kube-binaries ## Record the stored data and the chart of the last release
+update-compat: kube-binaries ## Record the stored data, the chart and the scaffold of the last release
 	hack/update-compat.sh
 
 # Not part of "verify": it runs a benchmark for two minutes.
