@@ -28,7 +28,8 @@ func TestChartRendersWithReleasedValues(t *testing.T) {
 		"mode=standalone," + features,
 		"hostNetwork=true,policyParameters[0].resource=configmaps," + features,
 	} {
-		arg := "--set=etcd.generateCertificates=false," + set
+		// Such an upgrade keeps the release's etcd image.
+		arg := "--set=etcd.generateCertificates=false,etcd.image=etcd:released," + set
 		got, err := helmTemplateOf(t, dir, arg)
 		require.NoError(t, err)
 		if diff := cmp.Diff(string(renderChart(t, arg)), string(got)); diff != "" {
