@@ -124,7 +124,7 @@ revokes certificates, also through enrollment tokens and ACME.`,
 	}
 	if !o.OmitBuiltinAPIs {
 		addToGroup(root, credentialGroup, newCertificate(o), newCA(o), newToken(o), newACME(o))
-		addToGroup(root, maintenanceGroup, newWebhook(o))
+		addToGroup(root, maintenanceGroup, newWebhook(o), newCheckSigners())
 		addToGroup(root, testGroup, newSchemas())
 	}
 	root.AddCommand(newVersion(o))
