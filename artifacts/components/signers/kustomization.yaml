@@ -7,14 +7,13 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
 - rbac.yaml
+# The name gets a hash of the content, so an invalid file stops the rollout, and the old replicas keep their own.
 configMapGenerator:
 - name: pinnace-signers
   namespace: pinnace-system
   files:
   - signers.yaml
   options:
-    # Pinnace reloads the file, so a change needs no rollout.
-    disableNameSuffixHash: true
     labels:
       app.kubernetes.io/name: pinnace
 patches:

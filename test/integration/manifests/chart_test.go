@@ -26,6 +26,8 @@ import (
 const (
 	chart      = artifacts + "/charts/pinnace"
 	demoValues = "--values=../../../examples/mtls/values.yaml"
+	// signersChecksum is an annotation of the chart's pods.
+	signersChecksum = "checksum/signers"
 )
 
 // helmTemplate renders the chart, by default in pinnace-system. It skips the test if helm is not installed.
@@ -70,11 +72,14 @@ func expectRejected(t *testing.T, want string, args ...string) {
 func normalize(t *testing.T, manifests []byte) map[string]unstructured.Unstructured {
 	t.Helper()
 	out := map[string]unstructured.Unstructured{}
+	// An overlay has a hash of the signers in the name of their ConfigMap, and the chart in an annotation.
+	manifests = regexp.MustCompile(`pinnace-signers-\w{10}\b`).ReplaceAll(manifests, []byte("pinnace-signers"))
 	for _, object := range objects(t, manifests) {
-		// Helm itself creates the namespace.
-		if object.GetKind() == "Namespace" {
+		// Helm itself creates the namespace, and never deletes it.
+		if object.GetKind() == "Namespace" || strings.HasSuffix(object.GetName(), "-namespace") {
 			continue
 		}
+		unstructured.RemoveNestedField(object.Object, "spec", "template", "metadata", "annotations", signersChecksum)
 		unstructured.RemoveNestedField(object.Object, "metadata", "annotations", "pinnace.dev/storage")
 		if len(object.GetAnnotations()) == 0 {
 			object.SetAnnotations(nil)
@@ -253,6 +258,7 @@ func TestChartCustomizesPod(t *testing.T) {
 	require.NoError(t, yaml.UnmarshalStrict(text, &want))
 	// Ignore the fields that TestChartMatchesOverlays already checks.
 	c := &got.Spec.Containers[0]
+	delete(got.Annotations, signersChecksum)
 	got.Spec.SecurityContext, c.SecurityContext, c.Ports, c.StartupProbe, c.ReadinessProbe = nil, nil, nil, nil, nil
 	if diff := cmp.Diff(&want, got); diff != "" {
 		t.Errorf("pod (-want +got):\n%s", diff)

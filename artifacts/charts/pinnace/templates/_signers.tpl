@@ -62,6 +62,28 @@ if signersConfig defines it completely, or uses its CA for another signer.
 {{- with $config }}{{ toYaml . }}{{ end }}
 {{- end }}
 
+{{/* The content of --signers-config, if there is any. The end marker lets a reload remove the last signer. */}}
+{{- define "pinnace.signersFile" -}}
+{{- with include "pinnace.signersConfig" . | fromYaml -}}
+apiVersion: pinnace.dev/v1alpha1
+kind: SignersConfiguration
+{{- with omit . "apiVersion" "kind" }}
+{{ toYaml . }}
+{{- end }}
+...
+{{- end }}
+{{- end }}
+
+{{/*
+The annotations of Pinnace's pods, as YAML. A running server ignores an invalid signers file, but a new one does not start. The checksum
+replaces the pods, so that such a file fails the upgrade instead of a later restart.
+*/}}
+{{- define "pinnace.podAnnotations" -}}
+{{- $checksum := dict }}
+{{- with include "pinnace.signersFile" . }}{{ $_ := set $checksum "checksum/signers" (sha256sum .) }}{{ end }}
+{{- include "pinnace.overlay" (list .Values.podAnnotations $checksum) }}
+{{- end }}
+
 {{/* The names of the Secrets that hold the generated CAs and the copies of provided intermediates, as a JSON list. */}}
 {{- define "pinnace.caSecrets" -}}
 {{- $secrets := list }}

@@ -38,8 +38,8 @@ spec:
       labels: {{- include "pinnace.labels" (list $ "pinnace" $workload.podLabels) | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: pinnace
-        {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
+        {{- with include "pinnace.podAnnotations" . }}
+        {{- . | nindent 8 }}
         {{- end }}
     spec:
       serviceAccountName: pinnace

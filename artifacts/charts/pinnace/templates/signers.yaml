@@ -3,17 +3,11 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- with include "pinnace.signersConfig" . | fromYaml }}
+{{- with include "pinnace.signersFile" . }}
 apiVersion: v1
 kind: ConfigMap
 {{ include "pinnace.metadata" (list $ "pinnace-signers" $.Release.Namespace) }}
 data:
   signers.yaml: |
-    apiVersion: pinnace.dev/v1alpha1
-    kind: SignersConfiguration
-    {{- with omit . "apiVersion" "kind" }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-    {{- /* The end marker lets a reload remove the last signer. */}}
-    ...
+    {{- . | nindent 4 }}
 {{- end }}

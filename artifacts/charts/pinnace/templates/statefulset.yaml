@@ -39,8 +39,8 @@ spec:
   template:
     metadata:
       labels: {{- include "pinnace.labels" (list $ "pinnace" $workload.podLabels) | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
+      {{- with include "pinnace.podAnnotations" . }}
+      annotations: {{- . | nindent 8 }}
       {{- end }}
     spec:
       automountServiceAccountToken: false

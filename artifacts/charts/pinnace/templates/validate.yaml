@@ -34,7 +34,6 @@
 {{- fail "crl.nodePort requires crl.enabled=true, and service.type=NodePort or LoadBalancer" }}
 {{- end }}
 
-{{- /* Running pods would keep their configuration, so the mistake would show only when they restart. */}}
 {{- $config := include "pinnace.signersConfig" . | fromYaml }}
 {{- $defined := eq .Values.mode "standalone" | ternary (list "pinnace") list }}
 {{- range $config.authorities }}{{ $defined = append $defined .name }}{{ end }}
