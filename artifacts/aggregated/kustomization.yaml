@@ -6,6 +6,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - namespace.yaml
+- namespace-policy.yaml
 - rbac
 - service.yaml
 - deployment.yaml

@@ -9,6 +9,8 @@
 #     literals:
 #     - servers=https://etcd-0.example:2379,https://etcd-1.example:2379
 #     - prefix=/pinnace
+#     options:
+#       labels: {app.kubernetes.io/name: pinnace}
 #
 # If a kube-apiserver shares the etcd, do not use its prefix (/registry) unless it no longer serves Pinnace's API groups.
 apiVersion: kustomize.config.k8s.io/v1alpha1
