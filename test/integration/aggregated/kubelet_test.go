@@ -199,6 +199,11 @@ func (k *kubelet) prepare(ctx context.Context, pod *corev1.Pod, c *container) ([
 			args[i] = strings.Replace(args[i], path, dir+path, 1)
 		}
 	}
+	if args[0] == "standalone" {
+		// The directory of a StatefulSet's pod outlives it, as its volume does.
+		args = slices.DeleteFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--data-dir=") })
+		return append(args, "--data-dir="+filepath.Join(dir, "data")), nil
+	}
 	account, err := k.cluster.cluster.ServiceAccountToken(ctx, pod.Namespace, pod.Spec.ServiceAccountName)
 	if err != nil {
 		return nil, err
